@@ -16,6 +16,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let set = protox::compile(&files, ["proto"])?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("fields.rs"), tables(&set))?;
+    std::fs::write(out.join("descriptors.bin"), prost::Message::encode_to_vec(&set))?;
     // Messages only: the client frames its calls itself, so stubs would be compiled for nobody.
     prost_build::Config::new().bytes(["."]).compile_fds(set)?;
     assert!(

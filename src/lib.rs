@@ -14,6 +14,7 @@
 //!  0  disk  pb  calendar  framing
 //! ```
 
+mod analysis;
 pub mod bolt;
 pub mod calendar;
 pub mod client;
@@ -21,12 +22,16 @@ pub mod cmd;
 pub mod data_dir;
 pub mod disk;
 pub mod framing;
+mod input;
 pub mod inspect;
+mod kubernetes;
 pub mod maintain;
 pub mod mvcc;
 pub mod pb;
+mod recovery;
 pub mod schema;
 pub mod server;
 pub mod snap;
 pub mod store;
+mod tls;
 pub mod wal;

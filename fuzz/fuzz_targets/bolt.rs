@@ -2,7 +2,7 @@
 
 #![no_main]
 
-#[path = "../../tests/it/bodies.rs"]
+#[path = "../../tests/it/support/fuzz_targets.rs"]
 mod bodies;
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| bodies::bolt(bytes));

@@ -23,10 +23,10 @@ mod commit;
 mod cursor;
 mod db;
 mod meta;
+mod multi_get;
 mod node;
 mod page;
 mod reader;
-mod several;
 mod tx;
 
 pub use bucket::{Bucket, Parts, Root};

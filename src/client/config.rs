@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::dial::Peer;
 use super::error::{ConfigError, Error};
+use super::transport::dial::Peer;
 
 /// How to reach a cluster, as whom, and how patiently.
 #[derive(Debug, Clone)]
@@ -123,7 +123,7 @@ impl Tls {
 
     /// Reads and parses every file, as a connection would.
     pub fn check(&self) -> Result<(), ConfigError> {
-        super::tls::Trust::new(self.clone()).settings().map(|_| ())
+        super::transport::tls::Trust::new(self.clone()).settings().map(|_| ())
     }
 }
 

@@ -17,22 +17,22 @@ use http::uri::PathAndQuery;
 use http::{HeaderValue, Uri, Version};
 use tokio::time::{Instant, sleep, timeout_at};
 
-use super::balance::{Balance, Course};
-use super::channel::{Channel, Dialing};
 use super::config::{Config, Retried};
-use super::conn::{Broken, Conn, Health, Times};
-use super::endpoint::Endpoint;
 use super::error::{Cause, Code, ConfigError, Error, Failure, Outcome, Status};
-use super::frame;
-use super::incoming::Incoming;
 use super::keepalive::Keeper;
-use super::login::{Login, Token};
+use super::layers::auth::{Login, Token};
+use super::layers::balance::{Balance, Course};
+use super::layers::retry::{self, Circumstances, Ended, Next};
 use super::method::{self, Call, Method};
-use super::retry::{self, Circumstances, Ended, Next};
 use super::rpc::Client;
+use super::rpc_errors;
 use super::tasks::Tasks;
-use super::texts;
-use super::tls::Trust;
+use super::transport::channel::{Channel, Dialing};
+use super::transport::conn::{Broken, Conn, Health, Times};
+use super::transport::endpoint::Endpoint;
+use super::transport::frame;
+use super::transport::incoming::Incoming;
+use super::transport::tls::Trust;
 use super::watch::Hubs;
 use crate::pb::etcdserverpb::StatusRequest;
 
@@ -564,7 +564,7 @@ pub(super) fn own_time_is_over(by: Option<Instant>, ended: &Ended) -> bool {
     near && match ended {
         Ended::Status(Status { code, message }) => match code {
             Code::DeadlineExceeded | Code::Canceled => true,
-            Code::Unknown => texts::bare(message).starts_with("context "),
+            Code::Unknown => rpc_errors::bare(message).starts_with("context "),
             _ => false,
         },
         Ended::Broken(Broken { cause: Cause::Reset(reason), .. }) => reason == "CANCEL",
@@ -585,7 +585,7 @@ fn was_had(ended: &Ended) -> bool {
 
 /// The answer of a member that was asked for a leader and has none.
 fn is_leaderless(ended: &Ended) -> bool {
-    matches!(ended, Ended::Status(status) if texts::bare(&status.message) == texts::NO_LEADER)
+    matches!(ended, Ended::Status(status) if rpc_errors::bare(&status.message) == rpc_errors::NO_LEADER)
 }
 
 /// A stream that is being opened. Its owner keeps it while other things come.

@@ -160,7 +160,7 @@ impl Resolver {
             for server in &self.servers {
                 let reply = match timeout(self.timeout, exchange(*server, &question, id)).await {
                     Err(_) => Err("i/o timeout".to_owned()),
-                    Ok(Err(io)) => Err(super::tls::io_text(&io)),
+                    Ok(Err(io)) => Err(super::transport::tls::io_text(&io)),
                     Ok(Ok(reply)) => Ok(reply),
                 };
                 let answer = reply.and_then(|reply| match decode(&reply, id) {

@@ -14,7 +14,7 @@ use std::fmt;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::texts;
+use super::rpc_errors;
 
 /// What a failed call left behind. Only a write has anything to lose; a read that failed is
 /// always `NotApplied`.
@@ -186,7 +186,7 @@ impl Status {
 
     /// As clientv3 prints it: a text that it knows stands alone, others carry their code.
     pub fn upstream_text(&self) -> String {
-        if texts::known(&self.message).is_some() {
+        if rpc_errors::known(&self.message).is_some() {
             self.message.clone()
         } else {
             format!("rpc error: code = {} desc = {}", self.code, self.message)
@@ -195,13 +195,13 @@ impl Status {
 
     /// The code that clientv3 goes by: its own table's for a text that it knows.
     pub fn upstream_code(&self) -> Code {
-        texts::known(&self.message).map_or(self.code, |known| known.code)
+        rpc_errors::known(&self.message).map_or(self.code, |known| known.code)
     }
 }
 
 impl fmt::Display for Status {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match texts::known(&self.message) {
+        match rpc_errors::known(&self.message) {
             Some(_) => f.write_str(&self.message),
             None => write!(f, "{}: {}", self.code, self.message),
         }
@@ -324,7 +324,7 @@ impl Error {
             Self::Unreachable(_) | Self::Lost { .. } => Code::Unavailable,
             Self::Deadline { .. } => Code::DeadlineExceeded,
             Self::RequestTooLarge { .. } => Code::ResourceExhausted,
-            Self::Reply { reason, .. } if reason.starts_with(texts::TOO_LARGE_REPLY) => {
+            Self::Reply { reason, .. } if reason.starts_with(rpc_errors::TOO_LARGE_REPLY) => {
                 Code::ResourceExhausted
             }
             Self::Reply { .. } => Code::Internal,
@@ -385,7 +385,7 @@ impl Error {
 
     /// Whether the server answered with this text of etcd's, given without `etcdserver: `.
     pub fn is_text(&self, text: &str) -> bool {
-        self.status().is_some_and(|status| texts::bare(&status.message) == text)
+        self.status().is_some_and(|status| rpc_errors::bare(&status.message) == text)
     }
 
     /// Whether the request has more bytes than this client sends, or than the server takes.
@@ -394,7 +394,7 @@ impl Error {
             || self.is_text("request is too large")
             || self
                 .status()
-                .is_some_and(|status| status.message.starts_with(texts::TOO_LARGE_REPLY))
+                .is_some_and(|status| status.message.starts_with(rpc_errors::TOO_LARGE_REPLY))
     }
 }
 

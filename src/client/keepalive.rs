@@ -18,14 +18,14 @@ use prost::Message;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 
-use super::conn::Health;
 use super::core::{Core, Duplex, Opening, Options, error_of};
 use super::error::{Code, Error, Failure, Outcome, listed};
-use super::login::Token;
+use super::layers::auth::Token;
+use super::layers::retry::Ended;
 use super::method;
-use super::retry::Ended;
 use super::rpc::Client;
-use super::texts;
+use super::rpc_errors;
+use super::transport::conn::Health;
 use crate::pb::etcdserverpb::{LeaseKeepAliveRequest, LeaseKeepAliveResponse};
 
 /// The first answer has to come within this where the TTL is not known, or the lease is given up.
@@ -457,13 +457,16 @@ impl Task {
         self.breaks = self.breaks.saturating_add(1);
         match ended {
             Some(Ended::Status(status)) => {
-                let text = texts::bare(&status.message);
+                let text = rpc_errors::bare(&status.message);
                 let auth = matches!(
                     text,
-                    texts::INVALID_TOKEN | texts::NO_USER | texts::OLD_REVISION | texts::OLD_HEADER
+                    rpc_errors::INVALID_TOKEN
+                        | rpc_errors::NO_USER
+                        | rpc_errors::OLD_REVISION
+                        | rpc_errors::OLD_HEADER
                 );
                 let can = self.core.upgrade().is_some_and(|core| core.login.can_log_in());
-                if text == texts::LEARNER {
+                if text == rpc_errors::LEARNER {
                     stream.channel.set_learner(true);
                 } else if auth && can && self.logins < 3 {
                     self.logins += 1;

@@ -7,9 +7,9 @@ use bytes::BytesMut;
 use http::{Method, Request, Uri, Version};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use super::dial::{Stream, dial};
 use super::error::{Cause, Error, Failure};
 use super::rpc::Client;
+use super::transport::dial::{Stream, dial};
 
 /// A page larger than this is none of etcd's.
 const MOST: usize = 64 << 20;

@@ -9,10 +9,10 @@ use tokio::sync::oneshot;
 
 use super::core::decode;
 use super::error::Error;
-use super::frame;
 use super::keys::next_key;
 use super::method::Call;
 use super::rpc::Client;
+use super::transport::frame;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use prost::Message;

@@ -7,11 +7,11 @@ use tokio::time::Instant;
 
 use super::config::Config;
 use super::core::{Core, Options};
-use super::dial::Peer;
 use super::error::Error;
-use super::login::{LoggedIn, Token};
+use super::layers::auth::{LoggedIn, Token};
 use super::method::Call;
-use super::texts;
+use super::rpc_errors;
+use super::transport::dial::Peer;
 use crate::pb::etcdserverpb::*;
 use crate::pb::{v3electionpb, v3lockpb};
 
@@ -153,7 +153,7 @@ impl Client {
         let id = request.id;
         match self.call(request).await {
             // A copy of this grant came through before: nobody else knows the id.
-            Err(error) if chosen && error.is_text(texts::LEASE_EXISTS) => {
+            Err(error) if chosen && error.is_text(rpc_errors::LEASE_EXISTS) => {
                 let found =
                     self.lease_time_to_live(LeaseTimeToLiveRequest { id, keys: false }).await?;
                 let ttl = found.granted_ttl;
@@ -172,7 +172,7 @@ impl Client {
         request: LeaseRevokeRequest,
     ) -> Result<LeaseRevokeResponse, Error> {
         match self.core.call_again(&self.options, &request).await {
-            (Err(error), true) if error.is_text(texts::LEASE_NOT_FOUND) => {
+            (Err(error), true) if error.is_text(rpc_errors::LEASE_NOT_FOUND) => {
                 Ok(LeaseRevokeResponse::default())
             }
             (result, _) => result,

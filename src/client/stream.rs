@@ -11,13 +11,13 @@ use bytes::Bytes;
 use prost::Message;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::conn::Health;
 use super::core::{Core, Duplex, Options, decode, error_of, own_time_is_over};
 use super::error::{Cause, Error, Failure, Outcome};
-use super::frame;
+use super::layers::retry::{self, Circumstances, Ended, Next};
 use super::method::{self, Method};
-use super::retry::{self, Circumstances, Ended, Next};
 use super::rpc::Client;
+use super::transport::conn::Health;
+use super::transport::frame;
 use crate::pb::etcdserverpb::{
     RangeRequest, RangeStreamResponse, SnapshotRequest, SnapshotResponse,
 };

@@ -8,7 +8,7 @@ pub(super) mod contexts;
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
 
-use super::cobra::Inherited;
+use super::compat::cobra::Inherited;
 
 /// A variable that did not simply set a flag. The text holds name and value as they are.
 #[derive(Debug, Clone, PartialEq, Eq)]

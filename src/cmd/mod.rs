@@ -3,28 +3,27 @@
 //! A command parses, asks a floor below for a fact, and shows it. Nothing here knows a byte
 //! offset; nothing below knows clap, prints, reads the environment or exits.
 
-pub mod cobra;
+mod analysis;
+mod compat;
 mod config;
 pub mod ctl;
 pub mod dump_db;
 pub mod dump_logs;
 mod exit;
-pub mod go_flags;
-mod go_log;
+mod input;
 pub mod output;
 
 mod number;
 mod progress;
 pub mod serve;
 pub mod utl;
-mod voice;
-mod zap;
 
 pub use crate::pb::quote::{self, printable, quote, quote_open};
+pub use compat::mode::Voice;
+pub use compat::{cobra, go_flags};
 pub use exit::Exit;
 pub use output::Output;
 pub use progress::Progress;
-pub use voice::Voice;
 
 /// Every binary's definition under its own name: man pages and completions are written from these.
 pub fn definitions() -> Vec<clap::Command> {

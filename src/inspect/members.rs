@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 
 use prost::Message;
 
-use super::beyond::{BeyondError, unreadable};
+use super::unapplied::{BeyondError, unreadable};
 use super::{OpenError, Opening, with_database};
 use crate::data_dir::DataDir;
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
@@ -141,7 +141,7 @@ pub fn members(
 fn of_database(path: &Path, opening: &Opening) -> Result<(Membership, Vec<String>), OpenError> {
     with_database(path, opening, |database| {
         let tx = database.tx();
-        let (meta, undecodable) = super::history::read_meta(&tx)?;
+        let (meta, undecodable) = super::keyspace::history::read_meta(&tx)?;
         let index = meta.consistent_index.unwrap_or(0);
         let mut found = Membership { file: path.to_owned(), index, ..Membership::default() };
         let mut wrong = Vec::new();

@@ -147,8 +147,8 @@ mod tests {
     use std::convert::Infallible;
     use std::hash::BuildHasherDefault;
 
-    use super::super::poor::Poor;
     use super::*;
+    use crate::mvcc::weak_hasher::Poor;
 
     impl KeyAt for Vec<Vec<u8>> {
         type Error = Infallible;

@@ -14,9 +14,9 @@ mod index;
 mod key_set;
 mod key_value;
 mod newest;
-#[cfg(test)]
-mod poor;
 mod revision;
+#[cfg(test)]
+mod weak_hasher;
 
 pub use hash::{Bounds, Checksum, HashKv, OutOfRange};
 pub use index::{At, Generation, KeyIndex, OutOfOrder};

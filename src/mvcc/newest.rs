@@ -225,8 +225,8 @@ mod tests {
     use std::convert::Infallible;
     use std::hash::BuildHasherDefault;
 
-    use super::super::poor::Poor;
     use super::*;
+    use crate::mvcc::weak_hasher::Poor;
 
     struct Rows(Vec<(Vec<u8>, bool)>);
 

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
 
-use super::apply::LeaseChange;
+use super::write::apply::LeaseChange;
 use crate::pb::etcdserverpb::LeaseCheckpoint;
 
 /// As etcd: how often expired leases are looked for, and how many are taken each time.

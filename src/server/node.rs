@@ -25,16 +25,16 @@ use crate::schema::{Member, Version};
 use crate::store::{self, Commits, View};
 use crate::wal::SnapshotRecord;
 
-use super::apply::Applier;
-use super::features::Feature;
-use super::hashes::Kept;
+use super::cluster::features::Feature;
+use super::cluster::members::{self, MemberChange};
 use super::lessor::Lessor;
-use super::members::{self, MemberChange};
+use super::maintenance::hashes::Kept;
+use super::maintenance::snapshot::Purge;
 use super::metrics::Counters;
-use super::persist::Durable;
-use super::propose::{Checked, ClusterChange, Outcome, Proposal, Unanswered, Waiter};
-use super::snapshot::Purge;
 use super::state::{Inbox, Interest, Known, Life, Runtime, State, lock};
+use super::write::apply::Applier;
+use super::write::persist::Durable;
+use super::write::propose::{Checked, ClusterChange, Outcome, Proposal, Unanswered, Waiter};
 
 /// How long a proposal waits, and a linearizable read: as etcd, 5 s and two election timeouts.
 pub const PATIENCE: Duration = Duration::from_secs(7);
@@ -350,7 +350,7 @@ impl Node {
             if self.life() != Life::Serving {
                 return Err(Unanswered::Stopped);
             }
-            tokio::time::sleep(10 * super::applying::LOOK).await;
+            tokio::time::sleep(10 * super::write::apply_worker::LOOK).await;
         }
         Ok(())
     }

@@ -11,6 +11,8 @@
 //! The order of these is etcd's (server facts 4.2), its quirks included. A reply is encoded while
 //! its view is held, and copied nowhere else: a stored record already is the encoded `KeyValue`.
 
+pub(crate) mod prefetch;
+
 use std::collections::VecDeque;
 use std::ops::ControlFlow;
 

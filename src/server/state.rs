@@ -11,14 +11,14 @@ use crate::pb::etcdserverpb::{AlarmMember, AlarmType};
 use crate::pb::write::Release;
 use crate::store;
 
-use super::apply::{Changes, LeaseChange, LeaseHook, Stepped};
-use super::features::Feature;
-use super::hashes::Hashes;
+use super::bootstrap::start::Options;
+use super::cluster::features::Feature;
+use super::cluster::members::{Cluster, Rules};
 use super::lessor::Lessor;
-use super::members::{Cluster, Rules};
+use super::maintenance::hashes::Hashes;
 use super::metrics::Counters;
-use super::propose::{Outcome, Unanswered, Waiter};
-use super::start::Options;
+use super::write::apply::{Changes, LeaseChange, LeaseHook, Stepped};
+use super::write::propose::{Outcome, Unanswered, Waiter};
 
 /// What readers know of the cluster.
 #[derive(Debug, Default)]

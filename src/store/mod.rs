@@ -21,7 +21,6 @@
 
 mod apply;
 mod background;
-mod beside;
 mod changes;
 mod committer;
 mod compactions;
@@ -32,6 +31,7 @@ mod index;
 mod leases;
 mod load;
 mod overlay;
+mod overlay_fs;
 mod pace;
 mod range;
 mod replay;
@@ -45,7 +45,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 pub use apply::{Alarms, Applied, Comparing, Failure, Op, Ranges, Refusal, apply, put, txn};
 pub use background::{Background, Commits};
-pub use beside::Beside;
 pub use changes::Change;
 pub use committer::{Committer, Defrag, Job};
 pub use compactions::Compactions;
@@ -53,6 +52,7 @@ pub use durations::Durations;
 pub use fresh::{Fresh, FreshRow};
 pub use leases::{Lease, Leases};
 pub use load::{Loaded, each_row, load, read_meta};
+pub use overlay_fs::Beside;
 pub use pace::Pace;
 pub use range::{End, KeyRange};
 pub use replay::{Opening, ReplayError, Replayed, replay};

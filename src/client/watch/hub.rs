@@ -21,13 +21,13 @@ use tokio::time::sleep;
 
 use super::track::Track;
 use super::{Gauge, WatchError};
-use crate::client::conn::Health;
 use crate::client::core::{Core, Duplex, Opening, Options, error_of};
 use crate::client::error::{Code, Error, Outcome, Status};
-use crate::client::login::Token;
+use crate::client::layers::auth::Token;
+use crate::client::layers::retry::Ended;
 use crate::client::method;
-use crate::client::retry::Ended;
-use crate::client::texts;
+use crate::client::rpc_errors;
+use crate::client::transport::conn::Health;
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{
     WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest, WatchResponse,
@@ -319,10 +319,10 @@ impl Hub {
         self.breaks = self.breaks.saturating_add(1);
         match ended {
             Some(Ended::Status(status)) => {
-                let text = texts::bare(&status.message).to_owned();
+                let text = rpc_errors::bare(&status.message).to_owned();
                 if is_auth(&text) && self.may_log_in() {
                     self.log_in = true;
-                } else if text == texts::LEARNER {
+                } else if text == rpc_errors::LEARNER {
                     stream.channel.set_learner(true);
                 } else if !matches!(
                     status.upstream_code(),
@@ -435,12 +435,12 @@ impl Hub {
             return self.end(id, WatchError::Compacted { wanted, compacted, reply });
         }
         let status = status_of(&reply.cancel_reason);
-        let text = texts::bare(&status.message).to_owned();
+        let text = rpc_errors::bare(&status.message).to_owned();
         // Servers before 3.6 deny a watch whose token they no longer know, or whose JWT was made old by a
         // change of users, and say no more. One that never was permitted is denied with reason, by the
         // first kind of token.
         let doubtful = watch.done.is_none() || self.used.is_jwt();
-        let stale = text == texts::DENIED && doubtful && !watch.doubted;
+        let stale = text == rpc_errors::DENIED && doubtful && !watch.doubted;
         watch.doubted |= stale;
         if (stale || is_auth(&text)) && self.may_log_in() {
             // A stream keeps the token it was opened with.
@@ -474,16 +474,22 @@ impl Hub {
 }
 
 fn is_auth(text: &str) -> bool {
-    matches!(text, texts::INVALID_TOKEN | texts::NO_USER | texts::OLD_REVISION | texts::OLD_HEADER)
+    matches!(
+        text,
+        rpc_errors::INVALID_TOKEN
+            | rpc_errors::NO_USER
+            | rpc_errors::OLD_REVISION
+            | rpc_errors::OLD_HEADER
+    )
 }
 
 /// A reason as a status: bare, or with a whole status in text form around it.
 fn status_of(reason: &str) -> Status {
-    let text = texts::description(reason);
+    let text = rpc_errors::description(reason);
     let named = reason
         .split_once("code = ")
         .and_then(|(_, rest)| Code::from_name(rest.split(' ').next().unwrap_or_default()));
-    let code = texts::known(text).map(|known| known.code).or(named);
+    let code = rpc_errors::known(text).map(|known| known.code).or(named);
     Status::new(code.unwrap_or(Code::FailedPrecondition), text)
 }
 

@@ -25,7 +25,7 @@ use std::time::{Duration, Instant};
 
 use serde::Deserialize;
 
-use super::super::cobra::Inherited;
+use crate::cmd::compat::cobra::Inherited;
 
 /// A file larger than this was not written for us.
 const MOST: u64 = 1 << 20;

@@ -6,8 +6,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 
-use super::context::{Context, Session, Setup, complain};
 use super::failure::Failure;
+use super::session::{Context, Session, Setup, complain};
 use crate::client::{self, Client, Session as Lease};
 use crate::cmd::output::Show;
 use crate::cmd::{Exit, Voice};

@@ -2,11 +2,11 @@
 
 use bytes::Bytes;
 
-use super::context::Session;
 use super::failure::Failure;
+use super::session::Session;
 use crate::client::Client;
 use crate::cmd::Exit;
-use crate::cmd::go_flags::quoted;
+use crate::cmd::compat::go_flags::quoted;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;

@@ -5,9 +5,9 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::{Command, ExitStatus, Stdio};
 use std::{fmt, io};
 
-use super::super::go_flags::quoted;
-use super::context::go_error;
+use super::session::go_error;
 use crate::client::aside;
+use crate::cmd::compat::go_flags::quoted;
 
 /// How a command ended, if not well.
 #[derive(Debug)]

@@ -2,8 +2,8 @@
 
 use std::ffi::OsString;
 
-use super::super::cobra::BEYOND;
-use super::super::go_flags::GoDuration;
+use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::go_flags::GoDuration;
 
 /// How to reach the cluster, as whom, and how to print.
 #[derive(Debug, Clone, clap::Args)]

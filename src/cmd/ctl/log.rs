@@ -6,9 +6,9 @@ use std::io::{self, Write};
 use std::time::SystemTime;
 
 use super::super::config;
-use super::super::go_log::log_date;
 use super::super::output::json::Object;
-use super::super::zap;
+use crate::cmd::compat::go_log::log_date;
+use crate::cmd::compat::zap;
 
 /// One line: `level`, `ts`, `logger` if it has a name, `caller`, `msg`, the fields, `stacktrace` for
 /// what is an error or worse.
@@ -58,7 +58,7 @@ pub(super) fn client_warns() -> bool {
 pub(super) fn check_client_level() {
     if client_level().is_none() {
         let date = log_date(SystemTime::now());
-        super::context::complain(&format!(
+        super::session::complain(&format!(
             "{date} Invalid value for environment variable '{CLIENT_LEVEL}'. Using default level: 'info'\n"
         ));
     }

@@ -6,61 +6,34 @@
 //! A command checks its own arguments first, then asks the context for a client: only then are the
 //! environment read and endpoints called, as etcdctl does it.
 
-mod alarm;
 mod args;
-mod auth;
-mod bench;
-mod check;
-mod cluster_context;
-mod compaction;
-mod compare;
-pub(super) mod completion;
+mod cli;
+pub(crate) mod commands;
 mod conditional;
-mod context;
-mod defrag;
-mod defrag_safely;
-mod del;
-mod diff;
-mod downgrade;
-mod elect;
-mod endpoint;
 mod exec;
 mod failure;
-mod get;
-mod get_pages;
 mod globals;
-mod history;
-mod key_tree;
-mod lease;
 mod load;
-mod lock;
-mod locks;
 mod log;
-mod member;
-mod mirror;
-mod move_leader;
+pub(crate) mod parse;
 mod password;
-mod put;
-mod role;
-mod snapshot;
-mod split;
-mod tree;
-mod txn;
-mod txn_file;
-mod user;
-mod watch;
-mod watch_args;
+mod session;
 
 use std::ffi::OsString;
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use super::cobra::{self, Said};
+use super::compat::cobra::{self, Said};
 use super::{Exit, Voice};
-use context::Context;
+use cli::Command;
+pub use cli::{Ctl, STYLE};
+use commands::{
+    alarm, auth, bench, check, compaction, completion, context, defrag, del, downgrade, elect,
+    endpoint, get, history, lease, lock, make_mirror, member, move_leader, put, role, snapshot,
+    tree, txn, user, watch,
+};
 use failure::Failure;
-use tree::Command;
-pub use tree::{Ctl, STYLE};
+use session::Context;
 
 /// The release of etcdctl that is stood in for, and its API.
 const ETCD_VERSION: &str = "3.7.1";
@@ -92,7 +65,7 @@ fn run(words: &[OsString], voice: Voice) -> Exit {
         Err(Failure::Quiet(exit)) => exit,
         Err(Failure::Stdout(error)) => unwritable(&error),
         Err(Failure::Said { exit, text }) => {
-            context::complain(&format!("Error: {text}\n"));
+            session::complain(&format!("Error: {text}\n"));
             exit
         }
     }
@@ -119,10 +92,10 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
         Command::Downgrade(args) => downgrade::run(&args.command, context),
         Command::Lock(args) => lock::run(args, context),
         Command::Elect(args) => elect::run(args, context),
-        Command::MakeMirror(args) => mirror::run(args, context),
-        Command::Tree(args) => key_tree::run(args, context),
+        Command::MakeMirror(args) => make_mirror::run(args, context),
+        Command::Tree(args) => tree::run(args, context),
         Command::History(args) => history::run(args, context),
-        Command::Context(args) => cluster_context::run(&args.command, context),
+        Command::Context(args) => context::run(&args.command, context),
         Command::Check(args) => check::run(&args.command, context),
         Command::Bench(args) => bench::run(&args.command, context),
         Command::Version(_) => Ok(version(context.voice, &mut context.out)?),
@@ -136,7 +109,7 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
 /// Prints help or an error of the command line.
 pub(super) fn say(said: &Said) -> Exit {
     let written = io::stdout().write_all(said.stdout.as_bytes());
-    context::complain(&said.stderr);
+    session::complain(&said.stderr);
     match written {
         Ok(()) => said.exit,
         Err(error) => unwritable(&error),
@@ -148,7 +121,7 @@ pub(super) fn unwritable(error: &io::Error) -> Exit {
     if error.kind() == io::ErrorKind::BrokenPipe {
         return Exit::Status(128 + 13);
     }
-    context::complain(&format!("Error: writing to stdout: {error}\n"));
+    session::complain(&format!("Error: writing to stdout: {error}\n"));
     Exit::Error
 }
 

@@ -5,10 +5,10 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
+use super::cli::{CheckArgs, GetArgs, KeysArgs};
 use super::format::raw;
 use super::record::{json_bytes, json_name, json_number};
 use super::row::quoted;
-use super::tree::{CheckArgs, GetArgs, KeysArgs};
 use super::{Fail, Form, Job, Name, words};
 use crate::cmd::Output;
 use crate::cmd::number::hex;

@@ -7,11 +7,11 @@
 //! few lines makes them first, and prints them once they are known to be of one moment.
 
 mod bucket;
+mod cli;
 mod format;
 mod page;
 mod record;
 mod row;
-mod tree;
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -20,16 +20,16 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, SystemTime};
 
-use super::cobra::{self, Said};
-use super::go_flags::GoDuration;
-use super::go_log::log_date;
+use super::compat::cobra::{self, Said};
+use super::compat::go_flags::GoDuration;
+use super::compat::go_log::log_date;
 use super::quote::quote;
 use super::{Exit, Output, Progress, Voice};
 use crate::inspect::db::{BoltError, PageError};
 use crate::inspect::{DataDirError, OpenError, Opening, database_path, expect_database};
+pub use cli::DumpDb;
+use cli::{BBOLT, Bbolt, Command, DUMP_DB, EtcdDumpDb, Globals, OURS};
 use format::Format;
-pub use tree::DumpDb;
-use tree::{BBOLT, Bbolt, Command, DUMP_DB, EtcdDumpDb, Globals, OURS};
 
 /// The name that the tool was called by.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -215,8 +215,8 @@ fn job(name: Name, globals: &Globals, command: &Command) -> Result<Job, Fail> {
 fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), Fail> {
     let (_, arity) = command.shape();
     let wanted = match arity {
-        tree::Arity::AtLeast(want) if args.len() < want => "at least 1 argument".to_owned(),
-        tree::Arity::Exactly(want) if args.len() != want => format!("{want} arguments"),
+        cli::Arity::AtLeast(want) if args.len() < want => "at least 1 argument".to_owned(),
+        cli::Arity::Exactly(want) if args.len() != want => format!("{want} arguments"),
         _ => return Ok(()),
     };
     let got: Vec<_> = args.iter().map(|arg| arg.to_string_lossy()).collect();

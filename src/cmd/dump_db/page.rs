@@ -4,13 +4,14 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
+use super::cli::{PageArgs, PageItemArgs};
 use super::format::{Format, key};
 use super::record::{json_bytes, json_name, json_number};
 use super::row::quoted;
-use super::tree::{PageArgs, PageItemArgs};
 use super::{Fail, Form, Job, words};
+use crate::cmd::Output;
+use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
-use crate::cmd::{Output, go_flags};
 use crate::inspect::db::{
     Fault, Kind, Meta, Page, PageError, PageHeader, Pgid, Reader, each_page, reachable, read_page,
 };

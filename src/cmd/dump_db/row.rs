@@ -6,9 +6,9 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::sync::Mutex;
 
-use super::tree::IterateArgs;
+use super::cli::IterateArgs;
 use super::{Fail, Form, Job, record};
-use crate::cmd::go_flags;
+use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::{Output, quote::quote};
 use crate::inspect::db::{

@@ -16,9 +16,9 @@ use crate::cmd::{Exit, Voice};
 use crate::inspect::logs::{Content, Entry, Finding, Located, Log, Position, Report, Severity};
 
 use super::args::{Format, Options};
+use super::errors::Failure;
 use super::normal::{Notes, conf_state_json, entry_types};
 use super::row::{self, Shape, Types};
-use super::words::Failure;
 use super::{Folders, base, json, plain};
 
 /// What has become of an entry.

@@ -9,7 +9,8 @@ use std::path::PathBuf;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgAction, Parser, ValueEnum};
 
-use crate::cmd::{Exit, Voice, go_flags};
+use crate::cmd::compat::go_flags;
+use crate::cmd::{Exit, Voice};
 use crate::inspect::logs::{KeyFilter, Wanted};
 
 /// What entry types are shown if nobody says.
@@ -425,7 +426,7 @@ fn parse_go(name: &str, args: &[OsString]) -> Parsed {
     match go_rules(&mut options, rest) {
         Ok(()) => Parsed::Options(options),
         Err(complaint) => {
-            let stderr = super::words::fatal(&complaint);
+            let stderr = super::errors::fatal(&complaint);
             Parsed::Said { stdout: String::new(), stderr, exit: Exit::Error }
         }
     }

@@ -12,12 +12,12 @@ use std::process::{Child, ChildStderr, ChildStdin, ChildStdout, Command, ExitSta
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::{Builder, JoinHandle};
 
-use crate::cmd::go_flags;
+use crate::cmd::compat::go_flags;
 
 use crate::inspect::logs::{Entry, Log, Summary, each_entry};
 
+use super::errors::{Failure, go_error};
 use super::row::{self, Shape};
-use super::words::{Failure, go_error};
 
 pub(super) struct Decoder {
     child: Child,

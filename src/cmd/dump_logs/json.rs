@@ -20,9 +20,9 @@ use crate::pb::json::{base64, string, write};
 
 use super::all::State;
 use super::args::Options;
+use super::errors::Failure;
 use super::normal::{Notes, conf_state_json, entry_types, open};
 use super::row::{Shape, V2Request, method};
-use super::words::Failure;
 use super::{Folders, base, workers};
 
 pub(super) fn dump(

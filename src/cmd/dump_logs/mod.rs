@@ -11,11 +11,11 @@
 mod all;
 mod args;
 mod decoder;
+mod errors;
 mod json;
 mod normal;
 mod raw;
 mod row;
-mod words;
 
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
@@ -27,8 +27,8 @@ use crate::cmd::{Exit, Output, Progress, Voice};
 use crate::inspect::logs::Entry;
 use crate::inspect::{self, expect_data_dir};
 use args::{Format, Options, Parsed};
+use errors::Failure;
 use row::{Shape, Types};
-use words::Failure;
 
 /// Runs the tool with these arguments, its own name first. Results go to stdout.
 pub fn run(args: &[OsString]) -> Exit {

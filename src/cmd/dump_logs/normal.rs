@@ -4,8 +4,9 @@ use std::io::Write;
 use std::path::Path;
 use std::time::SystemTime;
 
-use crate::cmd::go_log::log_date;
-use crate::cmd::{Exit, Voice, go_flags};
+use crate::cmd::compat::go_flags;
+use crate::cmd::compat::go_log::log_date;
+use crate::cmd::{Exit, Voice};
 use crate::inspect::logs::{
     Entry, Fault, Finding, Found, Log, OpenError, Position, ReadAllError, Severity, Snap,
     SnapError, Start, Summary,
@@ -15,8 +16,8 @@ use crate::pb::raftpb::ConfState;
 
 use super::args::Options;
 use super::decoder::Decoder;
+use super::errors::{Failure, fatal, go_snap};
 use super::row::{self, Shape, Types};
-use super::words::{Failure, fatal, go_snap};
 use super::{Folders, voice_path, workers};
 
 /// A log opened at the start that was asked for, and read through once.

@@ -12,7 +12,7 @@ use crate::pb::fields::{
 use crate::pb::text;
 
 use super::args::Options;
-use super::words::{Failure, fatal, go_break, go_disk, go_error};
+use super::errors::{Failure, fatal, go_break, go_disk, go_error};
 use super::{Folders, base};
 
 pub(super) fn dump(

@@ -2,8 +2,8 @@
 
 use std::io::{self, Write};
 
-use super::super::go_flags::GoDuration;
 use super::{Format, Look, Show, fields, humanize, json, table};
+use crate::cmd::compat::go_flags::GoDuration;
 use crate::pb::etcdserverpb::{HashKvResponse, StatusResponse};
 
 const FORMATS: &[Format] = &[Format::Simple, Format::Json, Format::Fields, Format::Table];

@@ -12,6 +12,7 @@
 
 use crate::pb::base64;
 pub mod cluster;
+pub(crate) mod diff;
 pub mod endpoint;
 pub mod fields;
 pub mod json;

@@ -7,7 +7,7 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
 use super::flags::{FLAGS, Given, Use};
-use crate::cmd::go_flags::quoted;
+use crate::cmd::compat::go_flags::quoted;
 
 const PREFIX: &str = "ETCD_";
 

@@ -7,7 +7,7 @@ use serde_json::{Map, Number, Value};
 use serde_saphyr::{DuplicateKeyPolicy, Error};
 
 use super::flags::{FLAGS, Flag, Given, Kind, Use, flag};
-use crate::cmd::go_flags::quoted;
+use crate::cmd::compat::go_flags::quoted;
 
 /// Keys of blocks, and the flags that they stand for.
 const BLOCKS: [(&str, &[(&str, &str)]); 4] = [

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use crate::cmd::go_flags::{self, quoted};
+use crate::cmd::compat::go_flags::{self, quoted};
 use crate::maintain::PeerUrl;
 use crate::server::FEATURES;
 

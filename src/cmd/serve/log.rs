@@ -18,9 +18,9 @@ use tracing::field::{Field, Visit};
 use tracing::span;
 use tracing::{Event, Level, Metadata, Subscriber};
 
-use super::super::zap;
 use super::flags::Given;
 use super::process::go_words;
+use crate::cmd::compat::zap;
 
 /// How a line is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

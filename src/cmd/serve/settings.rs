@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde_json::error::Category;
 
 use super::flags::{self, Given, Kind, Use};
-use crate::cmd::go_flags::{self, GoDuration, quoted};
+use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
 use crate::maintain::InitialCluster;
 use crate::server::grpc::Limits;
 use crate::server::{

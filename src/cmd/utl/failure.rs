@@ -3,10 +3,10 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::super::go_flags::quoted;
 use super::super::output::ShowError;
 use super::super::{Exit, Voice};
 use super::verify::PRINTED;
+use crate::cmd::compat::go_flags::quoted;
 use crate::inspect::verify::VerifyError;
 use crate::inspect::{
     DataDirError, DiskError, HistoryError, OpenError, OutOfRange, RowFault, StatusError,

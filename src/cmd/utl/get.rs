@@ -10,10 +10,10 @@ use std::path::{Path, PathBuf};
 
 use prost::Message;
 
-use super::super::cobra;
 use super::super::output::legible;
 use super::super::output::{Format, Look, Show, ShowError, WITH_FIELDS, fields, json, kv};
 use super::{Context, Failure, stat, tell};
+use crate::cmd::compat::cobra;
 use crate::inspect::{self, Between, Found, GetRequest, HistoryError, Keys, Order, SortBy};
 use crate::pb::etcdserverpb::{RangeResponse, ResponseHeader};
 use crate::pb::mvccpb::KeyValue;

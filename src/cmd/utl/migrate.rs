@@ -8,9 +8,9 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::super::cobra;
-use super::super::go_flags::{int, quoted};
 use super::{Context, Failure, Voice, data_dir};
+use crate::cmd::compat::cobra;
+use crate::cmd::compat::go_flags::{int, quoted};
 use crate::maintain::{self, MigrateError, OLDEST, OnDisk, Plan, Storage, Version};
 
 #[derive(Debug, clap::Args)]

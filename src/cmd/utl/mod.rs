@@ -5,12 +5,14 @@
 //! ```
 //! etcdutl checks in an order of its own, command by command; each file says which.
 
+mod analysis;
 mod defrag;
 mod failure;
 mod get;
 mod hashkv;
 mod members;
 mod migrate;
+mod recovery;
 mod restore;
 mod snapshot;
 mod verify;
@@ -22,9 +24,10 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use super::cobra::{self, Here, Style, Tree};
-use super::ctl::{completion, say, unwritable};
-use super::go_flags::GoDuration;
+use super::compat::cobra::{self, Here, Style, Tree};
+use super::compat::go_flags::GoDuration;
+use super::ctl::commands::completion;
+use super::ctl::{say, unwritable};
 use super::output::{Format, Look, Show, legible};
 use super::{Exit, Output, Voice};
 use crate::inspect::{self, DataDir, Opening};
@@ -97,6 +100,10 @@ enum Command {
         next_help_heading = cobra::BEYOND
     )]
     Get(get::GetArgs),
+    #[command(flatten)]
+    Analysis(analysis::Command),
+    #[command(flatten)]
+    Recovery(recovery::Command),
     /// Prints the version of etcdutl
     #[command(override_usage = "version")]
     Version(Ignored),
@@ -203,6 +210,8 @@ fn run(words: &[OsString], voice: Voice) -> Exit {
         Command::Get(args) => get::run(&args, &mut context).map(|()| Exit::Success),
         Command::Members(args) => members::run(&args, &mut context),
         Command::Verify(args) => verify::run(&args, &mut context),
+        Command::Analysis(command) => analysis::run(&command, &mut context),
+        Command::Recovery(command) => recovery::run(&command, &mut context),
         Command::Version(_) => version(&mut context).map(|()| Exit::Success).map_err(Failure::from),
         Command::Completion(args) => {
             completion::script(&args.args, &STYLE, voice, &mut context.out)

@@ -12,8 +12,8 @@ use std::time::Duration;
 
 use clap::ValueHint::DirPath;
 
-use super::super::cobra::BEYOND;
 use super::{Context, Failure, Voice};
+use crate::cmd::compat::cobra::BEYOND;
 use crate::inspect;
 use crate::maintain::{
     ClusterError, InitialCluster, OnDisk, PeerUrl, Release, Resolver, Restore, Restored,

@@ -9,8 +9,9 @@ use std::io::{self, Write};
 use std::path::PathBuf;
 
 use super::super::output::{Format, Look, Show, json, legible};
-use super::super::{Exit, Progress, cobra};
 use super::{Context, Failure};
+use crate::cmd::compat::cobra;
+use crate::cmd::{Exit, Progress};
 use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity, verify};
 
 #[derive(Debug, clap::Args)]

@@ -3,9 +3,9 @@
 //! CRC-32C over each bucket's name and then the key and value of each of its rows, in order; what
 //! differs between healthy members is left out. The cores sum leaves apart, and the sums are joined.
 
-use super::super::leaves::{Leaves, in_ranges};
 use super::buckets;
 use crate::bolt::{self, Tx};
+use crate::inspect::keyspace::leaves::{Leaves, in_ranges};
 use crate::mvcc::Checksum;
 use crate::schema::Bucket as Known;
 

@@ -11,8 +11,8 @@
 use std::ops::Range;
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
-use super::super::leaves::{bucket_in, out_of_order};
 use crate::bolt::{self, Bucket, Entry, Parts, Pgid, Root, Tx};
+use crate::inspect::keyspace::leaves::{bucket_in, out_of_order};
 
 /// A row as the sink's text is made of.
 pub type Row<'r> = Entry<'r>;

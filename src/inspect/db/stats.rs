@@ -2,8 +2,8 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use super::super::leaves::{Leaves, in_ranges};
 use crate::bolt::{Bucket, Error, Fault, Page, Pgid, Root, Tx};
+use crate::inspect::keyspace::leaves::{Leaves, in_ranges};
 
 /// Figures of one bucket or of several.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

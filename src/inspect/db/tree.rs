@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-use super::super::leaves::{Leaves, absent, bucket_in};
 use crate::bolt::{Bucket, Error, Tx};
+use crate::inspect::keyspace::leaves::{Leaves, absent, bucket_in};
 
 /// A bucket with those inside it.
 #[derive(Debug, Clone, PartialEq, Eq)]

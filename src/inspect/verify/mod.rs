@@ -9,11 +9,11 @@
 //! ```
 //! A database is read before its log: beside a running server the log is then never behind.
 
-mod against;
+mod cross_check;
 mod database;
 mod history;
-mod lone;
 mod rows;
+mod single_file;
 mod voters;
 
 use std::fmt;
@@ -297,11 +297,11 @@ pub fn verify(
     };
     match kind {
         Kind::Segment => {
-            report.log = lone::segment(path, &mut report.findings)?;
+            report.log = single_file::segment(path, &mut report.findings)?;
             return Ok(report);
         }
         Kind::Snap => {
-            lone::snap(path, &mut report.findings)?;
+            single_file::snap(path, &mut report.findings)?;
             return Ok(report);
         }
         Kind::DataDir | Kind::Database | Kind::Snapshot => {}
@@ -333,7 +333,7 @@ pub fn verify(
             }
             // Of a directory the rest is looked at all the same.
             (Err(error), Some(_)) if error.is_of_the_disk() => {
-                report.findings.push(against::not_read(&file, &error));
+                report.findings.push(cross_check::not_read(&file, &error));
             }
             (Err(error), _) => return Err(error),
         }
@@ -362,7 +362,7 @@ pub fn verify(
     }
     if let Some(directory) = &directory {
         let facts = report.database.as_ref();
-        report.log = against::check(directory, facts, report.live, &mut report.findings);
+        report.log = cross_check::check(directory, facts, report.live, &mut report.findings);
     }
     Ok(report)
 }

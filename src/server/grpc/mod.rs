@@ -19,26 +19,13 @@
 //! As grpc-go 1.82, which etcd 3.7 is built on, in codes and texts. Unlike it, a call that breaks
 //! off or outlives its deadline is dropped where it waits: a handler is cancelled at any `await`.
 
-pub(super) mod auth;
-mod authority;
-mod body;
-mod call;
-pub(super) mod cluster;
-mod frame;
-pub(super) mod health;
-mod held;
-pub(super) mod kv;
-pub(super) mod lease;
-pub(super) mod maintenance;
-mod serve;
-mod stream;
-mod table;
-pub(super) mod watch;
+pub(crate) mod services;
+pub(crate) mod transport;
 
-pub use body::Body;
-pub use call::Call;
-pub use frame::{Encoded, Reply};
-pub use held::Answers;
-pub use serve::{Limits, Served, Stop, connection};
-pub use stream::{Gone, Incoming, Outgoing};
-pub use table::{Admit, Ended, Table};
+pub use transport::body::Body;
+pub use transport::call::Call;
+pub use transport::coalesce::Answers;
+pub use transport::connection::{Limits, Served, Stop, connection};
+pub use transport::frame::{Encoded, Reply};
+pub use transport::router::{Admit, Ended, Table};
+pub use transport::stream::{Gone, Incoming, Outgoing};

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::Count;
-use crate::server::propose::{Checked, ClusterChange};
+use crate::server::write::propose::{Checked, ClusterChange};
 use crate::store::Durations;
 
 /// As etcd names them.

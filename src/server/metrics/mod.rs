@@ -23,7 +23,7 @@ pub(super) use calls::Calls;
 pub use calls::Traffic;
 pub(super) use render::{CONTENT_TYPE, render, variables};
 
-use super::propose::Checked;
+use super::write::propose::Checked;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest, TxnResponse};

@@ -6,7 +6,6 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use super::super::http::VERSION;
 use super::super::node::Node;
 use super::calls::{BOUNDS, CODES, Kind, METHODS, Sums};
 use super::process::Process;
@@ -14,6 +13,7 @@ use super::text::{SECOND, Text};
 use crate::client::Code;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::schema::Bucket;
+use crate::server::net::http::VERSION;
 use crate::store::Durations;
 
 /// The content type that Prometheus' Go library gives this form.

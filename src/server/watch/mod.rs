@@ -14,6 +14,7 @@
 //! watchers keep the revision to go on from.
 
 mod catch_up;
+pub(crate) mod driver;
 mod event;
 mod hub;
 mod interval;

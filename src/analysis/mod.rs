@@ -1,0 +1,1 @@
+//! Analyses shared by the online and offline commands.

@@ -1,0 +1,6 @@
+//! Sessions, locks, elections and software transactional memory.
+
+pub(crate) mod election;
+pub(crate) mod mutex;
+pub(crate) mod session;
+pub(crate) mod stm;

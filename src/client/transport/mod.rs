@@ -1,0 +1,11 @@
+//! Connections to one endpoint: dialing, TLS and HTTP/2.
+
+pub(crate) mod blocking;
+pub(crate) mod channel;
+pub(crate) mod conn;
+pub(crate) mod dial;
+pub(crate) mod endpoint;
+pub(crate) mod frame;
+pub(crate) mod incoming;
+pub(crate) mod pinned;
+pub(crate) mod tls;

@@ -1,0 +1,1 @@
+//! Flags and output shared by the analysis commands.

@@ -1,0 +1,32 @@
+//! The commands of `ekctl`, one module per command.
+
+pub(crate) mod alarm;
+pub(crate) mod auth;
+pub(crate) mod bench;
+pub(crate) mod check;
+pub(crate) mod compaction;
+pub(crate) mod completion;
+pub(crate) mod context;
+pub(crate) mod defrag;
+pub(crate) mod del;
+pub(crate) mod doctor;
+pub(crate) mod downgrade;
+pub(crate) mod elect;
+pub(crate) mod endpoint;
+pub(crate) mod export;
+pub(crate) mod get;
+pub(crate) mod history;
+pub(crate) mod import;
+pub(crate) mod lease;
+pub(crate) mod lock;
+pub(crate) mod make_mirror;
+pub(crate) mod member;
+pub(crate) mod move_leader;
+pub(crate) mod put;
+pub(crate) mod role;
+pub(crate) mod snapshot;
+pub(crate) mod top;
+pub(crate) mod tree;
+pub(crate) mod txn;
+pub(crate) mod user;
+pub(crate) mod watch;

@@ -1,0 +1,6 @@
+//! Parsers for transaction and watch input.
+
+pub(crate) mod compare;
+pub(crate) mod split;
+pub(crate) mod txn_file;
+pub(crate) mod watch_args;

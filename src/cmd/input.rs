@@ -1,0 +1,1 @@
+//! Flags and progress for packed inputs.

@@ -1,0 +1,1 @@
+//! Detects and unpacks compressed and archived inputs.

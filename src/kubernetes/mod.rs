@@ -1,0 +1,1 @@
+//! Decodes the objects that Kubernetes stores in etcd.

@@ -1,0 +1,6 @@
+//! Startup: creates a data directory, or recovers one by replaying its WAL.
+
+pub(crate) mod create;
+pub(crate) mod from_backup;
+pub(crate) mod recover;
+pub(crate) mod start;

@@ -1,0 +1,1 @@
+//! A server that runs inside a Rust program.

@@ -1,0 +1,10 @@
+//! The gRPC protocol over hyper: routing, framing and streams.
+
+pub(crate) mod authority;
+pub(crate) mod body;
+pub(crate) mod call;
+pub(crate) mod coalesce;
+pub(crate) mod connection;
+pub(crate) mod frame;
+pub(crate) mod router;
+pub(crate) mod stream;

@@ -1,0 +1,1 @@
+//! TLS configuration and certificate verification for the client and the server.

@@ -1,0 +1,1 @@
+//! Tests of the `ekctl` commands that operate on a whole cluster.

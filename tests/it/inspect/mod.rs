@@ -1,0 +1,6 @@
+//! Tests of the offline readers.
+
+pub(crate) mod open;
+pub(crate) mod rejected_membership;
+pub(crate) mod verify;
+pub(crate) mod verify_log;

@@ -1,0 +1,10 @@
+//! Helpers shared by the integration tests.
+
+pub(crate) mod bolt_builder;
+pub(crate) mod fake_server;
+pub(crate) mod faulty_fs;
+pub(crate) mod fuzz_targets;
+pub(crate) mod linearizability;
+pub(crate) mod proxy;
+pub(crate) mod random_requests;
+pub(crate) mod wire;
