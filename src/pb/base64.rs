@@ -1,59 +1,27 @@
-//! Base64 with the standard alphabet and padding, as Go writes bytes in json.
+//! Base64 with the standard alphabet and padding, which Go uses for bytes in JSON.
 
 use std::io::{self, Write};
 
-const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+use base64::engine::general_purpose::{GeneralPurpose, PAD};
+use base64::{Engine as _, alphabet};
 
-/// Writes `bytes` encoded, by chunks: nothing of their size is allocated.
+/// Go's decoder ignores the unused bits of the last symbol.
+const ENGINE: GeneralPurpose =
+    GeneralPurpose::new(&alphabet::STANDARD, PAD.with_decode_allow_trailing_bits(true));
+
+/// Encodes `bytes` to `out` without allocating.
 pub fn write(out: &mut dyn Write, bytes: &[u8]) -> io::Result<()> {
-    let mut text = [0u8; 1024];
-    for chunk in bytes.chunks(768) {
-        let mut end = 0;
-        for group in chunk.chunks(3) {
-            let value = group.iter().fold(0u32, |value, byte| value << 8 | u32::from(*byte));
-            let value = value << (8 * (3 - group.len()));
-            for place in 0..4 {
-                let six = (value >> (18 - 6 * place)) & 63;
-                text[end] = if place > group.len() { b'=' } else { ALPHABET[six as usize] };
-                end += 1;
-            }
-        }
-        out.write_all(&text[..end])?;
+    let mut text = [0; 1024];
+    for chunk in bytes.chunks(text.len() / 4 * 3) {
+        let length = ENGINE.encode_slice(chunk, &mut text).map_err(io::Error::other)?;
+        out.write_all(&text[..length])?;
     }
     Ok(())
 }
 
-/// The bytes that `text` stands for; none if it is no base64 of this kind.
+/// Decodes `text`. Returns `None` if it is not valid base64.
 pub fn decode(text: &str) -> Option<Vec<u8>> {
-    let text = text.as_bytes();
-    if !text.len().is_multiple_of(4) {
-        return None;
-    }
-    let mut bytes = Vec::with_capacity(text.len() / 4 * 3);
-    let padding = text.iter().rev().take_while(|byte| **byte == b'=').count();
-    if padding > 2 {
-        return None;
-    }
-    let (digits, _) = text.split_at(text.len() - padding);
-    for group in digits.chunks(4) {
-        let mut value = 0u32;
-        for &digit in group {
-            let six = match digit {
-                b'A'..=b'Z' => digit - b'A',
-                b'a'..=b'z' => digit - b'a' + 26,
-                b'0'..=b'9' => digit - b'0' + 52,
-                b'+' => 62,
-                b'/' => 63,
-                _ => return None,
-            };
-            value = value << 6 | u32::from(six);
-        }
-        let missing = 4 - group.len();
-        value <<= 6 * missing;
-        let [_, a, b, c] = value.to_be_bytes();
-        bytes.extend_from_slice(&[a, b, c][..3 - missing]);
-    }
-    Some(bytes)
+    ENGINE.decode(text).ok()
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use crate::client::{self, Cause, Code, Outcome};
 
 /// The end of a command that did not go well.
 #[derive(Debug)]
-pub(super) enum Failure {
+pub(crate) enum Failure {
     /// `Error: <text>`.
     Said { exit: Exit, text: String },
     /// All is said already.

@@ -44,7 +44,7 @@ const PREFIX: &str = "ETCDCTL";
 
 /// A command's surroundings.
 #[derive(Debug)]
-pub(super) struct Context {
+pub(crate) struct Context {
     pub(super) voice: Voice,
     pub(super) out: Output,
     /// Every word behind the program's name, as it was typed.
@@ -59,7 +59,7 @@ pub(super) struct Context {
 
 /// Flags and environment together.
 #[derive(Debug, Clone)]
-pub(super) struct Setup {
+pub(crate) struct Setup {
     pub(super) voice: Voice,
     pub(super) globals: Globals,
     /// The inherited flags, those set by variables among them.
@@ -71,7 +71,7 @@ pub(super) struct Setup {
 
 /// A client, and the runtime that its calls need.
 #[derive(Debug)]
-pub(super) struct Session {
+pub(crate) struct Session {
     pub(super) voice: Voice,
     pub(super) look: Look,
     pub(super) globals: Globals,

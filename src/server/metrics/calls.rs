@@ -114,7 +114,7 @@ const VERSIONS: usize = 32;
 
 /// Counted by one runtime; read by whoever renders.
 #[derive(Debug)]
-pub(in super::super) struct Calls {
+pub(crate) struct Calls {
     methods: Vec<Method>,
     received: Count,
     sent: Count,

@@ -6,11 +6,9 @@ use std::path::{Path, PathBuf};
 
 use assert_cmd::Command;
 
-const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
+use crate::support::fixtures::read_fixture;
 
-fn fixture(name: &str) -> Vec<u8> {
-    fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name)).unwrap()
-}
+const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 
 fn varint(out: &mut Vec<u8>, mut value: u64) {
     while value >= 0x80 {
@@ -133,15 +131,15 @@ impl Case {
 #[test]
 fn logs_of_every_version_are_printed_as_3_6_prints_them() {
     for name in ["3.4.23-auth", "3.5.1-auth", "3.6.14-auth", "3.7.1-auth", "3.5.1-members"] {
-        let case = Case::of(&fixture(&format!("wal/{name}.wal")));
-        let want = String::from_utf8(fixture(&format!("logs/{name}.txt"))).unwrap();
+        let case = Case::of(&read_fixture(&format!("wal/{name}.wal")));
+        let want = String::from_utf8(read_fixture(&format!("logs/{name}.txt"))).unwrap();
         for result in [case.original(&["data"]), case.ours(&["data"])] {
             assert_eq!(result, (0, want.clone(), String::new()), "{name}");
         }
         assert_eq!(case.ours(&["--no-mmap", "data/member"]).1, want);
     }
-    let case = Case::of(&fixture("wal/3.5.1-members.wal"));
-    let want = String::from_utf8(fixture("logs/3.5.1-members-raw.txt")).unwrap();
+    let case = Case::of(&read_fixture("wal/3.5.1-members.wal"));
+    let want = String::from_utf8(read_fixture("logs/3.5.1-members-raw.txt")).unwrap();
     assert_eq!(case.original(&["-raw", "data"]), (0, want.clone(), String::new()));
     assert_eq!(case.ours(&["data", "-raw=true"]), (0, want, String::new()));
 }
@@ -149,7 +147,7 @@ fn logs_of_every_version_are_printed_as_3_6_prints_them() {
 /// Each line was seen from 3.6.14 for the same arguments.
 #[test]
 fn the_originals_words_under_its_name() {
-    let case = Case::of(&fixture("wal/3.6.14-auth.wal"));
+    let case = Case::of(&read_fixture("wal/3.6.14-auth.wal"));
     for (args, code, stdout, stderr) in [
         (&[][..], 1, "", "Must provide data-dir argument (got [])\n"),
         (&["--", "a", "b"], 1, "", "Must provide data-dir argument (got [a b])\n"),
@@ -218,7 +216,7 @@ fn the_originals_words_under_its_name() {
 
 #[test]
 fn a_flipped_byte_stops_the_table_and_not_the_list_of_all_records() {
-    let mut segment = fixture("wal/3.6.14-auth.wal");
+    let mut segment = read_fixture("wal/3.6.14-auth.wal");
     let at = segment.len() - 600;
     segment[at] ^= 0x20;
     let case = Case::of(&segment);
@@ -237,7 +235,7 @@ fn a_flipped_byte_stops_the_table_and_not_the_list_of_all_records() {
 
 #[test]
 fn filters_leave_what_was_asked_for() {
-    let case = Case::of(&fixture("wal/3.5.1-members.wal"));
+    let case = Case::of(&read_fixture("wal/3.5.1-members.wal"));
     let rows = |args: &[&str]| {
         let (code, stdout, stderr) = case.ours(&[args, &["--all", "data"]].concat());
         assert_eq!((code, stderr.as_str()), (0, ""), "{args:?}");
@@ -255,7 +253,7 @@ fn filters_leave_what_was_asked_for() {
 
 #[test]
 fn json_has_an_object_a_line() {
-    let case = Case::of(&fixture("wal/3.7.1-auth.wal"));
+    let case = Case::of(&read_fixture("wal/3.7.1-auth.wal"));
     for args in [&["-w", "json", "data"][..], &["--all", "-w", "json", "data"]] {
         let (code, stdout, stderr) = case.ours(args);
         assert_eq!((code, stderr.as_str()), (0, ""));
@@ -271,7 +269,7 @@ fn json_has_an_object_a_line() {
 
 #[test]
 fn a_decoder_answers_line_by_line() {
-    let case = Case::of(&fixture("wal/3.5.1-auth.wal"));
+    let case = Case::of(&read_fixture("wal/3.5.1-auth.wal"));
     let script = case.path("decode");
     let run = |body: &str| {
         fs::write(&script, body).unwrap();
@@ -300,7 +298,7 @@ fn a_decoder_answers_line_by_line() {
 
 #[test]
 fn nothing_in_the_data_directory_changes() {
-    let case = Case::of(&fixture("wal/3.6.14-auth.wal"));
+    let case = Case::of(&read_fixture("wal/3.6.14-auth.wal"));
     let snap = case.path("data/member/snap");
     fs::write(snap.join("0000000000000002-0000000000000050.snap"), b"no snapshot").unwrap();
     fs::write(snap.join("db.tmp.1"), b"scratch").unwrap();
@@ -379,12 +377,12 @@ fn a_start_index_asks_for_no_term() {
 
 /// A copy of a data directory of 3.6 with a `.snap` of index 714 and entries up to 718.
 fn snapped() -> Case {
-    let case = Case::of(&fixture(&format!("data-3.6/member/wal/{SEGMENT}")));
+    let case = Case::of(&read_fixture(&format!("data-3.6/member/wal/{SEGMENT}")));
     for name in ["0000000000000002-0000000000000297.snap", "0000000000000002-00000000000002ca.snap"]
     {
         fs::write(
             case.path("data/member/snap").join(name),
-            fixture(&format!("data-3.6/member/snap/{name}")),
+            read_fixture(&format!("data-3.6/member/snap/{name}")),
         )
         .unwrap();
     }
@@ -554,7 +552,7 @@ fn a_row_stands_there_before_its_answer() {
 
 #[test]
 fn a_reader_that_has_gone_ends_it_as_the_signal_would() {
-    let case = Case::of(&fixture("wal/3.6.14-auth.wal"));
+    let case = Case::of(&read_fixture("wal/3.6.14-auth.wal"));
     for program in [PathBuf::from(env!("CARGO_BIN_EXE_ek-dump-logs")), case.path("etcd-dump-logs")]
     {
         let (reader, writer) = std::io::pipe().unwrap();

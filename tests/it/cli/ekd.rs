@@ -14,7 +14,8 @@ use rustix::process::{Pid, Signal, kill_process};
 use sha2::{Digest as _, Sha256};
 
 use crate::cli::ctl::terminal::terminal;
-use crate::live::client::{free_ports, tool};
+use crate::live::client::free_ports;
+use crate::support::etcd;
 
 /// A program in a folder, whose environment does not say how a server is to be.
 pub(crate) fn within(folder: &Path, program: &Path) -> Command {
@@ -856,9 +857,10 @@ fn one_that_waits_for_its_directory_hears_a_signal() {
 
 /// They send a URL, or the path of a socket, as `:authority`.
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn a_live_old_etcdctl_is_understood() {
     for version in ["3.4", "3.5.1"] {
-        let Some(ctl) = tool(version, "etcdctl") else { continue };
+        let ctl = etcd::binary(version, "etcdctl");
         let folder = tempfile::tempdir().unwrap();
         let tcp = format!("http://127.0.0.1:{}", free_ports(1)[0]);
         let socket = format!("unix://{}/s", folder.path().display());

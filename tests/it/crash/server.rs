@@ -309,7 +309,7 @@ fn a_crash_at_each_operation_of_a_life_is_survived() {
 
 #[test]
 #[ignore = "minutes"]
-fn a_crash_at_each_operation_of_many_lives_is_survived() {
+fn manual_a_crash_at_each_operation_of_many_lives_is_survived() {
     each_seed(full_lives().take(60), each_operation_of_a_life);
 }
 

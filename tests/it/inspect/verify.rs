@@ -7,10 +7,7 @@ use etcdkit::inspect::verify::{As, Kind, Report, Severity, verify};
 use etcdkit::pb::write::Release;
 
 use crate::server::recover::{db_of, served, set, small};
-
-fn fixture(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name)
-}
+use crate::support::fixtures::fixture;
 
 fn ask(path: &Path) -> Report {
     verify(path, None, None, &Default::default()).unwrap()

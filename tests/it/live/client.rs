@@ -1,5 +1,4 @@
 //! The client against real etcd: `ETCDKIT_LIVE=<folder with a folder of binaries per version>`.
-//! Skipped with a note when it is not set.
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -14,33 +13,8 @@ use etcdkit::client::{
 };
 use etcdkit::pb::etcdserverpb::*;
 
+use crate::support::etcd;
 use crate::support::proxy::Proxy;
-
-/// The etcd of a version.
-pub(crate) fn live(version: &str) -> Option<PathBuf> {
-    tool(version, "etcd")
-}
-
-/// Another of its programs.
-#[expect(clippy::print_stderr, reason = "a test that did nothing says so")]
-pub(crate) fn tool(version: &str, name: &str) -> Option<PathBuf> {
-    let Some(folder) = std::env::var_os("ETCDKIT_LIVE") else {
-        eprintln!("skipped: ETCDKIT_LIVE is not set");
-        return None;
-    };
-    let binary = Path::new(&folder).join(version).join(name);
-    if !binary.exists() {
-        eprintln!("skipped: no {}", binary.display());
-        return None;
-    }
-    Some(binary)
-}
-
-/// The newest etcd that is there.
-pub(crate) fn newest() -> Option<PathBuf> {
-    let mut found = ["3.7.1", "3.6.14", "3.5.1"].into_iter().filter_map(live);
-    found.next()
-}
 
 pub(crate) fn free_ports(count: usize) -> Vec<u16> {
     let held: Vec<_> = (0..count).map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
@@ -223,9 +197,9 @@ fn put(key: &str, value: &str) -> PutRequest {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn every_version_answers() {
-    for version in ["3.4", "3.5.1", "3.6.14", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 1, &[]);
         cluster.ready().await;
         let client = cluster.client().within(Duration::from_secs(5));
@@ -281,9 +255,9 @@ fn numbers(range: std::ops::RangeInclusive<u32>) -> Vec<String> {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_watch_sees_every_put_once_while_members_come_and_go() {
-    for version in ["3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         let client = cluster.client().within(Duration::from_secs(20)).require_leader(true);
@@ -320,8 +294,9 @@ async fn a_watch_sees_every_put_once_while_members_come_and_go() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn history_that_is_gone_is_reported_with_the_gap() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     let client = cluster.client().within(Duration::from_secs(20));
@@ -352,9 +327,10 @@ impl Drop for Running {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
     const MANY: u32 = 300;
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     let port = free_ports(1)[0];
@@ -390,8 +366,9 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_lease_is_kept_over_the_loss_of_a_member_and_its_end_is_told() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 3, &[]);
     cluster.ready().await;
     let client = cluster.client().within(Duration::from_secs(10));
@@ -473,9 +450,9 @@ async fn puts_and_reads_through(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn one_member_of_three_is_killed_or_frozen() {
-    for version in ["3.6.14", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+#[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
+async fn manual_one_member_of_three_is_killed_or_frozen() {
+    for (_, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         let counts = puts_and_reads_through(&mut cluster, "killed", async |cluster| {
@@ -498,8 +475,9 @@ async fn one_member_of_three_is_killed_or_frozen() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn with_two_of_three_killed_only_serializable_reads_are_answered() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 3, &[]);
     cluster.ready().await;
     cluster.kill(0);
@@ -525,9 +503,10 @@ fn etcdctl(binary: &Path, cluster: &Cluster, arguments: &[&str]) -> Command {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_lock_excludes_and_alternates_with_etcdctl_s() {
     use std::io::Read;
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     let client = cluster.client().within(Duration::from_secs(20));
@@ -568,8 +547,9 @@ async fn a_lock_excludes_and_alternates_with_etcdctl_s() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn an_election_alternates_with_etcdctl_s_and_is_observed() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     let client = cluster.client().within(Duration::from_secs(20));
@@ -598,8 +578,9 @@ async fn an_election_alternates_with_etcdctl_s_and_is_observed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn transactions_of_memory_lose_no_update() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     let client = cluster.client().within(Duration::from_secs(20));
@@ -648,8 +629,9 @@ async fn transactions_of_memory_lose_no_update() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_mirror_has_every_key_once_though_others_write() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     let client = cluster.client().within(Duration::from_secs(20));
@@ -687,8 +669,9 @@ async fn a_mirror_has_every_key_once_though_others_write() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_token_expires_under_calls_and_a_watch() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 1, &["--auth-token-ttl", "1"]);
     cluster.ready().await;
     let admin = cluster.client().within(Duration::from_secs(10));
@@ -726,8 +709,9 @@ async fn a_token_expires_under_calls_and_a_watch() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_learner_is_not_asked_what_it_refuses() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     let client = cluster.client().within(Duration::from_secs(20));

@@ -1,5 +1,5 @@
 //! The client on a real cluster of three, of which one or two are taken away in every manner:
-//! `ETCDKIT_LIVE=<folder with a folder of binaries per version>`. Skipped with a note otherwise.
+//! `ETCDKIT_LIVE=<folder with a folder of binaries per version>`.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -13,7 +13,8 @@ use etcdkit::pb::{v3electionpb, v3lockpb};
 use tokio::task::JoinSet;
 
 use crate::client::retry::client_of;
-use crate::live::client::{Cluster, live, newest};
+use crate::live::client::Cluster;
+use crate::support::etcd;
 use crate::support::proxy::Proxy;
 
 /// Puts under way at any time.
@@ -172,9 +173,9 @@ fn tell(what: &str, counts: [usize; 3]) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn puts_in_flight_while_one_of_three_is_killed_or_frozen() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         let client = leading(&cluster);
@@ -214,9 +215,9 @@ async fn puts_in_flight_while_one_of_three_is_killed_or_frozen() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn puts_in_flight_while_the_leader_is_moved() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         let client = leading(&cluster);
@@ -237,9 +238,9 @@ async fn puts_in_flight_while_the_leader_is_moved() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_member_that_is_cut_off_is_avoided() {
-    for version in ["3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
         let cluster = Cluster::start_walled(&binary, 3, &[]).await;
         cluster.ready().await;
         let client = leading(&cluster);
@@ -287,9 +288,9 @@ async fn a_member_that_is_cut_off_is_avoided() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn real_members_get_exact_thirds_and_a_dead_one_costs_no_read() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         let client = cluster.client().within(Duration::from_secs(20));
@@ -321,9 +322,9 @@ async fn real_members_get_exact_thirds_and_a_dead_one_costs_no_read() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn two_of_three_are_gone() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         cluster.kill(0);
@@ -372,8 +373,9 @@ async fn values(watcher: &mut Watcher, count: usize) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_watch_leaves_a_member_that_froze() {
-    let Some(binary) = newest() else { return };
+    let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 3, &[]);
     cluster.ready().await;
     for victim in 0..3 {
@@ -401,9 +403,9 @@ async fn a_watch_leaves_a_member_that_froze() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn compaction_while_a_watch_is_broken_names_the_gap() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 1, &[]);
         cluster.ready().await;
         let proxy = Proxy::start(cluster.endpoint(0).parse().unwrap()).await;
@@ -432,9 +434,9 @@ async fn compaction_while_a_watch_is_broken_names_the_gap() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn the_events_of_one_revision_stay_together_beyond_the_size_of_a_message() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 1, &[]);
         cluster.ready().await;
         let client = cluster.client().within(Duration::from_secs(20));
@@ -467,9 +469,9 @@ async fn the_events_of_one_revision_stay_together_beyond_the_size_of_a_message()
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_short_lease_outlives_its_leader_and_its_end_without_a_quorum_is_told() {
-    for version in ["3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         let client = cluster.client().within(Duration::from_secs(10));
@@ -494,9 +496,9 @@ async fn a_short_lease_outlives_its_leader_and_its_end_without_a_quorum_is_told(
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn the_services_for_locks_and_elections_answer() {
-    for version in ["3.4", "3.5.1", "3.6.14", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 1, &[]);
         cluster.ready().await;
         let client = cluster.client().within(Duration::from_secs(20));
@@ -539,8 +541,8 @@ async fn the_services_for_locks_and_elections_answer() {
 
 #[tokio::test]
 #[ignore = "five minutes"]
-async fn connections_live_through_five_idle_minutes() {
-    let Some(binary) = newest() else { return };
+async fn manual_connections_live_through_five_idle_minutes() {
+    let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
     // Pings as often as is asked for would be taken for an attack.

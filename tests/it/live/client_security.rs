@@ -14,7 +14,8 @@ use rcgen::DnType;
 
 use crate::client::retry::client_of;
 use crate::client::tls::{Authority, write};
-use crate::live::client::{Cluster, free_ports, live};
+use crate::live::client::{Cluster, free_ports};
+use crate::support::etcd;
 
 fn get(key: &str) -> RangeRequest {
     RangeRequest { key: key.to_owned().into(), ..Default::default() }
@@ -105,9 +106,9 @@ async fn cause(client: &Client) -> Cause {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn each_mismatch_of_tls_is_named() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let server = Secure::start(&binary, &["127.0.0.1"], false);
         let trusting = || Tls { ca: server.ca(), ..Tls::default() };
         server.ready(trusting()).await;
@@ -166,9 +167,9 @@ fn permission(role: &str) -> AuthRoleGrantPermissionRequest {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_certificate_is_an_identity_whatever_the_users_become() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let server = Secure::start(&binary, &["127.0.0.1"], true);
         let as_user =
             |name: &str| server.client("https://", server.client_files(&server.ours, name));
@@ -209,9 +210,9 @@ async fn a_certificate_is_an_identity_whatever_the_users_become() {
 }
 
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_jwt_that_a_change_of_users_made_old_is_renewed() {
-    for version in ["3.4", "3.5.1", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+    for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let folder = tempfile::tempdir().unwrap();
         let key = write(folder.path(), "secret", "0123456789abcdef0123456789abcdef");
         let token = format!("jwt,priv-key={},sign-method=HS256,ttl=5m", key.display());

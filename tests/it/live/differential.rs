@@ -30,9 +30,10 @@ use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use prost::Message;
 
-use crate::live::client::{Cluster, live, newest};
+use crate::live::client::Cluster;
 use crate::server::kv::Server;
 use crate::server::watch::Stream;
+use crate::support::etcd;
 use crate::support::random_requests::{Requests, STREAMS};
 use crate::support::wire::{Sender, call, connect, raw};
 
@@ -486,10 +487,10 @@ fn time() -> Option<Duration> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[expect(clippy::print_stderr, reason = "how much was tried, by hand")]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn ekd_answers_as_etcd_does() {
     let Some(time) = time() else {
-        for version in ["3.4", "3.5.1"] {
-            let Some(etcd) = live(version) else { continue };
+        for (_, etcd) in etcd::servers(&["3.4", "3.5.1"]) {
             for seed in 1..=3 {
                 if let (steps, Some(first)) = explore(&etcd, seed, 250, false).await {
                     fail(&etcd, seed, steps, first).await;
@@ -498,7 +499,7 @@ async fn ekd_answers_as_etcd_does() {
         }
         return;
     };
-    let Some(etcd) = newest() else { return };
+    let etcd = etcd::newest();
     let all = etcd.parent().is_some_and(|folder| folder.ends_with("3.7.1"));
     let given = std::env::var("ETCDKIT_SEED").ok();
     let mut seed = given.map_or_else(

@@ -30,9 +30,10 @@ use etcdkit::store::{KeyRange, View};
 use prost::Message;
 use tokio::task::JoinSet;
 
-use crate::live::client::{free_ports, live};
+use crate::live::client::free_ports;
 use crate::server::node::{block, put, range, serve};
 use crate::storage::wal_replay::{holds, number};
+use crate::support::etcd;
 
 /// A directory of real servers, unpacked.
 pub(crate) struct Fixture {
@@ -157,7 +158,7 @@ impl Fixture {
 
 #[test]
 #[ignore = "needs whole directories of real servers, and tar and zstd: ETCDKIT_FIXTURES"]
-fn every_directory_is_taken_up() {
+fn manual_every_directory_is_taken_up() {
     for (scenario, version) in fixtures() {
         let fixture = Fixture::unpack(&scenario, &version);
         let Some((node, running)) = fixture.serve() else { continue };
@@ -207,7 +208,7 @@ pub(crate) struct Real {
 
 impl Real {
     fn start(fixture: &Fixture, folder: &Path) -> Option<Self> {
-        let binary = live(folder_of(&fixture.version))?;
+        let binary = etcd::optional(folder_of(&fixture.version), "etcd")?;
         Some(Self::start_with(fixture, folder, &binary, &[]))
     }
 
@@ -428,7 +429,7 @@ fn there_and_back(fixture: &Fixture, clean: bool) {
 
 #[test]
 #[ignore = "needs whole directories and real servers: ETCDKIT_FIXTURES, ETCDKIT_LIVE"]
-fn every_directory_goes_there_and_back() {
+fn manual_every_directory_goes_there_and_back() {
     let mut failed = Vec::new();
     for (scenario, version) in fixtures() {
         // 3.5.1 refuses its own.
@@ -449,10 +450,11 @@ fn every_directory_goes_there_and_back() {
 
 /// New directories of ours, for the server of each version that is there.
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn a_live_server_takes_a_new_directory() {
     let releases = [("3.5.1", Release::V3_5), ("3.6.14", Release::V3_6), ("3.7.1", Release::V3_7)];
     for (version, release) in releases {
-        if live(version).is_none() {
+        if etcd::optional(version, "etcd").is_none() {
             continue;
         }
         for clean in [true, false] {
@@ -467,8 +469,9 @@ fn a_live_server_takes_a_new_directory() {
 
 /// A downgrade that was enabled: the older server takes the directory.
 #[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn a_live_older_server_takes_a_downgraded_directory() {
-    if live("3.6.14").is_none() {
+    if etcd::optional("3.6.14", "etcd").is_none() {
         return;
     }
     let folder = tempfile::tempdir().unwrap();

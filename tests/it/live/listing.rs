@@ -19,7 +19,8 @@ use etcdkit::client::{Client, Config};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, RequestOp, TxnRequest};
 
-use crate::live::client::{free_ports, live};
+use crate::live::client::free_ports;
+use crate::support::etcd;
 
 const WRITERS: u64 = 5;
 /// Of each writer: between two of its puts.
@@ -160,8 +161,8 @@ async fn measure(binary: &Path, keys: u64, limit: i64) -> (f64, f64) {
 #[tokio::test]
 #[ignore = "measures beside a real etcd, a minute"]
 #[expect(clippy::print_stderr, reason = "a measurement is told")]
-async fn listing_beside_writers() {
-    let Some(etcd) = live("3.7.1") else { return };
+async fn manual_listing_beside_writers() {
+    let etcd = etcd::binary("3.7.1", "etcd");
     let ekd = Path::new(env!("CARGO_BIN_EXE_ekd"));
     let number = |name: &str, default: u64| {
         std::env::var(name).map_or(default, |text| text.parse().unwrap())

@@ -18,9 +18,9 @@ use etcdkit::bolt::Reader;
 use etcdkit::disk::{OnDisk, Open, Storage};
 use serde_json::Value;
 
-use crate::live::client::{live, tool};
 use crate::live::interchange::{Fixture, Real, copy, fixtures, folder_of, tools_are_content};
 use crate::storage::wal_replay::number;
+use crate::support::etcd;
 
 const PEER: &str = "http://127.0.0.1:23999";
 
@@ -77,7 +77,7 @@ fn trimmed(path: &Path) -> Vec<u8> {
 /// The original that works on a directory: etcdctl before there was etcdutl.
 fn offline_tool(version: &str) -> Option<PathBuf> {
     let name = if version.starts_with("3.4") { "etcdctl" } else { "etcdutl" };
-    tool(folder_of(version), name)
+    etcd::optional(folder_of(version), name)
 }
 
 fn run(program: &Path, args: &[&str], folder: &Path) -> Output {
@@ -234,7 +234,7 @@ fn serve<'f>(
     extra: &[&str],
 ) -> Option<Asked<'f>> {
     let what = format!("{} {what} on {version}", fixture.name);
-    let binary = live(folder_of(version))?;
+    let binary = etcd::optional(folder_of(version), "etcd")?;
     let etcdctl = binary.with_file_name("etcdctl");
     let real = Real::start_with(fixture, folder, &binary, extra);
     let mut asked = Asked { fixture, real, etcdctl, what };
@@ -304,7 +304,7 @@ fn restored(fixture: &Fixture) {
     done(&call(Path::new(env!("CARGO_BIN_EXE_ekutl")), "ours"), &fixture.name);
     let part = |at: &str, part: &str| folder.join(at).join("member").join(part);
     // etcdutl 3.7.1, whose restore ours is: every file.
-    if let Some(etcdutl) = tool("3.7.1", "etcdutl") {
+    if let Some(etcdutl) = etcd::optional("3.7.1", "etcdutl") {
         done(&call(&etcdutl, "theirs"), &fixture.name);
         same(&part("ours", "snap/db"), &part("theirs", "snap/db"), |_| true, &fixture.name);
         let names = |at: &str, of: &str| -> Vec<_> {
@@ -351,13 +351,13 @@ fn restored(fixture: &Fixture) {
 
 #[test]
 #[ignore = "needs whole directories and real servers: ETCDKIT_FIXTURES, ETCDKIT_LIVE"]
-fn given_back_restored() {
+fn manual_given_back_restored() {
     each_fixture(restored);
 }
 
 #[test]
 #[ignore = "needs whole directories and real servers: ETCDKIT_FIXTURES, ETCDKIT_LIVE"]
-fn given_back_defragmented() {
+fn manual_given_back_defragmented() {
     each_fixture(|fixture| {
         let folder = fixture.folder.path();
         let db = |at: &str| folder.join(at).join("member/snap/db");
@@ -380,7 +380,7 @@ fn given_back_defragmented() {
 
 #[test]
 #[ignore = "needs whole directories and real servers: ETCDKIT_FIXTURES, ETCDKIT_LIVE"]
-fn given_back_migrated() {
+fn manual_given_back_migrated() {
     each_fixture(|fixture| {
         let folder = fixture.folder.path();
         let db = |at: &str| folder.join(at).join("member/snap/db");
@@ -393,7 +393,7 @@ fn given_back_migrated() {
             }
             let what = format!("{} to {target}", fixture.name);
             let ours = ekutl(&args("ours"), folder);
-            if let Some(theirs) = tool("3.7.1", "etcdutl") {
+            if let Some(theirs) = etcd::optional("3.7.1", "etcdutl") {
                 let theirs = run(&theirs, &args("theirs"), folder);
                 let both = || format!("{what}: ours {} theirs {}", said(&ours), said(&theirs));
                 assert_eq!(ours.status.success(), theirs.status.success(), "{}", both());

@@ -1,5 +1,4 @@
 //! Real etcd opens what we wrote: `ETCDKIT_LIVE=<folder with a folder of binaries per version>`.
-//! Skipped with a note when it is not set.
 
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
@@ -22,7 +21,8 @@ use etcdkit::wal::{
 };
 use prost::Message;
 
-use crate::live::client::{free_ports, live};
+use crate::live::client::free_ports;
+use crate::support::etcd;
 
 const VERSIONS: [(&str, Release); 4] = [
     ("3.4", Release::V3_4),
@@ -140,9 +140,10 @@ fn create(storage: &Arc<dyn Storage>, folder: &Path, release: Release) -> Writer
 /// A directory of nothing but a log, with entries over two segments; the server, then we, then the
 /// server go on writing it.
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_log_of_ours_is_replayed_and_one_of_theirs_goes_on() {
     for (version, release) in VERSIONS {
-        let Some(binary) = live(version) else { continue };
+        let Some(binary) = etcd::optional(version, "etcd") else { continue };
         let holder = tempfile::tempdir().unwrap();
         let folder = holder.path().join("data");
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
@@ -189,9 +190,10 @@ async fn a_log_of_ours_is_replayed_and_one_of_theirs_goes_on() {
 
 /// The shape that `snapshot restore` leaves: log, `.snap` and database, all ours.
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_directory_as_restored_is_served() {
     for (version, release) in VERSIONS {
-        let Some(binary) = live(version) else { continue };
+        let Some(binary) = etcd::optional(version, "etcd") else { continue };
         let holder = tempfile::tempdir().unwrap();
         let folder = holder.path().join("data");
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
@@ -256,9 +258,9 @@ async fn a_directory_as_restored_is_served() {
 
 /// A snapshot of 3.6.14, restored and lifted by us, on that version and the next.
 #[tokio::test]
-async fn a_restored_snapshot_is_served_at_the_lifted_revision() {
-    for version in ["3.6.14", "3.7.1"] {
-        let Some(binary) = live(version) else { continue };
+#[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
+async fn manual_a_restored_snapshot_is_served_at_the_lifted_revision() {
+    for (version, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
         let holder = tempfile::tempdir().unwrap();
         let folder = holder.path().join("data");
         let done = crate::maintain::restore::restored(&folder, "http://127.0.0.1:2380");
@@ -302,9 +304,10 @@ fn ekutl(arguments: &[&str], folder: &Path) {
 
 /// Directories that real servers filled: defragmented, and lifted to the next version's storage.
 #[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn a_directory_defragmented_or_migrated_is_served_as_before() {
     for (number, (version, _)) in VERSIONS.into_iter().enumerate() {
-        let Some(binary) = live(version) else { continue };
+        let Some(binary) = etcd::optional(version, "etcd") else { continue };
         let holder = tempfile::tempdir().unwrap();
         let folder = holder.path().join("data");
         let extra = ["--snapshot-count", "100"];
@@ -335,7 +338,7 @@ async fn a_directory_defragmented_or_migrated_is_served_as_before() {
         let next = VERSIONS.get(number + 1).filter(|(next, _)| *next >= "3.6");
         let steps = [Some((version, None)), next.map(|(next, _)| (*next, Some(&next[..3])))];
         for (version, target) in steps.into_iter().flatten() {
-            let Some(binary) = live(version) else { continue };
+            let Some(binary) = etcd::optional(version, "etcd") else { continue };
             if let Some(target) = target {
                 ekutl(&["migrate", "--target-version", target], &folder);
             }

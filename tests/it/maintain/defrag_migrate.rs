@@ -192,7 +192,7 @@ fn a_crash_or_fault_at_each_operation_leaves_the_old_or_the_new_database() {
 
 #[test]
 #[ignore = "ten thousand seeds, by hand"]
-fn a_crash_or_fault_at_any_operation_ten_thousand_seeds() {
+fn manual_a_crash_or_fault_at_any_operation_ten_thousand_seeds() {
     for crash in [crash_of_defrag, crash_of_migrate] {
         each_seed(0..10_000, |seed| crash(seed, false));
     }

@@ -579,7 +579,7 @@ fn a_crash_or_fault_at_each_operation_leaves_all_or_what_is_marked_unfinished() 
 
 #[test]
 #[ignore = "ten thousand seeds, by hand"]
-fn a_crash_or_fault_at_any_operation_ten_thousand_seeds() {
+fn manual_a_crash_or_fault_at_any_operation_ten_thousand_seeds() {
     each_seed(0..10_000, |seed| crash(seed, WAYS[(seed % 3) as usize], false));
 }
 

@@ -213,7 +213,7 @@ fn a_sample_of_flipped_bytes_is_survived() {
 
 #[test]
 #[ignore = "the whole sweep; minutes"]
-fn every_flipped_byte_is_survived() {
+fn manual_every_flipped_byte_is_survived() {
     flip_every(1);
 }
 

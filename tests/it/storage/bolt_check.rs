@@ -378,7 +378,7 @@ fn a_sample_of_damage_is_survived() {
 
 #[test]
 #[ignore = "the whole sweep; minutes"]
-fn all_damage_of_one_byte_is_survived() {
+fn manual_all_damage_of_one_byte_is_survived() {
     survive(1);
 }
 

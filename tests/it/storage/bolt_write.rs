@@ -9,7 +9,7 @@ use etcdkit::disk::simulator::{Random, Simulator, each_seed};
 use etcdkit::disk::{Handle, InMemory, OnDisk, Open, Storage};
 use proptest::prelude::*;
 
-use crate::live::client::tool;
+use crate::support::etcd;
 
 type Rows = BTreeMap<Vec<u8>, Vec<u8>>;
 type Model = BTreeMap<&'static str, Rows>;
@@ -384,7 +384,7 @@ fn after_a_crash_at_any_operation_the_last_or_the_next_commit_stands() {
 
 #[test]
 #[ignore = "ten thousand seeds, by hand"]
-fn after_a_crash_at_any_operation_ten_thousand_seeds() {
+fn manual_after_a_crash_at_any_operation_ten_thousand_seeds() {
     each_seed(0..10_000, crash);
 }
 
@@ -445,10 +445,10 @@ fn a_stored_freelist_is_dropped_and_its_page_freed() {
     assert_eq!(std::fs::metadata(&path).unwrap().len(), (5 + 1) * 4096 + (16 << 20));
 }
 
-/// ETCDKIT_LIVE=<folder>: skipped with a note where it has no bbolt.
 #[test]
-fn live_bbolt_check_is_content_with_every_commit() {
-    let Some(bbolt) = tool("3.7.1", "bbolt") else { return };
+#[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
+fn manual_live_bbolt_check_is_content_with_every_commit() {
+    let bbolt = etcd::binary("3.7.1", "bbolt");
     let folder = tempfile::tempdir().unwrap();
     let check = |path: &Path| {
         let copy = folder.path().join("copy");

@@ -1,15 +1,9 @@
 //! The fuzzers' bodies, a bounded number of times: on noise, and on changed copies of real files.
 
-use std::path::Path;
-
 use proptest::prelude::*;
 
+use crate::support::fixtures::read_fixture;
 use crate::support::fuzz_targets;
-
-fn fixture(name: &str) -> Vec<u8> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name);
-    std::fs::read(path).unwrap()
-}
 
 /// A change of a file: bytes set, a stretch zeroed, one copied over another, the end cut off.
 #[derive(Debug, Clone)]
@@ -70,7 +64,7 @@ fn apply(bytes: &mut Vec<u8>, change: &Change) {
 
 /// Runs `body` on changed copies of `files`.
 fn hammer(files: &[&str], cases: u32, body: fn(&[u8])) {
-    let files: Vec<Vec<u8>> = files.iter().map(|name| fixture(name)).collect();
+    let files: Vec<Vec<u8>> = files.iter().map(|name| read_fixture(name)).collect();
     let config = ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() };
     let mut runner = proptest::test_runner::TestRunner::new(config);
     let input = (0..files.len(), prop::collection::vec(change(), 1..6));

@@ -518,7 +518,7 @@ fn after_a_crash_at_any_operation_file_and_log_hold_everything() {
 
 #[test]
 #[ignore = "ten thousand seeds, by hand"]
-fn after_a_crash_at_any_operation_ten_thousand_seeds() {
+fn manual_after_a_crash_at_any_operation_ten_thousand_seeds() {
     each_seed(0..10_000, crash);
 }
 

@@ -1,7 +1,5 @@
 //! The log of real servers read back, and what is found in it once it is damaged.
 
-use std::path::Path;
-
 use etcdkit::disk::Memory;
 use etcdkit::snap::Snap;
 use etcdkit::wal::{
@@ -9,10 +7,7 @@ use etcdkit::wal::{
     valid_snapshots,
 };
 
-fn fixture(name: &str) -> Vec<u8> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name);
-    std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
-}
+use crate::support::fixtures::read_fixture;
 
 /// A log of segments in memory, sequences from 0, each with the index its name claims.
 fn wal(segments: Vec<(u64, Vec<u8>)>) -> Wal {
@@ -49,7 +44,7 @@ fn logs_of_four_versions_are_whole() {
         ("3.7.1-auth", 254, (125, 2)),
         ("3.5.1-members", 210, (105, 2)),
     ] {
-        let content = fixture(&format!("wal/{name}.wal"));
+        let content = read_fixture(&format!("wal/{name}.wal"));
         for tail in [0, 8, 4096] {
             let mut content = content.clone();
             content.resize(content.len() + tail, 0);
@@ -69,7 +64,7 @@ fn logs_of_four_versions_are_whole() {
 
 #[test]
 fn a_flipped_bit_is_found_and_the_rest_is_read() {
-    let content = fixture("wal/3.6.14-auth.wal");
+    let content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
     let count = frames.len() - 1;
     for place in 4..count {
@@ -89,7 +84,7 @@ fn a_flipped_bit_is_found_and_the_rest_is_read() {
 
 #[test]
 fn a_log_cut_anywhere_is_torn_at_most() {
-    let content = fixture("wal/3.6.14-auth.wal");
+    let content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
     for length in (frames[3]..content.len()).step_by(8) {
         let report = check_bytes(content[..length].to_vec());
@@ -103,7 +98,7 @@ fn a_log_cut_anywhere_is_torn_at_most() {
 
 #[test]
 fn absurd_and_zero_lengths_hide_no_record() {
-    let content = fixture("wal/3.6.14-auth.wal");
+    let content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
     let (at, last) = (frames[100], (frames.len() - 1) as u64);
     for (bytes, hidden) in [([0xff; 8], false), ([0; 8], true)] {
@@ -129,7 +124,7 @@ fn absurd_and_zero_lengths_hide_no_record() {
 
 #[test]
 fn noise_after_the_end_is_no_finding() {
-    let mut content = fixture("wal/3.7.1-auth.wal");
+    let mut content = read_fixture("wal/3.7.1-auth.wal");
     content.extend([0; 16]);
     content.extend((0..4096_u32).flat_map(|n| n.wrapping_mul(0x9e37_79b9).to_le_bytes()));
     assert_eq!(check_bytes(content).findings, []);
@@ -137,7 +132,7 @@ fn noise_after_the_end_is_no_finding() {
 
 #[test]
 fn zeros_over_a_sector_are_torn_in_the_last_segment_only() {
-    let mut content = fixture("wal/3.6.14-auth.wal");
+    let mut content = read_fixture("wal/3.6.14-auth.wal");
     let last = content.len();
     let from = last - last % 512;
     content[from..].fill(0);
@@ -156,7 +151,7 @@ fn zeros_over_a_sector_are_torn_in_the_last_segment_only() {
 fn a_record_of_which_the_length_alone_was_written_is_torn() {
     let mut torn = 0;
     for name in ["3.4.23-auth", "3.5.1-auth", "3.6.14-auth", "3.7.1-auth"] {
-        let content = fixture(&format!("wal/{name}.wal"));
+        let content = read_fixture(&format!("wal/{name}.wal"));
         let frames = frames(&content);
         for pair in frames[3..].windows(2).filter(|pair| pair[1] - pair[0] > 24) {
             let at = pair[0];
@@ -176,7 +171,7 @@ fn a_record_of_which_the_length_alone_was_written_is_torn() {
 /// As etcd, a server takes such a frame for torn where zeros lie in it, and cuts off all behind.
 #[test]
 fn a_length_that_swallows_what_follows_is_damage() {
-    let mut content = fixture("wal/3.6.14-auth.wal");
+    let mut content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
     let (at, last) = (frames[100], frames.len() - 1);
     content.resize(1 << 17, 0);
@@ -204,7 +199,7 @@ fn a_length_that_swallows_what_follows_is_damage() {
 /// A sector that was never written is what a crash leaves, but not before what was written later.
 #[test]
 fn what_was_synced_is_not_torn() {
-    let content = fixture("wal/3.6.14-auth.wal");
+    let content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
     let across = |place: usize| {
         let boundary = (frames[place] + 8).next_multiple_of(512);
@@ -239,7 +234,7 @@ fn what_was_synced_is_not_torn() {
 #[test]
 fn a_snapshot_of_3_5_1_is_read_with_its_store() {
     let name = "0000000000000002-00000000000002ca.snap";
-    let content = fixture(&format!("snap/3.5.1-snapped-{name}"));
+    let content = read_fixture(&format!("snap/3.5.1-snapped-{name}"));
     let image = Memory { name: name.into(), content };
     let snap = Snap::from_image(&image).unwrap();
     assert_eq!((snap.term, snap.index), (2, 0x2ca));
@@ -255,7 +250,7 @@ fn a_snapshot_of_3_5_1_is_read_with_its_store() {
 fn mapped_positioned_and_memory_read_the_same() {
     use etcdkit::wal::{Access, Listing};
     let folder = tempfile::tempdir().unwrap();
-    let content = fixture("wal/3.5.1-auth.wal");
+    let content = read_fixture("wal/3.5.1-auth.wal");
     std::fs::write(folder.path().join("0000000000000000-0000000000000000.wal"), &content).unwrap();
     // A second segment, so that the first is mapped; it has to begin with the chain's value.
     std::fs::write(folder.path().join("0000000000000001-0000000000000085.wal"), []).unwrap();

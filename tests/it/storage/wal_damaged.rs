@@ -2,7 +2,6 @@
 //!
 //! `cargo test` takes a sample. The whole sweep: `cargo test --test it every_hostile -- --ignored --nocapture`.
 
-use std::path::Path;
 use std::time::Instant;
 
 use etcdkit::disk::Memory;
@@ -10,12 +9,8 @@ use etcdkit::inspect::logs::{Log, each_entry};
 use etcdkit::pb::{fields, json, text, wire};
 use etcdkit::wal::{Fault, Segment, SegmentName, Start, Wal, check};
 
+use crate::support::fixtures::read_fixture;
 use crate::support::fuzz_targets;
-
-fn fixture(name: &str) -> Vec<u8> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name);
-    std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
-}
 
 /// Everything that the log dump does with a segment, its text thrown away.
 fn dump(bytes: &[u8]) {
@@ -88,16 +83,16 @@ fn sweep(content: &[u8], step: usize) -> usize {
 #[test]
 fn a_sample_of_hostile_logs() {
     for (name, step) in NAMES.into_iter().zip([97, 101, 103, 107]) {
-        assert!(sweep(&fixture(name), step) > 150);
+        assert!(sweep(&read_fixture(name), step) > 150);
     }
 }
 
 #[test]
 #[ignore = "takes minutes"]
 #[expect(clippy::print_stdout, reason = "the figures are what it is run for")]
-fn every_hostile_log() {
+fn manual_every_hostile_log() {
     for name in NAMES {
-        let (content, start) = (fixture(name), Instant::now());
+        let (content, start) = (read_fixture(name), Instant::now());
         let before = peak();
         let count = sweep(&content, 1);
         println!("{name}: {} bytes, {count} damages in {:?}", content.len(), start.elapsed());
@@ -117,7 +112,7 @@ fn peak() -> u64 {
 /// Records the length of which is right and the content of which names lengths that are not.
 #[test]
 fn a_record_within_a_frame_may_lie_about_everything() {
-    let content = fixture("wal/3.6.14-auth.wal");
+    let content = read_fixture("wal/3.6.14-auth.wal");
     for varint in [&[0xff; 9][..], &[0x80; 10], &[0xff, 0xff, 0xff, 0xff, 0x0f], &[0x7f]] {
         for place in 0x50..0x90 {
             let mut damaged = content.clone();
@@ -130,7 +125,7 @@ fn a_record_within_a_frame_may_lie_about_everything() {
 /// Many places that look like frames and are none: looking ahead stays linear.
 #[test]
 fn decoys_do_not_slow_the_search() {
-    let mut content = fixture("wal/3.6.14-auth.wal");
+    let mut content = read_fixture("wal/3.6.14-auth.wal");
     content.extend([0; 8]);
     // A frame of 12 bytes with data that fills it, followed by nothing that looks like one.
     let decoy = [12, 0, 0, 0, 0, 0, 0, 0x84, 8, 2, 0x10, 1, 0x1a, 6, 1, 2, 3, 4, 5, 6, 0, 0, 0, 1];

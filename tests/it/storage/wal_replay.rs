@@ -135,7 +135,7 @@ fn a_killed_directory_replays_to_what_its_server_answered() {
 /// By hand: ETCDKIT_FIXTURES=<folder> cargo test --test it -- --ignored every_directory
 #[test]
 #[ignore = "needs whole directories of real servers, and tar and zstd: ETCDKIT_FIXTURES"]
-fn every_directory_replays_to_what_its_server_answered() {
+fn manual_every_directory_replays_to_what_its_server_answered() {
     let root = PathBuf::from(std::env::var_os("ETCDKIT_FIXTURES").expect("ETCDKIT_FIXTURES"));
     let mut seen = 0;
     for version in ["3.4.23", "3.5.1", "3.6.14", "3.7.1"] {

@@ -444,7 +444,7 @@ fn a_hundred_seeds_crash_and_fail() {
 
 #[test]
 #[ignore = "ten thousand seeds; minutes"]
-fn ten_thousand_seeds_crash_and_fail() {
+fn manual_ten_thousand_seeds_crash_and_fail() {
     each_seed(1000..11_000, shaken);
 }
 

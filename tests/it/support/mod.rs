@@ -1,8 +1,10 @@
 //! Helpers shared by the integration tests.
 
 pub(crate) mod bolt_builder;
+pub(crate) mod etcd;
 pub(crate) mod fake_server;
 pub(crate) mod faulty_fs;
+pub(crate) mod fixtures;
 pub(crate) mod fuzz_targets;
 pub(crate) mod linearizability;
 pub(crate) mod proxy;

@@ -11,7 +11,7 @@ use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, bracketed};
 use crate::cmd::ctl::session::{Context, complain, runtime};
 use crate::cmd::{Exit, Voice};
-use rolling::{self, Worth};
+use rolling::Worth;
 
 #[derive(Debug, clap::Args)]
 pub struct DefragArgs {

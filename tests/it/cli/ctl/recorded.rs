@@ -29,7 +29,8 @@ use std::sync::{Arc, Mutex};
 use bytes::{BufMut, Bytes, BytesMut};
 use http::Request;
 
-use crate::live::client::{Cluster, live};
+use crate::live::client::Cluster;
+use crate::support::etcd;
 use crate::support::fake_server::{Exchange, Fake};
 
 /// The commands, a file each; one line is one command, and what follows ` <<< ` its stdin.
@@ -356,7 +357,7 @@ async fn record_all(binary: &Path) {
 #[tokio::test]
 async fn what_etcdctl_sent_is_sent_and_what_it_printed_is_printed() {
     if std::env::var_os("RECORD").is_some() {
-        let binary = live("3.7.1").expect("a real etcd to record");
+        let binary = etcd::optional("3.7.1", "etcd").expect("a real etcd to record");
         record_all(&binary).await;
     }
     let mut wrong = String::new();

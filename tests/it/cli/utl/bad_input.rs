@@ -4,8 +4,10 @@
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::os::unix::process::CommandExt as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
+
+use crate::support::fixtures::fixture;
 
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 const SNAP: &str = "0000000000000002-00000000000002ca.snap";
@@ -75,10 +77,6 @@ fn said(command: &mut Command) -> Said {
     let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
     let code = done.status.code().unwrap_or(-1);
     Said { stdout: text(done.stdout), stderr: text(done.stderr), code }
-}
-
-fn fixture(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name)
 }
 
 #[test]

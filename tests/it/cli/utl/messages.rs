@@ -12,6 +12,8 @@ use etcdkit::bolt::Bulk;
 use etcdkit::disk::{OnDisk, Open, Storage as _};
 use rustix::fs::{FlockOperation, flock};
 
+use crate::support::fixtures::fixture;
+
 /// stdout, stderr and exit code of a call in `folder`, by the name it is made under. Words are split
 /// at blanks; `''` is an empty one, `~` a byte that is not UTF-8.
 fn called(folder: &Path, line: &str) -> (String, Vec<u8>, i32) {
@@ -25,10 +27,6 @@ fn called(folder: &Path, line: &str) -> (String, Vec<u8>, i32) {
     command.args(words.map(|word| OsStr::from_bytes(&word).to_owned()));
     let done = command.output().unwrap();
     (String::from_utf8(done.stdout).unwrap(), done.stderr, done.status.code().unwrap())
-}
-
-fn fixture(name: &str) -> std::path::PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name)
 }
 
 /// A folder with a data directory `d` of 3.7, a file, and links that lead nowhere.
