@@ -3,7 +3,7 @@
 use prost::Message;
 use serde::de::DeserializeOwned;
 
-use super::{Bucket, ConfState, Downgrade, Member, Version};
+use super::{Bucket, ConfState, Downgrade, Member, Version, keys};
 use crate::mvcc::{KeyValue, RowKey};
 use crate::pb::etcdserverpb::AlarmMember;
 use crate::pb::{authpb, leasepb};
@@ -53,23 +53,23 @@ pub fn decode<'a>(bucket: &[u8], key: &'a [u8], value: &'a [u8]) -> Result<Row<'
     let row = match (bucket, key) {
         (Bucket::Key, _) => return key_value(key, value),
         (Bucket::Alarm, _) => alarm(key),
-        (Bucket::Auth, b"authEnabled") => enabled(value).map(Row::AuthEnabled),
-        (Bucket::Auth, b"authRevision") => number(value).map(Row::AuthRevision),
+        (Bucket::Auth, keys::AUTH_ENABLED) => enabled(value).map(Row::AuthEnabled),
+        (Bucket::Auth, keys::AUTH_REVISION) => number(value).map(Row::AuthRevision),
         (Bucket::AuthRoles, _) => message(value, "authpb.Role").map(Row::Role),
         (Bucket::AuthUsers, _) => message(value, "authpb.User").map(Row::User),
-        (Bucket::Cluster, b"clusterVersion") => version(value).map(Row::ClusterVersion),
-        (Bucket::Cluster, b"downgrade") => json(value, "a downgrade job").map(Row::Downgrade),
+        (Bucket::Cluster, keys::CLUSTER_VERSION) => version(value).map(Row::ClusterVersion),
+        (Bucket::Cluster, keys::DOWNGRADE) => json(value, "a downgrade job").map(Row::Downgrade),
         (Bucket::Lease, _) => lease(key, value),
         (Bucket::Members, _) => {
             member_id(key).and_then(|id| Ok(Row::Member(id, json(value, "a member")?)))
         }
         (Bucket::MembersRemoved, _) => removed(key, value),
-        (Bucket::Meta, b"consistent_index") => number(value).map(Row::ConsistentIndex),
-        (Bucket::Meta, b"term") => number(value).map(Row::Term),
-        (Bucket::Meta, b"confState") => json(value, "a ConfState").map(Row::ConfState),
-        (Bucket::Meta, b"scheduledCompactRev") => row_key(value).map(Row::ScheduledCompact),
-        (Bucket::Meta, b"finishedCompactRev") => row_key(value).map(Row::FinishedCompact),
-        (Bucket::Meta, b"storageVersion") => version(value).map(Row::StorageVersion),
+        (Bucket::Meta, keys::CONSISTENT_INDEX) => number(value).map(Row::ConsistentIndex),
+        (Bucket::Meta, keys::TERM) => number(value).map(Row::Term),
+        (Bucket::Meta, keys::CONF_STATE) => json(value, "a ConfState").map(Row::ConfState),
+        (Bucket::Meta, keys::SCHEDULED_COMPACT) => row_key(value).map(Row::ScheduledCompact),
+        (Bucket::Meta, keys::FINISHED_COMPACT) => row_key(value).map(Row::FinishedCompact),
+        (Bucket::Meta, keys::STORAGE_VERSION) => version(value).map(Row::StorageVersion),
         (Bucket::Auth | Bucket::Cluster | Bucket::Meta, _) => Ok(Row::Unknown),
     };
     row.map_err(|Wrong { expected, found }| wrong(bucket, key, expected, found))

@@ -10,7 +10,7 @@
 //!  storageVersion        text, "3.6.0"                  3.6 and later
 //! ```
 
-use super::{Bucket, ConfState, Row, Undecodable, Version, decode};
+use super::{Bucket, ConfState, Row, Undecodable, Version, decode, keys};
 use crate::mvcc::{Bounds, RowKey};
 
 /// Everything bucket `meta` says, each part none if it is not there.
@@ -45,7 +45,7 @@ impl Meta {
     /// The value is not what the key should have. The rest of the bucket can still be taken.
     pub fn take(&mut self, key: &[u8], value: &[u8]) -> Result<(), Undecodable> {
         let row = decode(Bucket::Meta.name().as_bytes(), key, value).inspect_err(|_| {
-            if key == b"storageVersion" {
+            if key == keys::STORAGE_VERSION {
                 let text = String::from_utf8_lossy(value).into_owned();
                 self.storage_version = Some(Err(text));
             }

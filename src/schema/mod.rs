@@ -20,6 +20,7 @@
 //! writes what.
 
 mod decode;
+pub(crate) mod keys;
 mod membership;
 mod meta;
 mod roster;
@@ -85,7 +86,7 @@ impl Bucket {
     /// leaves this row out: members differ in it without being corrupt.
     pub fn unhashed(bucket: &[u8], key: &[u8]) -> bool {
         bucket == Self::Meta.name().as_bytes()
-            && matches!(key, b"consistent_index" | b"term" | b"storageVersion")
+            && matches!(key, keys::CONSISTENT_INDEX | keys::TERM | keys::STORAGE_VERSION)
     }
 }
 

@@ -23,7 +23,7 @@ use super::{Error, Shared};
 use crate::bolt::{Bulk, Db, Options, Snapshot, WriteTx};
 use crate::disk::{Handle, Lock, Open, Storage, beside, parent_of};
 use crate::mvcc::{KeyValue, Revision};
-use crate::schema::Bucket;
+use crate::schema::{Bucket, keys};
 
 /// What one commit is to carry into the file.
 #[derive(Debug)]
@@ -197,9 +197,9 @@ impl Committer {
         }
         if done {
             let meta = tx.bucket_or_create(Bucket::Meta.name().as_bytes())?;
-            tx.put(meta, b"finishedCompactRev", &Revision::new(at, 0).encode())?;
+            tx.put(meta, keys::FINISHED_COMPACT, &Revision::new(at, 0).encode())?;
             if let Some(changed) = &mut self.changed {
-                changed.insert((Bucket::Meta.name().into(), b"finishedCompactRev".to_vec()));
+                changed.insert((Bucket::Meta.name().into(), keys::FINISHED_COMPACT.to_vec()));
             }
         }
         tx.commit()?;
@@ -353,10 +353,10 @@ fn row_key(row: RowId) -> Vec<u8> {
 
 fn put_applied(tx: &mut WriteTx<'_>, applied: (u64, u64), term: bool) -> Result<(), Error> {
     let meta = tx.bucket_or_create(Bucket::Meta.name().as_bytes())?;
-    tx.put(meta, b"consistent_index", &applied.0.to_be_bytes())?;
+    tx.put(meta, keys::CONSISTENT_INDEX, &applied.0.to_be_bytes())?;
     // As etcd: a term of 0 is not stored.
     if term && applied.1 > 0 {
-        tx.put(meta, b"term", &applied.1.to_be_bytes())?;
+        tx.put(meta, keys::TERM, &applied.1.to_be_bytes())?;
     }
     Ok(())
 }

@@ -20,11 +20,13 @@
 //! is in the file before the first row that it deletes is gone.
 
 mod apply;
+pub(crate) mod auth;
 mod background;
 mod changes;
 mod committer;
 mod compactions;
 mod durations;
+pub(crate) mod entry;
 mod fresh;
 mod history;
 mod index;
@@ -35,6 +37,7 @@ mod overlay_fs;
 mod pace;
 mod range;
 mod replay;
+mod replayer;
 mod rows;
 mod view;
 mod writer;
@@ -52,10 +55,13 @@ pub use durations::Durations;
 pub use fresh::{Fresh, FreshRow};
 pub use leases::{Lease, Leases};
 pub use load::{Loaded, each_row, load, read_meta};
+pub(crate) use overlay::Overlay;
 pub use overlay_fs::Beside;
 pub use pace::Pace;
 pub use range::{End, KeyRange};
+pub(crate) use replay::replay_image;
 pub use replay::{Opening, ReplayError, Replayed, replay};
+pub(crate) use replayer::Replayer;
 pub use view::{Answer, Counting, Found, View, Walked};
 pub use writer::{BATCH_BYTES, Txn, Writer};
 

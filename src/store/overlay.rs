@@ -26,7 +26,7 @@ struct Layers {
 
 /// The file and what was written over it. Clones are the same one.
 #[derive(Clone)]
-pub(super) struct Overlay {
+pub(crate) struct Overlay {
     path: PathBuf,
     layers: Arc<Layers>,
 }
@@ -38,7 +38,7 @@ impl fmt::Debug for Overlay {
 }
 
 impl Overlay {
-    pub(super) fn new(file: Arc<dyn Image>) -> Self {
+    pub(crate) fn new(file: Arc<dyn Image>) -> Self {
         let (path, length) = (file.path().to_owned(), file.len());
         let layers = Layers { file, blocks: RwLock::default(), length: length.into() };
         Self { path, layers: Arc::new(layers) }

@@ -1,14 +1,17 @@
-//! A data directory as its server would have it after a start, without the server and without a
-//! write: the database, and over it, in memory, what the log holds beyond it.
+//! Computes the state that a server would have after starting on a data directory.
+//!
+//! WAL entries that the database lacks are applied to an in-memory overlay. No file is written.
 //!
 //! ```text
-//!  log      ... snapshot S    | entries ...      | commit     | last
-//!  db               consistent index C ---------------------->
-//!                              replayed: C+1 ... up to the commit index, or, where there is one
-//!                              voter, to the last entry: its server commits what it has written
+//!  WAL   ... snapshot record | entries ...         | commit index | last entry
+//!  db                           consistent index C
+//!                               replayed: from C+1 ---------------->
 //! ```
-//! As storage facts 7.3. The database must not be behind the newest snapshot record: then that of a
-//! `.snap.db` counts, as at a start.
+//! A sole voter commits everything it has logged, so its replay runs to the last entry. Any other
+//! member's replay stops at the commit index.
+//!
+//! If the database is older than the newest snapshot record, a matching `.snap.db` replaces it.
+//! Without one, the WAL must hold every entry in between. A copy of a live directory can look so.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -16,22 +19,18 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use prost::{DecodeError, Message};
+use prost::DecodeError;
 
-use super::apply::{Alarms, Applied, Failure, Op, apply};
 use super::load::{self, Loaded};
-use super::overlay::Overlay;
 use super::view::View;
-use super::{Error, KeyRange};
+use super::{Error, KeyRange, Overlay, Replayer};
 use crate::bolt::{Db, Options};
 use crate::data_dir::{self, DataDir};
 use crate::disk::{self, Corrupt, Handle, Image, Lockable, Mapped, Positioned, Window};
-use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
-use crate::pb::nested::Deep;
 use crate::pb::raftpb::ConfState;
-use crate::schema::{self, Asked, Bucket, MemberChange, Roster, Row, StorageVersion};
+use crate::schema::{self, Asked, Bucket, MemberChange, Roster, Row};
 use crate::snap::{self, Snap, SnapName};
-use crate::wal::{self, Access, ConfChange, Entry, EntryKind, Listing, Start, Wal};
+use crate::wal::{self, Access, ConfChange, EntryKind, Listing, SnapshotRecord, Start, Wal};
 
 /// Why a directory could not be replayed.
 #[derive(Debug, thiserror::Error)]
@@ -74,8 +73,8 @@ pub enum ReplayError {
     )]
     Kind { file: PathBuf, index: u64, kind: EntryKind },
     #[error(
-        "{}: auth is on, and entry {index} of the log would have to pass its permissions, which are \
-         not evaluated here: start the server on a copy, or read without the log", file.display()
+        "{}: cannot check the permissions of WAL entry {index}: user or role records are damaged; \
+         run `ekutl doctor` on the data directory", file.display()
     )]
     Auth { file: PathBuf, index: u64 },
 }
@@ -110,7 +109,7 @@ pub struct Replayed {
     /// What was passed over, as etcd does.
     pub warnings: Vec<String>,
     /// Holds the lock against writers for as long as the image is read.
-    _locked: Lockable,
+    _locked: Option<Lockable>,
 }
 
 impl fmt::Debug for Replayed {
@@ -141,22 +140,51 @@ pub struct Opening {
 /// # Errors
 /// A server has it open; damage of database or log; the two do not belong together.
 pub fn replay(path: &Path, wal: Option<&Path>, opening: Opening) -> Result<Replayed, ReplayError> {
+    replay_onto(path, wal, None, opening)
+}
+
+/// Like [`replay`], but reads `database` instead of opening and locking `member/snap/db`.
+pub(crate) fn replay_image(
+    path: &Path,
+    wal: Option<&Path>,
+    database: Arc<dyn Image>,
+    opening: Opening,
+) -> Result<Replayed, ReplayError> {
+    replay_onto(path, wal, Some(database), opening)
+}
+
+fn replay_onto(
+    path: &Path,
+    wal: Option<&Path>,
+    database: Option<Arc<dyn Image>>,
+    opening: Opening,
+) -> Result<Replayed, ReplayError> {
     let directory = &DataDir::open(path)?.with_wal_in(wal);
     let access = if opening.no_mmap { Access::Positioned } else { Access::Mapped };
     let wal = open_log(directory, access)?;
     let snapshots = log(&wal, wal::valid_snapshots(&wal), Start::default())?;
     let mut path = directory.database();
-    let (mut locked, mut loaded, mut overlay) = open(&path, opening)?;
+    let (mut locked, mut loaded, mut overlay) = match database {
+        Some(image) => load_image(None, image)?,
+        None => open(&path, opening)?,
+    };
     let newest = snapshots.last().cloned().unwrap_or_default();
     let index = loaded.writer.applied().0;
     if index < newest.index {
         let wanted = directory.snap().join(format!("{:016x}.snap.db", newest.index));
-        if !wanted.is_file() {
+        if wanted.is_file() {
+            path = wanted;
+            (locked, loaded, overlay) = open(&path, opening)?;
+        } else if wal_bridges(&wal, &snapshots, index, &newest) {
+            loaded.warnings.push(format!(
+                "the database (entry {index}) is older than the newest snapshot (entry {}); \
+                 the entries in between were replayed from the WAL",
+                newest.index
+            ));
+        } else {
             let (file, found, snapshot) = (path, index, newest.index);
             return Err(ReplayError::BehindSnapshot { file, found, snapshot, wanted });
         }
-        path = wanted;
-        (locked, loaded, overlay) = open(&path, opening)?;
     }
     let from = loaded.writer.applied().0;
 
@@ -202,15 +230,16 @@ pub fn replay(path: &Path, wal: Option<&Path>, opening: Opening) -> Result<Repla
     let alone = voters.iter().eq([&metadata.node_id]);
     let to = if alone { last } else { commit.clamp(from, last) };
 
-    let mut run = Run::new(loaded, path)?;
+    let mut replayer = Replayer::new(loaded, path)?;
     summary.each_entry_above(&wal, from, |entry| -> Result<(), ReplayError> {
-        if entry.index <= to { run.entry(entry) } else { Ok(()) }
+        if entry.index <= to {
+            replayer.apply(entry)?;
+            replayer.commit_if_due()?;
+        }
+        Ok(())
     })?;
-    let Run { mut loaded, applied, refused, .. } = run;
-    // A 3.4 directory gets no term: it would be taken for one of 3.5.
-    if let Some(job) = loaded.writer.freeze() {
-        loaded.committer.commit(job)?;
-    }
+    replayer.commit()?;
+    let Replayer { loaded, applied, refused, .. } = replayer;
     let view = loaded.writer.shared().view();
     Ok(Replayed {
         image: overlay.window(0)?,
@@ -229,6 +258,30 @@ pub fn replay(path: &Path, wal: Option<&Path>, opening: Opening) -> Result<Repla
     })
 }
 
+/// Returns whether the WAL holds every entry after `index`, up to the snapshot `newest`.
+fn wal_bridges(
+    wal: &Wal,
+    snapshots: &[SnapshotRecord],
+    index: u64,
+    newest: &SnapshotRecord,
+) -> bool {
+    // Without a consistent index, nothing shows which entries the database contains.
+    let begin = snapshots.iter().rfind(|snapshot| index > 0 && snapshot.index <= index);
+    let Some(begin) = begin else { return false };
+    let start = Start { index: begin.index, term: begin.term };
+    let Ok(summary) = wal::read_all(wal, start) else { return false };
+    // A different term means that a leader's snapshot replaced these entries.
+    let (mut next, mut bridged) = (index + 1, false);
+    let read = summary.each_entry_above(wal, index, |entry| -> Result<(), ReplayError> {
+        if entry.index == next {
+            bridged |= (entry.index, entry.term) == (newest.index, newest.term);
+            next = next.saturating_add(1);
+        }
+        Ok(())
+    });
+    read.is_ok() && bridged
+}
+
 fn open_log(directory: &DataDir, access: Access) -> Result<Wal, ReplayError> {
     let listing = Listing::read(directory.wal())?;
     // All of it, to know the snapshot records; the first segment kept need not be number 0.
@@ -237,8 +290,11 @@ fn open_log(directory: &DataDir, access: Access) -> Result<Wal, ReplayError> {
     Ok(Wal::open(&listing, part, access)?)
 }
 
-/// The database, locked against writers, with memory over it.
-fn open(path: &Path, opening: Opening) -> Result<(Lockable, Loaded, Overlay), ReplayError> {
+/// A database's lock, its key space, and the overlay that takes the writes.
+type Database = (Option<Lockable>, Loaded, Overlay);
+
+/// Opens a database and locks it against writers.
+fn open(path: &Path, opening: Opening) -> Result<Database, ReplayError> {
     let file = disk::open_read_only(path)?;
     match opening.wait {
         Some(wait) => file.lock_shared_within(path, wait)?,
@@ -253,11 +309,15 @@ fn open(path: &Path, opening: Opening) -> Result<(Lockable, Loaded, Overlay), Re
     } else {
         Arc::new(Mapped::new(path, &file)?)
     };
+    load_image(Some(file), image)
+}
+
+fn load_image(lock: Option<Lockable>, image: Arc<dyn Image>) -> Result<Database, ReplayError> {
     let overlay = Overlay::new(image);
     let options = Options { headroom: 0, ..Options::default() };
     let db = Db::of_handle(Arc::new(overlay.clone()), &options).map_err(Error::from)?;
     let loaded = load::load(db, options)?;
-    Ok((file, loaded, overlay))
+    Ok((lock, loaded, overlay))
 }
 
 fn log<T>(
@@ -302,93 +362,6 @@ fn change(roster: &mut Roster, data: &[u8]) {
     let context: MemberChange = serde_json::from_slice(change.context).unwrap_or_default();
     // A refused one changes nothing.
     let _ = roster.change(&Asked::new(change.kind, change.node_id, &context));
-}
-
-/// Applying entry by entry.
-struct Run {
-    loaded: Loaded,
-    alarms: Alarms,
-    /// Auth is on, or was turned on by an entry.
-    auth: bool,
-    /// 3.6 and later keep what is left of a lease.
-    checkpoints: bool,
-    path: PathBuf,
-    applied: u64,
-    refused: u64,
-}
-
-impl Run {
-    fn new(mut loaded: Loaded, path: PathBuf) -> Result<Self, Error> {
-        let view = loaded.writer.shared().view();
-        let mut auth = false;
-        let tx = view.base().tx();
-        load::each(tx, Bucket::Auth, |key, value| {
-            if key == b"authEnabled" {
-                // As etcd: 1 and nothing else is on.
-                auth = value == [1];
-            }
-            Ok(())
-        })?;
-        let alarms = Alarms::load(&view)?;
-        let version = loaded.meta.version();
-        loaded.committer.set_stores_term(version != StorageVersion::Unmarked);
-        let checkpoints = matches!(version, StorageVersion::Stored(_));
-        Ok(Self { loaded, alarms, auth, checkpoints, path, applied: 0, refused: 0 })
-    }
-
-    fn entry(&mut self, entry: &Entry<'_>) -> Result<(), ReplayError> {
-        match entry.kind {
-            EntryKind::Normal if !entry.data().is_empty() => self.request(entry)?,
-            EntryKind::Normal | EntryKind::ConfChange => {}
-            EntryKind::ConfChangeV2 | EntryKind::Unknown(_) => {
-                let (file, index, kind) = (self.path.clone(), entry.index, entry.kind);
-                return Err(ReplayError::Kind { file, index, kind });
-            }
-        }
-        let writer = &mut self.loaded.writer;
-        writer.set_applied(entry.index, entry.term);
-        if writer.due(std::time::Instant::now()).is_some_and(|due| due.is_zero())
-            && let Some(job) = writer.freeze()
-        {
-            self.loaded.committer.commit(job)?;
-            while self.loaded.committer.compacts() {
-                self.loaded.committer.compact()?;
-            }
-        }
-        Ok(())
-    }
-
-    fn request(&mut self, entry: &Entry<'_>) -> Result<(), ReplayError> {
-        let request = match Deep::<InternalRaftRequest>::decode(entry.data()) {
-            Ok(Deep(request)) => request,
-            // Up to 3.6 a bare v2 request stands beside them: membership and version, no keys.
-            Err(_) if Request::decode(entry.data()).is_ok_and(|v2| v2.method.is_some()) => {
-                return Ok(());
-            }
-            Err(source) => {
-                let (file, index) = (self.path.clone(), entry.index);
-                return Err(ReplayError::Entry { file, index, source });
-            }
-        };
-        let touches = request.put.is_some()
-            || request.delete_range.is_some()
-            || request.txn.is_some()
-            || request.compaction.is_some()
-            || request.lease_revoke.is_some()
-            || request.lease_grant.is_some();
-        if self.auth && touches {
-            return Err(ReplayError::Auth { file: self.path.clone(), index: entry.index });
-        }
-        self.auth |= request.auth_enable.is_some();
-        let writer = &mut self.loaded.writer;
-        match apply(writer, &mut self.alarms, Op::of(&request), None, self.checkpoints) {
-            Ok(Applied::Elsewhere) => {}
-            Ok(_) => self.applied += 1,
-            Err(Failure::Refused(_)) => self.refused += 1,
-            Err(Failure::Broken(error)) => return Err(error.into()),
-        }
-        Ok(())
-    }
 }
 
 impl Replayed {

@@ -24,7 +24,7 @@ use super::view::{Known, View};
 use super::{Error, Shared};
 use crate::mvcc::{KeyValue, OutOfRange, Revision};
 use crate::pb::leasepb;
-use crate::schema::Bucket;
+use crate::schema::{Bucket, keys};
 
 /// Bytes of values after which a batch is committed: bounds the memory of a flood of large ones.
 pub const BATCH_BYTES: usize = 32 << 20;
@@ -266,7 +266,7 @@ impl Writer {
         }
         self.compacted = at;
         let mark = Revision::new(at, 0).encode().to_vec();
-        self.set(Bucket::Meta, b"scheduledCompactRev", Some(mark));
+        self.set(Bucket::Meta, keys::SCHEDULED_COMPACT, Some(mark));
         self.compaction = Some(at);
         Ok(())
     }

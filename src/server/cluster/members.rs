@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::pb::raftpb;
 use crate::pb::write::Release;
 use crate::schema::{
-    Asked, Bucket, Downgrade, MAX_LEARNERS, Member, Refusal, Standing, Version, judge,
+    Asked, Bucket, Downgrade, MAX_LEARNERS, Member, Refusal, Standing, Version, judge, keys,
 };
 use crate::store::Writer;
 use crate::wal::ConfChangeType;
@@ -388,23 +388,23 @@ impl Rows<'_> {
             list("learners", &state.learners),
             state.auto_leave()
         );
-        self.set(Bucket::Meta, b"confState", Some(text.into_bytes()));
+        self.set(Bucket::Meta, keys::CONF_STATE, Some(text.into_bytes()));
     }
 
     fn version(&mut self, version: &Version) {
         let text = version.to_string().into_bytes();
-        self.set(Bucket::Cluster, b"clusterVersion", Some(text));
+        self.set(Bucket::Cluster, keys::CLUSTER_VERSION, Some(text));
         // As etcd: the storage version follows the cluster's; below 3.6 there is none.
         if self.release >= Release::V3_6 {
             let stored = ((version.major, version.minor) >= (3, 6))
                 .then(|| Version::new(version.major, version.minor, 0).to_string().into_bytes());
-            self.set(Bucket::Meta, b"storageVersion", stored);
+            self.set(Bucket::Meta, keys::STORAGE_VERSION, stored);
         }
     }
 
     fn downgrade(&mut self, downgrade: &Downgrade) {
         let Downgrade { target_version, enabled } = downgrade;
         let text = format!("{{\"target-version\":\"{target_version}\",\"enabled\":{enabled}}}");
-        self.set(Bucket::Cluster, b"downgrade", Some(text.into_bytes()));
+        self.set(Bucket::Cluster, keys::DOWNGRADE, Some(text.into_bytes()));
     }
 }

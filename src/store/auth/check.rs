@@ -1,0 +1,165 @@
+//! The permission checks. Every check passes while auth is disabled.
+
+use std::sync::Arc;
+
+use super::error::AuthError;
+use super::key_set::KeySet;
+use super::state::{AuthState, ROOT};
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestHeader, TxnRequest};
+use crate::store::{KeyRange, Lease, Leases, Op};
+
+/// The user behind a request, as the header of its WAL entry records it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Identity {
+    pub(crate) user: Arc<str>,
+    /// The auth revision at which the user was identified.
+    pub(crate) revision: u64,
+}
+
+impl Identity {
+    /// Returns `None` for an anonymous request.
+    pub(crate) fn from_header(header: Option<&RequestHeader>) -> Option<Self> {
+        let RequestHeader { username, auth_revision, .. } = header?;
+        (!username.is_empty())
+            .then(|| Self { user: username.as_str().into(), revision: *auth_revision })
+    }
+}
+
+/// A kind of access to keys.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Access {
+    Read,
+    Write,
+}
+
+impl AuthState {
+    /// Requires the root role. As in etcd, the identity's auth revision does not matter.
+    pub(crate) fn check_admin(&self, who: Option<&Identity>) -> Result<(), AuthError> {
+        if !self.enabled {
+            return Ok(());
+        }
+        let who = who.ok_or(AuthError::UserEmpty)?;
+        permit_if(self.user(&who.user)?.has_role(ROOT))
+    }
+
+    /// Requires `access` to every key in `range`.
+    pub(crate) fn check_range(
+        &self,
+        who: Option<&Identity>,
+        access: Access,
+        range: KeyRange<'_>,
+    ) -> Result<(), AuthError> {
+        self.check_keys(who, access, |permitted| permitted.covers(range))
+    }
+
+    /// Requires `access` to every key attached to `lease`.
+    pub(crate) fn check_lease(
+        &self,
+        who: Option<&Identity>,
+        access: Access,
+        lease: Option<&Lease>,
+    ) -> Result<(), AuthError> {
+        match lease {
+            Some(lease) if !lease.keys.is_empty() && self.check_admin(who).is_err() => {
+                self.check_keys(who, access, |permitted| permitted.covers_all(&lease.keys))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Checks an operation on the key space. Without `leases`, it skips the rules for leases.
+    pub(crate) fn check_op(
+        &self,
+        who: Option<&Identity>,
+        op: Op<'_>,
+        leases: Option<&Leases>,
+    ) -> Result<(), AuthError> {
+        if !self.enabled {
+            return Ok(());
+        }
+        match op {
+            Op::Put(put) => self.check_put(who, put, leases),
+            Op::DeleteRange(delete) => self.check_delete(who, delete),
+            Op::Txn(txn) => self.check_txn(who, txn, leases),
+            Op::LeaseRevoke(revoke) => {
+                self.check_lease(who, Access::Write, leases.and_then(|all| all.get(revoke.id)))
+            }
+            // A server checks these before it logs them. etcd logs its own without a user.
+            Op::Compact(_)
+            | Op::LeaseGrant(_)
+            | Op::LeaseCheckpoint(_)
+            | Op::Alarm(_)
+            | Op::Elsewhere => Ok(()),
+        }
+    }
+
+    fn check_put(
+        &self,
+        who: Option<&Identity>,
+        put: &PutRequest,
+        leases: Option<&Leases>,
+    ) -> Result<(), AuthError> {
+        let key = KeyRange::one(&put.key);
+        self.check_range(who, Access::Write, key)?;
+        // A foreign key on a lease would stop the lease's owner from renewing or revoking it.
+        self.check_lease(who, Access::Write, leases.and_then(|all| all.get(put.lease)))?;
+        if put.prev_kv { self.check_range(who, Access::Read, key) } else { Ok(()) }
+    }
+
+    fn check_delete(
+        &self,
+        who: Option<&Identity>,
+        delete: &DeleteRangeRequest,
+    ) -> Result<(), AuthError> {
+        let range = KeyRange::new(&delete.key, &delete.range_end);
+        self.check_range(who, Access::Write, range)?;
+        if delete.prev_kv { self.check_range(who, Access::Read, range) } else { Ok(()) }
+    }
+
+    /// Checks both branches, whichever will run. The request decoder bounds the recursion.
+    fn check_txn(
+        &self,
+        who: Option<&Identity>,
+        txn: &TxnRequest,
+        leases: Option<&Leases>,
+    ) -> Result<(), AuthError> {
+        for compare in &txn.compare {
+            self.check_range(who, Access::Read, KeyRange::new(&compare.key, &compare.range_end))?;
+        }
+        txn.success.iter().chain(&txn.failure).try_for_each(|op| match &op.request {
+            Some(Request::RequestRange(range)) => {
+                self.check_range(who, Access::Read, KeyRange::new(&range.key, &range.range_end))
+            }
+            Some(Request::RequestPut(put)) => self.check_put(who, put, leases),
+            Some(Request::RequestDeleteRange(delete)) => self.check_delete(who, delete),
+            Some(Request::RequestTxn(nested)) => self.check_txn(who, nested, leases),
+            None => Ok(()),
+        })
+    }
+
+    fn check_keys(
+        &self,
+        who: Option<&Identity>,
+        access: Access,
+        suffices: impl FnOnce(&KeySet) -> bool,
+    ) -> Result<(), AuthError> {
+        if !self.enabled {
+            return Ok(());
+        }
+        let who = who.filter(|who| who.revision != 0).ok_or(AuthError::UserEmpty)?;
+        if who.revision < self.revision {
+            return Err(AuthError::OldRevision);
+        }
+        let account = self.user(&who.user).map_err(|_| AuthError::PermissionDenied)?;
+        let permitted = match access {
+            Access::Read => &account.readable,
+            Access::Write => &account.writable,
+        };
+        permit_if(account.has_role(ROOT) || suffices(permitted))
+    }
+}
+
+fn permit_if(permitted: bool) -> Result<(), AuthError> {
+    if permitted { Ok(()) } else { Err(AuthError::PermissionDenied) }
+}

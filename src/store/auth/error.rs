@@ -1,0 +1,26 @@
+//! The reasons for which the auth state machine rejects a request.
+
+/// A rejection. `server::error` maps each one to etcd's status code and message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum AuthError {
+    /// The request has no user, or adds a user without a name.
+    UserEmpty,
+    /// Users or roles changed after the caller was identified.
+    OldRevision,
+    PermissionDenied,
+    UserExists,
+    UserNotFound,
+    RoleEmpty,
+    RoleExists,
+    RoleNotFound,
+    RoleNotGranted,
+    PermissionNotGiven,
+    PermissionNotGranted,
+    RootUserMissing,
+    RootRoleMissing,
+    /// The change would remove root's access, or it grants an invalid range.
+    InvalidManagement,
+    /// The request has no usable password hash, or the user has no password.
+    NoPassword,
+    NameTooLong,
+}

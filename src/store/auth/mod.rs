@@ -1,0 +1,22 @@
+//! The auth state machine: users, roles, permissions and the checks against them.
+//!
+//! Every WAL entry names its user and the auth revision at which that user was identified. The
+//! permission check depends only on that header and on earlier entries. The server, a replay and
+//! etcd therefore accept and reject the same entries.
+//!
+//! Tokens are not part of this state. They live in `server::auth`.
+
+mod change;
+mod check;
+mod error;
+mod key_set;
+mod password;
+mod state;
+
+pub(crate) use change::AuthChange;
+pub(crate) use check::{Access, Identity};
+pub(crate) use error::AuthError;
+pub(crate) use password::{
+    DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, hash_password, verify_password,
+};
+pub(crate) use state::{AuthState, ROOT};

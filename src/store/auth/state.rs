@@ -1,0 +1,158 @@
+//! Users and roles in memory, loaded from the `auth`, `authUsers` and `authRoles` buckets.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::error::AuthError;
+use super::key_set::KeySet;
+use crate::bolt::Tx;
+use crate::pb::authpb::{Role, User, permission};
+use crate::schema::{Bucket, Row, keys};
+use crate::store::{Error, KeyRange, load};
+
+/// The name of the administrator and of the role that permits everything.
+pub(crate) const ROOT: &str = "root";
+
+/// The auth state as of one WAL entry. Clones share the records.
+#[derive(Clone)]
+pub(crate) struct AuthState {
+    pub(super) enabled: bool,
+    pub(super) revision: u64,
+    /// The auth revision at which auth was last disabled, or 0 if that was before the load.
+    pub(super) disabled_at: u64,
+    pub(super) users: BTreeMap<Bytes, Arc<Account>>,
+    pub(super) roles: BTreeMap<Bytes, Arc<Role>>,
+}
+
+/// A user, with the permissions of all its roles merged.
+pub(crate) struct Account {
+    pub(super) record: User,
+    /// The auth revision at which the password was set, or 0 if that was before the load.
+    pub(super) password_set_at: u64,
+    pub(super) readable: KeySet,
+    pub(super) writable: KeySet,
+}
+
+impl Account {
+    pub(crate) fn roles(&self) -> &[String] {
+        &self.record.roles
+    }
+
+    pub(crate) fn has_role(&self, role: &str) -> bool {
+        self.roles().iter().any(|granted| granted == role)
+    }
+
+    /// Returns `None` for a user that was added without a password.
+    pub(crate) fn password_hash(&self) -> Option<&Bytes> {
+        let no_password = self.record.options.is_some_and(|options| options.no_password);
+        (!no_password).then_some(&self.record.password)
+    }
+}
+
+impl Default for AuthState {
+    /// The state of a new cluster.
+    fn default() -> Self {
+        let (users, roles) = (BTreeMap::new(), BTreeMap::new());
+        Self { enabled: false, revision: 1, disabled_at: 0, users, roles }
+    }
+}
+
+impl fmt::Debug for AuthState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // The records hold password hashes.
+        f.debug_struct("AuthState")
+            .field("enabled", &self.enabled)
+            .field("revision", &self.revision)
+            .finish_non_exhaustive()
+    }
+}
+
+impl AuthState {
+    /// Reads the auth buckets. Also returns the buckets in which it had to skip damaged records.
+    ///
+    /// # Errors
+    /// Fails if it cannot read whether auth is enabled.
+    pub(crate) fn load(tx: Tx<'_>) -> Result<(Self, Vec<Bucket>), Error> {
+        let mut state = Self::default();
+        load::each(tx, Bucket::Auth, |key, value| {
+            // etcd treats every other value as disabled.
+            state.enabled |= key == keys::AUTH_ENABLED && value == [1];
+            Ok(())
+        })?;
+        let mut damaged = Vec::new();
+        // Roles come before users, whose permissions derive from them.
+        for bucket in [Bucket::Auth, Bucket::AuthRoles, Bucket::AuthUsers] {
+            let mut intact = true;
+            let read = load::each(tx, bucket, |key, value| {
+                let name = Bytes::copy_from_slice(key);
+                match load::decode(tx, bucket, key, value) {
+                    Ok(Row::AuthRevision(revision)) => state.revision = revision.max(1),
+                    Ok(Row::Role(role)) => {
+                        state.roles.insert(name.clone(), Arc::new(Role { name, ..role }));
+                    }
+                    Ok(Row::User(user)) => state.index_user(User { name, ..user }, 0),
+                    Ok(_) => {}
+                    Err(_) => intact = false,
+                }
+                Ok(())
+            });
+            if read.is_err() || !intact {
+                damaged.push(bucket);
+            }
+        }
+        Ok((state, damaged))
+    }
+
+    /// Inserts or replaces a user and merges the permissions of its roles.
+    pub(super) fn index_user(&mut self, record: User, password_set_at: u64) {
+        let keys_for = |wanted: permission::Type| {
+            let kinds = [wanted as i32, permission::Type::Readwrite as i32];
+            (record.roles.iter())
+                .filter_map(|role| self.roles.get(role.as_bytes()))
+                .flat_map(|role| &role.key_permission)
+                .filter(|granted| kinds.contains(&granted.perm_type))
+                .map(|granted| KeyRange::new(&granted.key, &granted.range_end))
+                .collect()
+        };
+        let readable = keys_for(permission::Type::Read);
+        let writable = keys_for(permission::Type::Write);
+        let name = record.name.clone();
+        self.users.insert(name, Arc::new(Account { record, password_set_at, readable, writable }));
+    }
+
+    pub(crate) fn enabled(&self) -> bool {
+        self.enabled
+    }
+
+    /// Counts the changes to users and roles. It is unrelated to the key space's revision.
+    pub(crate) fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    pub(crate) fn user(&self, name: &str) -> Result<&Account, AuthError> {
+        self.users.get(name.as_bytes()).map(Arc::as_ref).ok_or(AuthError::UserNotFound)
+    }
+
+    pub(crate) fn role(&self, name: &str) -> Result<&Role, AuthError> {
+        self.roles.get(name.as_bytes()).map(Arc::as_ref).ok_or(AuthError::RoleNotFound)
+    }
+
+    pub(crate) fn user_names(&self) -> Vec<String> {
+        self.users.keys().map(|name| String::from_utf8_lossy(name).into_owned()).collect()
+    }
+
+    pub(crate) fn role_names(&self) -> Vec<String> {
+        self.roles.keys().map(|name| String::from_utf8_lossy(name).into_owned()).collect()
+    }
+
+    /// Returns whether a login at auth revision `revision` is still valid.
+    ///
+    /// Deleting the user, changing its password and disabling auth each invalidate a login.
+    pub(crate) fn login_is_valid(&self, user: &str, revision: u64) -> bool {
+        self.disabled_at <= revision
+            && self.user(user).is_ok_and(|account| account.password_set_at <= revision)
+    }
+}

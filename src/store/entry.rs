@@ -1,0 +1,53 @@
+//! Decodes the payload of a WAL entry. Server recovery and offline replay share this decoder.
+//!
+//! ```text
+//!   entry kind   data
+//!   ConfChange   raftpb.ConfChange, whose context is a member in JSON
+//!   Normal       empty, an InternalRaftRequest, or (up to etcd 3.6) a bare v2 Request
+//! ```
+
+use prost::Message;
+
+use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
+use crate::pb::nested::Deep;
+use crate::wal::{Entry, EntryKind};
+
+/// The content of a WAL entry.
+#[expect(clippy::large_enum_variant, reason = "nearly every entry is V3, and none is stored")]
+pub(crate) enum Payload {
+    /// The entry that starts a leader's term.
+    Empty,
+    /// A membership change, which [`crate::wal::ConfChange::decode`] reads.
+    ConfChange,
+    V2(Request),
+    V3(InternalRaftRequest),
+}
+
+/// Why an entry has no [`Payload`].
+#[derive(Debug)]
+pub(crate) enum PayloadError {
+    /// etcd never writes entries of this kind.
+    Kind(EntryKind),
+    Decode(prost::DecodeError),
+}
+
+impl Payload {
+    pub(crate) fn decode(entry: &Entry<'_>) -> Result<Self, PayloadError> {
+        match entry.kind {
+            EntryKind::Normal if entry.data().is_empty() => return Ok(Self::Empty),
+            EntryKind::Normal => {}
+            EntryKind::ConfChange => return Ok(Self::ConfChange),
+            EntryKind::ConfChangeV2 | EntryKind::Unknown(_) => {
+                return Err(PayloadError::Kind(entry.kind));
+            }
+        }
+        match Deep::<InternalRaftRequest>::decode(entry.data()) {
+            Ok(Deep(InternalRaftRequest { v2: Some(request), .. })) => Ok(Self::V2(request)),
+            Ok(Deep(request)) => Ok(Self::V3(request)),
+            Err(error) => match Request::decode(entry.data()) {
+                Ok(request) if request.method.is_some() => Ok(Self::V2(request)),
+                _ => Err(PayloadError::Decode(error)),
+            },
+        }
+    }
+}

@@ -1,0 +1,114 @@
+//! Applies WAL entries to a loaded database, one at a time and without a server.
+
+use std::path::PathBuf;
+use std::time::Instant;
+
+use super::apply::{Alarms, Applied, Failure, Op, apply};
+use super::auth::{AuthChange, AuthState, Identity};
+use super::entry::{Payload, PayloadError};
+use super::load::Loaded;
+use super::{Error, ReplayError};
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::schema::StorageVersion;
+use crate::wal::Entry;
+
+/// Applies changes to keys, leases, alarms and auth. It skips membership and version changes.
+pub(crate) struct Replayer {
+    pub(crate) loaded: Loaded,
+    /// Requests that took effect.
+    pub(crate) applied: u64,
+    /// Requests that the server rejected when it applied them.
+    pub(crate) refused: u64,
+    alarms: Alarms,
+    auth: AuthState,
+    auth_is_damaged: bool,
+    /// etcd 3.6 and later store lease checkpoints.
+    stores_checkpoints: bool,
+    path: PathBuf,
+}
+
+impl Replayer {
+    /// `path` names the database in errors.
+    pub(crate) fn new(mut loaded: Loaded, path: PathBuf) -> Result<Self, Error> {
+        let view = loaded.writer.shared().view();
+        let (auth, damaged) = AuthState::load(view.base().tx())?;
+        let version = loaded.meta.version();
+        // A term would make a 3.4 database look like a 3.5 one.
+        loaded.committer.set_stores_term(version != StorageVersion::Unmarked);
+        Ok(Self {
+            loaded,
+            applied: 0,
+            refused: 0,
+            alarms: Alarms::load(&view)?,
+            auth,
+            auth_is_damaged: !damaged.is_empty(),
+            stores_checkpoints: matches!(version, StorageVersion::Stored(_)),
+            path,
+        })
+    }
+
+    /// Applies one entry in memory.
+    pub(crate) fn apply(&mut self, entry: &Entry<'_>) -> Result<(), ReplayError> {
+        let index = entry.index;
+        match Payload::decode(entry) {
+            Ok(Payload::V3(request)) => self.apply_request(index, request)?,
+            Ok(Payload::Empty | Payload::ConfChange | Payload::V2(_)) => {}
+            Err(PayloadError::Kind(kind)) => {
+                return Err(ReplayError::Kind { file: self.path.clone(), index, kind });
+            }
+            Err(PayloadError::Decode(source)) => {
+                return Err(ReplayError::Entry { file: self.path.clone(), index, source });
+            }
+        }
+        self.loaded.writer.set_applied(index, entry.term);
+        Ok(())
+    }
+
+    /// Writes everything applied so far to the database.
+    pub(crate) fn commit(&mut self) -> Result<(), Error> {
+        if let Some(job) = self.loaded.writer.freeze() {
+            self.loaded.committer.commit(job)?;
+        }
+        Ok(())
+    }
+
+    /// Commits if a full batch or a compaction is pending, and runs the compaction to its end.
+    pub(crate) fn commit_if_due(&mut self) -> Result<(), Error> {
+        if self.loaded.writer.due(Instant::now()).is_some_and(|due| due.is_zero()) {
+            self.commit()?;
+            while self.loaded.committer.compacts() {
+                self.loaded.committer.compact()?;
+            }
+        }
+        Ok(())
+    }
+
+    fn apply_request(
+        &mut self,
+        index: u64,
+        mut request: InternalRaftRequest,
+    ) -> Result<(), ReplayError> {
+        let identity = Identity::from_header(request.header.as_ref());
+        let change = AuthChange::take_from(&mut request);
+        let (writer, op) = (&mut self.loaded.writer, Op::of(&request));
+        let permitted = match &change {
+            Some(change) => self.auth.apply(identity.as_ref(), change, writer),
+            None => self.auth.check_op(identity.as_ref(), op, Some(writer.leases())),
+        };
+        match permitted {
+            // The server may have accepted this entry because of a record that is now unreadable.
+            Err(_) if self.auth_is_damaged && self.auth.enabled() => {
+                return Err(ReplayError::Auth { file: self.path.clone(), index });
+            }
+            Err(_) => self.refused += 1,
+            Ok(()) if change.is_some() => self.applied += 1,
+            Ok(()) => match apply(writer, &mut self.alarms, op, None, self.stores_checkpoints) {
+                Ok(Applied::Elsewhere) => {}
+                Ok(_) => self.applied += 1,
+                Err(Failure::Refused(_)) => self.refused += 1,
+                Err(Failure::Broken(error)) => return Err(error.into()),
+            },
+        }
+        Ok(())
+    }
+}
