@@ -1,1 +1,3 @@
-//! Analyses shared by the online and offline commands.
+//! The analyses that `ekutl` runs on files and `ekctl` runs on a cluster.
+
+pub(crate) mod json;

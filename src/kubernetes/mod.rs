@@ -1,1 +1,17 @@
 //! Decodes the objects that Kubernetes stores in etcd.
+//!
+//! [`Decoder`] converts a stored value to the JSON that the API server returns for the object's
+//! storage version. [`ObjectKey`] extracts the resource and namespace from a key.
+
+mod cbor;
+mod decoder;
+mod encryption;
+mod key;
+mod protobuf;
+mod schema;
+mod secret;
+
+pub(crate) use decoder::{DecodeError, Decoder, fuzz};
+pub(crate) use encryption::{ConfigError, Keyring};
+pub(crate) use key::ObjectKey;
+pub(crate) use secret::mask_secret;

@@ -1,0 +1,160 @@
+//! The `k8s-json` and `k8s-yaml` output formats and their flags.
+
+use std::collections::HashSet;
+use std::fmt::Display;
+use std::io::{self, Write};
+use std::path::PathBuf;
+use std::sync::{Mutex, PoisonError};
+
+use serde_json::Value;
+
+use crate::analysis::json::member;
+use crate::cmd::compat::cobra;
+use crate::cmd::output::legible;
+use crate::kubernetes::{ConfigError, DecodeError, Decoder, Keyring, mask_secret};
+use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
+
+/// The number of distinct warnings that one command prints.
+const MAX_WARNINGS: usize = 100;
+
+// A doc comment here would replace the description of each command that flattens these flags.
+#[derive(Debug, Clone, Default, clap::Args)]
+pub(crate) struct KubernetesArgs {
+    /// Decrypt Kubernetes objects with the keys in this EncryptionConfiguration
+    #[arg(long, value_name = "file", help_heading = cobra::BEYOND)]
+    pub(crate) encryption_config: Option<PathBuf>,
+    /// Show the data of decoded Kubernetes Secrets instead of masking it
+    #[arg(long, help_heading = cobra::BEYOND)]
+    pub(crate) show_secrets: bool,
+}
+
+impl KubernetesArgs {
+    /// Returns whether either flag was given.
+    pub(crate) fn is_set(&self) -> bool {
+        self.encryption_config.is_some() || self.show_secrets
+    }
+
+    /// Loads the encryption configuration, if any, and returns a printer.
+    pub(crate) fn printer(
+        &self,
+        format: KubernetesFormat,
+    ) -> Result<KubernetesPrinter, ConfigError> {
+        let keyring = self.encryption_config.as_deref().map(Keyring::load).transpose()?;
+        Ok(KubernetesPrinter {
+            decoder: Decoder::new(keyring.unwrap_or_default()),
+            format,
+            show_secrets: self.show_secrets,
+            warned: Mutex::default(),
+        })
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum KubernetesFormat {
+    Json,
+    Yaml,
+}
+
+impl KubernetesFormat {
+    /// Parses the value of `--write-out`.
+    pub(crate) fn named(name: &str) -> Option<Self> {
+        match name {
+            "k8s-json" => Some(Self::Json),
+            "k8s-yaml" => Some(Self::Yaml),
+            _ => None,
+        }
+    }
+}
+
+/// Prints decoded objects. Each distinct decoding problem is reported once on stderr.
+#[derive(Debug)]
+pub(crate) struct KubernetesPrinter {
+    decoder: Decoder,
+    format: KubernetesFormat,
+    show_secrets: bool,
+    warned: Mutex<HashSet<String>>,
+}
+
+impl KubernetesPrinter {
+    /// Returns the masked object, or `{"key", "error"}` if decoding fails.
+    ///
+    /// Returns `None` if the value does not belong to Kubernetes. Pass 0 for an unknown revision.
+    pub(crate) fn object(&self, key: &[u8], value: &[u8], mod_revision: i64) -> Option<Value> {
+        match self.decode(key, value, mod_revision) {
+            Ok(object) => object.map(|object| self.masked(object, None)),
+            Err(error) => {
+                let error = member("error", error.to_string().as_bytes());
+                Some(Value::from_iter([member("key", key), error]))
+            }
+        }
+    }
+
+    /// Writes one object. A value that does not belong to Kubernetes becomes `{"key", "value"}`.
+    pub(crate) fn write_pair(&self, pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
+        self.write(&self.document(pair), out)
+    }
+
+    /// Writes a watch event. A deletion includes its object if the event has `prev_kv`.
+    pub(crate) fn write_event(&self, event: &Event, out: &mut dyn Write) -> io::Result<()> {
+        let Some(pair) = &event.kv else { return Ok(()) };
+        let (kind, object) = match event.r#type() {
+            EventType::Delete => ("DELETED", event.prev_kv.as_ref()),
+            EventType::Put if pair.version == 1 => ("ADDED", Some(pair)),
+            EventType::Put => ("MODIFIED", Some(pair)),
+        };
+        let mut document =
+            Value::from_iter([member("type", kind.as_bytes()), member("key", &pair.key)]);
+        document["revision"] = pair.mod_revision.into();
+        document["object"] = object.map(|pair| self.document(pair)).into();
+        self.write(&document, out)
+    }
+
+    fn document(&self, pair: &KeyValue) -> Value {
+        self.object(&pair.key, &pair.value, pair.mod_revision).unwrap_or_else(|| {
+            Value::from_iter([member("key", &pair.key), member("value", &pair.value)])
+        })
+    }
+
+    fn decode(
+        &self,
+        key: &[u8],
+        value: &[u8],
+        revision: i64,
+    ) -> Result<Option<Value>, DecodeError> {
+        let decoded = self.decoder.decode(key, value, revision);
+        Ok(decoded.inspect_err(|error| self.warn(key, error))?.map(|decoded| {
+            decoded.warnings.iter().for_each(|warning| self.warn(key, warning));
+            decoded.object
+        }))
+    }
+
+    fn masked(&self, mut object: Value, previous: Option<&Value>) -> Value {
+        if !self.show_secrets {
+            mask_secret(&mut object, previous);
+        }
+        object
+    }
+
+    fn write(&self, document: &Value, out: &mut dyn Write) -> io::Result<()> {
+        match self.format {
+            KubernetesFormat::Json => writeln!(out, "{document}"),
+            KubernetesFormat::Yaml => {
+                write!(out, "---\n{}", serde_saphyr::to_string(document).map_err(io::Error::other)?)
+            }
+        }
+    }
+
+    fn warn(&self, key: &[u8], problem: &dyn Display) {
+        let mut warned = self.warned.lock().unwrap_or_else(PoisonError::into_inner);
+        if warned.len() > MAX_WARNINGS || !warned.insert(problem.to_string()) {
+            return;
+        }
+        let text = if warned.len() > MAX_WARNINGS {
+            "further decoding warnings are suppressed".to_owned()
+        } else {
+            format!("{}: {problem}", String::from_utf8_lossy(key))
+        };
+        // A closed stderr must not stop the output.
+        let _ = writeln!(io::stderr(), "warning: {}", legible(&text));
+    }
+}

@@ -1,0 +1,239 @@
+//! Detects the format of a stored value and decodes it.
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use serde_json::Value;
+
+use super::{Keyring, ObjectKey, cbor, encryption, mask_secret, protobuf};
+use crate::pb::wire;
+
+/// The nesting limit for protobuf and CBOR. serde_json applies the same limit to JSON.
+pub(super) const MAX_DEPTH: usize = 128;
+
+/// Why a Kubernetes value could not be decoded. Messages never quote the value.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum DecodeError {
+    #[error("invalid protobuf: {0}")]
+    Protobuf(#[from] wire::Bad),
+    #[error("invalid protobuf: a field has the wrong wire type")]
+    WireType,
+    #[error("invalid protobuf: the envelope has no kind")]
+    NoKind,
+    #[error("invalid JSON: {0}")]
+    Json(#[from] serde_json::Error),
+    #[error("invalid CBOR: {0}")]
+    Cbor(&'static str),
+    #[error("the object is nested more than {MAX_DEPTH} levels deep")]
+    TooDeep,
+    #[error("the Secret is not in a known format; use -w simple to print the stored bytes")]
+    UnrecognizedSecret,
+    #[error(
+        "the value is encrypted by KMS provider {name}, which needs the cluster's key service; \
+         read the object through the API server"
+    )]
+    Kms { name: String },
+    #[error(
+        "the value is encrypted with {provider} key {name}; \
+         pass an --encryption-config file that contains this key"
+    )]
+    MissingKey { provider: String, name: String },
+    #[error(
+        "{provider} key {name} does not decrypt the value; \
+         use the configuration that was active when the value was written"
+    )]
+    WrongKey { provider: String, name: String },
+}
+
+/// Data that is missing from a decoded object.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
+pub(crate) enum Warning {
+    #[error("unknown kind {0}; only its metadata is shown")]
+    UnknownKind(String),
+    #[error(
+        "unknown field {number} of {message} is not shown; the cluster may be newer than etcdkit"
+    )]
+    UnknownField { message: &'static str, number: u32 },
+}
+
+#[derive(Debug)]
+pub(crate) struct Decoded {
+    /// Members are sorted by name, as kubectl prints them. Secrets are not masked.
+    pub(crate) object: Value,
+    pub(crate) warnings: BTreeSet<Warning>,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Decoder {
+    keyring: Keyring,
+}
+
+impl Decoder {
+    pub(crate) fn new(keyring: Keyring) -> Self {
+        Self { keyring }
+    }
+
+    /// Decodes a value, or returns `None` if it does not belong to Kubernetes.
+    ///
+    /// A positive `mod_revision` becomes `metadata.resourceVersion`, which is not stored.
+    pub(crate) fn decode(
+        &self,
+        key: &[u8],
+        value: &[u8],
+        mod_revision: i64,
+    ) -> Result<Option<Decoded>, DecodeError> {
+        let decoded = match value.strip_prefix(encryption::MAGIC) {
+            Some(encrypted) => {
+                self.keyring.decrypt(key, encrypted, |plain| parse(plain).transpose())?.map(Some)
+            }
+            None => parse(value),
+        };
+        let resource = ObjectKey::parse(key).map(|key| key.resource);
+        let mut decoded = match decoded {
+            Ok(Some(decoded)) => decoded,
+            // Callers print foreign values as they are, which would reveal a damaged Secret.
+            Ok(None) if resource == Some(b"secrets") && !value.is_empty() => {
+                return Err(DecodeError::UnrecognizedSecret);
+            }
+            Err(_) if resource.is_none() && !value.starts_with(b"k8s") => return Ok(None),
+            other => return other,
+        };
+        if mod_revision > 0
+            && let Some(Value::Object(metadata)) = decoded.object.get_mut("metadata")
+        {
+            metadata.insert("resourceVersion".into(), mod_revision.to_string().into());
+        }
+        decoded.object.sort_all_objects();
+        Ok(Some(decoded))
+    }
+}
+
+fn parse(value: &[u8]) -> Result<Option<Decoded>, DecodeError> {
+    let mut warnings = BTreeSet::new();
+    let object = if let Some(envelope) = value.strip_prefix(protobuf::MAGIC) {
+        protobuf::decode(envelope, &mut warnings)?
+    } else if value.starts_with(cbor::MAGIC) {
+        cbor::decode(value)?
+    } else if value.starts_with(b"{") && str::from_utf8(value).is_ok() {
+        serde_json::from_slice(value)?
+    } else {
+        return Ok(None);
+    };
+    let is_object = object["apiVersion"].is_string() && object["kind"].is_string();
+    Ok(is_object.then_some(Decoded { object, warnings }))
+}
+
+/// The fuzz target: decodes `data` as a key, as a value, and as the payload of each format.
+pub(crate) fn fuzz(data: &[u8]) {
+    const PREFIXES: [&[u8]; 5] = [
+        b"",
+        cbor::MAGIC,
+        b"k8s:enc:aescbc:v1:k:",
+        b"k8s:enc:aesgcm:v1:k:",
+        b"k8s:enc:secretbox:v1:k:",
+    ];
+    static DECODER: LazyLock<Decoder> = LazyLock::new(|| {
+        let keys = format!("{{keys: [{{name: k, secret: {}=}}]}}", "A".repeat(43));
+        let providers = format!("[{{aescbc: {keys}}}, {{aesgcm: {keys}}}, {{secretbox: {keys}}}]");
+        let keyring = Keyring::parse(&format!("resources: [{{providers: {providers}}}]"));
+        Decoder::new(keyring.expect("the configuration is valid"))
+    });
+    let kinds = [("v1", "Pod"), ("v1", "Secret"), ("apiextensions.k8s.io/v1", CRD)];
+    let objects = kinds.map(|(api_version, kind)| envelope(api_version, kind, data));
+    for value in PREFIXES.map(|prefix| [prefix, data].concat()).iter().chain(&objects) {
+        if let Ok(Some(mut decoded)) = DECODER.decode(data, value, 1) {
+            mask_secret(&mut decoded.object, None);
+            assert!(decoded.object["kind"].is_string());
+        }
+    }
+}
+
+const CRD: &str = "CustomResourceDefinition";
+
+fn envelope(api_version: &str, kind: &str, body: &[u8]) -> Vec<u8> {
+    let type_meta = [field(1, api_version.as_bytes()), field(2, kind.as_bytes())].concat();
+    [protobuf::MAGIC, &field(1, &type_meta), &field(2, body)].concat()
+}
+
+fn field(number: u32, bytes: &[u8]) -> Vec<u8> {
+    let mut out = Vec::new();
+    prost::encoding::bytes::encode(number, &bytes.to_vec(), &mut out);
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn decode(value: &[u8]) -> Result<Option<Decoded>, DecodeError> {
+        Decoder::default().decode(b"/registry/things/a", value, 7)
+    }
+
+    /// A CRD whose only version has the given OpenAPI schema.
+    fn crd(schema: Vec<u8>) -> Vec<u8> {
+        let body = [1, 4, 7, 2].iter().fold(schema, |inner, number| field(*number, &inner));
+        envelope("apiextensions.k8s.io/v1", CRD, &body)
+    }
+
+    #[test]
+    fn unknown_kind_keeps_its_metadata() {
+        let body = [field(1, &field(1, b"web")), field(2, b"spec")].concat();
+        let decoded = decode(&envelope("route.openshift.io/v1", "Route", &body)).unwrap().unwrap();
+        assert_eq!(decoded.object["metadata"], json!({"name": "web", "resourceVersion": "7"}));
+        let warning = Warning::UnknownKind("route.openshift.io/v1 Route".into());
+        assert_eq!(decoded.warnings, [warning].into());
+    }
+
+    #[test]
+    fn unknown_and_mistyped_fields_are_reported() {
+        let body = [field(1, &field(1, b"a")), field(4, b"not a bool"), field(99, b"")].concat();
+        let decoded = decode(&envelope("v1", "ConfigMap", &body)).unwrap().unwrap();
+        assert_eq!(decoded.object["metadata"]["name"], "a");
+        let unknown = |number| Warning::UnknownField { message: "core.v1.ConfigMap", number };
+        assert_eq!(decoded.warnings, [unknown(4), unknown(99)].into());
+    }
+
+    #[test]
+    fn schema_unions_print_the_alternative_that_is_set() {
+        let items = field(24, &field(1, &field(5, b"string")));
+        let decoded = decode(&crd([items, field(30, b"\x08\x00")].concat())).unwrap().unwrap();
+        assert_eq!(
+            decoded.object["spec"]["versions"][0]["schema"]["openAPIV3Schema"],
+            json!({"items": {"type": "string"}, "additionalProperties": false})
+        );
+    }
+
+    #[test]
+    fn nesting_is_limited_in_every_format() {
+        let nested = |depth| crd((0..depth).fold(Vec::new(), |inner, _| field(28, &inner)));
+        assert!(decode(&nested(100)).unwrap().is_some());
+        assert!(matches!(decode(&nested(5000)), Err(DecodeError::TooDeep)));
+        for opener in [0x81, 0xc6] {
+            let value = [cbor::MAGIC, &[opener; 5000]].concat();
+            assert!(matches!(decode(&value), Err(DecodeError::TooDeep)));
+        }
+        assert!(matches!(decode(&b"{\"a\":".repeat(5000)), Err(DecodeError::Json(_))));
+    }
+
+    #[test]
+    fn foreign_values_are_not_errors() {
+        for value in [&b""[..], b"text", b"{\"a\":1}", b"{\"broken"] {
+            assert!(Decoder::default().decode(b"/app/a", value, 1).unwrap().is_none());
+        }
+    }
+
+    #[test]
+    fn kms_values_name_their_provider() {
+        let error = decode(b"k8s:enc:kms:v2:vault:\x01\x02").unwrap_err();
+        assert!(matches!(error, DecodeError::Kms { name } if name == "vault"));
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn arbitrary_bytes_do_not_panic(data: Vec<u8>) {
+            fuzz(&data);
+        }
+    }
+}

@@ -1,0 +1,191 @@
+//! Decrypts values with the keys of an API server's `EncryptionConfiguration`.
+//!
+//! ```text
+//! k8s:enc:aescbc:v1:NAME:      IV (16)      ciphertext with PKCS#7 padding
+//! k8s:enc:aesgcm:v1:NAME:      nonce (12)   ciphertext   tag (16)    authenticates the etcd key
+//! k8s:enc:secretbox:v1:NAME:   nonce (24)   tag (16)     ciphertext
+//! ```
+
+use std::fmt;
+use std::fs::File;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+use aws_lc_rs::{aead, cipher};
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use crypto_secretbox::aead::Aead;
+use crypto_secretbox::{KeyInit, XSalsa20Poly1305};
+use serde::Deserialize;
+
+use super::DecodeError;
+
+pub(super) const MAGIC: &[u8] = b"k8s:enc:";
+
+const MAX_CONFIG_BYTES: u64 = 1 << 20;
+
+/// An unusable encryption configuration. The message never quotes a secret.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "cannot load the encryption configuration {}: {reason}\n\
+     hint: use the file that kube-apiserver's --encryption-provider-config names",
+    path.display()
+)]
+pub(crate) struct ConfigError {
+    path: PathBuf,
+    reason: String,
+}
+
+#[derive(Deserialize)]
+struct Config {
+    resources: Vec<ResourceConfig>,
+}
+
+#[derive(Deserialize)]
+struct ResourceConfig {
+    providers: Vec<ProviderConfig>,
+}
+
+#[derive(Deserialize)]
+struct ProviderConfig {
+    aescbc: Option<KeyList>,
+    aesgcm: Option<KeyList>,
+    secretbox: Option<KeyList>,
+}
+
+#[derive(Deserialize)]
+struct KeyList {
+    keys: Vec<KeyConfig>,
+}
+
+#[derive(Deserialize)]
+struct KeyConfig {
+    name: String,
+    secret: String,
+}
+
+type Decrypt = fn(secret: &[u8], etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>>;
+
+struct Key {
+    /// `PROVIDER:v1:NAME:`
+    prefix: String,
+    secret: Vec<u8>,
+    decrypt: Decrypt,
+}
+
+impl fmt::Debug for Key {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.prefix)
+    }
+}
+
+/// The local keys of an encryption configuration.
+#[derive(Debug, Default)]
+pub(crate) struct Keyring(Vec<Key>);
+
+impl Keyring {
+    /// Reads a configuration in YAML or JSON.
+    pub(crate) fn load(path: &Path) -> Result<Self, ConfigError> {
+        let mut text = String::new();
+        let read =
+            File::open(path).and_then(|file| file.take(MAX_CONFIG_BYTES).read_to_string(&mut text));
+        let keyring = match read {
+            Ok(length) if length as u64 == MAX_CONFIG_BYTES => Err("it exceeds 1 MiB".to_owned()),
+            Ok(_) => Self::parse(text.trim_start_matches('\u{feff}')),
+            Err(error) => Err(error.to_string()),
+        };
+        keyring.map_err(|reason| ConfigError { path: path.to_owned(), reason })
+    }
+
+    pub(super) fn parse(text: &str) -> Result<Self, String> {
+        // The parser's own message quotes the surrounding lines, which hold secrets.
+        let config: Config = serde_saphyr::from_str(text).map_err(|error| {
+            let line = error.location().map_or(1, |location| location.line());
+            format!("it is not a valid EncryptionConfiguration (line {line})")
+        })?;
+        let mut keys = Vec::new();
+        for entry in config.resources.into_iter().flat_map(|resource| resource.providers) {
+            let providers: [(_, _, &[usize], Decrypt); 3] = [
+                ("aescbc", entry.aescbc, &[16, 24, 32], aescbc),
+                ("aesgcm", entry.aesgcm, &[16, 24, 32], aesgcm),
+                ("secretbox", entry.secretbox, &[32], secretbox),
+            ];
+            for (provider, list, lengths, decrypt) in providers {
+                for KeyConfig { name, secret } in list.into_iter().flat_map(|list| list.keys) {
+                    let secret = BASE64_STANDARD
+                        .decode(secret.replace(['\r', '\n'], ""))
+                        .map_err(|_| format!("{provider} key {name:?} is not valid base64"))?;
+                    if !lengths.contains(&secret.len()) {
+                        return Err(format!(
+                            "{provider} key {name:?} has {} bytes, expected one of {lengths:?}",
+                            secret.len()
+                        ));
+                    }
+                    keys.push(Key { prefix: format!("{provider}:v1:{name}:"), secret, decrypt });
+                }
+            }
+        }
+        Ok(Self(keys))
+    }
+
+    /// Decrypts the bytes that follow [`MAGIC`], and returns the first result of `parse`.
+    ///
+    /// Key names are unique only within one resource, so every key with the right name is tried.
+    /// CBC has no tag, so `parse` must reject the output of a wrong key.
+    pub(super) fn decrypt<T>(
+        &self,
+        etcd_key: &[u8],
+        value: &[u8],
+        mut parse: impl FnMut(&[u8]) -> Option<T>,
+    ) -> Result<T, DecodeError> {
+        let mut tried = false;
+        for key in &self.0 {
+            let Some(payload) = value.strip_prefix(key.prefix.as_bytes()) else { continue };
+            tried = true;
+            let plaintext = (key.decrypt)(&key.secret, etcd_key, payload);
+            if let Some(parsed) = plaintext.and_then(|plaintext| parse(&plaintext)) {
+                return Ok(parsed);
+            }
+        }
+        let mut header = value[..value.len().min(256)].split(|byte| *byte == b':');
+        let [provider, _, name] =
+            std::array::from_fn(|_| header.next().unwrap_or_default().escape_ascii().to_string());
+        Err(match provider.as_str() {
+            "kms" => DecodeError::Kms { name },
+            _ if tried => DecodeError::WrongKey { provider, name },
+            _ => DecodeError::MissingKey { provider, name },
+        })
+    }
+}
+
+fn aescbc(secret: &[u8], _etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
+    let algorithm = match secret.len() {
+        16 => &cipher::AES_128,
+        24 => &cipher::AES_192,
+        _ => &cipher::AES_256,
+    };
+    let (iv, ciphertext) = payload.split_first_chunk::<16>()?;
+    if ciphertext.is_empty() || !ciphertext.len().is_multiple_of(16) {
+        return None;
+    }
+    let key = cipher::UnboundCipherKey::new(algorithm, secret).ok()?;
+    let key = cipher::PaddedBlockDecryptingKey::cbc_pkcs7(key).ok()?;
+    let context = cipher::DecryptionContext::Iv128(iv.into());
+    Some(key.decrypt(&mut ciphertext.to_vec(), context).ok()?.to_vec())
+}
+
+fn aesgcm(secret: &[u8], etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
+    let algorithm = match secret.len() {
+        16 => &aead::AES_128_GCM,
+        24 => &aead::AES_192_GCM,
+        _ => &aead::AES_256_GCM,
+    };
+    let (nonce, ciphertext) = payload.split_first_chunk::<12>()?;
+    let key = aead::LessSafeKey::new(aead::UnboundKey::new(algorithm, secret).ok()?);
+    let (nonce, aad) = (aead::Nonce::assume_unique_for_key(*nonce), aead::Aad::from(etcd_key));
+    Some(key.open_in_place(nonce, aad, &mut ciphertext.to_vec()).ok()?.to_vec())
+}
+
+fn secretbox(secret: &[u8], _etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
+    let (nonce, ciphertext) = payload.split_first_chunk::<24>()?;
+    XSalsa20Poly1305::new_from_slice(secret).ok()?.decrypt(&(*nonce).into(), ciphertext).ok()
+}

@@ -1,0 +1,52 @@
+//! Masks the contents of Secrets.
+
+use serde_json::Value;
+
+/// Parts of the names of annotations in which tools keep a copy of the Secret.
+const COPIES: [&str; 4] = [
+    "last-applied",
+    "kapp.k14s.io/original",
+    "objectset.rio.cattle.io/applied",
+    "openshift.io/token-secret.value",
+];
+
+/// Replaces each confidential value of a Secret with a placeholder. Other kinds are unchanged.
+///
+/// A value that differs from the one in the unmasked object `previous` gets another placeholder,
+/// so a diff shows the change. Placeholders are not base64, so the API server rejects a masked
+/// Secret instead of storing it.
+pub(crate) fn mask_secret(object: &mut Value, previous: Option<&Value>) {
+    if object["kind"] != "Secret" || object["apiVersion"] != "v1" {
+        return;
+    }
+    for (path, all) in [("/data", true), ("/stringData", true), ("/metadata/annotations", false)] {
+        let Some(Value::Object(entries)) = object.pointer_mut(path) else { continue };
+        for (name, value) in entries {
+            if all || COPIES.iter().any(|part| name.contains(part)) {
+                let old = previous.and_then(|previous| previous.pointer(path)?.get(name));
+                let changed = old.is_some_and(|old| old != value);
+                *value = if changed { "<masked, changed>" } else { "<masked>" }.into();
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn data_and_its_copies_are_masked() {
+        let secret = |a: &str, b: &str, applied: &str| {
+            let annotations =
+                json!({"kubectl.kubernetes.io/last-applied-configuration": applied, "team": "x"});
+            json!({"apiVersion": "v1", "kind": "Secret", "data": {"a": a, "b": b},
+                   "metadata": {"annotations": annotations}})
+        };
+        let mut object = secret("YQ==", "Yg==", "{}");
+        mask_secret(&mut object, Some(&secret("YQ==", "Yw==", "{}")));
+        assert_eq!(object, secret("<masked>", "<masked, changed>", "<masked>"));
+    }
+}

@@ -1,0 +1,3 @@
+module etcdkit/tools/kubernetes
+
+go 1.24
