@@ -1,24 +1,24 @@
-//! A server of one node: a request's way through, one file a step.
+//! A single-node etcd server.
+//!
+//! Use [`embedded`] to run the server inside a Rust program or test. The `ekd` binary runs the
+//! same server as a process.
+//!
+//! The server opens data directories written by etcd 3.4 to 3.7 and keeps their storage version.
+//!
+//! # The write path
 //!
 //! ```text
-//!   runtime 0..n     grpc -> validate -> propose            one current-thread runtime a core
-//!        |  one channel of proposals
-//!   persist thread   index and term, one write, one sync -> Durable
-//!        |  at most a few batches ahead
-//!   apply thread     entries in turn -> one view published -> leases, events, replies: ONE message
-//!        |                                                     to each runtime that it concerns
-//!   commit thread    rows and consistent index to the file (`store::Background`)
+//!  runtime threads   decode, validate and propose; one thread per core
+//!        |
+//!  persist thread    append a batch to the WAL, then fsync once
+//!        |
+//!  apply thread      apply the batch, publish a view, send watch events, send replies
+//!        |
+//!  commit thread     write the rows and the consistent index to the database
 //! ```
-//! Reads never enter the log: with one voter what is applied is linearizable, and [`Node::view`] is
-//! what is applied.
 //!
-//! To use it: [`start`] a directory, [`Parts::run`] it; each runtime [`Node::join`]s and empties its
-//! [`Inbox`]; [`Node::propose`] takes a [`Checked`] request and gives its [`Outcome`]; the end is
-//! [`Running::stop`]. A failed write or sync stops the server ([`Node::ended`]), and nothing of what
-//! was under way is acknowledged.
-//!
-//! A directory that is there is taken up by `recover`, whichever etcd from 3.4 to 3.7 wrote it, and
-//! keeps the version it was found with.
+//! Reads never enter the WAL. With one voting member, the last published view is linearizable.
+//! A failed write or fsync stops the server, and no request in that batch is acknowledged.
 
 pub(crate) mod auth;
 mod bootstrap;
@@ -27,39 +27,49 @@ mod concurrency;
 pub mod embedded;
 mod error;
 pub(crate) mod gateway;
+#[doc(hidden)]
 pub mod grpc;
 mod lessor;
 mod maintenance;
 mod metrics;
 mod net;
 mod node;
+#[doc(hidden)]
 pub mod read;
 mod state;
+#[doc(hidden)]
 pub mod watch;
 mod write;
 
+pub(crate) use net::listener::ServerBuilder;
+pub(crate) use net::tls::TlsListener;
+
+#[doc(hidden)]
+pub use self::{
+    bootstrap::from_backup::{Error as FromError, of_writing, on_backup},
+    bootstrap::recover::Refused as DirectoryRefused,
+    bootstrap::start::{Error, MAX_REQUEST_BYTES, NewMember, Options, Parts, QUOTA, start},
+    cluster::downgrade::{Downgrade, Refused as DowngradeRefused},
+    cluster::features::{FEATURES, Feature},
+    cluster::members::{Cluster, MemberChange, Refused as MembersRefused, Rules},
+    error::{Refused, texts},
+    lessor::{Left, Lessor, Renewal},
+    maintenance::auto_compact::{Compactor, Retention},
+    maintenance::hashes::Kept,
+    maintenance::snapshot::{Pending, Snapshots},
+    metrics::{Tally, Traffic},
+    net::context::{Local, Rules as LocalRules},
+    net::http::VERSION,
+    net::listener::{Door, GRACE, Listen, OWN_FILES, Serving, file_limit, on_disk, serve},
+    net::socket::{Address, Socket, SocketFile},
+    node::{Defragment, Facts, Ids, Node, PATIENCE},
+    state::{Done, Inbox, Interest, Known, Life, State},
+    watch::driver::NOTIFY_INTERVAL,
+    write::apply::{Applier, Applying, Changes, LeaseChange, LeaseHook, RangeFn, Stepped},
+    write::entry::Unserved,
+    write::persist::{Durable, Persister},
+    write::propose::{Checked, ClusterChange, Conf, Outcome, Proposal, Unanswered, Waiter},
+    write::threads::Running,
+};
+#[doc(hidden)]
 pub use crate::disk::ignore_signal;
-pub use bootstrap::from_backup::{Error as FromError, of_writing, on_backup};
-pub use bootstrap::recover::Refused as DirectoryRefused;
-pub use bootstrap::start::{Error, MAX_REQUEST_BYTES, NewMember, Options, Parts, QUOTA, start};
-pub use cluster::downgrade::{Downgrade, Refused as DowngradeRefused};
-pub use cluster::features::{FEATURES, Feature};
-pub use cluster::members::{Cluster, MemberChange, Refused as MembersRefused, Rules};
-pub use error::{Refused, texts};
-pub use lessor::{Left, Lessor, Renewal};
-pub use maintenance::auto_compact::{Compactor, Retention};
-pub use maintenance::hashes::Kept;
-pub use maintenance::snapshot::{Pending, Snapshots};
-pub use metrics::{Tally, Traffic};
-pub use net::context::{Local, Rules as LocalRules};
-pub use net::http::VERSION;
-pub use net::listener::{Door, GRACE, Listen, OWN_FILES, Serving, file_limit, on_disk, serve};
-pub use net::socket::{Address, Socket, SocketFile};
-pub use node::{Defragment, Facts, Ids, Node, PATIENCE};
-pub use state::{Done, Inbox, Interest, Known, Life, State};
-pub use watch::driver::NOTIFY_INTERVAL;
-pub use write::apply::{Applier, Applying, Changes, LeaseChange, LeaseHook, RangeFn, Stepped};
-pub use write::entry::Unserved;
-pub use write::persist::{Durable, Persister};
-pub use write::propose::{Checked, ClusterChange, Conf, Outcome, Proposal, Unanswered, Waiter};
-pub use write::threads::Running;

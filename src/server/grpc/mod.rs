@@ -1,23 +1,14 @@
-//! Step 1: gRPC over hyper, by hand. Protobuf in, protobuf out, no decisions.
+//! A gRPC server built directly on hyper.
 //!
-//! ```text
-//!  socket -> serve: HTTP/2 or HTTP/1 by its first bytes
-//!                     | h2                          | h1
-//!              table: by path, the method      the HTTP handler (health, version, metrics)
-//!                     |
-//!              frame: one message read, unzipped, decoded
-//!                     |
-//!              call: the handler, an async fn   Request -> Result<Reply, Refused>
-//!                     |
-//!              body: frames of replies, then trailers grpc-status, grpc-message
-//! ```
-//! A method is one line of a [`Table`]: [`Table::unary`], [`Table::server_stream`] or
-//! [`Table::bidi`] with an `async fn`. The handler's state is the runtime's own (`Rc<S>`): nothing
-//! here crosses a thread. What a service may not do before its handler runs (a leader asked for, an
-//! unreadable version) is judged by the state's [`Admit`].
+//! Register each method in a [`Table`] with [`Table::unary`], [`Table::server_stream`] or
+//! [`Table::bidi`], then pass accepted streams to [`connection`]. Handlers share an `Rc<S>` and
+//! never move between threads. [`Admit`] runs before every handler.
 //!
-//! As grpc-go 1.82, which etcd 3.7 is built on, in codes and texts. Unlike it, a call that breaks
-//! off or outlives its deadline is dropped where it waits: a handler is cancelled at any `await`.
+//! Status codes and messages match grpc-go 1.82, which etcd 3.7 uses.
+//!
+//! # Cancellation
+//!
+//! A handler is dropped at its current `await` when the client cancels or the deadline passes.
 
 pub(crate) mod services;
 pub(crate) mod transport;
@@ -27,5 +18,6 @@ pub use transport::call::Call;
 pub use transport::coalesce::Answers;
 pub use transport::connection::{Limits, Served, Stop, connection};
 pub use transport::frame::{Encoded, Reply};
-pub use transport::router::{Admit, Ended, Table};
+pub use transport::hooks::{Admit, Ended};
+pub use transport::router::Table;
 pub use transport::stream::{Gone, Incoming, Outgoing};

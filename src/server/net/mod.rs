@@ -1,6 +1,12 @@
-//! Listeners, sockets and the plain HTTP endpoints.
+//! Listeners, TLS, runtime threads and the plain HTTP endpoints.
 
+mod access;
+mod background;
 pub(crate) mod context;
+mod frontend;
+mod health;
 pub(crate) mod http;
 pub(crate) mod listener;
+mod runtime;
 pub(crate) mod socket;
+pub(crate) mod tls;

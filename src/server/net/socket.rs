@@ -1,25 +1,28 @@
-//! What a server listens on: TCP, or a socket in the file system.
+//! TCP and Unix listening sockets.
 //!
-//! A socket file that nobody serves any more, as a killed server leaves it, is taken over; its file
-//! goes away with the [`Socket`], if it is still this one's.
+//! Binding replaces a stale socket file left by a killed server. Dropping a [`Socket`] removes its
+//! file, unless another process has replaced it.
 
 use std::ffi::OsString;
 use std::fmt;
 use std::fs::{self, Metadata};
 use std::io;
 use std::net::{IpAddr, Ipv6Addr, SocketAddr, TcpListener};
+use std::os::fd::OwnedFd;
 use std::os::unix::ffi::OsStringExt as _;
 use std::os::unix::fs::{FileTypeExt as _, MetadataExt as _};
 use std::os::unix::net::UnixListener;
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
+use std::time::Duration;
 
 use rustix::io::Errno;
-use rustix::net::{self, AddressFamily, SocketAddrUnix, SocketFlags, SocketType, sockopt};
+use rustix::net::{self, AddressFamily, SocketAddrUnix, SocketType, sockopt};
 
 use crate::framing::percent_decoded;
+use crate::server::grpc::transport::connection::Io;
 
-use crate::server::grpc::{Admit, Served, connection};
+/// The idle time before the first TCP keepalive probe, and between probes. The value is etcd's.
+const TCP_KEEPALIVE: Duration = Duration::from_secs(30);
 
 /// Where to listen.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -74,7 +77,7 @@ impl Drop for SocketFile {
         if fs::symlink_metadata(&self.path).is_ok_and(|metadata| own(&metadata))
             && let Err(error) = fs::remove_file(&self.path)
         {
-            tracing::warn!(path = %self.path.display(), %error, "a socket cannot be removed");
+            tracing::warn!(path = %self.path.display(), %error, "failed to remove the socket file");
         }
     }
 }
@@ -86,9 +89,9 @@ impl Socket {
     /// The address is in use, or not ours to take.
     pub fn bind(address: &Address, shares: bool) -> io::Result<Self> {
         let socket = match address {
-            Address::Tcp(address) => Self::Tcp(tcp(*address, shares)?),
+            Address::Tcp(address) => Self::Tcp(bind_tcp(*address, shares)?),
             Address::Unix(path) => {
-                give_way(path)?;
+                remove_stale_socket(path)?;
                 let listener = UnixListener::bind(path)?;
                 let metadata = fs::symlink_metadata(path)?;
                 let own = (metadata.dev(), metadata.ino());
@@ -121,8 +124,8 @@ impl Socket {
         })
     }
 
-    /// To accept from, within a runtime.
-    pub(crate) fn watched(self) -> io::Result<Listener> {
+    /// Registers the socket with the current runtime.
+    pub(crate) fn into_listener(self) -> io::Result<Listener> {
         Ok(match self {
             Self::Tcp(listener) => Listener::Tcp(tokio::net::TcpListener::from_std(listener)?),
             Self::Unix(listener, file) => {
@@ -133,20 +136,20 @@ impl Socket {
 }
 
 /// As Go: one of all addresses, of either family, takes both families, where the system has both.
-fn tcp(address: SocketAddr, shares: bool) -> Result<TcpListener, Errno> {
+fn bind_tcp(address: SocketAddr, shares: bool) -> Result<TcpListener, Errno> {
     let all = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
     if address.ip().is_unspecified() {
-        match of_family(SocketAddr::new(all, address.port()), shares) {
+        match bind_exact(SocketAddr::new(all, address.port()), shares) {
             Err(Errno::AFNOSUPPORT | Errno::ADDRNOTAVAIL) if address.is_ipv4() => {}
             bound => return bound,
         }
     }
-    of_family(address, shares)
+    bind_exact(address, shares)
 }
 
-fn of_family(address: SocketAddr, shares: bool) -> Result<TcpListener, Errno> {
+fn bind_exact(address: SocketAddr, shares: bool) -> Result<TcpListener, Errno> {
     let family = if address.is_ipv4() { AddressFamily::INET } else { AddressFamily::INET6 };
-    let socket = net::socket_with(family, SocketType::STREAM, SocketFlags::CLOEXEC, None)?;
+    let socket = stream_socket(family)?;
     sockopt::set_socket_reuseaddr(&socket, true)?;
     if shares {
         sockopt::set_socket_reuseport(&socket, true)?;
@@ -158,23 +161,36 @@ fn of_family(address: SocketAddr, shares: bool) -> Result<TcpListener, Errno> {
     Ok(socket.into())
 }
 
-/// Removes a socket that nobody serves.
+/// Creates a stream socket that child processes do not inherit.
+#[cfg(not(target_vendor = "apple"))]
+fn stream_socket(family: AddressFamily) -> Result<OwnedFd, Errno> {
+    net::socket_with(family, SocketType::STREAM, net::SocketFlags::CLOEXEC, None)
+}
+
+/// Creates a stream socket that child processes do not inherit. macOS has no `SOCK_CLOEXEC`.
+#[cfg(target_vendor = "apple")]
+fn stream_socket(family: AddressFamily) -> Result<OwnedFd, Errno> {
+    let socket = net::socket(family, SocketType::STREAM, None)?;
+    rustix::io::fcntl_setfd(&socket, rustix::io::FdFlags::CLOEXEC)?;
+    Ok(socket)
+}
+
+/// Removes the socket file at `path` if no process listens on it.
 ///
-/// # Errors
-/// Unlike etcd, which removes whatever is there: somebody serves it, or it is none.
-fn give_way(path: &Path) -> io::Result<()> {
+/// etcd removes any file at the path. This fails instead for a live socket or another file type.
+fn remove_stale_socket(path: &Path) -> io::Result<()> {
     match fs::symlink_metadata(path) {
         Ok(metadata) if metadata.file_type().is_socket() => {}
         Ok(_) => {
-            let text = "what is there is no socket, and is left as it is";
+            let text = "the path exists and is not a socket; remove it or choose another path";
             return Err(io::Error::new(io::ErrorKind::AlreadyExists, text));
         }
         // Binding says what is wrong with it.
         Err(_) => return Ok(()),
     }
-    let flags = SocketFlags::CLOEXEC | SocketFlags::NONBLOCK;
-    let asking = net::socket_with(AddressFamily::UNIX, SocketType::STREAM, flags, None)?;
-    match net::connect(&asking, &SocketAddrUnix::new(path)?) {
+    let probe = stream_socket(AddressFamily::UNIX)?;
+    rustix::io::ioctl_fionbio(&probe, true)?;
+    match net::connect(&probe, &SocketAddrUnix::new(path)?) {
         Err(Errno::CONNREFUSED) => fs::remove_file(path),
         // The second: so many wait to be accepted that there is no place for one more.
         Ok(()) | Err(Errno::AGAIN) => Err(Errno::ADDRINUSE.into()),
@@ -198,7 +214,6 @@ impl Listener {
         match self {
             Self::Tcp(listener) => {
                 let (stream, mut peer) = listener.accept().await?;
-                stream.set_nodelay(true)?;
                 // One of IPv4 on a socket of both.
                 peer.set_ip(peer.ip().to_canonical());
                 Ok(Stream::Tcp(stream.into_std()?, peer))
@@ -216,7 +231,7 @@ pub(crate) enum Stream {
 }
 
 impl Stream {
-    /// Who is at its other end; a socket file has no address for that.
+    /// Returns the client's address, or `None` on a Unix socket.
     pub(crate) fn peer(&self) -> Option<SocketAddr> {
         match self {
             Self::Tcp(_, peer) => Some(*peer),
@@ -224,28 +239,25 @@ impl Stream {
         }
     }
 
-    /// Serves it to its end, on the runtime that it was handed to.
-    pub(crate) async fn serve<S: Admit>(
-        self,
-        served: Rc<Served<S>>,
-    ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
-        match self {
-            Self::Tcp(stream, peer) => {
-                let stream = tokio::net::TcpStream::from_std(stream)?;
-                connection(served, stream, Some(peer)).await
+    /// Sets the socket options and registers the stream with the current runtime.
+    pub(crate) fn into_io(self) -> io::Result<Box<dyn Io>> {
+        Ok(match self {
+            Self::Tcp(stream, _) => {
+                stream.set_nodelay(true)?;
+                // Keepalive frees the watches of a vanished client and keeps NAT entries alive.
+                sockopt::set_tcp_keepidle(&stream, TCP_KEEPALIVE)?;
+                sockopt::set_tcp_keepintvl(&stream, TCP_KEEPALIVE)?;
+                sockopt::set_socket_keepalive(&stream, true)?;
+                Box::new(tokio::net::TcpStream::from_std(stream)?)
             }
-            Self::Unix(stream) => {
-                let stream = tokio::net::UnixStream::from_std(stream)?;
-                connection(served, stream, None).await
-            }
-        }
+            Self::Unix(stream) => Box::new(tokio::net::UnixStream::from_std(stream)?),
+        })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use std::os::unix::net::UnixStream;
-    use std::time::Duration;
 
     use super::*;
 
@@ -253,23 +265,31 @@ mod tests {
         Socket::bind(&Address::Unix(path.to_owned()), false)
     }
 
+    #[tokio::test]
+    async fn accepted_connections_use_tcp_keepalive() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let _client = std::net::TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let (stream, peer) = listener.accept().unwrap();
+        stream.set_nonblocking(true).unwrap();
+        let _io = Stream::Tcp(stream.try_clone().unwrap(), peer).into_io().unwrap();
+        assert!(sockopt::socket_keepalive(&stream).unwrap());
+        assert_eq!(sockopt::tcp_keepidle(&stream).unwrap(), Duration::from_secs(30));
+    }
+
     /// More than the 128 that the standard library asks for.
     #[test]
+    #[cfg(target_os = "linux")]
     fn many_clients_may_wait_to_be_accepted() {
-        const MANY: usize = 300;
-        let most = std::fs::read_to_string("/proc/sys/net/core/somaxconn");
-        if most.ok().and_then(|text| text.trim().parse().ok()).is_none_or(|most: usize| most < MANY)
-        {
-            return;
-        }
+        let system_limit = fs::read_to_string("/proc/sys/net/core/somaxconn").unwrap();
+        let clients = system_limit.trim().parse::<usize>().unwrap().min(300);
         let socket = Socket::bind(&Address::Tcp("127.0.0.1:0".parse().unwrap()), false).unwrap();
         let Address::Tcp(address) = socket.address().unwrap() else { panic!("a port") };
         // Who finds no place is let wait a second before it tries again, and is given up by then.
         let limit = Duration::from_millis(900);
-        let waiting: Vec<_> = (0..MANY)
+        let waiting: Vec<_> = (0..clients)
             .map(|_| std::net::TcpStream::connect_timeout(&address, limit).unwrap())
             .collect();
-        assert_eq!(waiting.len(), MANY);
+        assert_eq!(waiting.len(), clients);
     }
 
     #[test]
@@ -300,7 +320,10 @@ mod tests {
         let path = folder.path().join("precious");
         fs::write(&path, "text").unwrap();
         let error = bind_unix(&path).unwrap_err();
-        assert_eq!(error.to_string(), "what is there is no socket, and is left as it is");
+        assert_eq!(
+            error.to_string(),
+            "the path exists and is not a socket; remove it or choose another path"
+        );
         assert_eq!(fs::read_to_string(&path).unwrap(), "text");
         // Nor what has taken its place.
         let own = folder.path().join("s");

@@ -405,7 +405,7 @@ async fn messages_that_never_end_are_held_within_a_bound() {
     }
     refused.expect("some are refused").refused(
         Code::ResourceExhausted,
-        "grpc: more of unfinished messages than the server keeps",
+        "grpc: too many partly received requests; retry with fewer large requests at once",
     );
     // What is given up makes room.
     drop(held);

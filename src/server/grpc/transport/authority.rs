@@ -1,22 +1,22 @@
-//! An `:authority` that is none, as old Go clients send it, is written over before the HTTP/2 library sees it.
+//! Rewrites invalid `:authority` headers from old Go clients, which etcd accepts and h2 rejects.
+//!
+//! etcdctl 3.4 sends `http://127.0.0.1:2379` with `--cluster`. Versions 3.4 and 3.5.1 send
+//! `/run/a.sock` for a Unix socket.
 //!
 //! ```text
-//!  client                             :authority              etcd takes it, the h2 crate resets the call
-//!  etcdctl 3.4 --cluster              http://127.0.0.1:2379
-//!  3.4, 3.5.1 on unix:///run/a.sock   /run/a.sock
-//!
-//!  frames      9 bytes of head, payload             what is not HEADERS passes as it comes
-//!  HEADERS     [pad] [priority] fields [padding]    held until it is whole, at most [`LARGEST`]
-//!  a field     01...001  H length  value            name 1 of the static table is `:authority`
-//!                        0 length  xxxxx            the same number of bytes: no length changes
+//!  frame     9-byte header, payload              other frame types pass through
+//!  HEADERS   [pad] [priority] fields [padding]   buffered until complete
+//!  field     01...001  H length  value           static table entry 1 is :authority
+//!  becomes   01...001  0 length  xxxxx           same size, so no length changes
 //! ```
-//! Nothing here reads an authority, so any will do in its place. The field also goes into the
-//! connection's table of fields, where later requests find it. There the new value is no longer than
-//! the old (a Huffman code is sent where it is shorter), so no field leaves our table before it
-//! leaves the client's.
 //!
-//! Invariant: a connection is looked at up to its first HEADERS, and further only if there was something to
-//! mend in them. A client that goes on for long sends its authority again: by then it has left the table.
+//! The server never reads the authority, so any valid value works. The field also enters the HPACK
+//! dynamic table. The new value is never longer than the decoded original, because clients use
+//! Huffman coding only when it is shorter. The server therefore never evicts an entry before the
+//! client does.
+//!
+//! The rewriter stops after the first HEADERS frame if that frame was valid. Otherwise it keeps
+//! running, because the client sends the field again after evicting it.
 
 use std::ops::Range;
 
@@ -29,7 +29,7 @@ const PADDED: u8 = 0x8;
 const PRIORITY: u8 = 0x20;
 
 /// The largest frame that a client may send: we ask for no larger.
-const LARGEST: usize = 1 << 14;
+const MAX_FRAME_BYTES: usize = 1 << 14;
 
 /// Place of `:authority` in HPACK's static table.
 const AUTHORITY: usize = 1;
@@ -39,14 +39,14 @@ const HUFFMAN: u8 = 0x80;
 
 /// What of a connection has come behind its preface and may not go on yet.
 #[derive(Debug, Default)]
-pub(crate) struct Frames {
+pub(crate) struct AuthorityRewriter {
     held: BytesMut,
     /// So much of it, and of what follows, passes unseen.
     passing: usize,
-    mended: bool,
+    rewritten: bool,
 }
 
-impl Frames {
+impl AuthorityRewriter {
     /// Takes what has come, and adds to `out` what may go on. False once all has, and all that follows may.
     pub(crate) fn pass(&mut self, came: &[u8], out: &mut BytesMut) -> bool {
         self.held.extend_from_slice(came);
@@ -60,11 +60,11 @@ impl Frames {
             };
             let length = usize::from(a) << 16 | usize::from(b) << 8 | usize::from(c);
             let end = HEAD + length;
-            if kind == HEADERS && length <= LARGEST {
+            if kind == HEADERS && length <= MAX_FRAME_BYTES {
                 let Some(payload) = self.held.get_mut(HEAD..end) else { return true };
-                self.mended |= fields(payload, flags).is_some_and(mend);
+                self.rewritten |= fields(payload, flags).is_some_and(rewrite);
             }
-            if kind == HEADERS && !self.mended {
+            if kind == HEADERS && !self.rewritten {
                 out.extend_from_slice(&self.held);
                 return false;
             }
@@ -88,7 +88,7 @@ fn fields(payload: &mut [u8], flags: u8) -> Option<&mut [u8]> {
 }
 
 /// Writes over an authority that is none; whether there was one.
-fn mend(block: &mut [u8]) -> bool {
+fn rewrite(block: &mut [u8]) -> bool {
     let Some(Text { head, value, huffman }) = (Fields { block, at: 0 }).authority() else {
         return false;
     };
@@ -232,11 +232,12 @@ mod tests {
 
     /// All that goes on of bytes that come in pieces, then what is held; and whether the next is looked at.
     fn passed(bytes: &[u8], piece: usize) -> (Vec<u8>, bool) {
-        let (mut frames, mut out, mut looks) = (Frames::default(), BytesMut::new(), true);
+        let (mut frames, mut out, mut looks) =
+            (AuthorityRewriter::default(), BytesMut::new(), true);
         for piece in bytes.chunks(piece) {
             if looks {
                 looks = frames.pass(piece, &mut out);
-                assert!(frames.held.len() < HEAD + LARGEST);
+                assert!(frames.held.len() < HEAD + MAX_FRAME_BYTES);
             } else {
                 out.extend_from_slice(piece);
             }
@@ -307,9 +308,9 @@ mod tests {
         let long = format!("/{}", "long/".repeat(500));
         for value in hosts.into_iter().chain([long.as_str()]) {
             let mut block = authority(value);
-            assert!(mend(&mut block), "{value}");
+            assert!(rewrite(&mut block), "{value}");
             assert_eq!(block, authority(&"x".repeat(value.len())));
-            assert!(!mend(&mut block));
+            assert!(!rewrite(&mut block));
         }
     }
 
@@ -360,17 +361,17 @@ mod tests {
     fn what_is_cut_off_or_too_large_is_left_as_it_is() {
         let whole = [vec![0x83], authority("/run/a.sock")].concat();
         for end in 0..whole.len() {
-            assert!(!mend(&mut whole[..end].to_vec()));
+            assert!(!rewrite(&mut whole[..end].to_vec()));
         }
         for block in
             [&[0x41, 0xff, 0xff, 0xff, 0xff, 0x7f][..], &[0x7f, 0xff, 0xff, 0xff, 0xff, 0xff]]
         {
-            assert!(!mend(&mut block.to_vec()));
+            assert!(!rewrite(&mut block.to_vec()));
         }
         assert!(fields(&mut [4, 0, 0, 0], PADDED).is_none_or(|fields| fields.is_empty()));
         assert!(fields(&mut [0; 4], PRIORITY).is_none() && fields(&mut [], PADDED).is_none());
         let mut large = authority("/run/a.sock");
-        large.resize(LARGEST, 0);
+        large.resize(MAX_FRAME_BYTES, 0);
         assert_ne!(passed(&frame(HEADERS, 4, &large), 1000).0, frame(HEADERS, 4, &large));
         large.push(0);
         let refused = frame(HEADERS, 4, &large);
@@ -404,9 +405,9 @@ mod tests {
                 [before.concat(), own, after.concat()].concat()
             };
             let mut given = block(b"/run/a.sock");
-            prop_assert!(mend(&mut given));
+            prop_assert!(rewrite(&mut given));
             prop_assert_eq!(given, block(&[b'x'; 11]));
-            prop_assert!(!mend(&mut before.concat()));
+            prop_assert!(!rewrite(&mut before.concat()));
         }
 
         /// Any bytes: as many go on as came, and none of another frame than HEADERS is another.

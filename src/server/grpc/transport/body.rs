@@ -1,10 +1,11 @@
-//! The body of an answer: the reply and its trailers, a stream of replies, or plain bytes.
+//! Response bodies: gRPC replies with their trailers, or plain HTTP content.
 
 use std::convert::Infallible;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use bytes::Bytes;
+use futures_util::stream::{LocalBoxStream, StreamExt as _};
 use http_body::Frame;
 use hyper::Response;
 use hyper::header::{CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
@@ -17,24 +18,48 @@ static STATUS: HeaderName = HeaderName::from_static("grpc-status");
 static MESSAGE: HeaderName = HeaderName::from_static("grpc-message");
 static ENCODING: HeaderName = HeaderName::from_static("grpc-encoding");
 
-/// The body of an answer.
-#[derive(Debug)]
+/// The body of a response.
 pub struct Body(Kind);
 
-#[derive(Debug)]
+impl std::fmt::Debug for Body {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Body").finish_non_exhaustive()
+    }
+}
+
 enum Kind {
-    /// Nothing more, and no trailers.
+    /// No more data and no trailers.
     End,
-    /// Of HTTP/1.
+    /// No data. The response headers already carry this status.
+    Failed(Refused),
     Plain(Bytes),
-    /// A reply, then that all is well.
+    Chunks(LocalBoxStream<'static, Bytes>),
+    /// One gRPC reply, followed by an OK status.
     Reply(Bytes),
     Trailers(HeaderMap),
     Stream(Running),
 }
 
 impl Body {
-    /// Bytes of an HTTP answer.
+    /// Creates an HTTP body that sends each item as one chunk.
+    pub(crate) fn chunks(chunks: LocalBoxStream<'static, Bytes>) -> Self {
+        Self(Kind::Chunks(chunks))
+    }
+
+    /// Reads a gRPC response in-process. Returns one or more whole frames, or `None` at the end.
+    pub(crate) async fn next_frames(&mut self) -> Result<Option<Bytes>, Refused> {
+        if let Kind::Stream(running) = &mut self.0 {
+            let data = std::future::poll_fn(|cx| running.poll_data(cx)).await;
+            return data.map(Some).or_else(|status| status.map_or(Ok(None), Err));
+        }
+        match std::mem::replace(&mut self.0, Kind::End) {
+            Kind::Reply(frame) => Ok(Some(frame)),
+            Kind::Failed(status) => Err(status),
+            _ => Ok(None),
+        }
+    }
+
+    /// Creates an HTTP body of known length.
     pub fn plain(bytes: impl Into<Bytes>) -> Self {
         let bytes = bytes.into();
         Self(if bytes.is_empty() { Kind::End } else { Kind::Plain(bytes) })
@@ -50,7 +75,15 @@ impl http_body::Body for Body {
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, Infallible>>> {
         let (frame, next) = match std::mem::replace(&mut self.0, Kind::End) {
-            Kind::End => return Poll::Ready(None),
+            Kind::End | Kind::Failed(_) => return Poll::Ready(None),
+            Kind::Chunks(mut chunks) => match chunks.poll_next_unpin(cx) {
+                Poll::Pending => {
+                    self.0 = Kind::Chunks(chunks);
+                    return Poll::Pending;
+                }
+                Poll::Ready(Some(bytes)) => (Frame::data(bytes), Kind::Chunks(chunks)),
+                Poll::Ready(None) => return Poll::Ready(None),
+            },
             Kind::Plain(bytes) => (Frame::data(bytes), Kind::End),
             Kind::Reply(bytes) => (Frame::data(bytes), Kind::Trailers(trailers(None))),
             Kind::Trailers(trailers) => (Frame::trailers(trailers), Kind::End),
@@ -68,13 +101,13 @@ impl http_body::Body for Body {
     }
 
     fn is_end_stream(&self) -> bool {
-        matches!(self.0, Kind::End)
+        matches!(self.0, Kind::End | Kind::Failed(_))
     }
 
     fn size_hint(&self) -> http_body::SizeHint {
         match &self.0 {
             Kind::Plain(bytes) => http_body::SizeHint::with_exact(bytes.len() as u64),
-            Kind::End => http_body::SizeHint::with_exact(0),
+            Kind::End | Kind::Failed(_) => http_body::SizeHint::with_exact(0),
             // gRPC names no length.
             _ => http_body::SizeHint::default(),
         }
@@ -98,28 +131,29 @@ fn trailers(refused: Option<&Refused>) -> HeaderMap {
     headers
 }
 
-fn answer(content_type: HeaderValue, zips: bool, kind: Kind) -> Response<Body> {
+fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<Body> {
     let mut response = Response::new(Body(kind));
     response.headers_mut().insert(CONTENT_TYPE, content_type);
-    if zips {
+    if gzip {
         response.headers_mut().insert(&ENCODING, HeaderValue::from_static("gzip"));
     }
     response
 }
 
 /// One reply.
-pub(crate) fn reply(content_type: HeaderValue, zips: bool, frame: Bytes) -> Response<Body> {
-    answer(content_type, zips, Kind::Reply(frame))
+pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: Bytes) -> Response<Body> {
+    answer(content_type, gzip, Kind::Reply(frame))
 }
 
 /// Replies as they come.
-pub(crate) fn stream(content_type: HeaderValue, zips: bool, running: Running) -> Response<Body> {
-    answer(content_type, zips, Kind::Stream(running))
+pub(crate) fn stream(content_type: HeaderValue, gzip: bool, running: Running) -> Response<Body> {
+    answer(content_type, gzip, Kind::Stream(running))
 }
 
-/// No reply: the status stands in the headers, and nothing follows.
+/// A trailers-only response: the headers carry the status.
 pub(crate) fn refused(content_type: HeaderValue, refused: Option<&Refused>) -> Response<Body> {
-    let mut response = answer(content_type, false, Kind::End);
+    let mut response =
+        answer(content_type, false, refused.cloned().map_or(Kind::End, Kind::Failed));
     set(response.headers_mut(), refused);
     response
 }

@@ -1,36 +1,76 @@
-//! What a handler knows of its call besides the message: metadata, deadline, peer.
+//! The context of a call: metadata, deadline and client identity.
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use hyper::header::{HeaderMap, HeaderName, HeaderValue};
+use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
 use tokio::time::Instant;
 
 use super::frame::Encoding;
 use crate::client::Code;
 use crate::server::error::Refused;
 
-/// A call: what came with its message.
-#[derive(Debug)]
+/// The client of a connection.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Peer {
+    /// `None` on a Unix socket.
+    pub(crate) address: Option<SocketAddr>,
+    pub(crate) tls: bool,
+    /// The common name of the verified client certificate.
+    pub(crate) common_name: Option<Arc<str>>,
+}
+
+/// Everything a handler knows about a call except its messages.
+#[derive(Debug, Clone)]
 pub struct Call {
     /// The method's full path: `/etcdserverpb.KV/Put`.
     pub method: &'static str,
-    /// Whether replies are a stream, or requests are.
+    /// Whether the method streams requests or replies.
     pub streams: bool,
-    /// When the caller stops waiting, if it said so. The call is dropped then.
+    /// The client's deadline. The handler is dropped when it passes.
     pub deadline: Option<Instant>,
-    /// Who calls; none over a unix socket.
+    /// The client's address, or `None` on a Unix socket.
     pub peer: Option<SocketAddr>,
     pub(crate) headers: HeaderMap,
     pub(crate) encoding: Encoding,
+    pub(crate) common_name: Option<Arc<str>>,
+    pub(crate) via_gateway: bool,
 }
 
 impl Call {
-    /// The first value of a metadata key, as it came.
+    /// Returns the first value of a metadata key.
     pub fn metadata(&self, key: &HeaderName) -> Option<&[u8]> {
         self.headers.get(key).map(HeaderValue::as_bytes)
     }
+
+    /// Returns the auth token from `token` or `authorization`, without a `Bearer ` prefix.
+    pub(crate) fn token(&self) -> Option<&[u8]> {
+        static TOKEN: HeaderName = HeaderName::from_static("token");
+        let value = self.metadata(&TOKEN).or_else(|| self.metadata(&AUTHORIZATION))?;
+        Some(value.strip_prefix(b"Bearer ").unwrap_or(value))
+    }
+
+    /// Returns the common name of the verified client certificate.
+    ///
+    /// A gateway call has none, because a gateway's certificate does not identify its clients.
+    pub(crate) fn common_name(&self) -> Option<&str> {
+        self.common_name.as_deref().filter(|_| !self.via_gateway())
+    }
+
+    /// Returns whether the call came through the JSON gateway or an external grpc-gateway.
+    pub(crate) fn via_gateway(&self) -> bool {
+        static GATEWAY_ACCEPT: HeaderName = HeaderName::from_static("grpcgateway-accept");
+        self.via_gateway || self.headers.contains_key(&GATEWAY_ACCEPT)
+    }
+}
+
+/// Returns whether a request has one of gRPC's content types.
+pub(crate) fn is_grpc(headers: &HeaderMap) -> bool {
+    const GRPC: &[u8] = b"application/grpc";
+    let value = headers.get(hyper::header::CONTENT_TYPE).map(HeaderValue::as_bytes);
+    value.and_then(|value| value.get(..GRPC.len())).is_some_and(|v| v.eq_ignore_ascii_case(GRPC))
 }
 
 /// The content type that answers a request: its own, if it is one of gRPC's.

@@ -1,15 +1,9 @@
-//! A stream whose small writes go out with what follows them.
+//! Delays small HTTP/2 control frames so that they share a write with the next reply.
 //!
-//! ```text
-//!  read   HEADERS DATA PING ---> PING ack, held
-//!                                the request's handler runs: HEADERS DATA
-//!  write  PING ack HEADERS DATA, at once
-//! ```
-//! A Go client sends a PING with nearly every request, or with the reply to the one before, and the h2
-//! crate flushes the answer before a handler has run: a system call and a packet more for each. So what
-//! is only a few bytes waits for one turn of the thread's tasks, and answers to PINGs alone, which
-//! nobody needs sooner, for [`MOMENT`]. (The connection's own task is no measure of a turn: it asks to
-//! flush several times while it runs.)
+//! A Go client sends a PING with nearly every request, and h2 flushes the acknowledgement before
+//! the handler runs. That costs an extra system call and packet per request. This stream holds a
+//! small write until the thread's other tasks have run once, and a lone PING acknowledgement for
+//! [`PING_ACK_DELAY`]. Counting flushes would not work, because h2 flushes several times per poll.
 
 use std::cell::{Cell, RefCell};
 use std::io;
@@ -22,19 +16,19 @@ use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 /// Frames that answer a connection's own questions: acknowledgements and window updates.
-const FEW: usize = 64;
+const MAX_HELD_BYTES: usize = 64;
 
 /// How an answer to a PING begins, and how long it is.
-const ANSWER: [u8; 5] = [0, 0, 8, 6, 1];
-const ANSWER_SIZE: usize = 17;
+const PING_ACK_HEADER: [u8; 5] = [0, 0, 8, 6, 1];
+const PING_ACK_BYTES: usize = 17;
 
 /// How long such an answer waits for something to go out with. (A timer that is nearer than the kernel's own
 /// tick costs as much at each sleep as the packets that it saves.)
-const MOMENT: Duration = Duration::from_millis(10);
+const PING_ACK_DELAY: Duration = Duration::from_millis(10);
 
 /// To be used on a [`tokio::task::LocalSet`].
 #[derive(Debug)]
-pub(crate) struct Held<T> {
+pub(crate) struct Coalescing<T> {
     stream: T,
     held: BytesMut,
     /// Whether there is more in it than answers to PINGs.
@@ -56,7 +50,7 @@ impl Answers {
         if all.len() == 1 {
             let all = Rc::clone(&self.0);
             tokio::task::spawn_local(async move {
-                tokio::time::sleep(MOMENT).await;
+                tokio::time::sleep(PING_ACK_DELAY).await;
                 all.take().iter().for_each(|wait| wait.end());
             });
         }
@@ -68,7 +62,7 @@ impl Answers {
 #[derive(Debug, Default)]
 struct Wait {
     over: Cell<bool>,
-    waits: RefCell<Option<Waker>>,
+    waker: RefCell<Option<Waker>>,
 }
 
 impl Wait {
@@ -82,13 +76,13 @@ impl Wait {
 
     fn end(&self) {
         self.over.set(true);
-        if let Some(waker) = self.waits.take() {
+        if let Some(waker) = self.waker.take() {
             waker.wake();
         }
     }
 }
 
-impl<T: AsyncWrite + Unpin> Held<T> {
+impl<T: AsyncWrite + Unpin> Coalescing<T> {
     pub(crate) fn new(stream: T, answers: Answers) -> Self {
         Self { stream, held: BytesMut::new(), urgent: false, wait: None, answers }
     }
@@ -97,17 +91,17 @@ impl<T: AsyncWrite + Unpin> Held<T> {
         let begun = self.held.len();
         bufs.iter().for_each(|buf| self.held.extend_from_slice(buf));
         let added = &self.held[begun..];
-        let answers = added.len() == ANSWER_SIZE && added.starts_with(&ANSWER);
+        let answers = added.len() == PING_ACK_BYTES && added.starts_with(&PING_ACK_HEADER);
         if !answers && !self.urgent {
             self.urgent = true;
-            self.wait_no_more();
+            self.cancel_wait();
         }
     }
 
-    fn wait_no_more(&mut self) {
+    fn cancel_wait(&mut self) {
         if let Some(wait) = self.wait.take() {
             // It may outlive this by a moment.
-            wait.waits.take();
+            wait.waker.take();
         }
     }
 
@@ -128,13 +122,13 @@ impl<T: AsyncWrite + Unpin> Held<T> {
         self.held.advance(own);
         if self.held.is_empty() {
             self.urgent = false;
-            self.wait_no_more();
+            self.cancel_wait();
         }
         Ok(count - own)
     }
 }
 
-impl<T: AsyncRead + Unpin> AsyncRead for Held<T> {
+impl<T: AsyncRead + Unpin> AsyncRead for Coalescing<T> {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -144,7 +138,7 @@ impl<T: AsyncRead + Unpin> AsyncRead for Held<T> {
     }
 }
 
-impl<T: AsyncWrite + Unpin> AsyncWrite for Held<T> {
+impl<T: AsyncWrite + Unpin> AsyncWrite for Coalescing<T> {
     fn poll_write(
         self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -160,7 +154,7 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Held<T> {
     ) -> Poll<io::Result<usize>> {
         let this = &mut *self;
         let size: usize = bufs.iter().map(|buf| buf.len()).sum();
-        if this.held.len() + size <= FEW {
+        if this.held.len() + size <= MAX_HELD_BYTES {
             this.hold(bufs);
             return Poll::Ready(Ok(size));
         }
@@ -187,7 +181,7 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Held<T> {
             let begin = || if this.urgent { Wait::turn() } else { this.answers.wait() };
             let wait = this.wait.get_or_insert_with(begin);
             if !wait.over.get() {
-                wait.waits.replace(Some(cx.waker().clone()));
+                wait.waker.replace(Some(cx.waker().clone()));
                 return Poll::Pending;
             }
         }
@@ -254,14 +248,14 @@ mod tests {
     }
 
     /// Whether all is out.
-    async fn flushed(held: &mut Held<Writes>) -> bool {
+    async fn flushed(held: &mut Coalescing<Writes>) -> bool {
         std::future::poll_fn(|cx| Poll::Ready(Pin::new(&mut *held).poll_flush(cx).is_ready())).await
     }
 
     #[test]
     fn few_bytes_go_with_those_that_follow_in_the_same_turn() {
         let writes = Rc::default();
-        let mut held = Held::new(Writes(Rc::clone(&writes), usize::MAX), Answers::default());
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), Answers::default());
         run(async {
             held.write_all(&[1; 17]).await.unwrap();
             for _ in 0..3 {
@@ -281,11 +275,11 @@ mod tests {
 
     #[test]
     fn an_answer_to_a_ping_waits_a_moment_for_something_to_go_with() {
-        let answer = [&ANSWER[..], &[9; 12]].concat();
+        let answer = [&PING_ACK_HEADER[..], &[9; 12]].concat();
         let answers = Answers::default();
         let writes = Rc::default();
         let mut held = [usize::MAX; 2]
-            .map(|most| Held::new(Writes(Rc::clone(&writes), most), answers.clone()));
+            .map(|most| Coalescing::new(Writes(Rc::clone(&writes), most), answers.clone()));
         run(async {
             for held in &mut held {
                 held.write_all(&answer).await.unwrap();
@@ -299,7 +293,7 @@ mod tests {
             for held in &mut held {
                 held.flush().await.unwrap();
             }
-            assert!(begun.elapsed() >= MOMENT && begun.elapsed() < MOMENT * 3);
+            assert!(begun.elapsed() >= PING_ACK_DELAY && begun.elapsed() < PING_ACK_DELAY * 3);
             assert_eq!(*writes.borrow(), [&*answer, &*answer]);
 
             // It goes with a reply, and with small bytes that somebody waits for, in their turn.
@@ -321,7 +315,7 @@ mod tests {
     fn partial_writes_lose_nothing() {
         for most in 1..40 {
             let writes = Rc::default();
-            let mut held = Held::new(Writes(Rc::clone(&writes), most), Answers::default());
+            let mut held = Coalescing::new(Writes(Rc::clone(&writes), most), Answers::default());
             let mut wanted = Vec::new();
             run(async {
                 for (at, size) in [17, 30, 100, 3, 64, 65, 1, 200].into_iter().enumerate() {

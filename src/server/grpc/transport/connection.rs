@@ -1,54 +1,55 @@
-//! A connection: which protocol it speaks, its bounds, and its end.
+//! Serves one connection: protocol detection, HTTP/1 and HTTP/2 settings, and shutdown.
 //!
-//! ```text
-//!  first bytes   "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"  gRPC, and nothing else
-//!                anything else                       HTTP/1: health, version, metrics
-//! ```
-//! What a hostile client can hold is bounded: headers by [`HEADER_LIST`], what it has sent and we
-//! have not read by the windows, its time to begin by [`BEGIN`], resets by the h2 crate's own
-//! limits, a message by [`Limits::receive`].
+//! | Protocol | Plaintext | TLS |
+//! |---|---|---|
+//! | HTTP/1 | HTTP handler | HTTP handler |
+//! | HTTP/2 | gRPC | gRPC or the HTTP handler, by content type |
 
+use std::convert::Infallible;
 use std::io;
 use std::net::SocketAddr;
 use std::pin::{Pin, pin};
 use std::rc::Rc;
-use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
-use bytes::{Buf as _, BytesMut};
+use bytes::BytesMut;
+use futures_util::FutureExt as _;
+use hyper::Request;
+use hyper::body::Incoming;
 use hyper::server::conn::{http1, http2};
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
-use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, ReadBuf};
-use tokio::sync::Notify;
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
-use super::authority::Frames;
-use super::coalesce::{Answers, Held};
-use super::router::{Admit, Table};
+use super::call::{Peer, is_grpc};
+use super::coalesce::{Answers, Coalescing};
+use super::hooks::Admit;
+use super::rewind::Rewind;
+use super::router::{Answer, Table};
 use super::stream::Streams;
 use crate::server::error::Refused;
 
-/// How much a client may ask for.
+/// Limits on what clients can make the server hold.
 #[derive(Debug, Clone)]
 pub struct Limits {
-    /// Bytes of one message.
+    /// The maximum size of a request message, in bytes.
     pub receive: usize,
-    /// Bytes of messages that have not come whole, over all calls of a runtime.
+    /// The maximum total size of partly received requests per runtime, in bytes.
     pub unfinished: usize,
-    /// Calls at a time on one connection; none is no limit.
+    /// The maximum number of concurrent calls per connection, if any.
     pub streams: Option<u32>,
-    /// A quiet connection is asked whether it is there after this time; none never.
+    /// How long a connection is idle before the server pings it. `None` disables pings.
     pub ping_after: Option<Duration>,
-    /// And given up if it does not answer within this.
+    /// How long the server waits for a ping reply before it closes the connection.
     pub ping_timeout: Duration,
 }
 
 impl Default for Limits {
-    /// As etcd without flags.
+    /// Returns etcd's defaults.
     fn default() -> Self {
         Self {
             receive: 1_572_864 + (512 << 10),
-            // Some 170 requests of the largest size may be on their way in at the same time.
+            // Enough for about 170 concurrent requests of the maximum size.
             unfinished: 256 << 20,
             streams: None,
             ping_after: Some(Duration::from_secs(2 * 60 * 60)),
@@ -57,55 +58,57 @@ impl Default for Limits {
     }
 }
 
-/// Bytes of all headers of one request.
-const HEADER_LIST: u32 = 64 << 10;
+const MAX_HEADER_BYTES: u32 = 64 << 10;
 
-/// What a client may send of one call before it is read: a whole request, most often.
+/// The flow-control window of one call. Most requests fit in it.
 const STREAM_WINDOW: u32 = 1 << 20;
 
-/// And of all calls of a connection. By half of it the h2 crate also reckons how many small pieces
-/// may wait unread before it takes them for an attack.
-const CONNECTION_WINDOW: u32 = 16 << 20;
+/// The flow-control window of a connection.
+///
+/// h2 charges up to 256 bytes for each unread small DATA frame, and closes the connection when the
+/// total exceeds half this window. A burst of lease renewals can fill a stream window with frames
+/// as small as 5 bytes, so this window must be at least 103 stream windows.
+const CONNECTION_WINDOW: u32 = 128 * STREAM_WINDOW;
 
-/// Bytes of replies that wait for one call's window.
+/// The reply bytes buffered per call while the client's window is full.
 const SEND_BUFFER: usize = 256 << 10;
 
-/// Calls a client may begin and reset before we have looked at them; more ends the connection.
-const PENDING_RESETS: usize = 2000;
+/// How many calls a client can reset before the server accepts them. More closes the connection.
+const MAX_PENDING_RESETS: usize = 2000;
 
-/// How long a client may take to say what it speaks, and (as etcd) to send the headers of HTTP/1.
-const BEGIN: Duration = Duration::from_secs(5 * 60);
+/// How long a client has to send its first bytes or its HTTP/1 headers. The value is etcd's.
+pub(crate) const HEADER_TIMEOUT: Duration = Duration::from_secs(5 * 60);
 
-/// Ends the connections and streams of one runtime.
+const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+
+/// A byte stream: TCP, a Unix socket, or TLS over either.
+pub(crate) trait Io: AsyncRead + AsyncWrite + Unpin {}
+
+impl<T: AsyncRead + AsyncWrite + Unpin> Io for T {}
+
+pub(crate) type ConnectionError = Box<dyn std::error::Error + Send + Sync>;
+
+/// Shuts down the connections and streams of one runtime.
 #[derive(Debug, Clone, Default)]
-pub struct Stop(Rc<Stopping>);
-
-#[derive(Debug, Default)]
-struct Stopping {
-    streams: Rc<Streams>,
-    begun: std::cell::Cell<bool>,
-    told: Notify,
-}
+pub struct Stop(Rc<Streams>);
 
 impl Stop {
-    /// Connections take no new calls and close after their last; streams end now, with `with`.
+    /// Ends all streams with the status `with`. Each connection closes after its last open call.
     pub fn begin(&self, with: Refused) {
-        self.0.begun.set(true);
-        self.0.told.notify_waiters();
-        self.0.streams.end(with);
+        self.0.end(with);
     }
 
-    async fn begun(&self) {
-        let told = self.0.told.notified();
-        let mut told = pin!(told);
-        told.as_mut().enable();
-        if !self.0.begun.get() {
-            told.await;
-        }
+    /// Waits until shutdown begins.
+    pub(crate) async fn begun(&self) {
+        self.0.ended().await;
+    }
+
+    pub(crate) fn streams(&self) -> &Rc<Streams> {
+        &self.0
     }
 }
 
-/// What the connections of one runtime share.
+/// The state that the connections of one runtime share.
 #[derive(Debug)]
 pub struct Served<S> {
     pub table: Table<S>,
@@ -115,91 +118,114 @@ pub struct Served<S> {
     pub answers: Answers,
 }
 
-/// Runs what hyper spawns on the thread it is spawned from.
+/// Runs hyper's tasks on the current thread.
 #[derive(Debug, Clone, Copy)]
-struct OnThisThread;
+struct LocalExecutor;
 
-impl<F: Future<Output = ()> + 'static> hyper::rt::Executor<F> for OnThisThread {
+impl<F: Future<Output = ()> + 'static> hyper::rt::Executor<F> for LocalExecutor {
     fn execute(&self, work: F) {
         tokio::task::spawn_local(work);
     }
 }
 
-/// What is read at a time of a connection that is looked at.
-const PIECE: usize = 4 << 10;
-
-const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-
-/// Serves a connection to its end. To be run on a [`tokio::task::LocalSet`].
+/// Serves a plaintext connection until it closes. Must run on a [`tokio::task::LocalSet`].
 ///
 /// # Errors
-/// Why the connection broke off; of interest to nobody but a log.
+/// Returns the I/O or protocol error that ended the connection.
 pub async fn connection<S: Admit, T>(
     served: Rc<Served<S>>,
-    mut stream: T,
+    stream: T,
     peer: Option<SocketAddr>,
 ) -> Result<(), Box<dyn std::error::Error + Send + Sync>>
 where
     T: AsyncRead + AsyncWrite + Unpin + 'static,
 {
-    let stop = served.stop.clone();
-    let mut stopped = pin!(stop.begun());
-    let head = tokio::select! {
-        head = tokio::time::timeout(BEGIN, first_bytes(&mut stream)) => head??,
-        () = stopped.as_mut() => return Ok(()),
-    };
-    let speaks_h2 = *head == *PREFACE;
-    let begun = Begun { head, frames: speaks_h2.then(Frames::default), stream };
-    if speaks_h2 {
-        let io = TokioIo::new(Held::new(begun, served.answers.clone()));
-        let limits = served.limits.clone();
-        let service = service_fn(move |request| {
-            let streams = &served.stop.0.streams;
-            let called = served.table.call(&served.state, streams, &served.limits, peer, request);
-            async move {
-                Ok::<_, std::convert::Infallible>(match called {
-                    Ok(answer) => answer.await,
-                    Err(refused) => *refused,
-                })
-            }
-        });
-        let mut builder = http2::Builder::new(OnThisThread);
-        builder
-            .timer(TokioTimer::new())
-            .auto_date_header(false)
-            .max_concurrent_streams(limits.streams)
-            .max_header_list_size(HEADER_LIST)
-            .max_send_buf_size(SEND_BUFFER)
-            .max_pending_accept_reset_streams(PENDING_RESETS)
-            .initial_stream_window_size(STREAM_WINDOW)
-            .initial_connection_window_size(CONNECTION_WINDOW)
-            .keep_alive_interval(limits.ping_after)
-            .keep_alive_timeout(limits.ping_timeout);
-        let mut connection = pin!(builder.serve_connection(io, service));
-        tokio::select! {
-            done = connection.as_mut() => return Ok(done?),
-            () = stopped => connection.as_mut().graceful_shutdown(),
-        }
-        return Ok(connection.await?);
-    }
-    let service = service_fn(move |request| {
-        let served = Rc::clone(&served);
-        async move {
-            Ok::<_, std::convert::Infallible>(served.table.plain(&served.state, request).await)
-        }
-    });
-    let mut builder = http1::Builder::new();
-    builder.timer(TokioTimer::new()).header_read_timeout(BEGIN);
-    let mut connection = pin!(builder.serve_connection(TokioIo::new(begun), service));
-    tokio::select! {
-        done = connection.as_mut() => return Ok(done?),
-        () = stopped => connection.as_mut().graceful_shutdown(),
-    }
-    Ok(connection.await?)
+    let peer = Peer { address: peer, ..Peer::default() };
+    let http = |request| served.table.plain(&served.state, request);
+    serve_connection(&served, Box::new(stream), &peer, &http).await.map(drop)
 }
 
-/// What a client begins with: no more than the preface of HTTP/2, and less once it differs.
-async fn first_bytes<T: AsyncRead + Unpin>(stream: &mut T) -> io::Result<BytesMut> {
+/// Serves a connection and passes requests that are not gRPC to `http`.
+///
+/// Returns the stream of an HTTP/1 connection, so that the caller can complete an upgrade.
+pub(crate) async fn serve_connection<S: Admit>(
+    served: &Served<S>,
+    mut stream: Box<dyn Io>,
+    peer: &Peer,
+    http: &dyn Fn(Request<Incoming>) -> Answer,
+) -> Result<Option<Box<dyn Io>>, ConnectionError> {
+    let head = tokio::select! {
+        head = tokio::time::timeout(HEADER_TIMEOUT, read_preface(&mut stream)) => head??,
+        () = served.stop.begun() => return Ok(None),
+    };
+    if *head == *PREFACE {
+        serve_http2(served, Rewind::http2(head, stream), peer, http).await?;
+        Ok(None)
+    } else {
+        Ok(Some(serve_http1(&served.stop, Rewind::new(head, stream), http).await?))
+    }
+}
+
+async fn serve_http2<S: Admit>(
+    served: &Served<S>,
+    stream: Rewind<Box<dyn Io>>,
+    peer: &Peer,
+    http: &dyn Fn(Request<Incoming>) -> Answer,
+) -> hyper::Result<()> {
+    let Served { table, state, limits, stop, answers } = served;
+    let service = service_fn(|request: Request<Incoming>| {
+        let answer = if peer.tls && !is_grpc(request.headers()) {
+            http(request)
+        } else {
+            let started = table.call(state, stop.streams(), limits, peer, request);
+            started.unwrap_or_else(|rejection| Box::pin(std::future::ready(*rejection)))
+        };
+        answer.map(Ok::<_, Infallible>)
+    });
+    let mut builder = http2::Builder::new(LocalExecutor);
+    builder
+        .timer(TokioTimer::new())
+        .auto_date_header(false)
+        .max_concurrent_streams(limits.streams)
+        .max_header_list_size(MAX_HEADER_BYTES)
+        .max_send_buf_size(SEND_BUFFER)
+        .max_pending_accept_reset_streams(MAX_PENDING_RESETS)
+        .initial_stream_window_size(STREAM_WINDOW)
+        .initial_connection_window_size(CONNECTION_WINDOW)
+        .keep_alive_interval(limits.ping_after)
+        .keep_alive_timeout(limits.ping_timeout);
+
+    let io = TokioIo::new(Coalescing::new(stream, answers.clone()));
+    let mut connection = pin!(builder.serve_connection(io, service));
+    tokio::select! {
+        done = connection.as_mut() => return done,
+        () = stop.begun() => connection.as_mut().graceful_shutdown(),
+    }
+    connection.await
+}
+
+async fn serve_http1(
+    stop: &Stop,
+    stream: Rewind<Box<dyn Io>>,
+    http: &dyn Fn(Request<Incoming>) -> Answer,
+) -> hyper::Result<Box<dyn Io>> {
+    let service = service_fn(|request| http(request).map(Ok::<_, Infallible>));
+    let mut builder = http1::Builder::new();
+    builder.timer(TokioTimer::new()).header_read_timeout(HEADER_TIMEOUT);
+    let mut connection = builder.serve_connection(TokioIo::new(stream), service);
+    tokio::select! {
+        done = &mut connection => done?,
+        () = stop.begun() => {
+            Pin::new(&mut connection).graceful_shutdown();
+            (&mut connection).await?;
+        }
+    }
+    let parts = connection.into_parts();
+    Ok(Box::new(Rewind::new(parts.read_buf.into(), parts.io.into_inner())))
+}
+
+/// Reads until the bytes equal the HTTP/2 preface or differ from it.
+async fn read_preface<T: AsyncRead + Unpin>(stream: &mut T) -> io::Result<BytesMut> {
     let mut head = BytesMut::with_capacity(PREFACE.len());
     while PREFACE.starts_with(&head) && head.len() < PREFACE.len() {
         let mut rest = (&mut *stream).take((PREFACE.len() - head.len()) as u64);
@@ -208,71 +234,4 @@ async fn first_bytes<T: AsyncRead + Unpin>(stream: &mut T) -> io::Result<BytesMu
         }
     }
     Ok(head)
-}
-
-/// A stream of which the first bytes were read already.
-struct Begun<T> {
-    head: BytesMut,
-    /// Where what follows is not to pass as it comes.
-    frames: Option<Frames>,
-    stream: T,
-}
-
-impl<T: AsyncRead + Unpin> AsyncRead for Begun<T> {
-    fn poll_read(
-        mut self: Pin<&mut Self>,
-        cx: &mut Context<'_>,
-        buf: &mut ReadBuf<'_>,
-    ) -> Poll<io::Result<()>> {
-        let this = &mut *self;
-        while this.head.is_empty() {
-            let Some(frames) = &mut this.frames else {
-                return Pin::new(&mut this.stream).poll_read(cx, buf);
-            };
-            let mut space = [0; PIECE];
-            let mut piece = ReadBuf::new(&mut space);
-            ready!(Pin::new(&mut this.stream).poll_read(cx, &mut piece))?;
-            let ended = piece.filled().is_empty();
-            if ended || !frames.pass(piece.filled(), &mut this.head) {
-                this.frames = None;
-            }
-        }
-        let count = this.head.len().min(buf.remaining());
-        buf.put_slice(&this.head[..count]);
-        this.head.advance(count);
-        if this.head.is_empty() {
-            this.head = BytesMut::new();
-        }
-        Poll::Ready(Ok(()))
-    }
-}
-
-impl<T: AsyncWrite + Unpin> AsyncWrite for Begun<T> {
-    fn poll_write(
-        mut self: Pin<&mut Self>,
-        cx: &mut Context<'_>,
-        buf: &[u8],
-    ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.stream).poll_write(cx, buf)
-    }
-
-    fn poll_write_vectored(
-        mut self: Pin<&mut Self>,
-        cx: &mut Context<'_>,
-        bufs: &[io::IoSlice<'_>],
-    ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.stream).poll_write_vectored(cx, bufs)
-    }
-
-    fn is_write_vectored(&self) -> bool {
-        self.stream.is_write_vectored()
-    }
-
-    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_flush(cx)
-    }
-
-    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.stream).poll_shutdown(cx)
-    }
 }

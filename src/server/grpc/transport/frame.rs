@@ -1,4 +1,4 @@
-//! Messages in their frames ([`framing`](crate::framing)), both ways.
+//! Encodes replies into gRPC frames and reads requests out of them, with optional gzip.
 
 use std::cell::Cell;
 use std::future::poll_fn;
@@ -8,6 +8,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, ready};
 
 use bytes::{Buf as _, BufMut as _, Bytes, BytesMut};
+use futures_util::stream::{LocalBoxStream, StreamExt as _};
 use http_body::Body as _;
 use hyper::body::Incoming;
 use prost::Message;
@@ -42,7 +43,7 @@ impl<M: Message + 'static> Reply for M {
     }
 }
 
-/// What does not fit is beyond [`MOST_SENT`] too.
+/// What does not fit is beyond [`MAX_REPLY_BYTES`] too.
 fn framed_length(length: usize) -> u32 {
     u32::try_from(length).unwrap_or(u32::MAX)
 }
@@ -52,14 +53,15 @@ fn put_length(out: &mut BytesMut, length: usize) {
 }
 
 /// Bytes of the longest message that is sent, as grpc-go has it.
-const MOST_SENT: usize = i32::MAX as usize;
+const MAX_REPLY_BYTES: usize = i32::MAX as usize;
 
 /// Whether a reply, without its head, may be sent.
 pub(crate) fn may_be_sent(length: usize) -> Result<(), Refused> {
-    if length <= MOST_SENT {
+    if length <= MAX_REPLY_BYTES {
         return Ok(());
     }
-    let text = format!("grpc: trying to send message larger than max ({length} vs. {MOST_SENT})");
+    let text =
+        format!("grpc: trying to send message larger than max ({length} vs. {MAX_REPLY_BYTES})");
     Err(Refused::with(Code::ResourceExhausted, text))
 }
 
@@ -205,10 +207,38 @@ pub(crate) fn decode<Q: Message + Default>(bytes: Bytes, kind: Undecodable) -> R
     })
 }
 
-/// Cuts the body of a request into messages.
+/// The chunks of a request body.
+pub(crate) type Chunks = LocalBoxStream<'static, Result<Bytes, Refused>>;
+
+/// Where the frames of a request come from.
+pub(crate) enum Source {
+    Network(Incoming),
+    InProcess(Chunks),
+}
+
+impl std::fmt::Debug for Source {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Source").finish_non_exhaustive()
+    }
+}
+
+impl Source {
+    fn poll_chunk(&mut self, cx: &mut Context<'_>) -> Poll<Option<Result<Bytes, Refused>>> {
+        match self {
+            Self::Network(body) => Pin::new(body)
+                .poll_frame(cx)
+                // Request trailers have no meaning in gRPC.
+                .map_ok(|frame| frame.into_data().unwrap_or_default())
+                .map_err(Refused::unknown),
+            Self::InProcess(chunks) => chunks.poll_next_unpin(cx),
+        }
+    }
+}
+
+/// Splits a request body into messages.
 #[derive(Debug)]
 pub(crate) struct Messages {
-    body: Incoming,
+    body: Source,
     frames: Frames,
     limits: Bounds,
     /// The encoding that the request names.
@@ -230,7 +260,43 @@ pub(crate) struct Bounds {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Unfinished(Rc<Cell<usize>>);
 
-/// What `grpc-encoding` says.
+const BUFFERS_FULL: Refused = Refused::new(
+    Code::ResourceExhausted,
+    "grpc: too many partly received requests; retry with fewer large requests at once",
+);
+
+/// A share of [`Unfinished`] for a request buffered outside [`Messages`]. Released on drop.
+#[derive(Debug)]
+pub(crate) struct Reservation {
+    total: Unfinished,
+    limit: usize,
+    bytes: usize,
+}
+
+impl Reservation {
+    pub(crate) fn new(total: Unfinished, limit: usize) -> Self {
+        Self { total, limit, bytes: 0 }
+    }
+
+    /// Sets the number of reserved bytes. Fails if growing would exceed the runtime's limit.
+    pub(crate) fn resize(&mut self, bytes: usize) -> Result<(), Refused> {
+        let total = self.total.0.get() - self.bytes + bytes;
+        if bytes > self.bytes && total > self.limit {
+            return Err(BUFFERS_FULL);
+        }
+        self.total.0.set(total);
+        self.bytes = bytes;
+        Ok(())
+    }
+}
+
+impl Drop for Reservation {
+    fn drop(&mut self) {
+        self.total.0.set(self.total.0.get() - self.bytes);
+    }
+}
+
+/// The value of `grpc-encoding`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Encoding {
     Identity,
@@ -239,7 +305,7 @@ pub(crate) enum Encoding {
 
 impl Messages {
     pub(crate) fn new(
-        body: Incoming,
+        body: Source,
         limits: Bounds,
         zipped: Encoding,
         unfinished: Unfinished,
@@ -254,8 +320,7 @@ impl Messages {
         let (more, held) = (self.frames.copied() - before, &self.unfinished.0);
         held.set(held.get() + more);
         if more > 0 && held.get() > self.limits.unfinished {
-            let text = "grpc: more of unfinished messages than the server keeps";
-            return Err(Refused::new(Code::ResourceExhausted, text));
+            return Err(BUFFERS_FULL);
         }
         Ok(())
     }
@@ -276,10 +341,8 @@ impl Messages {
             if let Some(message) = self.whole()? {
                 return Poll::Ready(Ok(Some(message)));
             }
-            let part = match ready!(Pin::new(&mut self.body).poll_frame(cx)) {
-                Some(Ok(frame)) => frame,
-                // The stream is gone, and so is whoever would read an answer.
-                Some(Err(error)) => return Poll::Ready(Err(Refused::unknown(error))),
+            let part = match ready!(self.body.poll_chunk(cx)) {
+                Some(chunk) => chunk?,
                 None if self.frames.is_empty() => {
                     return Poll::Ready(Ok(None));
                 }
@@ -289,8 +352,6 @@ impl Messages {
                 }
                 None => return Poll::Ready(Err(Refused::unknown("unexpected EOF"))),
             };
-            // Trailers of a request say nothing.
-            let Ok(part) = part.into_data() else { continue };
             self.push(part)?;
         }
     }

@@ -1,6 +1,5 @@
-//! Which methods there are, by path, and how each is run.
+//! The method table: routes a call by its path and runs the handler.
 
-use std::cell::Cell;
 use std::collections::HashMap;
 use std::fmt;
 use std::pin::Pin;
@@ -9,100 +8,38 @@ use std::task::Poll;
 
 use hyper::body::Incoming as RequestBody;
 use hyper::header::{HeaderMap, HeaderName, HeaderValue};
-use hyper::http::request::Parts;
 use hyper::{Method as Verb, Request, Response, StatusCode};
 use prost::Message;
 use tokio::time::{Instant, timeout_at};
 
 use super::body::{self, Body};
-use super::call::{self, Call, content_type, quoted};
+use super::call::{self, Call, Peer, content_type, quoted};
 use super::connection::Limits;
-use super::frame::{self, Bounds, Encoding, Messages, Reply, Undecodable};
+use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Undecodable};
+use super::hooks::{Admit, CallTracker};
 use super::stream::{Incoming, Outgoing, Running, Streams};
 use crate::client::Code;
 use crate::framing::HEAD;
 use crate::server::error::{Refused, texts};
-use crate::server::metrics::Traffic;
 
-/// A handler's state, and what it asks of every call before its handler runs.
-pub trait Admit: 'static {
-    /// # Errors
-    /// What the call is refused with.
-    fn admit(&self, call: &Call) -> Result<(), Refused>;
-
-    /// The call has been answered. For a stream this is its beginning.
-    fn answered(&self, method: &'static str, code: Code);
-
-    /// A call that was admitted has ended, or was given up by its caller.
-    fn ended(&self, _call: &Ended) {}
-}
-
-/// How a call has ended.
+/// Tells a [`Table::blocking`] handler when to stop waiting.
 #[derive(Debug)]
-pub struct Ended {
-    pub method: &'static str,
-    pub streams: bool,
-    pub code: Code,
-    pub traffic: Traffic,
-    pub took: std::time::Duration,
-    pub peer: Option<std::net::SocketAddr>,
+pub(crate) struct Interrupt {
+    deadline: Option<Instant>,
+    streams: Rc<Streams>,
 }
 
-/// A call that is under way: says how it ended, wherever that is.
-struct Counted<S: Admit> {
-    state: Rc<S>,
-    method: &'static str,
-    peer: Option<std::net::SocketAddr>,
-    begun: Instant,
-    admitted: bool,
-    code: Code,
-    traffic: Traffic,
-    streamed: Option<Rc<Cell<(u64, u64)>>>,
-}
-
-impl<S: Admit> Counted<S> {
-    fn new(state: &Rc<S>, call: &Call) -> Self {
-        Self {
-            state: Rc::clone(state),
-            method: call.method,
-            peer: call.peer,
-            begun: Instant::now(),
-            admitted: false,
-            code: Code::Canceled,
-            traffic: Traffic::default(),
-            streamed: None,
-        }
-    }
-
-    fn admit(&mut self, call: &Call) -> Result<(), Refused> {
-        self.admitted = true;
-        self.state.admit(call)
-    }
-
-    fn done<T>(&mut self, outcome: &Result<T, Refused>) {
-        self.code = outcome.as_ref().map_or_else(|refused| refused.code, |_| Code::Ok);
-    }
-}
-
-impl<S: Admit> Drop for Counted<S> {
-    fn drop(&mut self) {
-        if let Some(sent) = &self.streamed {
-            self.traffic.sent = sent.get();
-        }
-        if self.admitted {
-            self.state.ended(&Ended {
-                method: self.method,
-                streams: self.streamed.is_some(),
-                code: self.code,
-                traffic: self.traffic,
-                took: self.begun.elapsed(),
-                peer: self.peer,
-            });
+impl Interrupt {
+    /// Waits until the deadline passes or the server stops, and returns the status to reply with.
+    pub(crate) async fn wait(&self) -> Refused {
+        match self.deadline {
+            None => self.streams.ended().await,
+            Some(at) => timeout_at(at, self.streams.ended()).await.unwrap_or(texts::DEADLINE),
         }
     }
 }
 
-type Answer = Pin<Box<dyn Future<Output = Response<Body>>>>;
+pub(crate) type Answer = Pin<Box<dyn Future<Output = Response<Body>>>>;
 
 /// A call with its body, on the way to its handler.
 struct Started<S> {
@@ -114,7 +51,7 @@ struct Started<S> {
 }
 
 impl<S: Admit> Started<S> {
-    fn zips(&self) -> bool {
+    fn gzip(&self) -> bool {
         self.call.encoding == Encoding::Gzip
     }
 }
@@ -158,7 +95,7 @@ impl<S: Admit> Table<S> {
     ) -> Self {
         let entry = Entry { path, streams, run: Box::new(run) };
         let before = self.methods.insert(path, entry);
-        assert!(before.is_none(), "{path} stands in the table once");
+        assert!(before.is_none(), "{path} is registered twice");
         self
     }
 
@@ -172,6 +109,24 @@ impl<S: Admit> Table<S> {
         A: Future<Output = Result<R, Refused>> + 'static,
     {
         self.add(path, false, move |started| Box::pin(unary(handler.clone(), started)))
+    }
+
+    /// Adds a unary method that can wait indefinitely.
+    ///
+    /// The handler is not dropped at the deadline. It must return when its [`Interrupt`] fires.
+    pub(crate) fn blocking<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
+    where
+        Q: Message + Default + 'static,
+        R: Reply,
+        F: Fn(Rc<S>, Call, Q, Interrupt) -> A + Copy + 'static,
+        A: Future<Output = Result<R, Refused>> + 'static,
+    {
+        self.add(path, false, move |mut started| {
+            let deadline = started.call.deadline.take();
+            let interrupt = Interrupt { deadline, streams: Rc::clone(&started.streams) };
+            let handler = move |state, call, request| handler(state, call, request, interrupt);
+            Box::pin(unary(handler, started))
+        })
     }
 
     /// A method that answers one request with any number of replies.
@@ -218,22 +173,44 @@ impl<S: Admit> Table<S> {
         })
     }
 
-    /// Answers what came by HTTP/1.
-    pub(crate) async fn plain(
-        &self,
-        state: &Rc<S>,
-        request: Request<RequestBody>,
-    ) -> Response<Body> {
-        (self.plain)(Rc::clone(state), request).await
+    /// Returns the paths of all methods.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = &'static str> {
+        self.methods.keys().copied()
     }
 
-    /// Answers a call. Checks stand in grpc-go's order.
+    /// Handles an HTTP request that is not gRPC.
+    pub(crate) fn plain(&self, state: &Rc<S>, request: Request<RequestBody>) -> Answer {
+        (self.plain)(Rc::clone(state), request)
+    }
+
+    /// Starts a call from inside the server, with the same limits and hooks as a gRPC call.
+    pub(crate) fn call_in_process(
+        &self,
+        state: &Rc<S>,
+        streams: &Rc<Streams>,
+        limits: &Limits,
+        call: Call,
+        frames: Chunks,
+    ) -> Result<Answer, Refused> {
+        let entry = self.entry(call.method)?;
+        let bounds = Bounds { message: limits.receive, unfinished: limits.unfinished };
+        let source = Source::InProcess(frames);
+        Ok((entry.run)(Started {
+            state: Rc::clone(state),
+            streams: Rc::clone(streams),
+            messages: Messages::new(source, bounds, call.encoding, streams.unfinished.clone()),
+            call,
+            content_type: HeaderValue::from_static("application/grpc"),
+        }))
+    }
+
+    /// Starts a gRPC call. The checks run in grpc-go's order.
     pub(crate) fn call(
         &self,
         state: &Rc<S>,
         streams: &Rc<Streams>,
         limits: &Limits,
-        peer: Option<std::net::SocketAddr>,
+        peer: &Peer,
         request: Request<RequestBody>,
     ) -> Result<Answer, Box<Response<Body>>> {
         let begun = Instant::now();
@@ -259,7 +236,9 @@ impl<S: Admit> Table<S> {
         if deadline.is_some_and(|at| at <= Instant::now()) {
             return refuse(StatusCode::OK, &texts::DEADLINE);
         }
-        let entry = match self.entry(&parts) {
+        // As in grpc-go, a query string is part of the method name.
+        let path = parts.uri.path_and_query().map_or("", |path| path.as_str());
+        let entry = match self.entry(path) {
             Ok(entry) => entry,
             Err(refused) => return refuse(StatusCode::OK, &refused),
         };
@@ -268,9 +247,18 @@ impl<S: Admit> Table<S> {
             Err(refused) => return refuse(StatusCode::OK, &refused),
         };
         let bounds = Bounds { message: limits.receive, unfinished: limits.unfinished };
-        let messages = Messages::new(body, bounds, encoding, streams.unfinished.clone());
-        let (method, streamed, headers) = (entry.path, entry.streams, parts.headers);
-        let call = Call { method, streams: streamed, deadline, peer, headers, encoding };
+        let messages =
+            Messages::new(Source::Network(body), bounds, encoding, streams.unfinished.clone());
+        let call = Call {
+            method: entry.path,
+            streams: entry.streams,
+            deadline,
+            peer: peer.address,
+            headers: parts.headers,
+            encoding,
+            common_name: peer.common_name.clone(),
+            via_gateway: false,
+        };
         Ok((entry.run)(Started {
             state: Rc::clone(state),
             streams: Rc::clone(streams),
@@ -280,9 +268,7 @@ impl<S: Admit> Table<S> {
         }))
     }
 
-    fn entry(&self, parts: &Parts) -> Result<&Entry<S>, Refused> {
-        // As grpc-go, the whole of `:path`, a query included, is the method's name.
-        let path = parts.uri.path_and_query().map_or("", |path| path.as_str());
+    fn entry(&self, path: &str) -> Result<&Entry<S>, Refused> {
         if let Some(entry) = self.methods.get(path) {
             return Ok(entry);
         }
@@ -291,8 +277,8 @@ impl<S: Admit> Table<S> {
             let text = format!("malformed method name: {}", quoted(path.as_bytes()));
             return Err(Refused::with(Code::Unimplemented, text));
         };
-        let known = |path: &&str| path[1..].rsplit_once('/').is_some_and(|(s, _)| s == service);
-        let text = if self.methods.keys().any(known) {
+        let known = |path: &str| path[1..].rsplit_once('/').is_some_and(|(s, _)| s == service);
+        let text = if self.paths().any(known) {
             format!("unknown method {method} for service {service}")
         } else {
             format!("unknown service {service}")
@@ -344,22 +330,22 @@ where
     S: Admit,
     Q: Message + Default,
     R: Reply,
-    F: Fn(Rc<S>, Call, Q) -> A,
+    F: FnOnce(Rc<S>, Call, Q) -> A,
     A: Future<Output = Result<R, Refused>>,
 {
-    let zips = started.zips();
+    let gzip = started.gzip();
     let Started { state, call, content_type, mut messages, .. } = started;
     let (method, deadline) = (call.method, call.deadline);
     async move {
-        let mut counted = Counted::new(&state, &call);
+        let mut tracker = CallTracker::new(&state, &call);
         let read = one_request(&mut messages);
         let read = match deadline {
             None => read.await,
             Some(at) => timeout_at(at, read).await.unwrap_or(Err(texts::DEADLINE)),
         };
         let admitted = read.and_then(|(request, bytes)| {
-            counted.traffic.received = (1, bytes);
-            counted.admit(&call).map(|()| request)
+            tracker.traffic.received = (1, bytes);
+            tracker.admit(&call).map(|()| request)
         });
         let answered = match (admitted, deadline) {
             (Err(refused), _) => Err(refused),
@@ -371,17 +357,17 @@ where
         let answered = answered
             .map(Reply::frame)
             .and_then(|frame| frame::may_be_sent(frame.len() - HEAD).map(|()| frame));
-        counted.done(&answered);
-        counted.state.answered(method, counted.code);
+        tracker.done(&answered);
+        tracker.state.answered(method, tracker.code);
         match answered {
             Ok(mut frame) => {
-                counted.traffic.sent = (1, frame.len().saturating_sub(HEAD) as u64);
-                if zips {
+                tracker.traffic.sent = (1, frame.len().saturating_sub(HEAD) as u64);
+                if gzip {
                     let plain = frame;
                     frame = bytes::BytesMut::new();
                     frame::zip(&plain, &mut frame);
                 }
-                body::reply(content_type, zips, frame.freeze())
+                body::reply(content_type, gzip, frame.freeze())
             }
             Err(refused) => body::refused(content_type, Some(&refused)),
         }
@@ -395,21 +381,21 @@ where
     F: FnOnce(Rc<S>, Call, Messages, Outgoing<R>) -> A + 'static,
     A: Future<Output = Result<(), Refused>> + 'static,
 {
-    let (zips, method, deadline) = (started.zips(), started.call.method, started.call.deadline);
+    let (gzip, method, deadline) = (started.gzip(), started.call.method, started.call.deadline);
     let Started { state, streams, call, content_type, messages } = started;
-    let outgoing = Outgoing::<R>::new(zips);
+    let outgoing = Outgoing::<R>::new(gzip);
     let host = Rc::clone(&state);
     let own = outgoing.clone();
-    let mut counted = Counted::new(&state, &call);
-    counted.streamed = Some(outgoing.sent());
+    let mut tracker = CallTracker::new(&state, &call);
+    tracker.streamed = Some(outgoing.sent());
     let work = async move {
-        counted.admit(&call)?;
+        tracker.admit(&call)?;
         let work = handler(state, call, messages, own);
         let outcome = match deadline {
             None => work.await,
             Some(at) => timeout_at(at, work).await.unwrap_or(Err(texts::DEADLINE)),
         };
-        counted.done(&outcome);
+        tracker.done(&outcome);
         outcome
     };
     let mut running = Some(Running::new(&outgoing, &streams, Box::pin(work)));
@@ -427,7 +413,7 @@ where
             }
             None => {
                 host.answered(method, Code::Ok);
-                body::stream(content_type.clone(), zips, begun)
+                body::stream(content_type.clone(), gzip, begun)
             }
         })
     }))

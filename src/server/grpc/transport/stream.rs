@@ -1,14 +1,9 @@
-//! Calls with more than one message: what the handler reads from and writes to, and how it is run.
+//! Streaming calls: the handler's request and reply streams, and the driver that polls it.
 //!
-//! ```text
-//!  hyper asks for data (the client's window has room)
-//!     -> Running: polls the handler -> Outgoing: replies, encoded one after the other
-//!     <- all of them in one piece
-//! ```
-//! The handler runs only while the client takes what was said, so a client that does not read holds
-//! back its own handler and nothing else; what waits is bounded by [`Outgoing::ROOM`] and one reply.
-//! A handler may hand clones of [`Outgoing`] to others on the same thread: what they
-//! [`push`](Outgoing::push) leaves by itself.
+//! hyper polls the handler only while the client's flow-control window has room. A client that
+//! stops reading therefore stalls only its own handler, and the server buffers at most
+//! [`Outgoing::ROOM`] bytes plus one reply for it. Other tasks on the same thread can
+//! [`push`](Outgoing::push) replies through a clone of [`Outgoing`].
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
@@ -29,7 +24,7 @@ use crate::server::error::Refused;
 
 /// The client has gone, or the call has ended: nobody reads what would be sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("nobody reads this stream any more")]
+#[error("the stream is closed")]
 pub struct Gone;
 
 /// The requests of a stream.
@@ -88,7 +83,7 @@ impl<R> fmt::Debug for Outgoing<R> {
 }
 
 struct Shared {
-    zips: bool,
+    gzip: bool,
     closed: Cell<bool>,
     /// Replies in their frames.
     waiting: RefCell<BytesMut>,
@@ -110,9 +105,9 @@ impl<R: Reply> Outgoing<R> {
     /// Bytes that may wait before [`Outgoing::send`] does.
     pub const ROOM: usize = 64 << 10;
 
-    pub(crate) fn new(zips: bool) -> Self {
+    pub(crate) fn new(gzip: bool) -> Self {
         let shared = Shared {
-            zips,
+            gzip,
             closed: Cell::new(false),
             waiting: RefCell::default(),
             sent: Rc::default(),
@@ -173,7 +168,7 @@ impl<R: Reply> Outgoing<R> {
         }
         let mut waiting = self.shared.waiting.borrow_mut();
         let before = waiting.len();
-        if self.shared.zips {
+        if self.shared.gzip {
             let mut plain = BytesMut::new();
             reply.append(&mut plain);
             frame::zip(&plain, &mut waiting);
@@ -219,6 +214,7 @@ pub(crate) struct Streams {
     open: RefCell<HashMap<u64, Weak<Shared>>>,
     opened: Cell<u64>,
     end: RefCell<Option<Refused>>,
+    ending: tokio::sync::Notify,
     pub(crate) unfinished: frame::Unfinished,
 }
 
@@ -229,6 +225,17 @@ impl Streams {
         let open: Vec<_> = self.open.borrow().values().filter_map(Weak::upgrade).collect();
         for shared in open {
             shared.wake();
+        }
+        self.ending.notify_waiters();
+    }
+
+    /// Waits for [`Streams::end`] and returns its status.
+    pub(crate) async fn ended(&self) -> Refused {
+        loop {
+            if let Some(status) = self.end.borrow().clone() {
+                return status;
+            }
+            self.ending.notified().await;
         }
     }
 }

@@ -1,0 +1,91 @@
+//! Hooks that admit a call and record its outcome.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use tokio::time::Instant;
+
+use super::call::Call;
+use crate::client::Code;
+use crate::server::error::Refused;
+use crate::server::metrics::Traffic;
+
+/// The state that handlers share, with hooks that run around every call.
+pub trait Admit: 'static {
+    /// Runs before the handler.
+    ///
+    /// # Errors
+    /// Returns the status that rejects the call.
+    fn admit(&self, call: &Call) -> Result<(), Refused>;
+
+    /// Runs when the response headers are ready.
+    fn answered(&self, method: &'static str, code: Code);
+
+    /// Runs when a call that reached [`Admit::admit`] finishes or is canceled.
+    fn ended(&self, _call: &Ended) {}
+}
+
+/// The outcome of a call.
+#[derive(Debug)]
+pub struct Ended {
+    pub method: &'static str,
+    pub streams: bool,
+    pub code: Code,
+    pub traffic: Traffic,
+    pub took: std::time::Duration,
+    pub peer: Option<std::net::SocketAddr>,
+}
+
+/// Tracks a running call and reports its outcome on drop.
+pub(super) struct CallTracker<S: Admit> {
+    pub(super) state: Rc<S>,
+    method: &'static str,
+    peer: Option<std::net::SocketAddr>,
+    begun: Instant,
+    admitted: bool,
+    pub(super) code: Code,
+    pub(super) traffic: Traffic,
+    pub(super) streamed: Option<Rc<Cell<(u64, u64)>>>,
+}
+
+impl<S: Admit> CallTracker<S> {
+    pub(super) fn new(state: &Rc<S>, call: &Call) -> Self {
+        Self {
+            state: Rc::clone(state),
+            method: call.method,
+            peer: call.peer,
+            begun: Instant::now(),
+            admitted: false,
+            code: Code::Canceled,
+            traffic: Traffic::default(),
+            streamed: None,
+        }
+    }
+
+    pub(super) fn admit(&mut self, call: &Call) -> Result<(), Refused> {
+        self.admitted = true;
+        self.state.admit(call)
+    }
+
+    pub(super) fn done<T>(&mut self, outcome: &Result<T, Refused>) {
+        self.code = outcome.as_ref().map_or_else(|refused| refused.code, |_| Code::Ok);
+    }
+}
+
+impl<S: Admit> Drop for CallTracker<S> {
+    fn drop(&mut self) {
+        if let Some(sent) = &self.streamed {
+            self.traffic.sent = sent.get();
+        }
+        if self.admitted {
+            self.state.ended(&Ended {
+                method: self.method,
+                streams: self.streamed.is_some(),
+                code: self.code,
+                traffic: self.traffic,
+                took: self.begun.elapsed(),
+                peer: self.peer,
+            });
+        }
+    }
+}

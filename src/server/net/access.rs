@@ -1,0 +1,83 @@
+//! Browser access control for HTTP requests: `--cors` and `--host-whitelist`.
+
+use hyper::header::{self, HOST, HeaderValue, ORIGIN};
+use hyper::{HeaderMap, Response, StatusCode};
+
+use super::http::error;
+use crate::server::grpc::Body;
+
+fn allows_all(list: &[String]) -> bool {
+    list.is_empty() || list.iter().any(|entry| entry == "*")
+}
+
+/// Returns the `Access-Control-Allow-Origin` value for a request, if its origin is allowed.
+pub(super) fn allowed_origin(origins: &[String], headers: &HeaderMap) -> Option<HeaderValue> {
+    if allows_all(origins) {
+        return Some(HeaderValue::from_static("*"));
+    }
+    headers.get(ORIGIN).filter(|origin| origins.iter().any(|listed| listed == *origin)).cloned()
+}
+
+pub(super) fn add_cors_headers(headers: &mut HeaderMap, origin: HeaderValue) {
+    headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+    let methods = HeaderValue::from_static("POST, GET, OPTIONS, PUT, DELETE");
+    headers.insert(header::ACCESS_CONTROL_ALLOW_METHODS, methods);
+    let names = HeaderValue::from_static("accept, content-type, authorization");
+    headers.insert(header::ACCESS_CONTROL_ALLOW_HEADERS, names);
+}
+
+/// Returns whether the `Host` header, without its port, is on the whitelist.
+pub(super) fn host_allowed(hosts: &[String], headers: &HeaderMap) -> bool {
+    if allows_all(hosts) {
+        return true;
+    }
+    let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
+    let name = without_port(host).unwrap_or(host);
+    hosts.iter().any(|listed| listed == name)
+}
+
+/// Removes the port by the rules of Go's `net.SplitHostPort`.
+fn without_port(host: &str) -> Option<&str> {
+    let (name, port) = match host.strip_prefix('[') {
+        Some(rest) => rest.split_once("]:")?,
+        None => host.split_once(':')?,
+    };
+    let plain = !name.contains(['[', ']']) && !port.contains(['[', ']', ':']);
+    plain.then_some(name)
+}
+
+/// Returns the response for a host that is not on the whitelist.
+pub(super) fn misdirected(headers: &HeaderMap) -> Response<Body> {
+    let host = headers.get(HOST).map(HeaderValue::as_bytes).unwrap_or_default();
+    let host = String::from_utf8_lossy(host).into_owned();
+    let text = format!(
+        "The request was rejected because the host {host} is not on the whitelist.\n\
+         The whitelist protects against DNS rebinding (CVE-2018-5702).\n\
+         To allow the host, list it in --host-whitelist; to allow every host, set --host-whitelist='*'.\n"
+    );
+    error(StatusCode::MISDIRECTED_REQUEST, text)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hosts_are_compared_without_their_port() {
+        let allowed = |host: &'static str| {
+            let headers = HeaderMap::from_iter([(HOST, HeaderValue::from_static(host))]);
+            host_allowed(&["db.test".to_owned(), "::1".to_owned()], &headers)
+        };
+        assert!(allowed("db.test") && allowed("db.test:2379"));
+        assert!(!allowed("other.test:2379") && !allowed("db.test.other"));
+        assert!(
+            allowed("[::1]:2379") && allowed("::1") && allowed("db.test:") && allowed("db.test:x")
+        );
+        for host in ["[::1]", "[::1]x:1", "db.test:1:2", "[db.test:1", "[[::1]]:1", "[::1]:1:2", ""]
+        {
+            assert!(!allowed(host), "{host}");
+        }
+        assert!(host_allowed(&[], &HeaderMap::new()));
+        assert!(host_allowed(&["*".to_owned()], &HeaderMap::new()));
+    }
+}

@@ -1,0 +1,94 @@
+//! Takes a connection from the TLS handshake to its close, and routes its HTTP requests.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use hyper::body::Incoming;
+use hyper::{Method, Request, Response, Version};
+
+use super::access;
+use super::context::Local;
+use super::listener::Door;
+use super::socket::Stream;
+use super::tls::Security;
+use crate::server::grpc::transport::call::Peer;
+use crate::server::grpc::transport::connection::{ConnectionError, serve_connection};
+use crate::server::grpc::transport::router::Answer;
+use crate::server::grpc::{Body, Served};
+
+/// How long the server discards input after its last HTTP/1 response.
+///
+/// Closing a socket with unread input resets it. A client that is still sending a rejected body
+/// would then never see the error.
+const LINGER: Duration = Duration::from_secs(2);
+
+/// The services behind one listener.
+pub(super) struct Frontend {
+    pub(super) kind: Door,
+    pub(super) security: Security,
+    pub(super) served: Rc<Served<Local>>,
+    /// The gRPC methods that the JSON gateway calls, or `None` if the gateway is disabled.
+    pub(super) gateway: Option<Rc<Served<Local>>>,
+}
+
+struct Connection {
+    frontend: Frontend,
+    peer: Peer,
+}
+
+impl Frontend {
+    /// Serves a connection until it closes.
+    pub(super) async fn serve(self, stream: Stream) -> Result<(), ConnectionError> {
+        let (served, address) = (Rc::clone(&self.served), stream.peer());
+        let (stream, peer) = tokio::select! {
+            negotiated = self.security.negotiate(stream.into_io()?, address) => negotiated?,
+            () = served.stop.begun() => return Ok(()),
+        };
+        let connection = Rc::new(Connection { frontend: self, peer });
+        let http = |request| Box::pin(Rc::clone(&connection).respond(request)) as Answer;
+        let finished = serve_connection(&served, stream, &connection.peer, &http).await?;
+        let Some(mut stream) = finished else { return Ok(()) };
+        let mut sink = tokio::io::sink();
+        tokio::select! {
+            _ = tokio::time::timeout(LINGER, tokio::io::copy(&mut stream, &mut sink)) => {}
+            () = served.stop.begun() => {}
+        }
+        Ok(())
+    }
+}
+
+impl Connection {
+    async fn respond(self: Rc<Self>, request: Request<Incoming>) -> Response<Body> {
+        let Frontend { kind, served, .. } = &self.frontend;
+        // hyper omits the body of a HEAD response only on HTTP/1.
+        let omit_body = request.method() == Method::HEAD && request.version() == Version::HTTP_2;
+        let response = match kind {
+            Door::Client | Door::Http => self.check_and_route(request).await,
+            Door::Grpc | Door::Metrics => served.table.plain(&served.state, request).await,
+        };
+        if omit_body { response.map(|_| Body::plain("")) } else { response }
+    }
+
+    /// Applies the host whitelist and CORS.
+    async fn check_and_route(&self, request: Request<Incoming>) -> Response<Body> {
+        let rules = &self.frontend.served.state.rules;
+        // With TLS, the client's certificate check already prevents DNS rebinding.
+        if !self.peer.tls && !access::host_allowed(&rules.hosts, request.headers()) {
+            return access::misdirected(request.headers());
+        }
+        let origin = access::allowed_origin(&rules.cors, request.headers());
+        let mut response = self.route(request).await;
+        if let Some(origin) = origin {
+            access::add_cors_headers(response.headers_mut(), origin);
+        }
+        response
+    }
+
+    async fn route(&self, request: Request<Incoming>) -> Response<Body> {
+        let Frontend { served, .. } = &self.frontend;
+        if request.method() == Method::OPTIONS {
+            return Response::new(Body::plain(""));
+        }
+        served.table.plain(&served.state, request).await
+    }
+}

@@ -1,0 +1,162 @@
+//! The runtime threads that accept and serve connections.
+//!
+//! Each core runs one single-threaded runtime. Runtime 0 also accepts connections and passes each
+//! to the runtime with the fewest. A connection then stays on that thread with its calls and
+//! watchers. One `SO_REUSEPORT` socket per runtime would spread a few connections unevenly, and
+//! would let a second server bind the same port unnoticed.
+
+use std::pin::pin;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::{Duration, Instant};
+
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, watch};
+use tokio::task::JoinSet;
+
+use super::background;
+use super::context::{Local, Rules, table};
+use super::frontend::Frontend;
+use super::listener::Door;
+use super::socket::{Socket, Stream};
+use super::tls::Security;
+use crate::server::error::texts;
+use crate::server::grpc::{Answers, Limits, Served, Stop};
+use crate::server::maintenance::auto_compact::{self, Retention};
+use crate::server::node::Node;
+use crate::server::state::Inbox;
+
+/// The pause after a failed `accept`, which usually means that no file descriptor is free.
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(20);
+
+/// A connection on its way to the runtime that will serve it.
+pub(super) struct Accepted {
+    stream: Stream,
+    kind: Door,
+    security: Security,
+    permit: OwnedSemaphorePermit,
+}
+
+/// Spreads connections over the runtimes and limits their total number.
+pub(super) struct Balancer {
+    queues: Vec<mpsc::UnboundedSender<Accepted>>,
+    loads: Vec<AtomicUsize>,
+    permits: Arc<Semaphore>,
+}
+
+impl Balancer {
+    pub(super) fn new(
+        queues: Vec<mpsc::UnboundedSender<Accepted>>,
+        max_connections: usize,
+    ) -> Self {
+        let loads = queues.iter().map(|_| AtomicUsize::new(0)).collect();
+        Self { queues, loads, permits: Arc::new(Semaphore::new(max_connections)) }
+    }
+
+    async fn accept(self: Arc<Self>, kind: Door, socket: Socket, security: Security) {
+        let listener = match socket.into_listener() {
+            Ok(listener) => listener,
+            Err(error) => return tracing::error!(%error, "failed to start a listener"),
+        };
+        while let Ok(permit) = Arc::clone(&self.permits).acquire_owned().await {
+            let stream = match listener.accept().await {
+                Ok(stream) => stream,
+                Err(error) => {
+                    tracing::warn!(%error, "failed to accept a connection; will retry");
+                    tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
+                    continue;
+                }
+            };
+            let load = |index: &usize| self.loads[*index].load(Ordering::Relaxed);
+            let index = (0..self.loads.len()).min_by_key(load).unwrap_or(0);
+            self.loads[index].fetch_add(1, Ordering::Relaxed);
+            let accepted = Accepted { stream, kind, security: security.clone(), permit };
+            if self.queues[index].send(accepted).is_err() {
+                return;
+            }
+        }
+    }
+}
+
+/// Everything one runtime thread needs.
+pub(super) struct Runtime {
+    pub(super) node: Node,
+    pub(super) inbox: Inbox,
+    pub(super) index: usize,
+    pub(super) sockets: Vec<(Door, Socket, Security)>,
+    pub(super) limits: Limits,
+    pub(super) rules: Rules,
+    pub(super) retention: Option<Retention>,
+    pub(super) gateway: bool,
+    pub(super) balancer: Arc<Balancer>,
+    pub(super) queue: mpsc::UnboundedReceiver<Accepted>,
+    /// Receives the shutdown deadline.
+    pub(super) shutdown: watch::Receiver<Option<Instant>>,
+}
+
+impl Runtime {
+    /// Serves connections until shutdown.
+    pub(super) async fn run(self) {
+        let Self { node, inbox, index, balancer, mut queue, mut shutdown, .. } = self;
+        let mut listeners = JoinSet::new();
+        for (kind, socket, security) in self.sockets {
+            listeners.spawn_local(Arc::clone(&balancer).accept(kind, socket, security));
+        }
+        if let Some(retention) = self.retention.filter(|_| index == 0) {
+            listeners.spawn_local(auto_compact::compact(node.clone(), retention));
+        }
+        let (lost, leaderless) = watch::channel(false);
+        let state = Rc::new(Local::new(node, self.rules, inbox.interest(), leaderless));
+        // These tasks run during shutdown too, because open calls wait for their outcomes.
+        let mut tasks = JoinSet::new();
+        tasks.spawn_local(background::deliver_batches(Rc::clone(&state), inbox));
+        tasks.spawn_local(background::catch_up_watchers(Rc::clone(&state)));
+        tasks.spawn_local(background::track_leader(Rc::clone(&state), lost));
+        if index == 0 {
+            tasks.spawn_local(background::expire_leases(Rc::clone(&state)));
+        }
+        let (stop, answers) = (Stop::default(), Answers::default());
+        let served = Door::ALL.map(|kind| {
+            let (table, state, limits) = (table(kind), Rc::clone(&state), self.limits.clone());
+            let (stop, answers) = (stop.clone(), answers.clone());
+            Rc::new(Served { table, state, limits, stop, answers })
+        });
+        let gateway = self.gateway.then(|| Rc::clone(&served[Door::Client as usize]));
+        let mut connections = JoinSet::new();
+        let mut shutdown = pin!(async move {
+            let deadline = shutdown.wait_for(Option::is_some).await;
+            deadline.ok().and_then(|at| *at).unwrap_or_else(Instant::now)
+        });
+        let deadline = loop {
+            tokio::select! {
+                Some(Accepted { stream, kind, security, permit }) = queue.recv() => {
+                    let served = Rc::clone(&served[kind as usize]);
+                    let frontend = Frontend { kind, security, served, gateway: gateway.clone() };
+                    let balancer = Arc::clone(&balancer);
+                    connections.spawn_local(async move {
+                        let peer = stream.peer().map(tracing::field::display);
+                        if let Err(error) = frontend.serve(stream).await {
+                            tracing::debug!(peer, error, "connection closed with an error");
+                        }
+                        balancer.loads[index].fetch_sub(1, Ordering::Relaxed);
+                        drop(permit);
+                    });
+                }
+                Some(Err(error)) = tasks.join_next() => {
+                    state.node.fail(&format!("a background task failed: {error}"));
+                }
+                Some(ended) = connections.join_next() => {
+                    if let Err(error) = ended {
+                        tracing::error!(%error, "a connection task failed");
+                    }
+                }
+                deadline = shutdown.as_mut() => break deadline,
+            }
+        };
+        drop(listeners);
+        stop.begin(texts::STOPPED);
+        // Connections that are still open at the deadline are dropped.
+        let drained = async { while connections.join_next().await.is_some() {} };
+        let _ = tokio::time::timeout_at(deadline.into(), drained).await;
+    }
+}
