@@ -4,6 +4,7 @@
 //! etcd's `pkg/flags`: `<PREFIX>_<FLAG>` sets a flag that was not given and that the command inherits.
 
 pub(super) mod contexts;
+pub(super) mod password;
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
@@ -129,4 +130,9 @@ pub(super) fn text_of(file: &OsStr) -> Result<String, String> {
 /// Whether a file that a flag names can be read.
 pub(super) fn readable(path: &std::path::Path) -> std::io::Result<()> {
     std::fs::File::open(path).map(|_| ())
+}
+
+/// Removes a leading UTF-8 byte order mark.
+pub(super) fn strip_bom(bytes: &[u8]) -> &[u8] {
+    bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes)
 }

@@ -21,6 +21,7 @@ pub mod utl;
 pub use crate::pb::quote::{self, printable, quote, quote_open};
 pub use compat::mode::Voice;
 pub use compat::{cobra, go_flags};
+use config::password;
 pub use exit::Exit;
 pub use output::Output;
 pub use progress::Progress;

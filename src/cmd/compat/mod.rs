@@ -4,4 +4,7 @@ pub mod cobra;
 pub mod go_flags;
 pub(crate) mod go_log;
 pub(crate) mod mode;
+mod os_error;
 pub(crate) mod zap;
+
+pub(crate) use os_error::go_error;

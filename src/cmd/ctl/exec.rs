@@ -5,8 +5,8 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::{Command, ExitStatus, Stdio};
 use std::{fmt, io};
 
-use super::session::go_error;
 use crate::client::aside;
+use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::quoted;
 
 /// How a command ended, if not well.

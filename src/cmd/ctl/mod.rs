@@ -16,7 +16,6 @@ mod globals;
 mod load;
 mod log;
 pub(crate) mod parse;
-mod password;
 mod session;
 
 use std::ffi::OsString;

@@ -26,13 +26,14 @@ use tokio::task::JoinSet;
 use super::failure::{Failure, words};
 use super::globals::Globals;
 use super::log::{Field, LogLine, check_client_level, client_warns};
-use super::password;
 use crate::client::{
     self, Cause, Client, Config, Identity, Keepalive, LoggedIn, Peer, Retried, Tls, Told,
 };
 use crate::cmd::compat::cobra::Inherited;
+pub(super) use crate::cmd::compat::go_error;
 use crate::cmd::config::{self, Oddity};
 use crate::cmd::output::{Format, Look, Output, Show};
+use crate::cmd::password;
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::MemberListRequest;
 
@@ -55,6 +56,7 @@ pub(crate) struct Context {
     began: Instant,
     /// The flags name a user and no password, which was asked for.
     asked_for_password: bool,
+    kubernetes_formats: bool,
 }
 
 /// Flags and environment together.
@@ -94,7 +96,16 @@ impl Context {
         let out = Output::stdout();
         let words = words.to_vec();
         let began = Instant::now();
-        Self { voice, out, words, globals, inherited, began, asked_for_password: false }
+        Self {
+            voice,
+            out,
+            words,
+            globals,
+            inherited,
+            began,
+            asked_for_password: false,
+            kubernetes_formats: false,
+        }
     }
 
     /// When calls have to be over by `--command-timeout` as the line gives it: counted from the
@@ -106,6 +117,12 @@ impl Context {
     /// The same, counted from now.
     pub(super) fn deadline_from_now(&self) -> Instant {
         Instant::now() + self.globals.command_timeout.wait()
+    }
+
+    /// Makes `configure` accept `-w k8s-json` and `-w k8s-yaml` in native mode. The format of the
+    /// resulting `Look` is then `Simple`, and `globals.write_out` has the name.
+    pub(super) fn allow_kubernetes_formats(&mut self) {
+        self.kubernetes_formats = self.voice == Voice::Ours;
     }
 
     /// Reads the environment and checks what a client will need.
@@ -160,7 +177,9 @@ impl Context {
             Voice::Original => Format::named,
             Voice::Ours => Format::named_by_us,
         };
-        let format = named(&globals.write_out)
+        let decodes =
+            self.kubernetes_formats && matches!(&*globals.write_out, "k8s-json" | "k8s-yaml");
+        let format = named(if decodes { "simple" } else { &globals.write_out })
             .ok_or_else(|| Failure::with(Exit::Unsupported, "unsupported output format"))?;
         let look = Look { hex: globals.hex, ..Look::of(format) };
         Ok(Setup { voice: self.voice, globals, inherited, look, tls, identity })
@@ -511,14 +530,6 @@ impl Setup {
         );
         Failure::with(if files { Exit::BadArgs } else { Exit::BadConnection }, text)
     }
-}
-
-/// An error of the system in Go's words: lower case, without the number.
-pub(super) fn go_error(error: &io::Error) -> String {
-    let text = error.to_string();
-    let text = text.split(" (os error").next().unwrap_or(&text);
-    let mut letters = text.chars();
-    letters.next().map_or_else(String::new, |first| first.to_lowercase().chain(letters).collect())
 }
 
 /// What calls run on: this thread alone. What is still under way when it is dropped is left behind: a

@@ -1,20 +1,23 @@
-//! What changed from one value to the next, line by line.
+//! Prints the line differences between two values.
 
 use std::io::{self, Write};
+use std::time::{Duration, Instant};
 
-/// Lines around a change that are shown too.
-const AROUND: usize = 3;
-/// Comparing takes the product of the lines that differ: beyond this all of them are shown as changed.
-const MOST_CELLS: usize = 4_000_000;
+use similar::{Algorithm, DiffTag, capture_diff_slices_deadline};
+
+/// Unchanged lines to show on each side of a change.
+const CONTEXT_LINES: usize = 3;
+/// After this long, the search settles for a diff that is correct but not minimal.
+const SEARCH_TIME: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Line<'a> {
     Same(&'a str),
-    Gone(&'a str),
-    New(&'a str),
+    Removed(&'a str),
+    Added(&'a str),
 }
 
-/// Writes `-` and `+` lines, and some around them; values that are not text by their sizes.
+/// Writes `-` and `+` lines with context. Binary values are summarized by their sizes.
 pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Result<()> {
     let (Ok(old), Ok(new)) = (str::from_utf8(before), str::from_utf8(after)) else {
         return match before == after {
@@ -31,8 +34,8 @@ pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Res
         return writeln!(out, " (the ends of its lines changed)");
     }
     let near = |at: usize| {
-        let from = at.saturating_sub(AROUND);
-        let to = (at + AROUND + 1).min(lines.len());
+        let from = at.saturating_sub(CONTEXT_LINES);
+        let to = (at + CONTEXT_LINES + 1).min(lines.len());
         lines[from..to].iter().any(|line| !matches!(line, Line::Same(_)))
     };
     let mut skipped = 0;
@@ -44,8 +47,8 @@ pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Res
         skip(&mut skipped, out)?;
         match line {
             Line::Same(text) => writeln!(out, " {text}")?,
-            Line::Gone(text) => writeln!(out, "-{text}")?,
-            Line::New(text) => writeln!(out, "+{text}")?,
+            Line::Removed(text) => writeln!(out, "-{text}")?,
+            Line::Added(text) => writeln!(out, "+{text}")?,
         }
     }
     skip(&mut skipped, out)
@@ -59,48 +62,16 @@ fn skip(skipped: &mut usize, out: &mut dyn Write) -> io::Result<()> {
     }
 }
 
-/// The shortest way from one to the other, by their longest common subsequence.
 fn compare<'a>(old: &[&'a str], new: &[&'a str]) -> Vec<Line<'a>> {
-    let head = old.iter().zip(new).take_while(|(a, b)| a == b).count();
-    let (old_rest, new_rest) = (&old[head..], &new[head..]);
-    let tail = old_rest.iter().rev().zip(new_rest.iter().rev()).take_while(|(a, b)| a == b).count();
-    let (a, b) = (&old_rest[..old_rest.len() - tail], &new_rest[..new_rest.len() - tail]);
-    let mut lines: Vec<Line<'a>> = old[..head].iter().map(|line| Line::Same(line)).collect();
-    lines.extend(middle(a, b));
-    lines.extend(old[old.len() - tail..].iter().map(|line| Line::Same(line)));
-    lines
-}
-
-fn middle<'a>(a: &[&'a str], b: &[&'a str]) -> Vec<Line<'a>> {
-    let width = b.len() + 1;
-    if (a.len() + 1).saturating_mul(width) > MOST_CELLS {
-        let gone = a.iter().map(|line| Line::Gone(line));
-        return gone.chain(b.iter().map(|line| Line::New(line))).collect();
-    }
-    // common[i, j]: how many lines a[i..] and b[j..] have in common.
-    let mut common = vec![0u32; (a.len() + 1) * width];
-    for i in (0..a.len()).rev() {
-        for j in (0..b.len()).rev() {
-            common[i * width + j] = if a[i] == b[j] {
-                common[(i + 1) * width + j + 1] + 1
-            } else {
-                common[(i + 1) * width + j].max(common[i * width + j + 1])
-            };
-        }
-    }
-    let (mut i, mut j) = (0, 0);
+    let deadline = Some(Instant::now() + SEARCH_TIME);
     let mut lines = Vec::new();
-    while i < a.len() || j < b.len() {
-        let next = |i: usize, j: usize| common[i * width + j];
-        if i < a.len() && j < b.len() && a[i] == b[j] {
-            lines.push(Line::Same(a[i]));
-            (i, j) = (i + 1, j + 1);
-        } else if i < a.len() && (j == b.len() || next(i + 1, j) >= next(i, j + 1)) {
-            lines.push(Line::Gone(a[i]));
-            i += 1;
-        } else {
-            lines.push(Line::New(b[j]));
-            j += 1;
+    for op in capture_diff_slices_deadline(Algorithm::Myers, old, new, deadline) {
+        match op.as_tag_tuple() {
+            (DiffTag::Equal, same, _) => lines.extend(old[same].iter().copied().map(Line::Same)),
+            (_, removed, added) => {
+                lines.extend(removed.map(|index| Line::Removed(old[index])));
+                lines.extend(added.map(|index| Line::Added(new[index])));
+            }
         }
     }
     lines
@@ -142,11 +113,11 @@ mod tests {
             let lines = compare(&old, &new);
             let of = |wanted: fn(&Line<'_>) -> bool| -> Vec<&str> {
                 lines.iter().filter(|line| wanted(line)).map(|line| match line {
-                    Line::Same(text) | Line::Gone(text) | Line::New(text) => *text,
+                    Line::Same(text) | Line::Removed(text) | Line::Added(text) => *text,
                 }).collect()
             };
-            prop_assert_eq!(of(|line| !matches!(line, Line::New(_))), old);
-            prop_assert_eq!(of(|line| !matches!(line, Line::Gone(_))), new);
+            prop_assert_eq!(of(|line| !matches!(line, Line::Added(_))), old);
+            prop_assert_eq!(of(|line| !matches!(line, Line::Removed(_))), new);
         }
     }
 }

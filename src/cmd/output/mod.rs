@@ -24,12 +24,14 @@ mod plain;
 mod range;
 mod stdout;
 pub mod table;
+pub(crate) mod yaml;
 
 use std::borrow::Cow;
 use std::io::{self, Write};
 
 pub use base64::decode as decode_base64;
 pub use range::RangeWriter;
+pub(crate) use range::write_count;
 pub use stdout::Output;
 
 use crate::pb::etcdserverpb::ResponseHeader;

@@ -13,7 +13,7 @@ use std::io::{self, Write};
 
 use serde_json::{Map, Value};
 
-use super::Look;
+use super::{Look, yaml};
 
 /// Members that hold bytes in base64, or a list of such.
 const BYTES: [&str; 4] = ["key", "value", "range_end", "keys"];
@@ -168,107 +168,14 @@ fn is_header_alone(members: &Map<String, Value>) -> bool {
     members.len() == 1 && members.get("header").is_some_and(|h| h.get("revision").is_some())
 }
 
-/// One YAML document.
+/// Writes one YAML document.
 pub(super) fn write_yaml(value: &Value, out: &mut dyn Write) -> io::Result<()> {
-    let mut text = String::from("---\n");
-    yaml_block(value, 0, &mut text);
-    out.write_all(text.as_bytes())
+    write!(out, "---\n{}", yaml::to_compact_string(value)?)
 }
 
-/// One item of a list that stands at the left.
+/// Writes one item of an unindented YAML list.
 pub(super) fn write_yaml_item(value: Value, out: &mut dyn Write) -> io::Result<()> {
-    let mut text = String::new();
-    yaml_block(&Value::Array(vec![value]), 0, &mut text);
-    out.write_all(text.as_bytes())
-}
-
-/// A value on lines of its own.
-fn yaml_block(value: &Value, indent: usize, text: &mut String) {
-    let pad = " ".repeat(indent);
-    match value {
-        Value::Object(members) if !members.is_empty() => {
-            for (name, value) in members {
-                text.push_str(&format!("{pad}{}:", yaml_text(name)));
-                yaml_behind(value, indent, text);
-            }
-        }
-        Value::Array(items) if !items.is_empty() => {
-            for item in items {
-                match item {
-                    Value::Object(members) if !members.is_empty() => {
-                        let mut block = String::new();
-                        yaml_block(item, indent + 2, &mut block);
-                        // The first member stands behind the dash.
-                        text.push_str(&format!("{pad}- {}", &block[indent + 2..]));
-                    }
-                    item => {
-                        text.push_str(&format!("{pad}-"));
-                        yaml_behind(item, indent, text);
-                    }
-                }
-            }
-        }
-        value => text.push_str(&format!("{pad}{}\n", yaml_scalar(value))),
-    }
-}
-
-/// A value behind a name or a dash.
-fn yaml_behind(value: &Value, indent: usize, text: &mut String) {
-    match value {
-        Value::Object(members) if !members.is_empty() => {
-            text.push('\n');
-            yaml_block(value, indent + 2, text);
-        }
-        Value::Array(items) if !items.is_empty() => {
-            text.push('\n');
-            yaml_block(value, indent, text);
-        }
-        value => text.push_str(&format!(" {}\n", yaml_scalar(value))),
-    }
-}
-
-fn yaml_scalar(value: &Value) -> String {
-    match value {
-        Value::String(text) => yaml_text(text),
-        other => other.to_string(),
-    }
-}
-
-/// Plain where no reader of any YAML could take it for something else, else as json quotes it.
-fn yaml_text(text: &str) -> String {
-    let safe = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '/' | '.' | '-');
-    let first = text.chars().next();
-    let word = text.to_ascii_lowercase();
-    let plain = first.is_some_and(|c| c.is_ascii_alphabetic() || c == '/')
-        && text.chars().all(safe)
-        && !matches!(
-            word.as_str(),
-            "true" | "false" | "null" | "yes" | "no" | "on" | "off" | "y" | "n"
-        );
-    // Hex ids that begin with a letter and hold an e are numbers to some.
-    let number =
-        text.chars().all(|c| c.is_ascii_hexdigit()) && text.chars().any(|c| c.is_ascii_digit());
-    if plain && !number { text.to_owned() } else { quoted(text) }
-}
-
-/// Json's quotes; what YAML wants escaped and json does not is escaped too.
-fn quoted(text: &str) -> String {
-    let json = Value::from(text).to_string();
-    let mut out = String::with_capacity(json.len());
-    for c in json.chars() {
-        match c {
-            '\u{7f}'..='\u{9f}'
-            | '\u{2028}'
-            | '\u{2029}'
-            | '\u{feff}'
-            | '\u{fffe}'
-            | '\u{ffff}' => {
-                out.push_str(&format!("\\u{:04x}", u32::from(c)));
-            }
-            c => out.push(c),
-        }
-    }
-    out
+    out.write_all(yaml::to_compact_string(&vec![value])?.as_bytes())
 }
 
 #[cfg(test)]
@@ -400,13 +307,13 @@ mod tests {
             ("Null", "\"Null\""),
             ("12", "\"12\""),
             ("1e5", "\"1e5\""),
-            ("e5", "\"e5\""),
-            ("-x", "\"-x\""),
+            ("e5", "e5"),
+            ("-x", "-x"),
             ("", "\"\""),
             ("a: b", "\"a: b\""),
-            ("\u{85}", "\"\\u0085\""),
+            ("\u{85}", "\"\\N\""),
         ] {
-            assert_eq!(yaml_text(text), yaml);
+            assert_eq!(yaml::to_compact_string(&text).unwrap(), format!("{yaml}\n"));
             let read: Value = crate::cmd::config::yaml(&format!("k: {yaml}\n")).unwrap();
             assert_eq!(read["k"], text, "{yaml}");
         }

@@ -124,6 +124,20 @@ impl RangeWriter {
     }
 }
 
+/// Writes the result of `--count-only`.
+pub(crate) fn write_count(
+    count: i64,
+    header: Option<&ResponseHeader>,
+    look: &Look,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    match look.format {
+        Format::Simple | Format::Raw | Format::Table | Format::Grid => writeln!(out, "{count}"),
+        Format::Ndjson => writeln!(out, "{{\"count\":{count}}}"),
+        _ => RangeWriter::begin(*look, header, out)?.end(false, count, out),
+    }
+}
+
 fn encoded(answer: &RangeResponse, look: Look) -> io::Result<Vec<u8>> {
     use super::Show;
     let mut out = Vec::new();

@@ -1,47 +1,116 @@
-//! Tables in light boxes, as etcd 3.7 draws them: headings centred, cells to the right.
+//! Boxed tables. [`draw`] reproduces etcd's layout, and `list` is the layout for new commands.
 
 use std::io::{self, Write};
 
+use comfy_table::{
+    Cell, CellAlignment, ColumnConstraint, ContentArrangement, ContentLineStyle, LineStyle, Table,
+    TableStyle,
+};
 use unicode_width::UnicodeWidthStr;
 
-/// Draws `rows` under `headings`; a heading's underscores become spaces. Without rows, three lines.
+use super::legible;
+
+const BOX: TableStyle = TableStyle::new()
+    .top_border(LineStyle::new('┌', '─', '┬', '┐'))
+    .header_lines(ContentLineStyle::new('│', '│', '│'))
+    .header_separator(LineStyle::new('├', '─', '┼', '┤'))
+    .content_lines(ContentLineStyle::new('│', '│', '│'))
+    .bottom_border(LineStyle::new('└', '─', '┴', '┘'));
+
+/// Draws a table as etcdctl 3.7 does, with centered headings and right-aligned cells.
+///
+/// Headings are upper-cased, and their underscores become spaces.
 pub fn draw(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
-    let headings: Vec<String> =
-        headings.iter().map(|heading| heading.replace('_', " ").to_uppercase()).collect();
-    let mut widths: Vec<usize> = headings.iter().map(|heading| heading.width()).collect();
-    for row in rows {
-        for (width, cell) in widths.iter_mut().zip(row) {
-            *width = (*width).max(cell.trim_end().width());
+    let mut table = boxed(headings, rows, |cell| cell.trim_end().to_owned());
+    let widths = table.column_max_content_widths();
+    table.set_header(headings.iter().zip(widths).map(|(heading, width)| {
+        let mut title = title(heading);
+        // comfy-table puts an odd space on the left, and etcdctl puts it on the right.
+        if usize::from(width).saturating_sub(title.width()) % 2 == 1 {
+            title.push(' ');
+        }
+        Cell::new_owned(title).set_alignment(CellAlignment::Center)
+    }));
+    for column in table.column_iter_mut() {
+        column.set_cell_alignment(CellAlignment::Right);
+    }
+    writeln!(out, "{table}")
+}
+
+/// Draws a table with left-aligned text and right-aligned numbers.
+///
+/// Text wraps to fit if stdout is a terminal. Control characters are escaped.
+pub(crate) fn list(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
+    let columns = rustix::termios::tcgetwinsize(io::stdout()).ok().map(|size| size.ws_col);
+    writeln!(out, "{}", fitted(headings, rows, columns.filter(|columns| *columns > 0)))
+}
+
+fn fitted(headings: &[&str], rows: &[Vec<String>], width: Option<u16>) -> Table {
+    let escape = |cell: &str| legible(cell).replace('\n', "\\n").replace('\t', "\\t");
+    let mut table = boxed(headings, rows, escape);
+    if let Some(width) = width {
+        table.set_content_arrangement(ContentArrangement::Dynamic).set_width(width);
+    }
+    for (index, column) in table.column_iter_mut().enumerate() {
+        let cells = rows.iter().filter_map(|row| row.get(index));
+        let mut cells = cells.filter(|cell| !matches!(cell.as_str(), "" | "-")).peekable();
+        if cells.peek().is_some() && cells.all(|cell| is_quantity(cell)) {
+            column.set_cell_alignment(CellAlignment::Right);
+            column.set_constraint(ColumnConstraint::ContentWidth);
         }
     }
-    let rule = |left: &str, cross: &str, right: &str| {
-        let dashes: Vec<String> = widths.iter().map(|width| "─".repeat(width + 2)).collect();
-        format!("{left}{}{right}\n", dashes.join(cross))
-    };
-    let mut text = rule("┌", "┬", "┐");
-    for (heading, width) in headings.iter().zip(&widths) {
-        let free = width - heading.width();
-        let left = free / 2;
-        text.push_str(&format!("│ {}{heading}{} ", " ".repeat(left), " ".repeat(free - left)));
-    }
-    text.push_str("│\n");
-    if !rows.is_empty() {
-        text.push_str(&rule("├", "┼", "┤"));
-    }
+    table
+}
+
+/// Returns whether `cell` is a number with an optional short unit, such as `3.4 MB` or `17%`.
+fn is_quantity(cell: &str) -> bool {
+    let number = cell.trim_end_matches(|c: char| c.is_alphabetic() || matches!(c, '%' | '/'));
+    cell.len() - number.len() <= 4 && number.trim_end().replace(',', "").parse::<f64>().is_ok()
+}
+
+fn boxed(headings: &[&str], rows: &[Vec<String>], text: impl Fn(&str) -> String) -> Table {
+    let mut table = Table::new();
+    table.load_style(if rows.is_empty() { BOX.header_separator(LineStyle::none()) } else { BOX });
+    table.set_header(headings.iter().map(|heading| title(heading)));
     for row in rows {
-        for (cell, width) in row.iter().zip(&widths) {
-            let cell = cell.trim_end();
-            text.push_str(&format!("│ {}{cell} ", " ".repeat(width - cell.width())));
-        }
-        text.push_str("│\n");
+        table.add_row(row.iter().take(headings.len()).map(|cell| Cell::new_owned(text(cell))));
     }
-    text.push_str(&rule("└", "┴", "┘"));
-    out.write_all(text.as_bytes())
+    table
+}
+
+fn title(heading: &str) -> String {
+    heading.replace('_', " ").to_uppercase()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::draw;
+    use proptest::prelude::*;
+
+    use super::*;
+
+    proptest! {
+        #[test]
+        fn padding_matches_etcdctl(heading in "[A-Z]{1,9}", cell in "[a-z é世]{0,12}") {
+            let text = drawn(&[&heading], &[vec![cell.clone()]]);
+            let cell = cell.trim_end();
+            let width = cell.width().max(heading.len());
+            let (rule, pad) = ("─".repeat(width + 2), " ".repeat(width - cell.width()));
+            let expected =
+                format!("┌{rule}┐\n│ {heading:^width$} │\n├{rule}┤\n│ {pad}{cell} │\n└{rule}┘\n");
+            prop_assert_eq!(text, expected);
+        }
+    }
+
+    #[test]
+    fn lists_align_by_content_and_wrap_only_text() {
+        let rows =
+            [vec!["a\n".into(), "7 B".into()], vec!["/registry/pods".into(), "3.4 MB".into()]];
+        let wide = fitted(&["key", "size"], &rows, None).to_string();
+        assert!(wide.contains("│ a\\n            │    7 B │"), "{wide}");
+        let narrow = fitted(&["key", "size"], &rows, Some(20)).to_string();
+        assert!(narrow.lines().all(|line| line.width() <= 20), "{narrow}");
+        assert!(narrow.contains("3.4 MB"), "{narrow}");
+    }
 
     fn drawn(headings: &[&str], rows: &[Vec<String>]) -> String {
         let mut out = Vec::new();

@@ -3,14 +3,13 @@
 pub(crate) mod paged;
 
 use std::ffi::OsString;
-use std::io::Write;
 use std::os::unix::ffi::OsStringExt;
 
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::cmd::output::permission::prefix_end;
-use crate::cmd::output::{Format, Look};
+use crate::cmd::output::{Format, Look, write_count};
 use crate::cmd::{Exit, Voice};
 
 use crate::client::{self, Client, Code};
@@ -232,15 +231,9 @@ impl GetArgs {
         session: &Session,
         context: &mut Context,
     ) -> Result<(), Failure> {
-        match session.look.format {
-            Format::Simple if self.count_only => {
-                return Ok(writeln!(context.out, "{}", response.count)?);
-            }
-            // A line where there are no keys, too.
-            Format::Ndjson if self.count_only => {
-                return Ok(writeln!(context.out, "{{\"count\":{}}}", response.count)?);
-            }
-            _ => {}
+        if self.count_only {
+            let header = response.header.as_ref();
+            return Ok(write_count(response.count, header, &session.look, &mut context.out)?);
         }
         let look = self.look(session.look);
         context.show(&look, response)

@@ -1,0 +1,144 @@
+//! Prompts for a password, with echo turned off if stdin is a terminal.
+
+use std::io::{self, Read, Write};
+
+use rustix::termios::{
+    LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr,
+};
+
+/// The bytes that Ctrl-C and Ctrl-\ send.
+const INTERRUPT: u8 = 3;
+const QUIT: u8 = 0x1c;
+
+/// Writes `prompt` to `out` and reads one line of stdin, trimmed as etcdctl trims it.
+///
+/// Ctrl-C fails with [`io::ErrorKind::Interrupted`].
+pub(crate) fn ask(prompt: &str, out: &mut dyn Write) -> io::Result<Vec<u8>> {
+    let terminal = HiddenInput::begin();
+    write!(out, "{prompt}")?;
+    out.flush()?;
+    let answer = match terminal {
+        Some(mut terminal) => read_line(&mut terminal)?,
+        None => read_line(&mut io::stdin().lock())?,
+    };
+    out.write_all(b"\n")?;
+    out.flush()?;
+    Ok(answer)
+}
+
+/// A terminal with echo turned off. Dropping it restores the terminal.
+struct HiddenInput {
+    saved: Termios,
+    #[cfg(target_os = "linux")]
+    signals: linux::DeferredSignals,
+}
+
+impl HiddenInput {
+    /// Returns `None` if stdin is not a terminal.
+    fn begin() -> Option<Self> {
+        let input = Self {
+            saved: tcgetattr(io::stdin()).ok()?,
+            #[cfg(target_os = "linux")]
+            signals: linux::DeferredSignals::begin().ok()?,
+        };
+        let mut hidden = input.saved.clone();
+        // Ctrl-C becomes a byte that ends the line, so the terminal is restored before exit.
+        hidden.local_modes.remove(LocalModes::ECHO | LocalModes::ISIG);
+        hidden.special_codes[SpecialCodeIndex::VEOL] = INTERRUPT;
+        hidden.special_codes[SpecialCodeIndex::VEOL2] = QUIT;
+        tcsetattr(io::stdin(), OptionalActions::Now, &hidden).ok()?;
+        Some(input)
+    }
+}
+
+impl Read for HiddenInput {
+    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
+        #[cfg(target_os = "linux")]
+        self.signals.wait_for_stdin()?;
+        Ok(rustix::io::read(io::stdin(), bytes)?)
+    }
+}
+
+impl Drop for HiddenInput {
+    fn drop(&mut self) {
+        // The terminal may have been closed.
+        let _ = tcsetattr(io::stdin(), OptionalActions::Now, &self.saved);
+    }
+}
+
+/// Other systems lack `signalfd`. There, SIGTERM ends the process without restoring echo.
+#[cfg(target_os = "linux")]
+mod linux {
+    use std::io;
+
+    use nix::sys::signal::{SigSet, Signal};
+    use nix::sys::signalfd::SignalFd;
+    use rustix::event::{PollFd, PollFlags, poll};
+
+    /// Blocks SIGTERM and SIGHUP until it is dropped.
+    pub(super) struct DeferredSignals {
+        blocked: SigSet,
+        pending: SignalFd,
+    }
+
+    impl DeferredSignals {
+        pub(super) fn begin() -> nix::Result<Self> {
+            let blocked = SigSet::from_iter([Signal::SIGTERM, Signal::SIGHUP]);
+            let pending = SignalFd::new(&blocked)?;
+            blocked.thread_block()?;
+            Ok(Self { blocked, pending })
+        }
+
+        /// Waits until stdin is readable. Fails if a blocked signal arrives first.
+        pub(super) fn wait_for_stdin(&self) -> io::Result<()> {
+            let stdin = io::stdin();
+            let mut ready =
+                [PollFd::new(&self.pending, PollFlags::IN), PollFd::new(&stdin, PollFlags::IN)];
+            rustix::io::retry_on_intr(|| poll(&mut ready, None))?;
+            if !ready[0].revents().is_empty() {
+                return Err(io::Error::new(io::ErrorKind::Interrupted, "terminated"));
+            }
+            Ok(())
+        }
+    }
+
+    impl Drop for DeferredSignals {
+        fn drop(&mut self) {
+            let _ = self.blocked.thread_unblock();
+        }
+    }
+}
+
+/// Reads one byte at a time, because the input after the line belongs to the command.
+fn read_line(input: &mut impl Read) -> io::Result<Vec<u8>> {
+    let mut answer = Vec::new();
+    let mut byte = [0];
+    loop {
+        match input.read(&mut byte) {
+            Ok(0) => break,
+            Ok(_) if byte[0] == b'\n' => break,
+            Ok(_) if matches!(byte[0], INTERRUPT | QUIT) => {
+                return Err(io::Error::new(io::ErrorKind::Interrupted, "interrupted"));
+            }
+            Ok(_) => answer.push(byte[0]),
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(super::strip_bom(&answer).trim_ascii().to_vec())
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_line_without_the_spaces_around_it() {
+        for (input, answer) in [
+            ("pw\nrest", "pw"),
+            (" a b \r\n", "a b"),
+            ("\u{feff}pw\r\n", "pw"),
+            ("", ""),
+            ("end", "end"),
+        ] {
+            assert_eq!(super::read_line(&mut input.as_bytes()).unwrap(), answer.as_bytes());
+        }
+    }
+}

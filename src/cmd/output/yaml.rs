@@ -1,0 +1,39 @@
+//! YAML output.
+
+use std::io::{self, Write};
+
+use serde::Serialize;
+
+/// Serializes `value`. Multi-line strings become literal blocks, and long lines are not folded.
+pub(crate) fn to_string(value: &impl Serialize) -> io::Result<String> {
+    let options = serde_saphyr::ser_options! { folded_wrap_chars: usize::MAX / 2 };
+    serde_saphyr::to_string_with_options(value, options).map_err(io::Error::other)
+}
+
+/// Serializes `value` with every scalar on one line, so that line-based tools can read it.
+pub(crate) fn to_compact_string(value: &impl Serialize) -> io::Result<String> {
+    let options = serde_saphyr::ser_options! { prefer_block_scalars: false };
+    serde_saphyr::to_string_with_options(value, options).map_err(io::Error::other)
+}
+
+/// Writes `value` as one document of a stream, starting with `---`.
+pub(crate) fn write_document(value: &impl Serialize, out: &mut dyn Write) -> io::Result<()> {
+    write!(out, "---\n{}", to_string(value)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use serde_json::{Value, json};
+
+    proptest! {
+        #[test]
+        fn strings_round_trip(text in "[a1e.:#'\" \t\r\n\u{0}\u{85}\u{2028}\u{feff}-]{0,8}") {
+            let value = json!({"kvs": [{"value": text}], "count": 1});
+            for yaml in [super::to_string(&value), super::to_compact_string(&value)] {
+                let read: Value = crate::cmd::config::yaml(&yaml.unwrap()).unwrap();
+                prop_assert_eq!(&read, &value);
+            }
+        }
+    }
+}
