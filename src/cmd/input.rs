@@ -1,1 +1,182 @@
-//! Flags and progress for packed inputs.
+//! The command-line side of the input layer: its flags, progress bar and cleanup on a signal.
+
+use std::cell::OnceCell;
+use std::io::{self, Write};
+use std::ops::{ControlFlow, Deref};
+use std::path::{Path, PathBuf};
+
+use super::compat::cobra::BEYOND;
+use super::{Progress, Voice};
+use crate::input::{self, Input, Options};
+use crate::inspect::TerminationHook;
+
+// The flags that control unpacking. A doc comment here would replace the tool's description.
+#[derive(Debug, Clone, Default, PartialEq, Eq, clap::Args)]
+pub(crate) struct InputArgs {
+    /// File or directory to read inside an archive
+    #[arg(long, global = true, value_name = "path", help_heading = BEYOND)]
+    pub(crate) archive_path: Option<PathBuf>,
+    /// Largest unpacked size to accept (default 128GiB)
+    #[arg(long, global = true, value_name = "size", value_parser = parse_size, help_heading = BEYOND)]
+    pub(crate) max_unpacked_size: Option<u64>,
+    /// Most archive entries to accept (default 100000)
+    #[arg(long, global = true, value_name = "uint", help_heading = BEYOND)]
+    pub(crate) max_archive_entries: Option<u64>,
+}
+
+impl InputArgs {
+    pub(crate) fn options(&self) -> Options {
+        let default = Options::default();
+        Options {
+            select: self.archive_path.clone(),
+            max_bytes: self.max_unpacked_size.unwrap_or(default.max_bytes),
+            max_entries: self.max_archive_entries.unwrap_or(default.max_entries),
+            ..default
+        }
+    }
+}
+
+/// Parses a size such as `4096`, `500MB` or `200GiB`.
+pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
+    let invalid = || "expected a whole number with an optional unit, such as 200GiB".to_owned();
+    let (number, unit) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
+    let unit = unit.trim().to_ascii_lowercase();
+    let multiplier: u64 = match unit.as_bytes() {
+        [] | [b'b'] => 1,
+        [prefix, suffix @ ..] => {
+            let base: u64 = match suffix {
+                b"" | b"i" | b"ib" => 1024,
+                b"b" => 1000,
+                _ => return Err(invalid()),
+            };
+            let power = (1..).zip(b"kmgt").find(|(_, known)| *known == prefix);
+            base.pow(power.ok_or_else(invalid)?.0)
+        }
+    };
+    number.parse().ok().and_then(|number| multiplier.checked_mul(number)).ok_or_else(invalid)
+}
+
+/// An input whose temporary files are also removed if a signal ends the process.
+#[derive(Debug)]
+pub(crate) struct Opened {
+    input: Input,
+    _cleanup: Option<TerminationHook>,
+}
+
+impl Deref for Opened {
+    type Target = Input;
+
+    fn deref(&self) -> &Input {
+        &self.input
+    }
+}
+
+/// Opens `path`, and shows a progress bar if it has to be unpacked.
+pub(crate) fn open(path: &Path, options: &Options, voice: Voice) -> Result<Opened, input::Error> {
+    let unpacking = OnceCell::new();
+    let input = input::open(path, options, &|done, total| {
+        let (_, progress) = unpacking.get_or_init(|| {
+            let cleanup = TerminationHook::install(input::remove_all_before_exit);
+            (cleanup, Progress::until_done(voice, "unpacking"))
+        });
+        progress.set_total_bytes(total.unwrap_or(0));
+        progress.set_position(done);
+        ControlFlow::Continue(())
+    })?;
+    Ok(Opened { input, _cleanup: unpacking.into_inner().map(|(cleanup, _)| cleanup) })
+}
+
+/// A writer that replaces the temporary paths of unpacked inputs with their names.
+///
+/// The paths are random, so they do not occur in keys or values. Call [`Renaming::finish`] last.
+pub(crate) struct Renaming<'a> {
+    out: &'a mut dyn Write,
+    replacements: Vec<(String, String)>,
+    pending: Vec<u8>,
+}
+
+impl<'a> Renaming<'a> {
+    const BUFFER_SIZE: usize = 64 << 10;
+
+    /// Wraps `out`. If `json` is set, names are escaped for use in a JSON string.
+    pub(crate) fn new(out: &'a mut dyn Write, inputs: &[Opened], json: bool) -> Self {
+        let escape = |text: &str| {
+            if !json {
+                return super::output::legible(text).into_owned();
+            }
+            let quoted = serde_json::Value::from(text).to_string();
+            quoted[1..quoted.len() - 1].to_owned()
+        };
+        let replacements = inputs
+            .iter()
+            .filter(|input| input.is_unpacked())
+            .map(|input| (escape(&input.path().to_string_lossy()), escape(input.name())))
+            .collect();
+        Self { out, replacements, pending: Vec::new() }
+    }
+
+    /// Writes what is still buffered.
+    pub(crate) fn finish(&mut self) -> io::Result<()> {
+        self.drain(0)
+    }
+
+    /// Writes all but the last `keep` bytes, which may be the start of a path.
+    fn drain(&mut self, keep: usize) -> io::Result<()> {
+        for (path, name) in &self.replacements {
+            let mut renamed = Vec::with_capacity(self.pending.len());
+            for chunk in self.pending.utf8_chunks() {
+                renamed.extend_from_slice(chunk.valid().replace(path, name).as_bytes());
+                renamed.extend_from_slice(chunk.invalid());
+            }
+            self.pending = renamed;
+        }
+        let ready = self.pending.len().saturating_sub(keep);
+        self.out.write_all(self.pending.drain(..ready).as_slice())
+    }
+}
+
+impl Write for Renaming<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let Some(longest) = self.replacements.iter().map(|(path, _)| path.len()).max() else {
+            return self.out.write(bytes);
+        };
+        self.pending.extend_from_slice(bytes);
+        if self.pending.len() >= Self::BUFFER_SIZE {
+            self.drain(longest)?;
+        }
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.finish()?;
+        self.out.flush()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sizes_take_decimal_and_binary_units() {
+        for (text, size) in [("7", 7), ("2kB", 2000), ("3 MiB", 3 << 20), ("1T", 1 << 40)] {
+            assert_eq!(parse_size(text), Ok(size), "{text}");
+        }
+        for text in ["", "GiB", "-1", "1.5G", "1X", "1Gx", "99999999TiB"] {
+            assert!(parse_size(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn path_split_across_buffers_is_renamed() {
+        let mut out = Vec::new();
+        let replacements = vec![("/tmp/x/0".to_owned(), "a.zip".to_owned())];
+        let mut writer = Renaming { out: &mut out, replacements, pending: Vec::new() };
+        let filler = vec![0xff; Renaming::BUFFER_SIZE - 2];
+        for part in [&filler[..], b"/tmp", b"/x/0/db"] {
+            writer.write_all(part).unwrap();
+        }
+        writer.finish().unwrap();
+        assert!(out == [&filler[..], b"a.zip/db"].concat());
+    }
+}

@@ -1,7 +1,10 @@
-//! A sign of life on stderr, for what takes longer than a second while a person waits.
+//! A spinner or progress bar on stderr for work that takes longer than a second.
 
 use std::io::{self, IsTerminal};
-use std::sync::mpsc::{self, RecvTimeoutError, Sender};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
@@ -9,57 +12,106 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::Voice;
 
-/// Nothing is drawn before this: most commands are done by then.
-const PATIENCE: Duration = Duration::from_secs(1);
+/// Most commands finish within this time and draw nothing.
+const DELAY: Duration = Duration::from_secs(1);
 const TICK: Duration = Duration::from_millis(120);
 
-/// Shown until it is dropped, which wipes it away.
+/// A progress indicator that is erased on drop. It is a spinner until it has a total.
 #[derive(Debug, Default)]
 pub struct Progress {
-    running: Option<(Sender<()>, JoinHandle<()>)>,
+    state: Arc<State>,
+    drawing: Option<(Sender<()>, JoinHandle<()>)>,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    position: AtomicU64,
+    /// Zero if unknown.
+    total: AtomicU64,
+    in_bytes: AtomicBool,
 }
 
 impl Progress {
-    /// For a command that prints only when it is done. Draws on a terminal alone, and not where
-    /// the original's words are spoken.
-    pub fn until_done(voice: Voice, doing: &str) -> Self {
+    /// Starts an indicator for a command that prints only when it is done.
+    ///
+    /// It is hidden if stderr is not a terminal, and in compatibility mode.
+    pub fn until_done(voice: Voice, activity: &str) -> Self {
         if voice == Voice::Original || !io::stderr().is_terminal() {
             return Self::default();
         }
-        let (done, wait) = mpsc::channel::<()>();
-        let doing = doing.to_owned();
-        let draw = move || {
-            if wait.recv_timeout(PATIENCE) != Err(RecvTimeoutError::Timeout) {
-                return;
-            }
-            let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::stderr())
-                .with_elapsed(PATIENCE);
-            let style = ProgressStyle::with_template("{spinner} {msg} ({elapsed})");
-            bar.set_style(style.expect("the template is right"));
-            bar.set_message(doing);
-            while wait.recv_timeout(TICK) == Err(RecvTimeoutError::Timeout) {
-                bar.tick();
-            }
-            bar.finish_and_clear();
-        };
-        // Without a thread there is no sign of life, and the command goes on.
-        let drawing = std::thread::Builder::new().spawn(draw).ok();
-        Self { running: drawing.map(|drawing| (done, drawing)) }
+        let (stop, stopped) = mpsc::channel();
+        let state = Arc::<State>::default();
+        let (shared, activity) = (state.clone(), activity.to_owned());
+        // If no thread is available, the command runs without an indicator.
+        let thread = std::thread::Builder::new().spawn(move || draw(&shared, activity, &stopped));
+        Self { state, drawing: thread.ok().map(|thread| (stop, thread)) }
     }
 
-    /// As [`Progress::until_done`], for a command that prints as it goes: only where its output
-    /// goes elsewhere, as the two would overwrite each other.
-    pub fn while_printing(voice: Voice, doing: &str) -> Self {
-        if io::stdout().is_terminal() { Self::default() } else { Self::until_done(voice, doing) }
+    /// Starts an indicator for a command that prints as it goes.
+    ///
+    /// It is also hidden if stdout is a terminal, where the two would overwrite each other.
+    pub fn while_printing(voice: Voice, activity: &str) -> Self {
+        if io::stdout().is_terminal() { Self::default() } else { Self::until_done(voice, activity) }
     }
+
+    /// Sets the amount of work, in any unit.
+    pub fn set_total(&self, total: u64) {
+        self.state.total.store(total, Relaxed);
+    }
+
+    /// Sets the amount of work in bytes. Zero means that it is unknown.
+    pub fn set_total_bytes(&self, total: u64) {
+        self.state.in_bytes.store(true, Relaxed);
+        self.set_total(total);
+    }
+
+    /// Sets the amount of finished work.
+    pub fn set_position(&self, position: u64) {
+        self.state.position.store(position, Relaxed);
+    }
+
+    /// Adds to the amount of finished work.
+    pub fn advance(&self, amount: u64) {
+        self.state.position.fetch_add(amount, Relaxed);
+    }
+
+    /// Sets both the finished and the total amount of work.
+    pub fn update(&self, done: u64, total: u64) {
+        self.set_total(total);
+        self.set_position(done);
+    }
+}
+
+fn draw(state: &State, activity: String, stopped: &Receiver<()>) {
+    let still_running = |wait| stopped.recv_timeout(wait) == Err(RecvTimeoutError::Timeout);
+    if !still_running(DELAY) {
+        return;
+    }
+    let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::stderr())
+        .with_elapsed(DELAY)
+        .with_message(activity);
+    while still_running(TICK) {
+        let total = state.total.load(Relaxed);
+        let template = match (total, state.in_bytes.load(Relaxed)) {
+            (0, false) => "{spinner} {msg} ({elapsed})",
+            (0, true) => "{spinner} {msg} {bytes} ({elapsed})",
+            (_, false) => "{msg} {bar:30} {percent}% ({elapsed})",
+            (_, true) => "{msg} {bar:30} {bytes}/{total_bytes} ({elapsed})",
+        };
+        bar.set_style(ProgressStyle::with_template(template).expect("the template is valid"));
+        bar.update(|shown| {
+            shown.set_len(total);
+            shown.set_pos(state.position.load(Relaxed));
+        });
+    }
+    bar.finish_and_clear();
 }
 
 impl Drop for Progress {
     fn drop(&mut self) {
-        if let Some((done, drawing)) = self.running.take() {
-            drop(done);
-            // It draws and nothing else: had it panicked, there would be nothing to put right.
-            let _ = drawing.join();
+        if let Some((stop, thread)) = self.drawing.take() {
+            drop(stop);
+            let _ = thread.join();
         }
     }
 }

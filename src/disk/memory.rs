@@ -389,7 +389,7 @@ impl Image for MemoryWindow {
     }
 
     fn bytes(&self, offset: u64, length: usize) -> Result<Cow<'_, [u8]>, Error> {
-        super::within(self, offset, length)?;
+        super::image::check_range(self, offset, length)?;
         let content = read(&self.inode.content);
         let start = index("read", &self.path, offset)?;
         // A file shortened under a window is its owner's mistake; it must not become a panic.

@@ -1,4 +1,7 @@
-//! The real filesystem.
+//! [`Storage`] on the real filesystem.
+//!
+//! Every sync must go through `File::sync_data` or `File::sync_all`. On macOS both issue
+//! `F_FULLFSYNC`, whereas a plain `fsync` there does not flush the drive's cache.
 
 use std::ffi::OsString;
 use std::fs::{DirBuilder, File, OpenOptions};
@@ -205,7 +208,8 @@ impl Handle for OpenFile {
     }
 
     fn allocate(&self, length: u64) -> Result<(), Error> {
-        if length == 0 {
+        // On macOS, `fallocate` is emulated with `ftruncate`, which would shorten a longer file.
+        if length == 0 || (cfg!(target_vendor = "apple") && self.length()? >= length) {
             return Ok(());
         }
         match rustix::io::retry_on_intr(|| {

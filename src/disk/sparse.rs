@@ -1,4 +1,4 @@
-//! A copy of a file that takes no more space than the file: its holes stay holes.
+//! Finds the holes in a file, and copies a file without filling them.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read as _, Seek as _, SeekFrom};
@@ -7,7 +7,16 @@ use std::path::Path;
 
 use rustix::io::Errno;
 
-use super::stored_from;
+/// Returns the next offset that is not in a hole. This moves the file's cursor.
+pub(super) fn next_data(file: &File, offset: u64) -> Option<u64> {
+    match rustix::fs::seek(file, rustix::fs::SeekFrom::Data(offset)) {
+        Ok(data) => Some(data.max(offset)),
+        // The rest of the file is a hole.
+        Err(rustix::io::Errno::NXIO) => None,
+        // The filesystem does not report holes.
+        Err(_) => Some(offset),
+    }
+}
 
 /// Copies a file to one that is not there yet, with its mode: as a share of the same blocks where the
 /// filesystem can, else what is stored of it.
@@ -26,8 +35,8 @@ pub fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
     let length = metadata.len();
     target.set_len(length)?;
     let mut at = 0;
-    while let Some(data) = stored_from(&source, at).filter(|data| *data < length) {
-        let end = hole_from(&source, data, length)?;
+    while let Some(data) = next_data(&source, at).filter(|data| *data < length) {
+        let end = next_hole(&source, data, length)?;
         source.seek(SeekFrom::Start(data))?;
         target.seek(SeekFrom::Start(data))?;
         let copied = io::copy(&mut (&source).take(end - data), &mut target)?;
@@ -41,7 +50,7 @@ pub fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
 }
 
 /// Where the next hole begins.
-fn hole_from(file: &File, offset: u64, length: u64) -> io::Result<u64> {
+fn next_hole(file: &File, offset: u64, length: u64) -> io::Result<u64> {
     match rustix::fs::seek(file, rustix::fs::SeekFrom::Hole(offset)) {
         Ok(hole) => Ok(hole.clamp(offset, length)),
         // A filesystem that knows of none, or a file that has become shorter.

@@ -1,1 +1,23 @@
-//! Detects and unpacks compressed and archived inputs.
+//! Turns a backup, in whatever form it is stored, into a path that the readers can open.
+//!
+//! ```text
+//!  file, stdin or pipe -> gzip | zstd | xz -> tar | zip -> snapshot, data directory, .wal or .snap
+//! ```
+//!
+//! Each step is optional and is detected by content. Plain files and directories are used in
+//! place. Everything else is unpacked into a private temporary directory. Only regular files and
+//! directories are created there, so an archive cannot redirect a write with a link.
+
+mod archive;
+mod compression;
+mod error;
+mod extract;
+mod format;
+mod open;
+mod scratch;
+mod select;
+
+pub(crate) use compression::decompress;
+pub(crate) use error::Error;
+pub(crate) use open::{Input, Options, open};
+pub(crate) use scratch::remove_all_before_exit;

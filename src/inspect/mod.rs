@@ -3,6 +3,7 @@
 pub(crate) mod analysis;
 pub mod db;
 mod keyspace;
+mod live;
 pub mod logs;
 mod members;
 mod open;
@@ -11,6 +12,7 @@ pub mod verify;
 
 pub use crate::bolt::Error as BoltError;
 pub use crate::data_dir::{DataDir, Error as DataDirError};
+pub(crate) use crate::disk::TerminationHook;
 pub use crate::disk::{Error as DiskError, clean, outlive_signals, tell_of_lost_bytes};
 pub use crate::mvcc::OutOfRange;
 pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};

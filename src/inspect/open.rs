@@ -1,44 +1,28 @@
-//! Opening a database for reading, whoever else has it open.
+//! Opens a database for reading, whether or not a server is using it.
 //!
-//! ```text
-//!  a data directory, a db file, a saved snapshot
-//!      -> shared lock at once, or within the timeout   read; nobody writes meanwhile
-//!      -> a writer holds it                            read without a lock; the result counts only
-//!                                                      if the highest valid meta is still the same
-//!                                                      after the last page was read; else again
-//! ```
-//! Why the meta tells: pages that transaction t+1 frees may be overwritten by t+2 at the earliest,
-//! and t+2 begins after t+1's meta is written. While the highest meta is t, the pages of t are whole.
-//!
-//! [`with_database`] is for what gives a value: the closure may run several times, so it prints
-//! nothing. [`with_steady_database`] is for what takes long or prints as it reads: a file that a
-//! writer holds is first copied, by the same rule, into a file of ours that no longer has a name.
+//! If the shared lock is available, the file is read under that lock. Otherwise one commit is
+//! pinned and read without a lock, as the `live` module describes.
 
 use std::borrow::Cow;
-use std::fs::{File, OpenOptions};
-use std::io::{self, Read};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs::File;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::bolt::{self, Metas, Pgid, Reader, Tx};
+use super::live::{MAX_ATTEMPTS, read_consistently};
+use crate::bolt::{self, Pgid, Reader, Tx};
 use crate::data_dir::{self, DataDir};
-use crate::disk::{self, Image, Lockable, Positioned};
+use crate::disk::{self, Image, Lockable};
 
-/// How often a file that changes under the reading is tried.
-const TRIES: u32 = 5;
-/// etcd commits every 100 ms when it is busy; a try begins at another moment of that each time.
-const PAUSE: Duration = Duration::from_millis(30);
-
-/// How to open.
+/// Options for opening a database.
 #[derive(Debug, Clone)]
 pub struct Opening {
-    /// Read by position instead of mapping the file.
+    /// Read with `pread` instead of mapping the file.
     pub no_mmap: bool,
-    /// Wait this long for a writer to let go, zero without end, and fail if it does not. None: do
-    /// not wait, read beside it.
+    /// How long to wait for a writer to release its lock. Zero waits forever. `None` does not wait,
+    /// and reads the database while it is in use.
     pub timeout: Option<Duration>,
-    /// The folder for a copy, if one is needed.
+    /// The directory for the copy that [`with_steady_database`] makes of a database in use.
     pub temporary: PathBuf,
 }
 
@@ -48,38 +32,37 @@ impl Default for Opening {
     }
 }
 
-/// Why a database could not be inspected.
+/// A database could not be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
     #[error(transparent)]
     Disk(#[from] disk::Error),
     #[error(transparent)]
     Bolt(#[from] bolt::Error),
-    /// Every try met another commit.
+    /// A compaction, or a writer other than etcd, invalidated every attempt to read.
     #[error(
-        "{}: in use by a writer, which committed during each of {TRIES} readings: stop it, or take \
-         a snapshot with `ekctl snapshot save` and read that", file.display()
+        "{}: in use by a writer, which rewrote it during each of {MAX_ATTEMPTS} attempts; retry after the compaction ends, or read a snapshot from `ekctl snapshot save`", file.display()
     )]
     Busy { file: PathBuf },
-    #[error("{}: in use by a writer, and a copy in {} failed (TMPDIR names another folder): {source}", file.display(), folder.display())]
+    #[error("{}: in use by a writer, and copying it to {} failed: {source}; set TMPDIR to a directory with enough free space", file.display(), folder.display())]
     Copy { file: PathBuf, folder: PathBuf, source: io::Error },
 }
 
 impl OpenError {
-    /// Whether a writer kept the lock for longer than the timeout.
+    /// Returns whether a writer held the lock for longer than the timeout.
     pub fn is_timeout(&self) -> bool {
         matches!(self, Self::Disk(disk::Error::Locked { .. }))
     }
 }
 
-/// Where a page starts in the file, and its bytes.
+/// The file offset and the bytes of a page.
 pub type Physical<'i> = (u64, Cow<'i, [u8]>);
 
-/// An opened database.
+/// An open database. See [`with_database`].
 #[derive(Debug, Clone, Copy)]
 pub struct Database<'i> {
     reader: Reader<'i>,
-    /// The SHA-256 behind the pages, where `snapshot save` has put one.
+    /// The SHA-256 that `snapshot save` appends, if the file has one.
     pub trailer: Option<[u8; 32]>,
     /// Another process has it open for writing.
     pub live: bool,
@@ -90,10 +73,11 @@ impl<'i> Database<'i> {
         Ok(Self { reader: Reader::open(image)?, trailer: trailer(image)?, live })
     }
 
-    /// One that the caller has made sure nobody writes.
+    /// Opens an image that the caller knows will not change.
     ///
     /// # Errors
-    /// No valid meta.
+    ///
+    /// Fails if neither meta page is valid.
     pub fn of(image: &'i dyn Image) -> Result<Self, OpenError> {
         Self::open(image, false)
     }
@@ -102,12 +86,12 @@ impl<'i> Database<'i> {
         &self.reader
     }
 
-    /// What the meta that counts shows.
+    /// Returns a read transaction on the latest commit.
     pub fn tx(&self) -> Tx<'i> {
         self.reader.tx()
     }
 
-    /// Offset and bytes of one physical page, whatever it is; none if the file ends before it does.
+    /// Returns one page without decoding it, or `None` if the file ends before the page does.
     pub fn physical_page(&self, id: Pgid) -> Result<Option<Physical<'i>>, OpenError> {
         let (offset, size) = (self.reader.offset(id), self.reader.page_size() as usize);
         match self.reader.image().bytes(offset, size) {
@@ -122,7 +106,7 @@ impl<'i> Database<'i> {
     }
 }
 
-/// The database file that a path means: itself, or the one inside a data directory.
+/// Returns the database file of a data directory. Any other file path is returned unchanged.
 pub fn database_path(path: &Path) -> PathBuf {
     if !path.is_dir() {
         return path.to_owned();
@@ -136,24 +120,27 @@ pub fn database_path(path: &Path) -> PathBuf {
     }
 }
 
-/// Whether `path` names something with a database in it: if not, the error says what it is instead.
+/// Checks that `path` is a database, snapshot or data directory.
 ///
 /// # Errors
-/// Nothing is there, it must not be looked at, or it is another kind of file or folder.
+///
+/// Fails if the path is missing or unreadable, or is something else. The error says what it is.
 pub fn expect_database(path: &Path) -> Result<(), data_dir::Error> {
     data_dir::Kind::with_database(path).map(drop)
 }
 
-/// The data directory that `path` names, or whose `member` folder it is.
+/// Opens the data directory at `path`, which may also name its `member` directory.
 ///
 /// # Errors
-/// Nothing is there, it must not be looked at, or it is a file or another folder.
+///
+/// Fails if the path is missing or unreadable, or is not a data directory.
 pub fn expect_data_dir(path: &Path) -> Result<DataDir, data_dir::Error> {
     DataDir::open(path)
 }
 
-/// The SHA-256 that a saved snapshot ends with. A database is a multiple of 512 bytes long, so a
-/// file that ends 32 bytes behind one has it.
+/// Returns the SHA-256 at the end of a snapshot.
+///
+/// A database's length is a multiple of 512, so 32 extra bytes identify the hash.
 pub fn trailer(image: &dyn Image) -> Result<Option<[u8; 32]>, disk::Error> {
     if image.len() % 512 != 32 {
         return Ok(None);
@@ -161,8 +148,14 @@ pub fn trailer(image: &dyn Image) -> Result<Option<[u8; 32]>, disk::Error> {
     Ok(image.bytes(image.len() - 32, 32)?.first_chunk().copied())
 }
 
-/// Opens the database that `path` means and gives `read`'s answer once it is known to show one
-/// moment of it. `read` may run several times: it keeps nothing and prints nothing.
+/// Calls `read` on one consistent commit of a database, snapshot or data directory.
+///
+/// If a server is using the database, `read` may run several times and may see inconsistent pages
+/// in a run whose result is discarded. It should have no side effects.
+///
+/// # Errors
+///
+/// Returns the error of `read`, or an [`OpenError`].
 pub fn with_database<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,
@@ -171,8 +164,9 @@ pub fn with_database<T, E: From<OpenError>>(
     with_image(path, opening, |image, live| read(&Database::open(image, live)?))
 }
 
-/// As [`with_database`], for what prints as it reads or takes long: `read` runs once, on bytes that
-/// do not change.
+/// Like [`with_database`], but calls `read` exactly once, so it may print as it goes.
+///
+/// A database that is in use is first copied to [`Opening::temporary`].
 pub fn with_steady_database<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,
@@ -181,7 +175,8 @@ pub fn with_steady_database<T, E: From<OpenError>>(
     with_steady_image(path, opening, |image, live| read(&Database::open(image, live)?))
 }
 
-/// As [`with_database`], for a file whose metas may both be broken.
+/// Like [`with_database`], but passes the raw bytes and whether the file is in use. This works even
+/// if both meta pages are damaged.
 pub fn with_image<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,
@@ -192,19 +187,10 @@ pub fn with_image<T, E: From<OpenError>>(
     if lock(&path, &file, opening)? {
         return read(&*image(&path, &file, opening)?, false);
     }
-    beside_a_writer(
-        &path,
-        || {
-            let file = disk::open_read_only(&path)?;
-            let image = image(&path, &file, opening)?;
-            let before = Metas::read(&*image)?;
-            Ok((before, image))
-        },
-        |image| read(image, true),
-    )
+    read_consistently(&path, opening, |commit| read(commit, true))
 }
 
-/// As [`with_steady_database`], for a file whose metas may both be broken.
+/// Like [`with_steady_database`], but passes the raw bytes and whether the file is in use.
 pub fn with_steady_image<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,
@@ -215,20 +201,18 @@ pub fn with_steady_image<T, E: From<OpenError>>(
     if lock(&path, &file, opening)? {
         return read(&*image(&path, &file, opening)?, false);
     }
-    let copy = beside_a_writer(
-        &path,
-        || {
-            let file = disk::open_read_only(&path)?;
-            let image: Box<dyn Image> = Box::new(Positioned::new(&path, file)?);
-            let before = Metas::read(&*image)?;
-            Ok((before, image))
-        },
-        |image| copy(&path, image.len(), opening),
-    )?;
-    read(&*image(&path, &copy, opening)?, true)
+    read(&*consistent_copy(&path, opening)?, true)
 }
 
-/// Whether the file is locked against writers now; false if a writer has it and nobody is to wait.
+/// Returns a private copy of one commit of a database file that a server is writing.
+pub(crate) fn consistent_copy(file: &Path, opening: &Opening) -> Result<Box<dyn Image>, OpenError> {
+    let folder = &opening.temporary;
+    let failed = |source| OpenError::Copy { file: file.to_owned(), folder: folder.clone(), source };
+    let copy = read_consistently(file, opening, |commit| commit.copy_into(folder).map_err(failed))?;
+    image(file, &copy, opening)
+}
+
+/// Takes the shared lock. Returns false if a writer holds it and there is no timeout.
 fn lock(path: &Path, file: &Lockable, opening: &Opening) -> Result<bool, OpenError> {
     match opening.timeout {
         None => Ok(file.try_lock_shared(path)?),
@@ -239,75 +223,7 @@ fn lock(path: &Path, file: &Lockable, opening: &Opening) -> Result<bool, OpenErr
     }
 }
 
-/// The bytes of an opened file. The lock is the caller's, as long as it keeps `file`.
+/// Returns an image of `file`. The caller must keep `file` open to hold the lock.
 fn image(path: &Path, file: &File, opening: &Opening) -> Result<Box<dyn Image>, OpenError> {
     Ok(disk::image(path, file, opening.no_mmap)?)
-}
-
-/// Reads until the metas are the same before and after. An error counts under the same condition:
-/// one that a commit caused is gone at the next try.
-fn beside_a_writer<T, E: From<OpenError>>(
-    path: &Path,
-    open: impl Fn() -> Result<(Metas, Box<dyn Image>), OpenError>,
-    mut read: impl FnMut(&dyn Image) -> Result<T, E>,
-) -> Result<T, E> {
-    for attempt in 0..TRIES {
-        if attempt > 0 {
-            std::thread::sleep(PAUSE);
-        }
-        let (before, image) = open()?;
-        let answer = read(&*image);
-        // By position, and from the name again: the file may have been replaced by a defrag.
-        let file = disk::open_read_only(path).map_err(OpenError::from)?;
-        let after = Positioned::new(path, file).map_err(OpenError::from)?;
-        let after = Metas::read(&after).map_err(OpenError::from)?;
-        if same(&before, &after) {
-            return answer;
-        }
-    }
-    Err(OpenError::Busy { file: path.to_owned() }.into())
-}
-
-/// Whether the meta that counts is the same. A meta page caught half written is no valid one.
-fn same(before: &Metas, after: &Metas) -> bool {
-    let current = |metas: &Metas| {
-        let [zero, one] = metas.pages;
-        match metas.current() {
-            Some(0) => zero.ok(),
-            Some(_) => one.ok(),
-            None => None,
-        }
-    };
-    current(before) == current(after)
-}
-
-/// Copies the file into one that only this process can see. It has no name when this returns, so
-/// whatever ends the process, nothing is left behind.
-fn copy(path: &Path, length: u64, opening: &Opening) -> Result<File, OpenError> {
-    let folder = &opening.temporary;
-    let failed = |source| OpenError::Copy { file: path.to_owned(), folder: folder.clone(), source };
-    let from = disk::open_read_only(path)?;
-    let mut to = nameless(folder).map_err(failed)?;
-    // The kernel copies, and shares the blocks where the filesystem can.
-    let copied = io::copy(&mut (&*from).take(length), &mut to).map_err(failed)?;
-    if copied < length {
-        return Err(failed(io::Error::from(io::ErrorKind::UnexpectedEof)));
-    }
-    Ok(to)
-}
-
-/// A new file, private to its owner, whose name is gone again.
-fn nameless(folder: &Path) -> io::Result<File> {
-    for number in 0..100u32 {
-        let name = folder.join(format!(".etcdkit-{}-{number}", std::process::id()));
-        match OpenOptions::new().read(true).write(true).create_new(true).mode(0o600).open(&name) {
-            Ok(file) => {
-                std::fs::remove_file(&name)?;
-                return Ok(file);
-            }
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-            Err(error) => return Err(error),
-        }
-    }
-    Err(io::Error::from(io::ErrorKind::AlreadyExists))
 }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::super::output::humanize;
-use super::{Context, Failure, Voice, data_dir};
+use super::{Context, Failure, Voice};
 use crate::maintain::{self, OnDisk, Storage};
 
 #[derive(Debug, clap::Args)]
@@ -28,7 +28,7 @@ pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
     let storage: Arc<dyn Storage> =
         Arc::new(OnDisk { no_mmap: context.opening.no_mmap, ..OnDisk::default() });
     let directory = PathBuf::from(&args.data_dir);
-    let done = maintain::defrag(&storage, &data_dir(&directory, context.voice)?, context.wait)
+    let done = maintain::defrag(&storage, &context.data_dir(&directory)?, context.wait)
         .map_err(Box::new)
         .map_err(|source| Failure::Defrag { directory: directory.clone(), source })?;
     if context.voice == Voice::Ours {

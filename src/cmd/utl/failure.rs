@@ -1,5 +1,6 @@
 //! Why a command ended without its answer: the words and the exit code, in either voice.
 
+use std::fmt::Display;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -48,6 +49,16 @@ pub(super) enum Failure {
     Migrate(Box<MigrateError>),
     /// Nobody reads stdout any more, or it is full.
     Stdout(io::Error),
+    /// Another failure with a next step.
+    WithHint(Box<Failure>, String),
+    /// Another failure with a different exit code.
+    WithExit(Box<Failure>, Exit),
+}
+
+impl From<crate::input::Error> for Failure {
+    fn from(error: crate::input::Error) -> Self {
+        error.hint().into_iter().fold(Self::new(&error), Self::with_hint)
+    }
 }
 
 impl From<MigrateError> for Failure {
@@ -121,10 +132,37 @@ impl From<OpenError> for Failure {
 }
 
 impl Failure {
+    /// Creates a failure that prints `message` and exits with code 1.
+    pub(super) fn new(message: impl Display) -> Self {
+        Self::Refused(message.to_string())
+    }
+
+    pub(super) fn with_hint(self, hint: impl Display) -> Self {
+        Self::WithHint(Box::new(self), hint.to_string())
+    }
+
+    pub(super) fn with_exit(self, exit: Exit) -> Self {
+        match self {
+            // A closed pipe ends every command quietly.
+            Self::Stdout(ref error) if error.kind() == io::ErrorKind::BrokenPipe => self,
+            _ => Self::WithExit(Box::new(self), exit),
+        }
+    }
+
+    /// Returns what the user can do next.
+    pub(super) fn hint(&self) -> Option<String> {
+        match self {
+            Self::WithHint(_, hint) => Some(hint.clone()),
+            Self::WithExit(failure, _) => failure.hint(),
+            _ => None,
+        }
+    }
+
     /// What stands behind `Error: `.
     pub(super) fn text(&self, voice: Voice) -> String {
         match self {
             Self::Args(text) | Self::Unknown(text) | Self::Refused(text) => text.clone(),
+            Self::WithHint(failure, _) | Self::WithExit(failure, _) => failure.text(voice),
             Self::What(error) => error.to_string(),
             Self::Replay(error) => error.to_string(),
             Self::Migrate(error) => migrating(error, voice),
@@ -165,6 +203,8 @@ impl Failure {
 
     pub(super) fn exit(&self, voice: Voice) -> Exit {
         match self {
+            Self::WithHint(failure, _) => failure.exit(voice),
+            Self::WithExit(_, exit) => *exit,
             Self::Args(_) => Exit::BadArgs,
             Self::UnknownFormat | Self::Unknown(_) | Self::Format(_) => Exit::Unsupported,
             Self::CannotTell(_) => Exit::CannotTell,

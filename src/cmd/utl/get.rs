@@ -12,7 +12,7 @@ use prost::Message;
 
 use super::super::output::legible;
 use super::super::output::{Format, Look, Show, ShowError, WITH_FIELDS, fields, json, kv};
-use super::{Context, Failure, stat, tell};
+use super::{Context, Failure};
 use crate::cmd::compat::cobra;
 use crate::inspect::{self, Between, Found, GetRequest, HistoryError, Keys, Order, SortBy};
 use crate::pb::etcdserverpb::{RangeResponse, ResponseHeader};
@@ -84,7 +84,7 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
         return Err(Failure::Args(text.into()));
     }
     look.allows::<Answer<'_>>()?;
-    let path = stat(file, context.voice)?;
+    let path = context.database(file)?;
     let opening = context.opening.clone();
     if args.replay {
         return replayed(args, &path, &request, &look, context);
@@ -98,7 +98,9 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
         };
         let applied = found.consistent_index.unwrap_or(0);
         if let Some(beyond) = inspect::beyond(&path, args.wal_dir.as_deref(), applied) {
-            tell(&path, &beyond);
+            if let Some(message) = super::context::describe_unapplied(&beyond) {
+                context.note(format_args!("{}: {message}", path.display()));
+            }
             if let Some(metadata) = beyond.metadata {
                 (header.cluster_id, header.member_id) = (metadata.cluster_id, metadata.node_id);
             }

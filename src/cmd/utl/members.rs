@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use super::super::output::{Format, Look, Show, json, legible, table};
 use super::{Context, Exit, Failure};
@@ -25,7 +25,7 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Fai
     let look = context.look()?;
     look.allows::<MembersReport>()?;
     let wal = args.wal_dir.as_deref();
-    let report = inspect::members(Path::new(directory), wal, &context.opening)?;
+    let report = inspect::members(&context.input(directory)?, wal, &context.opening)?;
     context.show(&look, &report)?;
     Ok(if report.damaged { Exit::Error } else { Exit::Success })
 }

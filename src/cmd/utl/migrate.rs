@@ -8,7 +8,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::{Context, Failure, Voice, data_dir};
+use super::{Context, Failure, Voice};
 use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::{int, quoted};
 use crate::maintain::{self, MigrateError, OLDEST, OnDisk, Plan, Storage, Version};
@@ -49,7 +49,7 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Failu
     let storage: Arc<dyn Storage> =
         Arc::new(OnDisk { no_mmap: context.opening.no_mmap, ..OnDisk::default() });
     let directory = &PathBuf::from(&args.data_dir);
-    let place = data_dir(directory, context.voice)?;
+    let place = context.data_dir(directory)?;
     if args.dry_run {
         let plan = maintain::plan(&storage, &place, &target, context.wait)?;
         show(&plan, args, context)?;

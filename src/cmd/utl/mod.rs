@@ -6,6 +6,7 @@
 //! etcdutl checks in an order of its own, command by command; each file says which.
 
 mod analysis;
+mod context;
 mod defrag;
 mod failure;
 mod get;
@@ -20,17 +21,17 @@ mod verify;
 use std::ffi::OsString;
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
-use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::time::Duration;
 
 use super::compat::cobra::{self, Here, Style, Tree};
 use super::compat::go_flags::GoDuration;
 use super::ctl::commands::completion;
 use super::ctl::{say, unwritable};
-use super::output::{Format, Look, Show, legible};
+use super::input::InputArgs;
+use super::output::legible;
 use super::{Exit, Output, Voice};
-use crate::inspect::{self, DataDir, Opening};
+use crate::inspect::Opening;
+use context::Context;
 use failure::Failure;
 
 /// The release of etcdutl that is stood in for, and its API.
@@ -61,6 +62,8 @@ struct Globals {
     /// Read the file by position instead of mapping it into memory
     #[arg(long, global = true, help_heading = cobra::BEYOND)]
     no_mmap: bool,
+    #[command(flatten)]
+    input: InputArgs,
 }
 
 #[derive(Debug, clap::Subcommand)]
@@ -161,18 +164,6 @@ const NOTHING: &str = "No effect here";
 const READS: &str = "Wait this long for a writer to let go of the database, 0 without end, and fail if it \
                      does not; without the flag a database in use is read beside its writer";
 
-/// What a command is given beside its own arguments.
-struct Context {
-    voice: Voice,
-    write_out: String,
-    opening: Opening,
-    /// How long a command that writes waits for a server to let go; zero is without end.
-    wait: Duration,
-    /// Every flag that the line gave.
-    given: Vec<cobra::Given>,
-    out: Output,
-}
-
 /// Runs the command line `argv`, the name that it was called by first.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
     crate::inspect::outlive_signals();
@@ -200,7 +191,16 @@ fn run(words: &[OsString], voice: Voice) -> Exit {
     let write_out = globals.write_out.to_string_lossy().into_owned();
     let wait = globals.timeout.wait();
     let (given, out) = (line.given, Output::stdout());
-    let mut context = Context { voice, write_out, opening, wait, given, out };
+    let mut context = Context {
+        voice,
+        write_out,
+        opening,
+        wait,
+        given,
+        out,
+        input_args: globals.input,
+        inputs: Default::default(),
+    };
     let verifying = matches!(command, Command::Verify(_));
     let done = match command {
         Command::Snapshot(command) => snapshot::run(&command, &mut context).map(|()| Exit::Success),
@@ -232,7 +232,11 @@ fn run(words: &[OsString], voice: Voice) -> Exit {
         },
         Err(failure) => {
             // Nobody is left to tell if this fails.
-            let text = failure.text(voice);
+            let mut text = failure.text(voice);
+            if let Some(hint) = failure.hint() {
+                text = format!("{text}\nhint: {hint}");
+            }
+            let text = context.display(&text);
             let text = match voice {
                 Voice::Ours => legible(&text).as_bytes().to_vec(),
                 Voice::Original => raw(text, words),
@@ -249,45 +253,6 @@ fn version(context: &mut Context) -> io::Result<()> {
         Voice::Ours => (STYLE.our_name, env!("CARGO_PKG_VERSION")),
     };
     write!(context.out, "{name} version: {version}\nAPI version: {API_VERSION}\n")
-}
-
-impl Context {
-    /// How to print, if there is such a format.
-    fn look(&self) -> Result<Look, Failure> {
-        let format = Format::named(&self.write_out).ok_or(Failure::UnknownFormat)?;
-        Ok(Look::of(format))
-    }
-
-    fn show<T: Show>(&mut self, look: &Look, answer: &T) -> Result<(), Failure> {
-        look.show(answer, &mut self.out).map_err(Failure::from)
-    }
-}
-
-/// As etcdutl, before anything else is looked at: there is something of that name. In our own voice
-/// it is also something with a database in it.
-fn stat(path: &OsString, voice: Voice) -> Result<PathBuf, Failure> {
-    let path = PathBuf::from(path);
-    match std::fs::metadata(&path) {
-        Ok(_) if voice == Voice::Ours => inspect::expect_database(&path)?,
-        Ok(_) => {}
-        Err(source) => return Err(Failure::Stat { path, source }),
-    }
-    Ok(path)
-}
-
-/// The data directory to write to: in our own voice one that is there, or the one of a `member` folder.
-/// As etcdutl it is what its name says, cleaned as Go cleans it.
-fn data_dir(path: &Path, voice: Voice) -> Result<DataDir, Failure> {
-    match voice {
-        Voice::Original => {
-            let path = inspect::clean(path);
-            Ok(DataDir::at(path.strip_prefix(".").unwrap_or(&path)))
-        }
-        Voice::Ours if path.as_os_str().is_empty() => {
-            Err(Failure::Args("--data-dir is empty".to_owned()))
-        }
-        Voice::Ours => Ok(inspect::expect_data_dir(path)?),
-    }
 }
 
 /// A text with what is not UTF-8 in the words of the line as it was given: a path that can be copied.
@@ -309,38 +274,6 @@ fn raw(text: String, words: &[OsString]) -> Vec<u8> {
         }
     }
     text
-}
-
-/// Says on stderr, in our own voice, what a data directory's log holds and its database does not show
-/// yet, the last entry that it shows being `applied`.
-fn tell_beyond(path: &Path, applied: u64, voice: Voice) {
-    if voice == Voice::Ours
-        && let Some(beyond) = inspect::beyond(path, None, applied)
-    {
-        tell(path, &beyond);
-    }
-}
-
-fn tell(path: &Path, beyond: &inspect::Beyond) {
-    let path = path.display();
-    let text = match &beyond.ahead {
-        Ok(ahead) => match (ahead.entries, ahead.committed) {
-            (0, _) => return,
-            (1, 1) => "1 committed entry of the log lies beyond the database".to_owned(),
-            (1, _) => {
-                "1 entry of the log lies beyond the database, not known to be committed".to_owned()
-            }
-            (many, committed) if many == committed => {
-                format!("{many} committed entries of the log lie beyond the database")
-            }
-            (many, committed) => format!(
-                "{many} entries of the log lie beyond the database, {committed} of them known to be committed"
-            ),
-        },
-        Err(error) => format!("what the log holds beyond the database is not known: {error}"),
-    };
-    // Nobody is left to tell if this fails.
-    let _ = writeln!(io::stderr(), "{}", legible(&format!("{path}: {text}")));
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::super::Progress;
 use super::super::output::{Format, Look, Show, humanize, json, legible, table};
-use super::{Context, Failure, Voice, restore, stat, tell_beyond};
+use super::{Context, Failure, Voice, restore};
 use crate::inspect::{self, Status};
 
 #[derive(Debug, clap::Args)]
@@ -44,7 +44,7 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Failure> {
     let [file] = &args.args[..] else {
         return Err(Failure::Args("snapshot status requires exactly one argument".into()));
     };
-    let path = stat(file, context.voice)?;
+    let path = context.database(file)?;
     let look = context.look()?;
     let mut opening = context.opening.clone();
     if context.voice == Voice::Original {
@@ -53,11 +53,11 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Failure> {
     }
     let progress = Progress::until_done(context.voice, "checking and hashing");
     let (status, applied) =
-        inspect::with_steady_database::<_, inspect::StatusError>(&path, &opening, |database| {
+        inspect::with_database::<_, inspect::StatusError>(&path, &opening, |database| {
             Ok((inspect::status(database)?, inspect::applied(database)))
         })?;
     drop(progress);
-    tell_beyond(&path, applied, context.voice);
+    context.warn_unapplied(&path, applied);
     if status.unnamed && context.voice == Voice::Ours {
         let text = format!(
             "{}: one of its {} keys has no name: the row that a restore with --bump-revision leaves, \

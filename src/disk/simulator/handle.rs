@@ -184,7 +184,7 @@ impl Image for SimulatedWindow {
     }
 
     fn bytes(&self, offset: u64, length: usize) -> Result<Cow<'_, [u8]>, Error> {
-        crate::disk::within(self, offset, length)?;
+        crate::disk::image::check_range(self, offset, length)?;
         let mut buffer = vec![0; length];
         if self.file.read_at(&mut buffer, offset)? < length {
             return Err(fault("read", &self.file.path, io::ErrorKind::UnexpectedEof));

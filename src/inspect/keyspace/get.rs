@@ -10,17 +10,17 @@ use super::history::{History, HistoryError, Place, Row};
 use crate::inspect::Database;
 use crate::pb::mvccpb;
 
-/// Which keys.
+/// The keys to read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Keys {
     One(Vec<u8>),
-    /// From the first on, up to but without the second.
+    /// A half-open range: the start is included and the end is not.
     Range(Vec<u8>, Vec<u8>),
     From(Vec<u8>),
 }
 
 impl Keys {
-    /// All keys that begin with `prefix`. As etcd: one of 0xff bytes alone has no end.
+    /// Selects all keys that start with `prefix`.
     pub fn prefix(prefix: &[u8]) -> Self {
         let mut end = prefix.to_vec();
         while let Some(last) = end.last_mut() {
@@ -33,7 +33,7 @@ impl Keys {
         Self::From(prefix.to_vec())
     }
 
-    fn contain(&self, key: &[u8]) -> bool {
+    pub(crate) fn contain(&self, key: &[u8]) -> bool {
         match self {
             Self::One(one) => key == one,
             Self::Range(start, end) => &start[..] <= key && key < &end[..],
@@ -42,7 +42,7 @@ impl Keys {
     }
 }
 
-/// What results are sorted by.
+/// The field to sort by.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SortBy {
     Key,
@@ -52,17 +52,18 @@ pub enum SortBy {
     Value,
 }
 
-/// Which way they are sorted.
+/// The sort direction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Order {
-    /// Not asked for: upwards, of what a limit leaves by key.
+    /// No direction was given. As in etcd, the limit is applied in key order before an ascending
+    /// sort.
     #[default]
     Unsaid,
     Ascending,
     Descending,
 }
 
-/// Revisions to filter by, both ends included; 0 is no end.
+/// An inclusive range of revisions. A bound of 0 is open.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Between {
     pub least: i64,
@@ -74,18 +75,18 @@ impl Between {
         self != Self::default()
     }
 
-    fn contains(self, revision: i64) -> bool {
+    pub(crate) fn contains(self, revision: i64) -> bool {
         (self.least == 0 || self.least <= revision) && (self.most == 0 || revision <= self.most)
     }
 }
 
-/// A question.
+/// The parameters of [`get`], which match those of etcd's range request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct GetRequest {
     pub keys: Keys,
-    /// 0 or less: the current one.
+    /// The revision to read at. Zero or less means the latest.
     pub revision: i64,
-    /// 0 or less: no limit.
+    /// The most pairs to return. Zero or less means no limit.
     pub limit: i64,
     pub sort_by: SortBy,
     pub order: Order,
@@ -103,21 +104,21 @@ impl GetRequest {
     }
 }
 
-/// The answer: pairs are read from the file as they are visited.
+/// The result of [`get`]. Values stay in the file until [`Found::each`] visits them.
 #[derive(Debug)]
 pub struct Found<'i> {
     history: History<'i>,
     places: Vec<u64>,
     keys_only: bool,
-    /// The current revision of the database, whichever was asked for.
+    /// The latest revision of the database.
     pub revision: i64,
     /// Raft term of the last entry that the database reflects; 0 before 3.5.
     pub term: u64,
-    /// Index of that entry, if the database tells.
+    /// The index of that entry, if the database records it.
     pub consistent_index: Option<u64>,
-    /// Keys in the range, whatever the filters and the limit.
+    /// The number of keys in the range, before the filters and the limit.
     pub count: i64,
-    /// The limit left some out.
+    /// Whether the limit excluded some keys.
     pub more: bool,
 }
 
@@ -129,10 +130,11 @@ struct Hit {
     number: i64,
 }
 
-/// Finds what a request asks for.
+/// Reads a range of keys at a retained revision.
 ///
 /// # Errors
-/// The revision is compacted or in the future; a row or page cannot be read.
+///
+/// Fails if the revision is compacted or in the future, or if a row or page is damaged.
 pub fn get<'i>(database: &Database<'i>, request: &GetRequest) -> Result<Found<'i>, HistoryError> {
     let history = History::open(database.tx())?;
     let bounds = history.bounds()?;
@@ -233,7 +235,7 @@ fn value(history: &History<'_>, place: u64) -> Result<Vec<u8>, HistoryError> {
 }
 
 impl Found<'_> {
-    /// Every pair, in the order asked for.
+    /// Calls `visit` for each pair, in the requested order.
     pub fn each<E: From<HistoryError>>(
         &self,
         mut visit: impl FnMut(&mvccpb::KeyValue) -> Result<(), E>,

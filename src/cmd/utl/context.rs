@@ -1,0 +1,123 @@
+//! What every `ekutl` command receives: global settings, input handling and output.
+
+use std::cell::RefCell;
+use std::ffi::OsStr;
+use std::fmt::Display;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use super::Failure;
+use crate::cmd::compat::cobra;
+use crate::cmd::input::{self, InputArgs, Opened, Renaming};
+use crate::cmd::output::{Format, Look, Show, legible};
+use crate::cmd::{Output, Voice};
+use crate::inspect::{self, Ahead, Beyond, DataDir, Opening};
+
+pub(super) struct Context {
+    pub(super) voice: Voice,
+    pub(super) write_out: String,
+    pub(super) opening: Opening,
+    /// How long a command that writes waits for the database lock. Zero waits forever.
+    pub(super) wait: Duration,
+    /// The flags that appeared on the command line.
+    pub(super) given: Vec<cobra::Given>,
+    pub(super) out: Output,
+    pub(super) input_args: InputArgs,
+    /// Keeps unpacked files alive until the command ends.
+    pub(super) inputs: RefCell<Vec<Opened>>,
+}
+
+impl Context {
+    /// Returns a readable path for a file argument, unpacking archives and stdin.
+    ///
+    /// Compatibility mode unpacks nothing, because scripts use etcdutl to validate a file.
+    pub(super) fn input(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Failure> {
+        let argument = Path::new(&argument);
+        if self.voice == Voice::Original {
+            return Ok(argument.to_owned());
+        }
+        let opened = input::open(argument, &self.input_args.options(), self.voice)?;
+        let path = opened.path().to_owned();
+        self.inputs.borrow_mut().push(opened);
+        Ok(path)
+    }
+
+    /// Like [`Context::input`], but requires a database, snapshot or data directory.
+    pub(super) fn database(&self, argument: impl AsRef<OsStr>) -> Result<PathBuf, Failure> {
+        let path = self.input(argument)?;
+        match std::fs::metadata(&path) {
+            Ok(_) if self.voice == Voice::Ours => inspect::expect_database(&path)?,
+            Ok(_) => {}
+            Err(source) => return Err(Failure::Stat { path, source }),
+        }
+        Ok(path)
+    }
+
+    /// Returns the data directory that a command will modify.
+    pub(super) fn data_dir(&self, path: &Path) -> Result<DataDir, Failure> {
+        match self.voice {
+            // etcdutl cleans the path as Go does, and does not check it.
+            Voice::Original => {
+                let path = inspect::clean(path);
+                Ok(DataDir::at(path.strip_prefix(".").unwrap_or(&path)))
+            }
+            Voice::Ours if path.as_os_str().is_empty() => {
+                Err(Failure::Args("--data-dir is empty".to_owned()))
+            }
+            Voice::Ours => Ok(inspect::expect_data_dir(path)?),
+        }
+    }
+
+    /// Returns whether `path` is in the temporary copy of an input.
+    pub(super) fn is_unpacked(&self, path: &Path) -> bool {
+        let inputs = self.inputs.borrow();
+        inputs.iter().any(|input| input.is_unpacked() && path.starts_with(input.path()))
+    }
+
+    /// Replaces temporary paths in `text` with the names of their inputs.
+    pub(super) fn display(&self, text: &str) -> String {
+        self.inputs.borrow().iter().fold(text.to_owned(), |text, input| input.display(&text))
+    }
+
+    /// Returns the format that `--write-out` names.
+    pub(super) fn look(&self) -> Result<Look, Failure> {
+        Format::named(&self.write_out).map(Look::of).ok_or(Failure::UnknownFormat)
+    }
+
+    /// Prints a result on stdout.
+    pub(super) fn show<T: Show>(&mut self, look: &Look, answer: &T) -> Result<(), Failure> {
+        let json = matches!(look.format, Format::Json | Format::Ndjson);
+        let mut out = Renaming::new(&mut self.out, self.inputs.get_mut(), json);
+        let shown = look.show(answer, &mut out);
+        out.finish()?;
+        Ok(shown?)
+    }
+
+    /// Prints a line on stderr.
+    pub(super) fn note(&self, message: impl Display) {
+        let _ = writeln!(io::stderr(), "{}", legible(&self.display(&message.to_string())));
+    }
+
+    /// In native mode, warns if a data directory's WAL continues after the entry `applied`.
+    pub(super) fn warn_unapplied(&self, path: &Path, applied: u64) {
+        if self.voice == Voice::Ours
+            && let Some(beyond) = inspect::beyond(path, None, applied)
+            && let Some(message) = describe_unapplied(&beyond)
+        {
+            self.note(format_args!("{}: {message}", path.display()));
+        }
+    }
+}
+
+/// Describes the WAL entries that a database lacks. Returns `None` if there are none.
+pub(super) fn describe_unapplied(beyond: &Beyond) -> Option<String> {
+    Some(match beyond.ahead {
+        Ok(Ahead { entries: 0, .. }) => return None,
+        Ok(Ahead { entries, committed }) => format!(
+            "the WAL has {entries} {} beyond the database ({committed} known to be committed)",
+            if entries == 1 { "entry" } else { "entries" }
+        ),
+        Err(ref error) => format!("could not check the WAL for newer entries: {error}"),
+    })
+}

@@ -1,0 +1,45 @@
+//! Errors that name the file and the offset.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+/// Bytes that do not match the file's format.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}: byte {offset}: expected {expected}, found {found}", file.display())]
+pub struct Corrupt {
+    pub file: PathBuf,
+    /// The offset from the start of the file.
+    pub offset: u64,
+    pub expected: String,
+    pub found: String,
+}
+
+/// A file operation failed.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    #[error("{}: {source}", file.display())]
+    Io { file: PathBuf, source: io::Error },
+    /// A writer's operation failed.
+    #[error("{}: {operation}: {source}", file.display())]
+    Failed { operation: &'static str, file: PathBuf, source: io::Error },
+    /// The requested range extends past the end of the file.
+    #[error("{}: the file ends at byte {length}, {wanted} bytes at byte {offset} are missing", file.display())]
+    PastEnd { file: PathBuf, length: u64, offset: u64, wanted: u64 },
+    #[error("{}: is a directory, not a file", file.display())]
+    Directory { file: PathBuf },
+    #[error("{}: locked by another process", file.display())]
+    Locked { file: PathBuf },
+}
+
+impl Error {
+    /// Returns the path that the error refers to.
+    pub fn file(&self) -> &Path {
+        match self {
+            Self::Io { file, .. }
+            | Self::Failed { file, .. }
+            | Self::PastEnd { file, .. }
+            | Self::Directory { file }
+            | Self::Locked { file } => file,
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! File access for the readers and writers of etcd's formats.
+//!
+//! Readers see a file as an [`Image`], which is [`Mapped`] into memory, [`Positioned`] for
+//! `pread`, or held in [`Memory`]. [`Fields`] decodes fixed-width integers from its bytes.
+//!
+//! Writers go through the [`Storage`] trait, which [`OnDisk`] implements for the real filesystem.
+//! The `test-util` feature adds `InMemory` and the crash-injecting `Simulator`.
+
+mod error;
+mod fields;
+mod image;
+mod lockable;
+mod mapped;
+mod memory;
+mod open;
+mod positioned;
+mod real;
+mod signals;
+pub mod simulator;
+mod sparse;
+mod storage;
+mod unsynced;
+
+pub use error::{Corrupt, Error};
+pub use fields::{Fields, Short};
+pub use image::{Image, Memory, is_hollow};
+pub use lockable::Lockable;
+pub use mapped::Mapped;
+pub use memory::InMemory;
+pub use open::{image, open_read_only};
+pub use positioned::Positioned;
+pub use real::OnDisk;
+pub(crate) use signals::TerminationHook;
+pub use signals::{ignore_signal, outlive_signals, tell_of_lost_bytes};
+pub use simulator::Simulator;
+pub use sparse::copy_sparse;
+pub use storage::{Handle, Lock, Name, Open, Storage, Window, beside, clean, parent_of};
+pub use unsynced::Unsynced;

@@ -1,0 +1,126 @@
+//! Signal handling for the tools that read and write files.
+
+#![expect(unsafe_code, reason = "installs signal handlers; each block states why it is sound")]
+
+use std::io::{self, Read};
+use std::os::fd::IntoRawFd;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicI32, AtomicU8, Ordering};
+
+use nix::libc;
+use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, Signal, raise, sigaction};
+
+/// Sets the action of a signal and returns the previous one.
+fn set_handler(signal: Signal, handler: SigHandler) -> nix::Result<SigAction> {
+    let action = SigAction::new(handler, SaFlags::SA_RESTART, SigSet::empty());
+    // Safety: every handler in this module calls only async-signal-safe functions.
+    unsafe { sigaction(signal, &action) }
+}
+
+/// Makes SIGBUS print an error and exit with the code `exit`.
+///
+/// The signal is raised when a mapped file is truncated, or the disk fails, during a read.
+pub fn tell_of_lost_bytes(exit: u8) {
+    static EXIT: AtomicU8 = AtomicU8::new(1);
+    extern "C" fn report(_signal: libc::c_int) {
+        const MESSAGE: &[u8] = b"Error: a file became shorter while it was read, or a disk failed \
+            (SIGBUS); the output is incomplete\n\
+            hint: run the command with --no-mmap, which names the file that fails\n";
+        // Safety: both functions are async-signal-safe, and the message is static.
+        unsafe {
+            libc::write(2, MESSAGE.as_ptr().cast(), MESSAGE.len());
+            libc::_exit(EXIT.load(Ordering::Relaxed).into());
+        }
+    }
+    EXIT.store(exit, Ordering::Relaxed);
+    let _ = set_handler(Signal::SIGBUS, SigHandler::Handler(report));
+}
+
+/// Discards the signals that Go programs discard, such as SIGUSR1 and SIGXFSZ.
+///
+/// A write beyond `ulimit -f` then fails with EFBIG. Child processes keep the default actions.
+pub fn outlive_signals() {
+    use Signal::{SIGALRM, SIGPROF, SIGUSR1, SIGUSR2, SIGVTALRM, SIGXCPU, SIGXFSZ};
+    extern "C" fn discard(_signal: libc::c_int) {}
+    for signal in [SIGXFSZ, SIGUSR1, SIGUSR2, SIGALRM, SIGVTALRM, SIGPROF, SIGXCPU] {
+        let _ = set_handler(signal, SigHandler::Handler(discard));
+    }
+    #[cfg(any(target_os = "linux", target_os = "android"))]
+    for signal in [Signal::SIGIO, Signal::SIGPWR] {
+        let _ = set_handler(signal, SigHandler::Handler(discard));
+    }
+}
+
+/// Ignores a signal or restores its default action. Returns whether it was ignored before.
+pub fn ignore_signal(signal: Signal, ignore: bool) -> bool {
+    let handler = if ignore { SigHandler::SigIgn } else { SigHandler::SigDfl };
+    set_handler(signal, handler).is_ok_and(|before| matches!(before.handler(), SigHandler::SigIgn))
+}
+
+/// The write end of the pipe that wakes the cleanup thread.
+static WAKE_FD: AtomicI32 = AtomicI32::new(-1);
+
+/// Runs a cleanup function before SIGINT, SIGTERM or SIGHUP ends the process.
+///
+/// Signals that are ignored or already handled are left alone. Dropping the hook removes it.
+#[derive(Debug)]
+pub(crate) struct TerminationHook {
+    signals: Vec<Signal>,
+}
+
+impl TerminationHook {
+    /// Installs the hook. A process has one cleanup function: the first that it passes here.
+    pub(crate) fn install(cleanup: fn()) -> Self {
+        static STARTED: OnceLock<bool> = OnceLock::new();
+        extern "C" fn wake(signal: libc::c_int) {
+            let number = [signal as u8];
+            // Safety: `write` is async-signal-safe, and the pipe is never closed.
+            unsafe { libc::write(WAKE_FD.load(Ordering::Acquire), number.as_ptr().cast(), 1) };
+        }
+        let started = *STARTED.get_or_init(|| start_cleanup_thread(cleanup).is_ok());
+        let mut signals = vec![Signal::SIGINT, Signal::SIGTERM, Signal::SIGHUP];
+        signals.retain(|&signal| {
+            started && is_default(signal) && set_handler(signal, SigHandler::Handler(wake)).is_ok()
+        });
+        Self { signals }
+    }
+}
+
+impl Drop for TerminationHook {
+    fn drop(&mut self) {
+        for &signal in &self.signals {
+            let _ = set_handler(signal, SigHandler::SigDfl);
+        }
+    }
+}
+
+fn is_default(signal: Signal) -> bool {
+    // Safety: all zeros is a valid `sigaction`, and a null action only queries the current one.
+    unsafe {
+        let mut current: libc::sigaction = std::mem::zeroed();
+        libc::sigaction(signal as libc::c_int, std::ptr::null(), &raw mut current) == 0
+            && current.sa_sigaction == libc::SIG_DFL
+    }
+}
+
+fn start_cleanup_thread(cleanup: fn()) -> io::Result<()> {
+    let (mut reader, writer) = io::pipe()?;
+    std::thread::Builder::new().name("cleanup".to_owned()).spawn(move || {
+        // This thread outlives the hook, and must not take signals that other threads wait for.
+        let _ = SigSet::all().thread_block();
+        let mut number = [0];
+        if reader.read_exact(&mut number).is_ok()
+            && let Ok(signal) = Signal::try_from(i32::from(number[0]))
+        {
+            cleanup();
+            // End by the signal, so that a calling shell stops too.
+            let _ = set_handler(signal, SigHandler::SigDfl);
+            let _ = SigSet::from(signal).thread_unblock();
+            let _ = raise(signal);
+            // The first process of a container survives a signal's default action.
+            std::process::exit(128 + signal as i32);
+        }
+    })?;
+    WAKE_FD.store(writer.into_raw_fd(), Ordering::Release);
+    Ok(())
+}

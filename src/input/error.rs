@@ -1,0 +1,110 @@
+//! Errors of the input layer, and the next step for each.
+
+use std::io;
+use std::path::PathBuf;
+
+use super::format::Foreign;
+
+/// The most candidates that an error lists.
+const MAX_LISTED: usize = 50;
+
+/// An input could not be unpacked.
+#[derive(Debug, thiserror::Error)]
+#[error("{name} {kind}")]
+pub(crate) struct Error {
+    pub(super) name: String,
+    pub(super) kind: ErrorKind,
+}
+
+/// What is wrong. Each message continues a sentence that starts with the input's name.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum ErrorKind {
+    #[error("is {}", .0.description)]
+    Foreign(&'static Foreign),
+    #[error("is empty")]
+    Empty,
+    #[error("is a terminal")]
+    Terminal,
+    #[error("is truncated: the archive ends unexpectedly")]
+    Truncated,
+    #[error("is corrupt: {0}")]
+    Corrupt(String),
+    #[error("uses an unsupported archive feature: {0}")]
+    Unsupported(String),
+    #[error("could not be read: {0}")]
+    Read(#[source] io::Error),
+    #[error("could not be unpacked into {}: {source}", directory.display())]
+    Write { directory: PathBuf, source: io::Error },
+    #[error("contains the unsafe path {0:?}")]
+    UnsafePath(PathBuf),
+    #[error("stores {0:?} as a link, and links in archives are not followed")]
+    Link(PathBuf),
+    #[error("exceeds the limit of {0} unpacked bytes")]
+    TooLarge(u64),
+    #[error("exceeds the limit of {0} archive entries")]
+    TooManyEntries(u64),
+    #[error("exceeds the limit of {0} nested archives")]
+    TooDeep(usize),
+    #[error("contains no snapshot or data directory")]
+    NoCandidate,
+    #[error("has no entry {0:?}")]
+    NoSuchEntry(PathBuf),
+    #[error("contains {} possible inputs:{}", .0.len(), list(.0))]
+    Ambiguous(Vec<PathBuf>),
+    #[error("was not unpacked because the operation was cancelled")]
+    Cancelled,
+}
+
+impl Error {
+    /// Returns what the user can do next.
+    pub(crate) fn hint(&self) -> Option<String> {
+        let hint = match &self.kind {
+            ErrorKind::Foreign(foreign) => foreign.hint,
+            ErrorKind::Empty => "check the command that produced it",
+            ErrorKind::Terminal => "pipe a backup into the command, or name a file",
+            ErrorKind::Truncated | ErrorKind::Corrupt(_) => "download or copy it again",
+            ErrorKind::Unsupported(_) | ErrorKind::TooDeep(_) => {
+                "unpack it with another tool first"
+            }
+            ErrorKind::Write { .. } => "set TMPDIR to a writable directory with enough free space",
+            ErrorKind::UnsafePath(_) => {
+                "check where the archive came from; entries must not use `..` or pass through a link"
+            }
+            ErrorKind::Link(_) => {
+                "create the archive with `tar --dereference --hard-dereference`, or choose one \
+                 file with --archive-path"
+            }
+            ErrorKind::TooLarge(_) => "raise the limit with --max-unpacked-size",
+            ErrorKind::TooManyEntries(_) => "raise the limit with --max-archive-entries",
+            ErrorKind::NoCandidate => "to read a specific entry, name it with --archive-path",
+            ErrorKind::NoSuchEntry(_) => "omit --archive-path to search the whole archive",
+            ErrorKind::Ambiguous(_) => "choose one with --archive-path",
+            ErrorKind::Read(_) | ErrorKind::Cancelled => return None,
+        };
+        Some(hint.to_owned())
+    }
+}
+
+/// Classifies an error from the source or from a decoder. Write errors are mapped explicitly.
+impl From<io::Error> for ErrorKind {
+    fn from(error: io::Error) -> Self {
+        match error.downcast::<Self>() {
+            Ok(kind) => kind,
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Self::Truncated,
+            Err(error) if error.raw_os_error().is_some() => Self::Read(error),
+            Err(error) => Self::Corrupt(error.to_string()),
+        }
+    }
+}
+
+fn list(paths: &[PathBuf]) -> String {
+    let line = |path: &PathBuf| match path.to_string_lossy() {
+        name if name.is_empty() => "\n  .".to_owned(),
+        name => format!("\n  {}", name.escape_debug()),
+    };
+    let mut text: String = paths.iter().take(MAX_LISTED).map(line).collect();
+    if paths.len() > MAX_LISTED {
+        text.push_str(&format!("\n  ... and {} more", paths.len() - MAX_LISTED));
+    }
+    text
+}

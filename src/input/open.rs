@@ -1,0 +1,235 @@
+//! Opens an input and removes its layers of packaging one at a time.
+
+use std::fs::File;
+use std::io::{self, IsTerminal, Read, Seek, SeekFrom};
+use std::ops::ControlFlow;
+use std::os::fd::AsFd;
+use std::os::unix::fs::FileTypeExt;
+use std::path::{Path, PathBuf};
+
+use super::archive::{extract_tar, extract_zip};
+use super::decompress;
+use super::error::{Error, ErrorKind};
+use super::extract::{Extractor, relative_path};
+use super::format::{Format, peek};
+use super::scratch::Scratch;
+use super::select::choose;
+
+/// The most layers of packaging. A compressed tar archive counts as one.
+const MAX_DEPTH: usize = 4;
+
+/// Receives the bytes read so far and the total, if it is known. `Break` cancels the work.
+pub(super) type OnProgress<'a> = &'a dyn Fn(u64, Option<u64>) -> ControlFlow<()>;
+
+/// Settings for [`open`].
+#[derive(Debug, Clone)]
+pub(crate) struct Options {
+    /// The parent of the temporary directory.
+    pub(crate) temporary: PathBuf,
+    /// The file or directory to use inside an archive.
+    pub(crate) select: Option<PathBuf>,
+    /// The most bytes that one archive may unpack to.
+    pub(crate) max_bytes: u64,
+    /// The most entries that one archive may have.
+    pub(crate) max_entries: u64,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        let temporary = std::env::temp_dir();
+        Self { temporary, select: None, max_bytes: 128 << 30, max_entries: 100_000 }
+    }
+}
+
+/// A readable file or directory. Dropping it removes anything that was unpacked.
+#[derive(Debug)]
+pub(crate) struct Input {
+    name: String,
+    path: PathBuf,
+    scratch: Option<Scratch>,
+}
+
+impl Input {
+    pub(crate) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// Returns the name that the user knows the input by.
+    pub(crate) fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Returns whether [`Input::path`] is a temporary copy.
+    pub(crate) fn is_unpacked(&self) -> bool {
+        self.scratch.is_some()
+    }
+
+    /// Replaces the temporary path in a message with the input's name.
+    pub(crate) fn display(&self, text: &str) -> String {
+        match self.scratch {
+            Some(_) => text.replace(&*self.path.to_string_lossy(), &self.name),
+            None => text.to_owned(),
+        }
+    }
+}
+
+/// Opens `path`, unpacking it if necessary. The path `-` means stdin.
+///
+/// A path that is missing or unreadable is returned unchanged, so that the reader reports it.
+/// `progress` is first called before any temporary file is created.
+pub(crate) fn open(
+    path: &Path,
+    options: &Options,
+    progress: OnProgress<'_>,
+) -> Result<Input, Error> {
+    let name = if is_stdin(path) { "<stdin>".to_owned() } else { path.display().to_string() };
+    match unpack(path, options, progress) {
+        Ok((path, scratch)) => Ok(Input { name, path, scratch }),
+        Err(kind) => Err(Error { name, kind }),
+    }
+}
+
+fn unpack(
+    path: &Path,
+    options: &Options,
+    progress: OnProgress<'_>,
+) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
+    let Some(mut source) = Source::open(path)? else { return Ok((path.to_owned(), None)) };
+    if progress(0, None).is_break() {
+        return Err(ErrorKind::Cancelled);
+    }
+    let scratch = Scratch::new(&options.temporary)
+        .map_err(|source| ErrorKind::Write { directory: options.temporary.clone(), source })?;
+    let normalize = |path: &Path| relative_path(path).ok_or(ErrorKind::NoSuchEntry(path.into()));
+    let mut selection = options.select.as_deref().map(normalize).transpose()?;
+    // The path of the current archive inside the outer ones.
+    let mut nested = PathBuf::new();
+    for depth in 0..MAX_DEPTH {
+        let wanted = selection.clone().unwrap_or_default();
+        let mut extractor = Extractor::new(&scratch, depth, &wanted, options, progress);
+        let entry = match source.extract(&mut extractor)? {
+            Some(file) => file,
+            None => {
+                let entry = choose(&extractor, selection.as_deref(), &nested)?;
+                let rest = wanted.strip_prefix(&entry).ok();
+                selection = rest.filter(|rest| !rest.as_os_str().is_empty()).map(PathBuf::from);
+                nested.push(&entry);
+                entry
+            }
+        };
+        // Collecting the components drops the trailing slash that an empty entry leaves.
+        let path: PathBuf = extractor.root.join(entry).components().collect();
+        match Source::open(&path)? {
+            Some(inner) => source = inner,
+            None => return Ok((path, Some(scratch))),
+        }
+    }
+    Err(ErrorKind::TooDeep(MAX_DEPTH))
+}
+
+/// Something that has to be unpacked or copied before it can be read.
+enum Source {
+    Zip(File),
+    /// `name` is the file name for the content, unless that is a tar archive.
+    Stream {
+        file: File,
+        name: PathBuf,
+    },
+}
+
+impl Source {
+    /// Returns `None` if the readers can use `path` as it is.
+    fn open(path: &Path) -> Result<Option<Self>, ErrorKind> {
+        if is_stdin(path) {
+            if io::stdin().is_terminal() {
+                return Err(ErrorKind::Terminal);
+            }
+            let file = io::stdin().as_fd().try_clone_to_owned()?.into();
+            return Ok(Some(Self::Stream { file, name: "stdin".into() }));
+        }
+        if is_inherited_pipe(path) {
+            return Ok(Some(Self::Stream { file: File::open(path)?, name: "pipe".into() }));
+        }
+        if !path.is_file() {
+            return Ok(None);
+        }
+        let Ok((format, _)) = File::open(path).and_then(peek) else { return Ok(None) };
+        match format {
+            Format::Database | Format::Other => Ok(None),
+            Format::Foreign(foreign) => Err(ErrorKind::Foreign(foreign)),
+            Format::Zip => Ok(Some(Self::Zip(File::open(path)?))),
+            Format::Gzip | Format::Zstd | Format::Xz | Format::Tar => {
+                Ok(Some(Self::Stream { file: File::open(path)?, name: unpacked_name(path) }))
+            }
+        }
+    }
+
+    /// Removes one layer. Returns the name of the result if it is one file and not an archive's tree.
+    fn extract(self, extractor: &mut Extractor<'_>) -> Result<Option<PathBuf>, ErrorKind> {
+        let (file, name) = match self {
+            Self::Zip(file) => return extract_zip(file, extractor).map(|()| None),
+            Self::Stream { file, name } => (file, name),
+        };
+        let (format, mut stream) =
+            peek(decompress(ProgressReader::new(file, extractor.progress))?)?;
+        match format {
+            Format::Foreign(foreign) => Err(ErrorKind::Foreign(foreign)),
+            Format::Tar => extract_tar(&mut stream, extractor).map(|()| None),
+            _ => match extractor.write_file(&name, &mut stream)? {
+                0 => Err(ErrorKind::Empty),
+                _ => Ok(Some(name)),
+            },
+        }
+    }
+}
+
+fn is_stdin(path: &Path) -> bool {
+    path.as_os_str() == "-"
+}
+
+/// Matches `<(command)` and `/dev/stdin`. Opening any other named pipe could block forever.
+fn is_inherited_pipe(path: &Path) -> bool {
+    ["/dev/fd", "/dev/stdin", "/proc/self/fd"].iter().any(|prefix| path.starts_with(prefix))
+        && path.metadata().is_ok_and(|metadata| metadata.file_type().is_fifo())
+}
+
+/// Drops the compression suffix. The rest matters, because `db` and segment names carry meaning.
+fn unpacked_name(path: &Path) -> PathBuf {
+    let name = match path.extension().and_then(|suffix| suffix.to_str()) {
+        Some("gz" | "gzip" | "zst" | "zstd" | "xz") => path.file_stem(),
+        _ => path.file_name(),
+    };
+    name.and_then(|name| Path::new(name).file_name()).map_or("input".into(), PathBuf::from)
+}
+
+/// Reports how much of a file has been read.
+pub(super) struct ProgressReader<'a> {
+    file: File,
+    done: u64,
+    total: Option<u64>,
+    progress: OnProgress<'a>,
+}
+
+impl<'a> ProgressReader<'a> {
+    pub(super) fn new(file: File, progress: OnProgress<'a>) -> Self {
+        let total = file.metadata().ok().filter(|found| found.is_file()).map(|found| found.len());
+        Self { file, done: 0, total, progress }
+    }
+}
+
+impl Read for ProgressReader<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.file.read(buffer)?;
+        self.done += count as u64;
+        match (self.progress)(self.done, self.total) {
+            ControlFlow::Continue(()) => Ok(count),
+            ControlFlow::Break(()) => Err(io::Error::other(ErrorKind::Cancelled)),
+        }
+    }
+}
+
+impl Seek for ProgressReader<'_> {
+    fn seek(&mut self, position: SeekFrom) -> io::Result<u64> {
+        self.file.seek(position)
+    }
+}

@@ -1,0 +1,104 @@
+//! Finds the etcd data among the files of an unpacked archive.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+use super::decompress;
+use super::error::ErrorKind;
+use super::extract::Extractor;
+use super::format::{Format, peek};
+use crate::{snap, wal};
+
+/// How likely an entry is to be what the user means, best first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// A data directory, or a database that may be compressed.
+    Backup,
+    Archive,
+    /// A WAL segment or `.snap` file outside a data directory.
+    RaftFile,
+    Other,
+}
+
+/// Returns the only best candidate under `selection`, relative to the archive's root.
+///
+/// `nested` is the path of this archive inside outer ones. Errors name entries by their full path.
+pub(super) fn choose(
+    archive: &Extractor<'_>,
+    selection: Option<&Path>,
+    nested: &Path,
+) -> Result<PathBuf, ErrorKind> {
+    let (is_explicit, selection) = (selection.is_some(), selection.unwrap_or(Path::new("")));
+    // The selection names a file, or continues inside a nested archive.
+    if let Some(file) = selection.ancestors().find(|path| archive.files.contains(*path)) {
+        return Ok(file.to_owned());
+    }
+    let mut ranked: BTreeMap<Rank, BTreeSet<&Path>> = BTreeMap::new();
+    for file in archive.files.iter().filter(|file| file.starts_with(selection)) {
+        let (rank, path) = match data_directory(file) {
+            Some(directory) => (Rank::Backup, directory),
+            None => (rank(&archive.root.join(file)), file.as_path()),
+        };
+        ranked.entry(rank).or_default().insert(path);
+    }
+    let best = ranked.pop_first().filter(|(rank, paths)| *rank != Rank::Other || paths.len() == 1);
+    let candidates: Vec<&Path> = best.into_iter().flat_map(|(_, paths)| paths).collect();
+    let is_selected = is_explicit && candidates.contains(&selection);
+    let chosen = match (&candidates[..], archive.links.first()) {
+        _ if is_selected => selection,
+        ([only], _) => *only,
+        ([], Some(link)) => return Err(ErrorKind::Link(link.clone())),
+        ([], None) if is_explicit && !archive.root.join(selection).exists() => {
+            return Err(ErrorKind::NoSuchEntry(nested.join(selection)));
+        }
+        ([], None) => return Err(ErrorKind::NoCandidate),
+        (many, _) => {
+            return Err(ErrorKind::Ambiguous(many.iter().map(|path| nested.join(path)).collect()));
+        }
+    };
+    // A data directory must not silently lose a part that was stored as a link.
+    let is_part = |link: &&PathBuf| data_directory(link).or_else(|| owner(link)) == Some(chosen);
+    match archive.links.iter().find(is_part) {
+        Some(link) => Err(ErrorKind::Link(link.clone())),
+        None => Ok(chosen.to_owned()),
+    }
+}
+
+/// Returns the data directory that `file` belongs to.
+fn data_directory(file: &Path) -> Option<&Path> {
+    let directory = file.parent()?;
+    let in_member = directory.parent()?.ends_with("member");
+    // Without a `member` directory above them, `snap` and `wal` could be anything.
+    let is_known =
+        file.ends_with("db") || file.to_string_lossy().ends_with(".snap.db") || is_raft_file(file);
+    owner(directory).filter(|_| in_member || is_known)
+}
+
+/// Returns the data directory that has `directory` as its `snap` or `wal` directory.
+fn owner(directory: &Path) -> Option<&Path> {
+    if !directory.ends_with("snap") && !directory.ends_with("wal") {
+        return None;
+    }
+    let member = directory.parent()?;
+    if member.ends_with("member") { member.parent() } else { Some(member) }
+}
+
+fn is_raft_file(file: &Path) -> bool {
+    let name = file.to_string_lossy();
+    wal::is_named_segment(&name) || snap::is_named_snap(&name)
+}
+
+fn rank(file: &Path) -> Rank {
+    let format = File::open(file).and_then(decompress).and_then(peek).map(|(format, _)| format);
+    match format {
+        Ok(Format::Database) => Rank::Backup,
+        Ok(Format::Foreign(_)) => Rank::Other,
+        Ok(Format::Other) if is_raft_file(file) => Rank::RaftFile,
+        // A database with both meta pages damaged is recognizable only by its name.
+        Ok(Format::Other) if file.extension().is_some_and(|end| end == "db") => Rank::Backup,
+        Ok(Format::Other) => Rank::Other,
+        // A decompression error is reported if the file is chosen.
+        Ok(_) | Err(_) => Rank::Archive,
+    }
+}
