@@ -172,8 +172,13 @@ impl Serving {
     /// # Errors
     /// Fails if the server had already failed or could not close its files.
     pub fn stop(self) -> Result<(), Error> {
+        self.stop_within(GRACE)
+    }
+
+    /// Stops the server and drops the connections that are still open after `grace`.
+    pub(crate) fn stop_within(self, grace: Duration) -> Result<(), Error> {
         let Self { node, running, runtimes, stop } = self;
-        stop.send_replace(Some(Instant::now() + GRACE));
+        stop.send_replace(Some(Instant::now() + grace));
         let mut panicked = false;
         for runtime in runtimes {
             panicked |= runtime.join().is_err();
