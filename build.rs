@@ -1,5 +1,6 @@
-//! Compiles `proto/` without protoc, and writes the table of fields that the log printer reads.
+//! Compiles `proto/` without protoc into messages, tonic clients and the field tables of `pb`.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
@@ -17,13 +18,25 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("fields.rs"), tables(&set))?;
     std::fs::write(out.join("descriptors.bin"), prost::Message::encode_to_vec(&set))?;
-    // Messages only: the client frames its calls itself, so stubs would be compiled for nobody.
+    generate_clients(set.clone(), &out.join("clients"))?;
     prost_build::Config::new().bytes(["."]).compile_fds(set)?;
     assert!(
         Path::new(&out).join("etcdserverpb.rs").exists(),
         "generated code is where pb expects it"
     );
     Ok(())
+}
+
+/// Generates the tonic clients apart from the messages, which keeps tonic out of the public API.
+fn generate_clients(set: FileDescriptorSet, out: &Path) -> std::io::Result<()> {
+    std::fs::create_dir_all(out)?;
+    let mut config = prost_build::Config::new();
+    let packages: BTreeSet<_> = set.file.iter().map(|file| file.package()).collect();
+    for package in packages {
+        config.extern_path(format!(".{package}"), format!("crate::pb::{package}"));
+    }
+    let clients = tonic_prost_build::configure().build_server(false).build_transport(false);
+    config.service_generator(clients.service_generator()).out_dir(out).compile_fds(set)
 }
 
 /// `Message` constants by full name: each field's number, name, kind and whether it repeats, in

@@ -77,8 +77,7 @@ impl Default for Config {
             endpoints: vec!["127.0.0.1:2379".to_owned()],
             tls: Tls::default(),
             identity: Identity::None,
-            // Upstream lets grpc wait 20 s; a member that needs more than 2 s is passed over.
-            connect_timeout: Duration::from_secs(2),
+            connect_timeout: Duration::from_secs(20),
             call_timeout: None,
             login_timeout: None,
             keepalive: Some(Keepalive::default()),

@@ -1,35 +1,32 @@
-//! Endpoints out of DNS: the SRV records of a domain.
+//! Endpoint discovery through DNS SRV records.
 //!
-//! ```text
-//!  _etcd-client-ssl[-NAME]._tcp.DOMAIN  ─▶ https://target:port
-//!  _etcd-client[-NAME]._tcp.DOMAIN      ─▶ http://target:port
-//!
-//!  reply:  id u16 │ flags u16 │ questions u16 │ answers u16 │ 2 x u16 │ question ... │ record ...
-//!  record: name │ type u16 │ class u16 │ ttl u32 │ length u16 │ data
-//!  SRV's:  priority u16 │ weight u16 │ port u16 │ target name
-//!  name:   labels (length, bytes) ending in a 0, or in 0xc000 + offset of an earlier name
-//! ```
-//! One kind of question needs one page, not a resolver with its sixty crates. The servers are those
-//! of resolv.conf; a name is asked for as it is, then below each search domain.
+//! hickory-resolver reads the system configuration and makes each query. This module orders the
+//! queries as Go does, because hickory stops at the first server that refuses or does not recurse.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::time::Duration;
 
-use bytes::{Buf, BufMut};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpStream, UdpSocket};
-use tokio::time::timeout;
+use hickory_resolver::TokioResolver;
+use hickory_resolver::config::{NameServerConfig, ResolveHosts, ResolverConfig, ResolverOpts};
+use hickory_resolver::net::runtime::TokioRuntimeProvider;
+use hickory_resolver::net::{DnsError, NetError};
+use hickory_resolver::proto::op::ResponseCode;
+use hickory_resolver::proto::rr::{Name, RData};
+use hickory_resolver::system_conf::read_system_conf;
 
-const SRV: u16 = 33;
-const INTERNET: u16 = 1;
-/// What a reply may have over UDP; said in the question (EDNS), so that few need TCP.
-const UDP_ROOM: u16 = 1232;
+use super::transport::tls::io_text;
 
-/// A domain has no usable records.
+const DEFAULT_NDOTS: usize = 1;
+/// Go's message for a name without records.
+const NOT_FOUND: &str = "no such host";
+
+/// An error from DNS discovery.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DiscoverError {
+    /// One lookup failed. `server` is the last name server that was queried.
     #[error("lookup {name}{}: {reason}", on(server))]
     Lookup { name: String, server: Option<SocketAddr>, reason: String },
+    /// The lookups for TLS and for plaintext endpoints both failed.
     #[error("dns lookup errors: {0} and {1}")]
     Both(Box<DiscoverError>, Box<DiscoverError>),
 }
@@ -38,287 +35,213 @@ fn on(server: &Option<SocketAddr>) -> String {
     server.map(|server| format!(" on {server}")).unwrap_or_default()
 }
 
-/// One record.
+/// A DNS SRV record.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Srv {
+    /// Lower values are preferred.
     pub priority: u16,
+    /// The relative weight among records of equal priority.
     pub weight: u16,
+    /// The service's port.
     pub port: u16,
-    /// With its dot at the end.
+    /// The host name, with a trailing dot.
     pub target: String,
 }
 
-/// Whom to ask, and how patiently.
+/// Custom DNS settings for discovery.
+///
+/// A name that contains a dot is tried as given, and then under each search domain. Use [`discover`]
+/// to honor the system's `ndots` option.
 #[derive(Debug, Clone)]
 pub struct Resolver {
+    /// The name servers, in the order in which they are queried.
     pub servers: Vec<SocketAddr>,
+    /// The search domains.
     pub search: Vec<String>,
+    /// The timeout of one query.
     pub timeout: Duration,
+    /// How many times each server is queried.
     pub attempts: u32,
 }
 
-/// The endpoints of a domain, those with TLS first. Fails only if both lookups do; a domain whose
-/// records are of one kind gives those.
+/// Looks up the client endpoints of `domain` with the system's DNS settings.
+///
+/// Records of `_etcd-client-ssl[-NAME]._tcp.DOMAIN` become `https` endpoints, and come first. Records
+/// of `_etcd-client[-NAME]._tcp.DOMAIN` become `http` endpoints.
+///
+/// # Errors
+///
+/// Fails if both lookups fail.
 pub async fn discover(domain: &str, name: Option<&str>) -> Result<Vec<String>, DiscoverError> {
-    Resolver::system().endpoints(domain, name).await
+    let (resolver, ndots) = system_settings();
+    resolver.find_endpoints(domain, name, ndots).await
+}
+
+/// Returns the system's resolver and its `ndots` option. The fallback is a server on this host.
+fn system_settings() -> (Resolver, usize) {
+    let (config, options) = read_system_conf().unwrap_or_else(|_| {
+        let local = NameServerConfig::udp_and_tcp([127, 0, 0, 1].into());
+        (ResolverConfig::from_name_servers(vec![local]), ResolverOpts::default())
+    });
+    let (domain, mut search, servers) = config.into_parts();
+    if search.is_empty() {
+        search.extend(domain);
+    }
+    let resolver = Resolver {
+        servers: servers.iter().take(3).map(|server| SocketAddr::new(server.ip, 53)).collect(),
+        search: search.iter().map(Name::to_ascii).collect(),
+        timeout: options.timeout.clamp(Duration::from_secs(1), Duration::from_secs(30)),
+        attempts: options.attempts.clamp(1, 5) as u32,
+    };
+    (resolver, options.ndots)
 }
 
 impl Resolver {
-    /// As resolv.conf says; without one, the resolver of this machine.
+    /// Reads the system's settings, from `/etc/resolv.conf` on Linux.
     pub fn system() -> Self {
-        Self::parse(&std::fs::read_to_string("/etc/resolv.conf").unwrap_or_default())
+        system_settings().0
     }
 
-    fn parse(text: &str) -> Self {
-        let mut resolver = Self {
-            servers: Vec::new(),
-            search: Vec::new(),
-            timeout: Duration::from_secs(5),
-            attempts: 2,
-        };
-        for line in text.lines() {
-            let mut words = line.split_whitespace();
-            match words.next() {
-                Some("nameserver") if resolver.servers.len() < 3 => {
-                    let address = words.next().and_then(|word| word.parse::<IpAddr>().ok());
-                    resolver.servers.extend(address.map(|address| SocketAddr::new(address, 53)));
-                }
-                Some("domain" | "search") => {
-                    resolver.search = words.take(6).map(str::to_owned).collect();
-                }
-                Some("options") => {
-                    for option in words {
-                        let number = |text: &str| text.parse::<u32>().ok();
-                        if let Some(n) = option.strip_prefix("timeout:").and_then(number) {
-                            resolver.timeout = Duration::from_secs(u64::from(n.clamp(1, 30)));
-                        } else if let Some(n) = option.strip_prefix("attempts:").and_then(number) {
-                            resolver.attempts = n.clamp(1, 5);
-                        }
-                    }
-                }
-                _ => {}
-            }
-        }
-        if resolver.servers.is_empty() {
-            resolver.servers.push(SocketAddr::from(([127, 0, 0, 1], 53)));
-        }
-        resolver
-    }
-
+    /// Like [`discover`], but with this resolver.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the lookups for TLS and for plaintext endpoints both fail.
     pub async fn endpoints(
         &self,
         domain: &str,
         name: Option<&str>,
     ) -> Result<Vec<String>, DiscoverError> {
+        self.find_endpoints(domain, name, DEFAULT_NDOTS).await
+    }
+
+    /// Returns the SRV records of `name`, sorted by priority.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the name is invalid, it has no records, or no server responds.
+    pub async fn srv(&self, name: &str) -> Result<Vec<Srv>, DiscoverError> {
+        self.lookup(name, DEFAULT_NDOTS).await
+    }
+
+    async fn find_endpoints(
+        &self,
+        domain: &str,
+        name: Option<&str>,
+        ndots: usize,
+    ) -> Result<Vec<String>, DiscoverError> {
         let suffix = name.filter(|n| !n.is_empty()).map(|n| format!("-{n}")).unwrap_or_default();
-        let secure = self.srv(&format!("_etcd-client-ssl{suffix}._tcp.{domain}")).await;
-        let plain = self.srv(&format!("_etcd-client{suffix}._tcp.{domain}")).await;
+        let secure = self.lookup(&format!("_etcd-client-ssl{suffix}._tcp.{domain}"), ndots).await;
+        let plain = self.lookup(&format!("_etcd-client{suffix}._tcp.{domain}"), ndots).await;
         if let (Err(secure), Err(plain)) = (&secure, &plain) {
             return Err(DiscoverError::Both(Box::new(secure.clone()), Box::new(plain.clone())));
         }
-        let spell = |scheme: &'static str, records: Vec<Srv>| {
+        let urls = |scheme: &'static str, records: Vec<Srv>| {
             records.into_iter().map(move |srv| format!("{scheme}://{}:{}", srv.target, srv.port))
         };
-        let secure = spell("https", secure.unwrap_or_default());
-        Ok(secure.chain(spell("http", plain.unwrap_or_default())).collect())
+        let secure = urls("https", secure.unwrap_or_default());
+        Ok(secure.chain(urls("http", plain.unwrap_or_default())).collect())
     }
 
-    /// The records of a name, by priority.
-    pub async fn srv(&self, name: &str) -> Result<Vec<Srv>, DiscoverError> {
-        let absolute = name.trim_end_matches('.').to_owned();
-        let mut names = vec![absolute.clone()];
-        if !name.ends_with('.') {
-            let below = self.search.iter().map(|domain| domain.trim_end_matches('.'));
-            names.extend(
-                below.filter(|d| !d.is_empty()).map(|domain| format!("{absolute}.{domain}")),
-            );
-        }
-        let mut first = None;
-        for name in names {
-            match self.ask(&name).await {
-                Ok(mut records) => {
-                    records.sort_by_key(|record| record.priority);
-                    return Ok(records);
-                }
-                Err(error) => first = first.or(Some(error)),
+    /// Tries each candidate for `name`. If all fail, returns the error for the name as given.
+    async fn lookup(&self, name: &str, ndots: usize) -> Result<Vec<Srv>, DiscoverError> {
+        let mut failure = None;
+        for candidate in self.candidates(name, ndots) {
+            match self.query_servers(&candidate).await {
+                Ok(records) => return Ok(records),
+                Err(error) if candidate == name.trim_end_matches('.') => failure = Some(error),
+                Err(_) => {}
             }
         }
-        Err(first.expect("at least one name was asked for"))
+        Err(failure.expect("the name itself is always a candidate"))
     }
 
-    /// Every server in turn, as often as allowed, until one knows.
-    async fn ask(&self, name: &str) -> Result<Vec<Srv>, DiscoverError> {
+    /// Returns the full names to try. A name with fewer than `ndots` dots is itself tried last.
+    fn candidates(&self, name: &str, ndots: usize) -> Vec<String> {
+        if name.ends_with('.') {
+            return vec![name.trim_end_matches('.').to_owned()];
+        }
+        let domains = self.search.iter().map(|domain| domain.trim_end_matches('.'));
+        let mut names: Vec<_> = domains
+            .filter(|domain| !domain.is_empty())
+            .map(|domain| format!("{name}.{domain}"))
+            .collect();
+        let position = if name.matches('.').count() < ndots { names.len() } else { 0 };
+        names.insert(position, name.to_owned());
+        names
+    }
+
+    /// Queries the servers in order until one gives a definite answer.
+    async fn query_servers(&self, name: &str) -> Result<Vec<Srv>, DiscoverError> {
         let error = |server, reason: &str| DiscoverError::Lookup {
             name: name.to_owned(),
             server,
             reason: reason.to_owned(),
         };
-        let id = fastrand::u16(..);
-        let question = question(id, name).ok_or_else(|| error(None, "not a domain name"))?;
-        let mut last = error(None, "no such host");
+        let absolute =
+            Name::from_ascii(format!("{name}.")).map_err(|_| error(None, "not a domain name"))?;
+        let mut last = error(None, NOT_FOUND);
         for _ in 0..self.attempts {
-            for server in &self.servers {
-                let reply = match timeout(self.timeout, exchange(*server, &question, id)).await {
-                    Err(_) => Err("i/o timeout".to_owned()),
-                    Ok(Err(io)) => Err(super::transport::tls::io_text(&io)),
-                    Ok(Ok(reply)) => Ok(reply),
-                };
-                let answer = reply.and_then(|reply| match decode(&reply, id) {
-                    Some(answer) => Ok(answer),
-                    None => Err("cannot unmarshal DNS message".to_owned()),
-                });
-                last = match answer {
-                    Ok(Answer { code: 0, records, .. }) if !records.is_empty() => {
-                        return Ok(records);
+            for &server in &self.servers {
+                let reason = match self.query(server, absolute.clone()).await {
+                    Ok(records) if !records.is_empty() => return Ok(records),
+                    // An empty answer without an SOA record may be a referral, which is not definite.
+                    Err(NetError::Dns(DnsError::NoRecordsFound(answer)))
+                        if answer.response_code == ResponseCode::NXDomain
+                            || answer.soa.is_some() =>
+                    {
+                        return Err(error(Some(server), NOT_FOUND));
                     }
-                    // It does not exist, or has no such records: asking again changes nothing.
-                    Ok(Answer { code: 0 | 3, .. }) => {
-                        return Err(error(Some(*server), "no such host"));
-                    }
-                    Ok(_) => error(Some(*server), "server misbehaving"),
-                    Err(reason) => error(Some(*server), &reason),
+                    Ok(_) | Err(NetError::Dns(DnsError::NoRecordsFound(_))) => NOT_FOUND.to_owned(),
+                    Err(NetError::Dns(_)) => "server misbehaving".to_owned(),
+                    Err(NetError::Timeout) => "i/o timeout".to_owned(),
+                    Err(NetError::Io(error)) => io_text(&error),
+                    Err(error) => error.to_string(),
                 };
+                last = error(Some(server), &reason);
             }
         }
         Err(last)
     }
-}
 
-/// The question, and whether it can be one: labels of 1 to 63 bytes, 255 in all.
-fn question(id: u16, name: &str) -> Option<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(64);
-    // Recursion desired; one question, one additional record (EDNS).
-    for word in [id, 0x0100, 1, 0, 0, 1] {
-        bytes.put_u16(word);
-    }
-    for label in name.split('.') {
-        let length = u8::try_from(label.len()).ok().filter(|length| (1..64).contains(length))?;
-        bytes.put_u8(length);
-        bytes.put_slice(label.as_bytes());
-    }
-    bytes.put_u8(0);
-    if bytes.len() > 12 + 255 {
-        return None;
-    }
-    bytes.put_u16(SRV);
-    bytes.put_u16(INTERNET);
-    // The root's name, type OPT, room, no extended code, no data.
-    bytes.put_slice(&[0, 0, 41]);
-    bytes.put_u16(UDP_ROOM);
-    bytes.put_slice(&[0; 6]);
-    Some(bytes)
-}
-
-async fn exchange(server: SocketAddr, question: &[u8], id: u16) -> std::io::Result<Vec<u8>> {
-    let any: SocketAddr =
-        if server.is_ipv4() { ([0, 0, 0, 0], 0).into() } else { ([0u16; 8], 0).into() };
-    let socket = UdpSocket::bind(any).await?;
-    socket.connect(server).await?;
-    socket.send(question).await?;
-    let mut room = vec![0; usize::from(UDP_ROOM)];
-    loop {
-        let length = socket.recv(&mut room).await?;
-        let reply = room.get(..length).unwrap_or_default();
-        match decode(reply, id) {
-            // Cut to fit: the whole of it comes over TCP.
-            Some(Answer { cut: true, .. }) => break,
-            Some(_) => return Ok(reply.to_vec()),
-            // A late reply to another question, or a forged one.
-            None => {}
+    /// Queries one server over UDP, and again over TCP if the answer is truncated.
+    async fn query(&self, server: SocketAddr, name: Name) -> Result<Vec<Srv>, NetError> {
+        let mut name_server = NameServerConfig::udp_and_tcp(server.ip());
+        for connection in &mut name_server.connections {
+            connection.port = server.port();
         }
-    }
-    let mut stream = TcpStream::connect(server).await?;
-    let length = u16::try_from(question.len()).unwrap_or(u16::MAX);
-    stream.write_all(&[&length.to_be_bytes()[..], question].concat()).await?;
-    let length = stream.read_u16().await?;
-    let mut reply = vec![0; usize::from(length)];
-    stream.read_exact(&mut reply).await?;
-    Ok(reply)
-}
-
-#[derive(Debug, PartialEq, Eq)]
-struct Answer {
-    code: u8,
-    cut: bool,
-    records: Vec<Srv>,
-}
-
-/// A reply to question `id`; none if it is not one. Records of other types are passed over.
-fn decode(reply: &[u8], id: u16) -> Option<Answer> {
-    let mut rest = reply;
-    let word = |rest: &mut &[u8]| (rest.len() >= 2).then(|| rest.get_u16());
-    let (reply_id, flags) = (word(&mut rest)?, word(&mut rest)?);
-    let (questions, answers) = (word(&mut rest)?, word(&mut rest)?);
-    if reply_id != id || flags & 0x8000 == 0 {
-        return None;
-    }
-    let cut = flags & 0x0200 != 0;
-    let code = u8::try_from(flags & 0xf).unwrap_or(0);
-    let mut at = 12;
-    for _ in 0..questions {
-        at = name_at(reply, at)?.1 + 4;
-    }
-    let mut records = Vec::new();
-    for _ in 0..answers {
-        if cut {
-            break;
-        }
-        at = name_at(reply, at)?.1;
-        let mut head = reply.get(at..at.checked_add(10)?)?;
-        let (kind, class) = (head.get_u16(), head.get_u16());
-        head.advance(4);
-        let data = at + 10;
-        at = data + usize::from(head.get_u16());
-        let mut body = reply.get(data..at)?;
-        if kind == SRV && class == INTERNET && body.len() > 6 {
-            let (priority, weight, port) = (body.get_u16(), body.get_u16(), body.get_u16());
-            let (target, _) = name_at(reply, data + 6)?;
-            records.push(Srv { priority, weight, port, target });
-        }
-    }
-    Some(Answer { code, cut, records })
-}
-
-/// The name at an offset, with its dot at the end, and the offset after it. A pointer has to lead
-/// backwards, so that there is no circle.
-fn name_at(reply: &[u8], at: usize) -> Option<(String, usize)> {
-    let mut name = String::new();
-    let (mut at, mut after, mut before) = (at, None, at);
-    loop {
-        let length = usize::from(*reply.get(at)?);
-        match length {
-            0 => {
-                if name.is_empty() {
-                    name.push('.');
-                }
-                return Some((name, after.unwrap_or(at + 1)));
+        let config = ResolverConfig::from_name_servers(vec![name_server]);
+        let mut builder =
+            TokioResolver::builder_with_config(config, TokioRuntimeProvider::default());
+        let options = builder.options_mut();
+        options.timeout = self.timeout;
+        options.attempts = 0;
+        options.use_hosts_file = ResolveHosts::Never;
+        let lookup = builder.build()?.srv_lookup(name).await?;
+        let mut records = Vec::new();
+        for record in lookup.answers() {
+            if let RData::SRV(srv) = &record.data {
+                let target = srv.target.to_ascii();
+                records.push(Srv {
+                    priority: srv.priority,
+                    weight: srv.weight,
+                    port: srv.port,
+                    target,
+                });
             }
-            1..64 => {
-                let label = reply.get(at + 1..at + 1 + length)?;
-                name.push_str(&String::from_utf8_lossy(label));
-                name.push('.');
-                if name.len() > 1024 {
-                    return None;
-                }
-                at += 1 + length;
-            }
-            0xc0.. => {
-                let to = (length & 0x3f) << 8 | usize::from(*reply.get(at + 1)?);
-                after.get_or_insert(at + 2);
-                if to >= before {
-                    return None;
-                }
-                (at, before) = (to, to);
-            }
-            _ => return None,
         }
+        records.sort_by_key(|record| record.priority);
+        Ok(records)
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use bytes::BufMut;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::UdpSocket;
+
     use super::*;
-    use proptest::prelude::*;
 
     /// A reply with one SRV record, whose target points into the question.
     fn reply(question: &[u8], flags: u16, records: &[(u16, u16)]) -> Vec<u8> {
@@ -328,7 +251,8 @@ mod tests {
             bytes.put_u16(word);
         }
         // The question without its EDNS record.
-        bytes.put_slice(&question[12..question.len() - 11]);
+        let name_length = question[12..].iter().position(|byte| *byte == 0).unwrap() + 1;
+        bytes.put_slice(&question[12..12 + name_length + 4]);
         for (priority, port) in records {
             bytes.put_u16(0xc00c);
             bytes.put_slice(&[0, 33, 0, 1, 0, 0, 0, 60, 0, 11]);
@@ -341,53 +265,41 @@ mod tests {
         bytes
     }
 
-    #[test]
-    fn a_reply_is_decoded_through_its_pointers() {
-        let question = question(7, "_etcd-client._tcp.example.org").unwrap();
-        let answer = decode(&reply(&question, 0x8180, &[(1, 2379)]), 7).unwrap();
-        let target = "a1._tcp.example.org.".to_owned();
-        assert_eq!(answer.records, [Srv { priority: 1, weight: 0, port: 2379, target }]);
-        assert_eq!(decode(&reply(&question, 0x8180, &[]), 8), None, "another question's");
+    fn resolver(servers: Vec<SocketAddr>, search: &[&str]) -> Resolver {
+        let search = search.iter().map(|domain| (*domain).to_owned()).collect();
+        Resolver { servers, search, timeout: Duration::from_secs(5), attempts: 2 }
     }
 
     #[test]
-    fn a_name_that_goes_in_circles_is_refused() {
-        let mut bytes = vec![0; 12];
-        bytes.extend_from_slice(&[0xc0, 12]);
-        assert_eq!(name_at(&bytes, 12), None);
-        bytes.extend_from_slice(&[1, b'a', 0xc0, 14]);
-        assert_eq!(name_at(&bytes, 14), None);
+    fn ndots_decides_when_the_search_list_is_tried() {
+        let resolver = resolver(Vec::new(), &["x", ".", "y."]);
+        assert_eq!(resolver.candidates("a.b", 1), ["a.b", "a.b.x", "a.b.y"]);
+        assert_eq!(resolver.candidates("a.b", 5), ["a.b.x", "a.b.y", "a.b"]);
+        assert_eq!(resolver.candidates("a.b.", 5), ["a.b"]);
     }
 
-    proptest! {
-        #[test]
-        fn any_bytes_are_decoded_or_refused(
-            flags in any::<u16>(),
-            bytes in prop::collection::vec(any::<u8>(), 0..200),
-        ) {
-            let mut reply = vec![0, 7];
-            reply.put_u16(flags | 0x8000);
-            reply.extend_from_slice(&bytes);
-            decode(&reply, 7);
+    #[tokio::test]
+    async fn invalid_names_are_rejected() {
+        for name in ["a..b".to_owned(), "a".repeat(64), ["abcdefgh"; 30].join(".")] {
+            let error = resolver(Vec::new(), &[]).srv(&name).await.unwrap_err();
+            assert_eq!(error.to_string(), format!("lookup {name}: not a domain name"));
         }
     }
 
-    #[test]
-    fn names_that_cannot_be_asked_for_are_refused() {
-        assert!(question(1, "a..b").is_none());
-        assert!(question(1, &"a".repeat(64)).is_none());
-        assert!(question(1, &["abcdefgh"; 30].join(".")).is_none());
-    }
-
-    #[test]
-    fn resolv_conf_is_read_as_the_system_reads_it() {
-        let text = "# c\nnameserver 10.0.0.1\nnameserver ::1\nsearch a.org b.org\n\
-                    options ndots:5 timeout:1 attempts:9\n";
-        let resolver = Resolver::parse(text);
-        assert_eq!(resolver.servers[1], "[::1]:53".parse().unwrap());
-        assert_eq!(resolver.search, ["a.org", "b.org"]);
-        assert_eq!((resolver.timeout.as_secs(), resolver.attempts), (1, 5));
-        assert_eq!(Resolver::parse("").servers, ["127.0.0.1:53".parse().unwrap()]);
+    #[tokio::test]
+    async fn servers_that_refuse_or_do_not_recurse_are_skipped() {
+        let mut servers = Vec::new();
+        for (flags, records) in [(0x8100, &[][..]), (0x8185, &[]), (0x8180, &[(0, 7)])] {
+            let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+            servers.push(socket.local_addr().unwrap());
+            tokio::spawn(async move {
+                let mut query = [0; 512];
+                while let Ok((_, from)) = socket.recv_from(&mut query).await {
+                    socket.send_to(&reply(&query, flags, records), from).await.unwrap();
+                }
+            });
+        }
+        assert_eq!(resolver(servers, &[]).srv("_a.example.org").await.unwrap()[0].port, 7);
     }
 
     /// A server on one address that answers over UDP and, told that it was cut, over TCP.
@@ -428,12 +340,7 @@ mod tests {
                 }
             }
         };
-        let resolver = Resolver {
-            servers: vec![address],
-            search: Vec::new(),
-            timeout: Duration::from_secs(5),
-            attempts: 2,
-        };
+        let resolver = resolver(vec![address], &[]);
         let found = tokio::select! {
             found = resolver.endpoints("example.org", Some("x")) => found.unwrap(),
             () = serve => unreachable!(),

@@ -89,9 +89,7 @@ impl Code {
             .and_then(|at| Self::ALL.get(at).copied())
             .unwrap_or(Self::Unknown)
     }
-}
 
-impl Code {
     /// The code of a name as Go's gRPC prints it.
     pub(super) fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|code| code.to_string() == name)
@@ -114,32 +112,32 @@ pub enum Cause {
     Resolve { host: String, reason: String },
     #[error("connection refused")]
     Refused,
-    #[error("no connection within {}", seconds(.0))]
+    #[error("could not connect within {}", seconds(.0))]
     ConnectTimedOut(Duration),
     /// Any other failure of the socket, in the system's words.
     #[error("{0}")]
     Socket(String),
     /// It accepts connections, and then says nothing.
-    #[error("accepts the connection and stays silent for {}", seconds(.0))]
+    #[error("accepted the connection but sent nothing for {}", seconds(.0))]
     Silent(Duration),
     /// We dialled in plaintext, and it speaks TLS.
-    #[error("speaks TLS, and was called in plaintext")]
+    #[error("the server requires TLS, but the client used plaintext")]
     SpeaksTls,
     /// We dialled with TLS, and it speaks plaintext.
-    #[error("speaks plaintext, and was called with TLS")]
+    #[error("the server uses plaintext, but the client used TLS")]
     SpeaksPlaintext,
-    #[error("does not speak HTTP/2: it answered {0:?}")]
+    #[error("the server does not support HTTP/2: it sent {0:?}")]
     NotHttp2(String),
-    #[error("its certificate is not for {wanted:?} but for {}", names(.has))]
+    #[error("the server certificate is valid for {}, not {wanted:?}", names(.has))]
     WrongName { wanted: String, has: Vec<String> },
-    #[error("its certificate is signed by an authority that is not trusted here")]
+    #[error("the server certificate is signed by an unknown authority")]
     UnknownAuthority,
-    #[error("its certificate has expired{}", dated(.0))]
+    #[error("the server certificate has expired{}", dated(.0))]
     Expired(Option<String>),
-    #[error("its certificate is not valid yet{}", dated(.0))]
+    #[error("the server certificate is not valid yet{}", dated(.0))]
     NotYetValid(Option<String>),
     /// The server ended the handshake because of our certificate, or for want of one.
-    #[error("refuses this client's certificate: {0}")]
+    #[error("client certificate rejected: {0}")]
     ClientCertificate(String),
     #[error("tls: {0}")]
     Tls(String),
@@ -153,22 +151,22 @@ pub enum Cause {
     #[error("the server ended the call (RST_STREAM, {0})")]
     Reset(String),
     /// The server said that it has not processed the request (GOAWAY, REFUSED_STREAM).
-    #[error("did not take the request: {0}")]
+    #[error("the server did not process the request: {0}")]
     Unprocessed(String),
     /// The connection is up, and nothing comes over it.
-    #[error("no answer, not even to a ping within {}", seconds(.0))]
+    #[error("the server has been unresponsive for {}", seconds(.0))]
     Unanswered(Duration),
     /// It has the request, and the caller's time ended before its answer.
-    #[error("has not answered within {}", seconds(.0))]
+    #[error("no response within {}", seconds(.0))]
     Pending(Duration),
     /// The same, and it says of itself that it knows no leader. Never found by a call: whoever
     /// asks for it afterwards puts it in the other's place.
-    #[error("has not answered within {}: it has no leader", seconds(.0))]
+    #[error("no response within {}: it has no leader", seconds(.0))]
     Leaderless(Duration),
     #[error("{0}")]
     Status(Status),
     /// The peer broke the rules of gRPC.
-    #[error("not a gRPC reply: {0}")]
+    #[error("protocol error: {0}")]
     Protocol(String),
 }
 
@@ -228,7 +226,7 @@ pub enum ConfigError {
     NoEndpoints,
     #[error("{}: {reason}", file.display())]
     File { file: PathBuf, reason: String },
-    #[error("a client certificate needs both: {}", .0)]
+    #[error("a client certificate and its key must be given together: {}", .0)]
     CertificateWithoutKey(&'static str),
     #[error("{}: no {what} in PEM form", file.display())]
     NoPem { file: PathBuf, what: &'static str },
@@ -236,9 +234,9 @@ pub enum ConfigError {
     KeyMismatch { cert: PathBuf, key: PathBuf },
     #[error("{0}")]
     Tls(String),
-    #[error("a token and a user name exclude each other")]
+    #[error("a token and a user name cannot be used together")]
     TokenAndUser,
-    #[error("{0}: not a value that a header can carry")]
+    #[error("the {0} contains characters that are invalid in an HTTP header")]
     Header(&'static str),
 }
 
@@ -417,7 +415,7 @@ fn seconds(time: &Duration) -> String {
 }
 
 fn names(names: &[String]) -> String {
-    if names.is_empty() { "no name at all".to_owned() } else { names.join(", ") }
+    if names.is_empty() { "no names".to_owned() } else { names.join(", ") }
 }
 
 fn dated(date: &Option<String>) -> String {
@@ -431,11 +429,11 @@ pub(super) fn listed(failures: &[Failure]) -> String {
 fn unreachable(failures: &[Failure]) -> String {
     match failures {
         [only] => only.to_string(),
-        _ => format!("no endpoint can be used: {}", listed(failures)),
+        _ => format!("all endpoints failed: {}", listed(failures)),
     }
 }
 
 fn deadline(after: &Duration, failures: &[Failure]) -> String {
-    let head = format!("no answer within {}", seconds(after));
+    let head = format!("timed out after {}", seconds(after));
     if failures.is_empty() { head } else { format!("{head}: {}", listed(failures)) }
 }

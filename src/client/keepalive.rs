@@ -13,16 +13,14 @@ use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
-use bytes::Bytes;
-use prost::Message;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 
-use super::core::{Core, Duplex, Opening, Options, error_of};
+use super::core::{Core, Options};
 use super::error::{Code, Error, Failure, Outcome, listed};
-use super::layers::auth::Token;
-use super::layers::retry::Ended;
-use super::method;
+use super::grpc::duplex::{Duplex, Opening};
+use super::grpc::error::AttemptError;
+use super::login::{MAX_LOGIN_ATTEMPTS, Token};
 use super::rpc::Client;
 use super::rpc_errors;
 use super::transport::conn::Health;
@@ -35,7 +33,7 @@ const FIRST_ANSWER: Duration = Duration::from_secs(10);
 const AGAIN: Duration = Duration::from_millis(500);
 
 /// Answers that wait for a listener; beyond that the oldest matter no more.
-const MOST_QUEUED: usize = 16;
+const MAX_QUEUED: usize = 16;
 
 /// Why a lease is no longer kept.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -102,7 +100,7 @@ impl Client {
 
     fn keep(&self, lease: i64, deadline: Instant, hasty: bool) -> KeepAlive {
         let deadline = deadline.max(Instant::now() + AGAIN);
-        let (answers, receiver) = mpsc::channel(MOST_QUEUED);
+        let (answers, receiver) = mpsc::channel(MAX_QUEUED);
         let (end, ended) = tokio::sync::watch::channel(None);
         let listener = fastrand::u64(..);
         let own = Listener { id: listener, answers, end };
@@ -148,7 +146,7 @@ impl Client {
         }
         let (sender, commands) = mpsc::unbounded_channel();
         let task = Task::new(Arc::downgrade(&self.core), commands);
-        self.core.balance.shared.tasks.spawn(task.run());
+        self.core.balancer.shared.tasks.spawn(task.run());
         *slot = Some(sender.clone());
         sender
     }
@@ -204,9 +202,9 @@ struct Task {
     leases: HashMap<i64, Lease>,
     /// When each lease next wants something.
     times: BTreeSet<(Instant, i64)>,
-    stream: Option<Duplex>,
+    stream: Option<Duplex<LeaseKeepAliveRequest>>,
     /// The stream that is being opened. A command does not disturb it.
-    opening: Option<Opening>,
+    opening: Option<Opening<LeaseKeepAliveRequest>>,
     was_suspect: bool,
     breaks: u32,
     log_in: bool,
@@ -216,8 +214,8 @@ struct Task {
 
 enum Step {
     Command(Option<Command>),
-    Answer(Result<Option<Bytes>, Ended>),
-    Opened(Result<Duplex, Error>),
+    Answer(Result<Option<LeaseKeepAliveResponse>, AttemptError>),
+    Opened(Result<Duplex<LeaseKeepAliveRequest>, Error>),
     Time,
 }
 
@@ -247,7 +245,7 @@ impl Task {
             match self.step().await {
                 Step::Command(None) => return,
                 Step::Command(Some(command)) => self.command(command),
-                Step::Answer(Ok(Some(bytes))) => self.answer(&bytes),
+                Step::Answer(Ok(Some(answer))) => self.answer(answer),
                 Step::Answer(Ok(None)) => self.broke(None),
                 Step::Answer(Err(ended)) => self.broke(Some(ended)),
                 Step::Opened(Ok(stream)) => self.opened(stream),
@@ -263,12 +261,12 @@ impl Task {
             return Step::Command(self.commands.recv().await);
         };
         if let Some(stream) = &mut self.stream {
-            let conn = stream.incoming.conn.clone();
+            let conn = stream.stub.conn.clone();
             return tokio::select! {
                 biased;
                 command = self.commands.recv() => Step::Command(command),
-                answer = stream.incoming.next() => Step::Answer(answer),
-                cause = conn.left(self.was_suspect) => Step::Answer(Err(Ended::Left(cause))),
+                answer = stream.next() => Step::Answer(answer),
+                cause = conn.unresponsive(self.was_suspect) => Step::Answer(Err(AttemptError::Unresponsive(cause))),
                 () = sleep_until(next) => Step::Time,
             };
         }
@@ -289,7 +287,7 @@ impl Task {
     }
 
     /// Opens a stream after the pause that is due; none if the client is gone.
-    fn open(&self) -> Option<Opening> {
+    fn open(&self) -> Option<Opening<LeaseKeepAliveRequest>> {
         let core = self.core.upgrade()?;
         let old = self.log_in.then(|| self.used.clone());
         let pause = match self.breaks {
@@ -301,7 +299,7 @@ impl Task {
         };
         // Without a leader nothing is renewed, and the member would not say so.
         let options = Options { leader: Some(true), wait: Some(false), ..Options::default() };
-        Some(core.open_again(pause, old, options, method::KEEP_ALIVE))
+        Some(core.open_duplex(pause, old, options))
     }
 
     fn command(&mut self, command: Command) {
@@ -371,12 +369,10 @@ impl Task {
             lease.asked.push_back(now);
             lease.due = now + AGAIN;
             self.times.insert((lease.due.min(lease.deadline), id));
-            if let Err(ended) = stream.send(&LeaseKeepAliveRequest { id }) {
-                return self.broke(Some(ended));
-            }
+            stream.send(LeaseKeepAliveRequest { id });
         }
         if doubt && let Some(stream) = &self.stream {
-            stream.incoming.conn.doubt();
+            stream.stub.conn.probe();
         }
     }
 
@@ -387,11 +383,7 @@ impl Task {
         }
     }
 
-    fn answer(&mut self, bytes: &Bytes) {
-        let Ok(answer) = LeaseKeepAliveResponse::decode(bytes.clone()) else {
-            let reason = "its keepalive answer does not decode".to_owned();
-            return self.broke(Some(Ended::Reply { reason, outcome: Outcome::NotApplied }));
-        };
+    fn answer(&mut self, answer: LeaseKeepAliveResponse) {
         (self.breaks, self.logins) = (0, 0);
         let id = answer.id;
         if answer.ttl <= 0 {
@@ -416,9 +408,9 @@ impl Task {
         }
     }
 
-    fn opened(&mut self, stream: Duplex) {
-        self.was_suspect = stream.incoming.conn.health() == Health::Suspect;
-        self.used = stream.token.clone();
+    fn opened(&mut self, stream: Duplex<LeaseKeepAliveRequest>) {
+        self.was_suspect = stream.stub.conn.health() == Health::Suspect;
+        self.used = stream.stub.token.clone();
         self.log_in = false;
         self.stream = Some(stream);
         // What was unanswered or fell due meanwhile goes out now; the rest keeps its rhythm.
@@ -452,23 +444,17 @@ impl Task {
         }
     }
 
-    fn broke(&mut self, ended: Option<Ended>) {
+    fn broke(&mut self, ended: Option<AttemptError>) {
         let Some(stream) = self.stream.take() else { return };
         self.breaks = self.breaks.saturating_add(1);
         match ended {
-            Some(Ended::Status(status)) => {
+            Some(AttemptError::Status(status)) => {
                 let text = rpc_errors::bare(&status.message);
-                let auth = matches!(
-                    text,
-                    rpc_errors::INVALID_TOKEN
-                        | rpc_errors::NO_USER
-                        | rpc_errors::OLD_REVISION
-                        | rpc_errors::OLD_HEADER
-                );
+                let auth = rpc_errors::is_stale_token(text);
                 let can = self.core.upgrade().is_some_and(|core| core.login.can_log_in());
                 if text == rpc_errors::LEARNER {
-                    stream.channel.set_learner(true);
-                } else if auth && can && self.logins < 3 {
+                    stream.stub.channel.set_learner(true);
+                } else if auth && can && self.logins < MAX_LOGIN_ATTEMPTS {
                     self.logins += 1;
                     self.log_in = true;
                 } else if auth
@@ -477,13 +463,13 @@ impl Task {
                         Code::PermissionDenied | Code::Unimplemented | Code::Unauthenticated
                     )
                 {
-                    let ended = Ended::Status(status);
-                    let error = error_of(&stream.channel, ended, Outcome::NotApplied);
+                    let ended = AttemptError::Status(status);
+                    let error = stream.error(ended);
                     self.end_those(&error, |_| true);
                 }
             }
-            Some(Ended::Broken(broken)) => {
-                stream.channel.retire(&stream.incoming.conn, broken.cause);
+            Some(AttemptError::Broken(broken)) => {
+                stream.stub.channel.retire(&stream.stub.conn, broken.cause);
             }
             _ => {}
         }
@@ -511,13 +497,12 @@ mod tests {
         let mut task = Task::new(Weak::new(), mpsc::unbounded_channel().1);
         task.times.insert((start, 7));
         task.leases.insert(7, lease);
-        let answer =
-            Bytes::from(LeaseKeepAliveResponse { id: 7, ttl: 60, header: None }.encode_to_vec());
+        let answer = LeaseKeepAliveResponse { id: 7, ttl: 60, header: None };
         for sent in [start, start + second / 2] {
-            task.answer(&answer);
+            task.answer(answer);
             assert_eq!(task.leases[&7].deadline, sent + 60 * second);
         }
-        task.answer(&answer);
+        task.answer(answer);
         assert_eq!(task.leases[&7].deadline, start + second / 2 + 60 * second, "nothing was asked");
         assert_eq!(task.times.len(), 1);
     }

@@ -42,15 +42,17 @@
 //! - Dropping a future cancels its call; dropping the last handle ends every connection.
 
 pub(crate) mod analysis;
+mod balancer;
 mod concurrency;
 mod config;
 mod core;
 mod discover;
 mod error;
+mod grpc;
 mod keepalive;
 mod keys;
 mod layers;
-mod method;
+mod login;
 mod metrics;
 mod mirror;
 mod pages;
@@ -71,7 +73,7 @@ pub use discover::{DiscoverError, Resolver, Srv, discover};
 pub use error::{Cause, Code, ConfigError, Error, Failure, Outcome, Status};
 pub use keepalive::{Gone, KeepAlive};
 pub use keys::{next_key, prefix_end};
-pub use layers::auth::LoggedIn;
+pub use login::LoggedIn;
 pub use mirror::Syncer;
 pub use pages::Pages;
 pub use rpc::Client;
@@ -80,4 +82,5 @@ pub use stream::Messages;
 pub use transport::blocking::aside;
 pub use transport::dial::Peer;
 pub use transport::endpoint::Endpoint;
+pub use transport::proxy::Proxy;
 pub use watch::{WatchError, Watcher};

@@ -7,12 +7,10 @@
 use bytes::Bytes;
 use tokio::sync::oneshot;
 
-use super::core::decode;
 use super::error::Error;
 use super::keys::next_key;
-use super::method::Call;
+use super::layers::call::TokenChoice;
 use super::rpc::Client;
-use super::transport::frame;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use prost::Message;
@@ -54,20 +52,15 @@ impl Client {
             over: false,
         })
     }
-}
 
-impl Client {
     /// A range, and a handle for the member that answered it. That one has the revision of the answer,
     /// so that whatever it is asked at that revision may be asked as serializable.
     pub async fn range_and_there(
         &self,
         request: &RangeRequest,
     ) -> Result<(RangeResponse, Self), Error> {
-        let method = request.method();
-        self.core.fits(request.encoded_len())?;
-        let message = frame::encode(request);
-        let (bytes, channel) = self.core.unary(&self.options, method, message, None).await?;
-        let reply = decode(bytes, &channel, method)?;
+        let (reply, channel) =
+            self.core.unary(&self.options, request.clone(), TokenChoice::Current).await?;
         let mut there = self.clone();
         there.options.named = Some(channel);
         Ok((reply, there))
@@ -124,7 +117,7 @@ impl Pages {
     fn fetch_ahead(&mut self) {
         let (mut sender, receiver) = oneshot::channel();
         let (client, page) = (self.client.clone(), self.page());
-        self.client.core.balance.shared.tasks.spawn(async move {
+        self.client.core.balancer.shared.tasks.spawn(async move {
             let page = tokio::select! {
                 page = client.range(page) => page,
                 // Nobody wants it any more, and the client is not to live for it.

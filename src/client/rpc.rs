@@ -7,11 +7,13 @@ use tokio::time::Instant;
 
 use super::config::Config;
 use super::core::{Core, Options};
-use super::error::Error;
-use super::layers::auth::{LoggedIn, Token};
-use super::method::Call;
+use super::error::{Error, Outcome};
+use super::grpc::method::UnaryRpc;
+use super::layers::call::TokenChoice;
+use super::login::{LoggedIn, Token};
 use super::rpc_errors;
 use super::transport::dial::Peer;
+use super::transport::proxy::Proxy;
 use crate::pb::etcdserverpb::*;
 use crate::pb::{v3electionpb, v3lockpb};
 
@@ -29,7 +31,16 @@ pub struct Client {
 impl Client {
     /// Checks the configuration; dials nothing.
     pub fn new(config: Config) -> Result<Self, Error> {
-        Ok(Self { core: Core::new(config)?, options: Options::default() })
+        Self::with_proxy(config, Proxy::default())
+    }
+
+    /// Creates a client that connects through an HTTP proxy.
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as [`Client::new`].
+    pub fn with_proxy(config: Config, proxy: Proxy) -> Result<Self, Error> {
+        Ok(Self { core: Core::new(config, proxy)?, options: Options::default() })
     }
 
     /// The same client, with calls that end at `by`.
@@ -80,7 +91,7 @@ impl Client {
 
     /// The endpoints as they are spelled, in the order of the configuration or the last sync.
     pub fn endpoints(&self) -> Vec<String> {
-        self.core.balance.channels().iter().map(|channel| channel.endpoint.text.clone()).collect()
+        self.core.balancer.channels().iter().map(|channel| channel.endpoint.text.clone()).collect()
     }
 
     /// The two ends of the connection to an endpoint, if there is one now: for logs.
@@ -130,13 +141,13 @@ impl Client {
 
     /// Ends every connection and stream now. Calls fail from here on.
     pub fn close(&self) {
-        self.core.balance.shared.tasks.stop();
+        self.core.balancer.shared.tasks.stop();
         // Whoever waits for an endpoint is to look again.
-        self.core.balance.shared.changed.notify_waiters();
+        self.core.balancer.shared.changed.notify_waiters();
     }
 
-    pub(super) async fn call<R: Call>(&self, request: R) -> Result<R::Reply, Error> {
-        self.core.call(&self.options, &request, None).await
+    pub(super) async fn call<R: UnaryRpc>(&self, request: R) -> Result<R::Reply, Error> {
+        Ok(self.core.unary(&self.options, request, TokenChoice::Current).await?.0)
     }
 
     /// Grants a lease. With id 0 the id is chosen here, at random: a grant whose reply was lost
@@ -162,20 +173,22 @@ impl Client {
             result => result,
         }
     }
-}
 
-impl Client {
     /// Revokes a lease. Repeated after a transient failure: that the lease is not there then means
     /// that the first copy came through.
     pub async fn lease_revoke(
         &self,
         request: LeaseRevokeRequest,
     ) -> Result<LeaseRevokeResponse, Error> {
-        match self.core.call_again(&self.options, &request).await {
-            (Err(error), true) if error.is_text(rpc_errors::LEASE_NOT_FOUND) => {
+        match self.call(request).await {
+            // The outcome is unknown only if an earlier attempt may have revoked the lease.
+            Err(error)
+                if error.outcome() == Outcome::Unknown
+                    && error.is_text(rpc_errors::LEASE_NOT_FOUND) =>
+            {
                 Ok(LeaseRevokeResponse::default())
             }
-            (result, _) => result,
+            result => result,
         }
     }
 }

@@ -1,7 +1,4 @@
-//! etcd's error texts: clients tell errors by them, not by the code that came along.
-//!
-//! From section 16.2 of what etcd 3.7's servers answer. `known` are those in clientv3's table;
-//! a server has a few more, which arrive there as plain statuses.
+//! etcd's error messages. Like clientv3, the client classifies errors by message, not by code.
 
 use super::error::{Code, Outcome};
 
@@ -40,6 +37,11 @@ pub(super) const TOO_LARGE_REPLY: &str = "grpc: received message larger than max
 /// The text without etcd's prefix.
 pub(super) fn bare(message: &str) -> &str {
     message.strip_prefix(PREFIX).unwrap_or(message)
+}
+
+/// Returns whether a new token may fix the error with this unprefixed message.
+pub(super) fn is_stale_token(message: &str) -> bool {
+    matches!(message, INVALID_TOKEN | NO_USER | OLD_REVISION | OLD_HEADER)
 }
 
 /// The reason of a refused watch may carry a whole status in text form: what follows `desc = `.

@@ -1,208 +1,161 @@
-//! Streams that only the server speaks on: a snapshot, a long range, an election observed.
-//!
-//! A stream is opened at its first `next`, and opened again elsewhere as long as no message has
-//! come; from the first message on, an error is the caller's, who alone knows what it means.
+//! Server streams: snapshots, streamed ranges and election observers.
 
-use std::marker::PhantomData;
-use std::sync::Arc;
+use std::fmt;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use bytes::Bytes;
+use futures_util::future::BoxFuture;
 use prost::Message;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, timeout_at};
+use tonic::Streaming;
 
-use super::core::{Core, Duplex, Options, decode, error_of, own_time_is_over};
+use super::core::Core;
 use super::error::{Cause, Error, Failure, Outcome};
-use super::layers::retry::{self, Circumstances, Ended, Next};
-use super::method::{self, Method};
+use super::grpc::method::StreamRpc;
+use super::grpc::stub::Stub;
+use super::layers::call::{Call, Request, TokenChoice};
+use super::layers::retry::is_own_deadline;
 use super::rpc::Client;
-use super::transport::conn::Health;
-use super::transport::frame;
 use crate::pb::etcdserverpb::{
     RangeRequest, RangeStreamResponse, SnapshotRequest, SnapshotResponse,
 };
 use crate::pb::v3electionpb::{LeaderRequest, LeaderResponse};
 
-/// The messages of one stream. Dropping it cancels the stream at the server.
-#[derive(Debug)]
+/// A stream of messages from one server.
+///
+/// The first call to [`next`](Self::next) sends the request. Failures are retried like those of a
+/// read until the first message arrives, and are returned after that. Dropping the stream cancels
+/// it on the server.
 pub struct Messages<M> {
-    core: Arc<Core>,
-    options: Options,
-    method: Method,
-    request: Bytes,
-    open: Option<Duplex>,
-    /// The connection was silent already when the stream was opened on it.
-    was_suspect: bool,
-    began: Instant,
-    by: Option<Instant>,
+    call: Arc<Call>,
+    state: State<M>,
     stall: Option<Duration>,
-    attempts: u32,
-    started: bool,
-    over: bool,
-    message: PhantomData<fn() -> M>,
+    /// Keeps the connection open.
+    _core: Arc<Core>,
+}
+
+type FirstMessage<M> = BoxFuture<'static, Result<(Option<M>, Open<M>), Error>>;
+
+enum State<M> {
+    /// The mutex is never locked. It makes `Messages` `Sync`.
+    Opening(Mutex<FirstMessage<M>>),
+    Open(Box<Open<M>>),
+    Finished,
+}
+
+struct Open<M> {
+    stub: Stub,
+    messages: Streaming<M>,
 }
 
 impl Client {
-    /// The database of one member, in pieces; the last is the SHA-256 of all before it. Call it on
-    /// [`Client::at`]: which member it comes from matters.
+    /// Streams a member's database. The last message holds the SHA-256 of all earlier data.
+    ///
+    /// Choose the member with [`Client::at`]. [`Client::save_snapshot`] also verifies the hash.
     pub fn snapshot(&self) -> Messages<SnapshotResponse> {
-        self.messages(method::SNAPSHOT, &SnapshotRequest {})
+        self.messages(SnapshotRequest {})
     }
 
-    /// A range in chunks (etcd 3.7): keys and values as they come; header, `more` and `count` in
-    /// the last. An error half-way voids what came before it.
+    /// Streams a range in chunks. Requires etcd 3.7.
+    ///
+    /// The last chunk holds the header, `more` and `count`. If the stream fails, discard the chunks
+    /// received so far. [`Client::pages`] works with every etcd version.
     pub fn range_stream(&self, request: &RangeRequest) -> Messages<RangeStreamResponse> {
-        // Unlike a unary range it is refused by a learner in any form.
-        let method =
-            Method { path: method::RANGE_STREAM, learner: false, ..method::range(request) };
-        self.messages(method, request)
+        self.messages(request.clone())
     }
 
-    /// Leaders of an election as they come and go, told by the election service of a member.
+    /// Streams the successive leaders of an election from the server's election service.
     pub fn observe(&self, request: &LeaderRequest) -> Messages<LeaderResponse> {
-        self.messages(method::OBSERVE, request)
+        self.messages(request.clone())
     }
 
-    fn messages<M>(&self, method: Method, request: &impl Message) -> Messages<M> {
-        let began = Instant::now();
-        Messages {
-            core: self.core.clone(),
-            by: self.limit(),
-            options: self.options.clone(),
-            method,
-            request: frame::encode(request),
-            open: None,
-            was_suspect: false,
-            began,
-            stall: None,
-            attempts: 0,
-            started: false,
-            over: false,
-            message: PhantomData,
-        }
+    fn messages<R: StreamRpc>(&self, message: R) -> Messages<R::Reply> {
+        let call = self.core.new_call(&self.options, message.method());
+        let attempt = move |stub: Stub| {
+            let response = R::invoke(&stub, message.clone());
+            async move {
+                let mut messages = response.await?.into_inner();
+                Ok((messages.message().await?, Open { stub, messages }))
+            }
+        };
+        let request = Request { call: call.clone(), token: TokenChoice::Current };
+        let core = self.core.clone();
+        let first: FirstMessage<R::Reply> =
+            Box::pin(async move { core.execute(request, attempt).await });
+        let state = State::Opening(Mutex::new(first));
+        Messages { call, state, stall: None, _core: self.core.clone() }
     }
 }
 
 impl<M: Message + Default> Messages<M> {
-    /// Fails with [`Cause::Unanswered`] when no message has come for this long.
+    /// Makes the stream fail with [`Cause::Unanswered`] if two messages are more than `time` apart.
     #[must_use]
     pub fn stall_after(mut self, time: Duration) -> Self {
         self.stall = Some(time);
         self
     }
 
-    /// The endpoint that the stream comes from, once it is open.
+    /// Returns the endpoint that serves the stream, from its first message until its end.
     pub fn endpoint(&self) -> Option<&str> {
-        self.open.as_ref().map(|open| open.channel.endpoint.text.as_str())
+        match &self.state {
+            State::Open(open) => Some(&open.stub.channel.endpoint.text),
+            State::Opening(_) | State::Finished => None,
+        }
     }
 
-    /// The next message; none at the end. After an error there are no more.
+    /// Returns the next message, or `None` at the end of the stream. This method is cancel safe.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the server returns an error, the connection is lost or the deadline passes. Later
+    /// calls return `None`.
     pub async fn next(&mut self) -> Result<Option<M>, Error> {
-        if self.over {
-            return Ok(None);
-        }
         let stall = self.stall.map(|time| Instant::now() + time);
-        let limit = [stall, self.by].into_iter().flatten().min();
-        let result = tokio::select! {
-            biased;
-            result = self.advance() => Some(result),
-            () = async {
-                match limit {
-                    Some(limit) => sleep_until(limit).await,
-                    None => std::future::pending().await,
-                }
-            } => None,
+        let result = match [stall, self.call.deadline].into_iter().flatten().min() {
+            Some(limit) => timeout_at(limit, self.receive()).await,
+            None => Ok(self.receive().await),
         };
-        let result = result.unwrap_or_else(|| Err(self.late()));
+        let result = result.unwrap_or_else(|_| Err(self.timed_out()));
         if !matches!(result, Ok(Some(_))) {
-            self.over = true;
-            self.open = None;
+            self.state = State::Finished;
         }
         result
     }
 
-    fn late(&self) -> Error {
-        let endpoint = self.endpoint().unwrap_or_default().to_owned();
-        let mut failures = self.core.channel_failures(&self.options);
-        let mute = |failure: &Failure| failure.endpoint == endpoint;
-        if self.open.is_some() && !failures.iter().any(mute) {
-            let cause = Cause::Pending(self.began.elapsed());
-            failures.push(Failure { endpoint: endpoint.clone(), cause });
-        }
-        match self.stall {
-            Some(stall) if self.started && self.by.is_none_or(|by| by > Instant::now()) => {
-                let failure = Failure { endpoint, cause: Cause::Unanswered(stall) };
-                Error::Lost { failure, outcome: Outcome::NotApplied }
+    async fn receive(&mut self) -> Result<Option<M>, Error> {
+        match &mut self.state {
+            State::Finished => Ok(None),
+            State::Opening(first) => {
+                let (message, open) =
+                    first.get_mut().unwrap_or_else(PoisonError::into_inner).await?;
+                self.state = State::Open(Box::new(open));
+                Ok(message)
             }
-            _ => Error::Deadline {
-                after: self.began.elapsed(),
-                failures,
-                outcome: Outcome::NotApplied,
-            },
+            State::Open(open) => open.messages.message().await.map_err(|status| {
+                let error = open.stub.error(&status);
+                if is_own_deadline(self.call.deadline, &error) {
+                    return self.call.timed_out();
+                }
+                error.into_error(&open.stub.channel.endpoint.text, Outcome::NotApplied)
+            }),
         }
     }
 
-    async fn advance(&mut self) -> Result<Option<M>, Error> {
-        loop {
-            if self.open.is_none() {
-                let options = Options { by: self.by, within: None, ..self.options.clone() };
-                let request = self.request.clone();
-                let open = self.core.open(&options, self.method, request, true).await?;
-                self.was_suspect = open.incoming.conn.health() == Health::Suspect;
-                self.open = Some(open);
+    fn timed_out(&self) -> Error {
+        let in_time = self.call.deadline.is_none_or(|deadline| deadline > Instant::now());
+        match (self.stall, self.endpoint()) {
+            (Some(stall), Some(endpoint)) if in_time => {
+                let failure =
+                    Failure { endpoint: endpoint.to_owned(), cause: Cause::Unanswered(stall) };
+                Error::Lost { failure, outcome: Outcome::NotApplied }
             }
-            let Some(open) = &mut self.open else { continue };
-            let conn = open.incoming.conn.clone();
-            let (patience, was_suspect) = (conn.patience(), self.was_suspect);
-            let message = tokio::select! {
-                biased;
-                message = open.incoming.next() => message,
-                cause = async {
-                    // Only before the first message: later silence may be the server's business.
-                    if self.started {
-                        std::future::pending::<()>().await;
-                    }
-                    sleep(patience).await;
-                    conn.doubt();
-                    conn.left(was_suspect).await
-                } => Err(Ended::Left(cause)),
-            };
-            let ended = match message {
-                Ok(Some(bytes)) => {
-                    self.started = true;
-                    return decode(bytes, &open.channel, self.method).map(Some);
-                }
-                Ok(None) => return Ok(None),
-                Err(ended) if own_time_is_over(self.by, &ended) => return Err(self.late()),
-                Err(ended) => ended,
-            };
-            let channel = open.channel.clone();
-            let token = open.token.clone();
-            let at = Circumstances {
-                can_log_in: self.core.login.can_log_in(),
-                asked_for_leader: self.core.asks_for_leader(&self.options, self.method),
-                endpoints: match self.options.named {
-                    Some(_) => 1,
-                    None => self.core.balance.channels().len(),
-                },
-            };
-            let next = retry::next(self.method, &ended, at);
-            self.attempts += 1;
-            let spent = self.attempts >= self.core.config.max_attempts;
-            if self.started || spent || matches!(next, Next::Return(_)) {
-                return Err(error_of(&channel, ended, Outcome::NotApplied));
-            }
-            match next {
-                Next::LogIn => {
-                    self.core.login.renew(&self.core, &token, self.by).await?;
-                }
-                Next::Learner => channel.set_learner(true),
-                _ => {}
-            }
-            self.open = None;
-            if let Some(pause) = self.core.pause(self.attempts, at.endpoints) {
-                sleep(pause).await;
-            }
+            _ => self.call.timed_out(),
         }
+    }
+}
+
+impl<M> fmt::Debug for Messages<M> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Messages").field("method", &self.call.method.path).finish_non_exhaustive()
     }
 }

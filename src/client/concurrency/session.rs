@@ -12,6 +12,7 @@ use tokio::time::{Instant, sleep};
 use crate::client::error::{Code, Error, Outcome};
 use crate::client::keepalive::{Gone, KeepAlive};
 use crate::client::keys::{key_of, range_of_prefix};
+use crate::client::layers::retry::backoff;
 use crate::client::rpc::Client;
 use crate::client::watch::WatchError;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
@@ -141,7 +142,7 @@ impl Session {
             if !again || attempts >= core.config.max_attempts {
                 return Err(error.into());
             }
-            if let Some(pause) = core.pause(attempts, core.balance.channels().len()) {
+            if let Some(pause) = backoff(&core.config, attempts, core.balancer.channels().len()) {
                 sleep(pause).await;
             }
         };

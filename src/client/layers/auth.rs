@@ -1,126 +1,54 @@
-//! The token: got at the first call, renewed by one caller for all when it no longer counts.
+//! The layer that attaches the auth token to each attempt.
 
-use std::sync::Mutex;
-use std::time::Duration;
+use std::task::{Context, Poll};
 
-use http::HeaderValue;
+use futures_util::future::BoxFuture;
 use tokio::time::Instant;
+use tower::{Service, ServiceExt};
 
-use crate::client::config::Identity;
-use crate::client::core::{Core, Options};
-use crate::client::error::{ConfigError, Error};
-use crate::client::rpc_errors;
-use crate::pb::etcdserverpb::AuthenticateRequest;
+use super::call::{Authenticated, LayerError, Request, TokenChoice};
+use crate::client::error::Error;
+use crate::client::login::Token;
 
-/// A token, and which one it is.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Token {
-    pub(crate) value: Option<HeaderValue>,
-    /// Counts log-ins; 0 before the first.
-    pub(crate) generation: u64,
+/// Supplies tokens, logging in when necessary.
+pub(crate) trait TokenSource: Clone + Send + Sync + 'static {
+    /// Returns a token that is newer than `rejected`, or the current token if there is none.
+    fn token(
+        &self,
+        rejected: Option<Token>,
+        deadline: Option<Instant>,
+    ) -> impl Future<Output = Result<Token, Error>> + Send;
 }
 
-impl Token {
-    /// Whether it says itself until when it counts: three parts, two dots between them.
-    pub(crate) fn is_jwt(&self) -> bool {
-        let value = self.value.as_ref().map(HeaderValue::as_bytes).unwrap_or_default();
-        value.starts_with(b"ey") && value.iter().filter(|byte| **byte == b'.').count() == 2
+/// Resolves a request's [`TokenChoice`]. If the login fails, the request is not sent.
+#[derive(Debug, Clone)]
+pub(crate) struct Auth<S, T> {
+    pub(crate) inner: S,
+    pub(crate) tokens: T,
+}
+
+impl<S, T: TokenSource> Service<Request> for Auth<S, T>
+where
+    S: Service<Authenticated, Error = LayerError, Future: Send> + Clone + Send + 'static,
+{
+    type Response = S::Response;
+    type Error = LayerError;
+    type Future = BoxFuture<'static, Result<S::Response, LayerError>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), LayerError>> {
+        Poll::Ready(Ok(()))
     }
-}
 
-/// Whether the server took name and password.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum LoggedIn {
-    /// A token is held.
-    Yes,
-    /// The server has authentication turned off, and lets everyone in.
-    NotEnabled,
-    /// There is no name or password to log in with.
-    NoCredentials,
-}
-
-#[derive(Debug)]
-pub(crate) struct Login {
-    credentials: Option<(String, String)>,
-    token: Mutex<Token>,
-    /// Held while one caller logs in; the others wait for it and use its token.
-    gate: tokio::sync::Mutex<()>,
-    timeout: Option<Duration>,
-}
-
-impl Login {
-    pub(crate) fn new(identity: &Identity, timeout: Option<Duration>) -> Result<Self, ConfigError> {
-        let (credentials, value) = match identity {
-            Identity::Password { user, password } if !user.is_empty() && !password.is_empty() => {
-                (Some((user.clone(), password.clone())), None)
-            }
-            Identity::Token(token) if !token.is_empty() => (None, Some(header(token)?)),
-            _ => (None, None),
-        };
-        Ok(Self {
-            credentials,
-            token: Mutex::new(Token { value, generation: 0 }),
-            gate: tokio::sync::Mutex::new(()),
-            timeout,
+    fn call(&mut self, Request { call, token }: Request) -> Self::Future {
+        let Self { inner, tokens } = self.clone();
+        Box::pin(async move {
+            let token = match token {
+                TokenChoice::Current => tokens.token(None, call.deadline).await,
+                TokenChoice::NewerThan(old) => tokens.token(Some(old), call.deadline).await,
+                TokenChoice::Fixed(token) => Ok(token),
+            };
+            let token = token.map_err(LayerError::Aborted)?;
+            inner.oneshot(Authenticated { call, token }).await
         })
     }
-
-    pub(crate) fn can_log_in(&self) -> bool {
-        self.credentials.is_some()
-    }
-
-    fn held(&self) -> Token {
-        self.token.lock().expect("no panic while it is held").clone()
-    }
-
-    /// The token to send; logs in if that was never done.
-    pub(crate) async fn token(&self, core: &Core, by: Option<Instant>) -> Result<Token, Error> {
-        let held = self.held();
-        if self.credentials.is_some() && held.generation == 0 {
-            self.renew(core, &held, by).await?;
-            return Ok(self.held());
-        }
-        Ok(held)
-    }
-
-    /// Logs in, unless another caller has done so since `used` was handed out. The old token stays
-    /// in use meanwhile, so that calls under way are not sent without one.
-    pub(crate) async fn renew(
-        &self,
-        core: &Core,
-        used: &Token,
-        by: Option<Instant>,
-    ) -> Result<LoggedIn, Error> {
-        let Some((user, password)) = &self.credentials else {
-            return Ok(LoggedIn::NoCredentials);
-        };
-        let _gate = self.gate.lock().await;
-        let held = self.held();
-        if held.generation > used.generation {
-            return Ok(state(&held));
-        }
-        let request = AuthenticateRequest { name: user.clone(), password: password.clone() };
-        let own = self.timeout.map(|timeout| Instant::now() + timeout);
-        let by = [own, by].into_iter().flatten().min();
-        let options = Options { by, leader: Some(false), ..Options::default() };
-        let value = match Box::pin(core.call(&options, &request, Some(&held))).await {
-            Ok(reply) => Some(header(&reply.token)?),
-            Err(error) if error.is_text(rpc_errors::AUTH_NOT_ENABLED) => None,
-            Err(error) => return Err(Error::Login(Box::new(error))),
-        };
-        let token = Token { value, generation: held.generation + 1 };
-        let state = state(&token);
-        *self.token.lock().expect("no panic while it is held") = token;
-        Ok(state)
-    }
-}
-
-fn state(token: &Token) -> LoggedIn {
-    if token.value.is_some() { LoggedIn::Yes } else { LoggedIn::NotEnabled }
-}
-
-fn header(token: &str) -> Result<HeaderValue, ConfigError> {
-    let mut value = HeaderValue::from_str(token).map_err(|_| ConfigError::Header("token"))?;
-    value.set_sensitive(true);
-    Ok(value)
 }

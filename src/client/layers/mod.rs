@@ -1,5 +1,22 @@
-//! The layers that every call passes through.
+//! The tower layers that every call passes through, outermost first.
+//!
+//! | layer | job |
+//! |---|---|
+//! | [`deadline`] | Ends the call on time, and reports whether a write was in flight. |
+//! | [`retry`] | Repeats failed attempts when [`retry_policy`] says that this is safe. |
+//! | [`auth`] | Attaches the token, and renews it after a server rejects it. |
+//! | [`round_robin`] | Chooses the endpoint, and marks the endpoints that fail. |
+//! | [`invoke`] | Runs the generated client once. |
+//!
+//! The layers sit above the generated clients because a status arrives in the trailers, and an
+//! encoded request body cannot be replayed.
 
 pub(crate) mod auth;
-pub(crate) mod balance;
+pub(crate) mod call;
+pub(crate) mod deadline;
+pub(crate) mod invoke;
 pub(crate) mod retry;
+mod retry_policy;
+pub(crate) mod round_robin;
+#[cfg(test)]
+mod tests;

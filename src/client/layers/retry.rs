@@ -1,232 +1,181 @@
-//! What to do after an attempt: a pure decision, so that every row of it can be tested.
-//!
-//! ```text
-//!  attempt ended with          repeatable          not repeatable
-//!  ------------------          ----------          --------------
-//!  never left, unprocessed     again               again
-//!  token no longer good        log in, again       log in, again
-//!  refused by a learner        again elsewhere     again elsewhere
-//!  "no leader", leader asked   again elsewhere     again elsewhere
-//!  "too many requests"         once at each other  once at each other
-//!  "raft proposal dropped"     again               again
-//!  Unavailable                 again elsewhere     return: outcome unknown
-//!  Canceled, DeadlineExceeded  again elsewhere     return: outcome unknown
-//!  connection lost, silent     again elsewhere     return: outcome unknown
-//!  anything else               return              return, outcome by the text
-//! ```
-//! What a copy left behind is another question, `fate`: nothing if it only reads.
-//!
-//! Three cells differ from clientv3 on purpose: it sends a write again after a server's Canceled or
-//! DeadlineExceeded, and after two texts that its gRPC no longer makes. Both can apply it twice. And it
-//! returns "too many requests", which one member says that was frozen and lags, where the others would take it.
+//! The layer that repeats failed attempts. [`retry_policy`] decides which ones.
 
-use crate::client::error::{Code, Outcome, Status};
-use crate::client::method::Method;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use futures_util::future::BoxFuture;
+use tokio::time::{Instant, sleep, sleep_until};
+use tower::{Service, ServiceExt};
+
+use super::call::{Call, FailedAttempt, LayerError, Request, TokenChoice};
+use super::retry_policy::{self, CallFacts, Decision};
+use crate::client::config::{Config, Retried};
+use crate::client::error::{Cause, Code, Error, Outcome, Status};
+use crate::client::grpc::error::AttemptError;
+use crate::client::grpc::method::Shape;
+use crate::client::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Broken;
 
-/// How one attempt ended, if not well.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Ended {
-    Status(Status),
-    Broken(Broken),
-    /// It was left because nothing came.
-    Left(crate::client::error::Cause),
-    /// The reply could not be taken in; what a write left behind is known from how far it came.
-    Reply {
-        reason: String,
-        outcome: Outcome,
-    },
-}
+/// A write is not retried this close to its deadline, where the retry would probably turn a
+/// known outcome into an unknown one. Short deadlines use a tenth of their length instead.
+const WRITE_MARGIN: Duration = Duration::from_millis(100);
 
-/// What comes next.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Next {
-    /// Sent again: it never counted at a server.
-    Free,
-    /// Sent again elsewhere, after a pause if the round is full.
-    Again,
-    /// A new token first.
-    LogIn,
-    /// The endpoint is a learner: again at another.
-    Learner,
-    /// The endpoint takes no writes for now: again at one that this call has not asked yet, if there is one.
-    Other,
-    Return(Outcome),
-}
-
-/// What the decision depends on besides the method and the end of the attempt.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Circumstances {
-    /// Name and password are at hand.
+/// Retries within the limits of a [`Config`].
+#[derive(Debug, Clone)]
+pub(crate) struct Retry<S> {
+    pub(crate) inner: S,
+    pub(crate) config: Arc<Config>,
+    /// Whether a rejected token can be replaced.
     pub(crate) can_log_in: bool,
-    /// The request carried `hasleader`.
-    pub(crate) asked_for_leader: bool,
-    pub(crate) endpoints: usize,
 }
 
-pub(crate) fn next(method: Method, ended: &Ended, at: Circumstances) -> Next {
-    match ended {
-        Ended::Broken(broken) if broken.unprocessed => Next::Free,
-        Ended::Broken(_) | Ended::Left(_) if method.repeatable => Next::Again,
-        Ended::Broken(_) | Ended::Left(_) | Ended::Reply { .. } => {
-            Next::Return(fate(method, ended, at.asked_for_leader))
+impl<S> Service<Request> for Retry<S>
+where
+    S: Service<Request, Error = LayerError, Future: Send> + Clone + Send + 'static,
+{
+    type Response = S::Response;
+    type Error = Error;
+    type Future = BoxFuture<'static, Result<S::Response, Error>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Error>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, mut request: Request) -> Self::Future {
+        let Self { inner, config, can_log_in } = self.clone();
+        let call = request.call.clone();
+        let facts = CallFacts {
+            can_log_in: can_log_in && !matches!(request.token, TokenChoice::Fixed(_)),
+            asked_for_leader: call.require_leader,
+            endpoints: call.route.len(),
+        };
+        Box::pin(async move {
+            let mut counts = Counts::default();
+            loop {
+                let failed = match inner.clone().oneshot(request.clone()).await {
+                    Ok(response) => return Ok(response),
+                    Err(LayerError::Attempt(failed)) => *failed,
+                    Err(LayerError::Unreachable(causes)) => return Err(call.unreachable(causes)),
+                    Err(LayerError::Aborted(error)) => return Err(call.aborted(error)),
+                };
+                if is_own_deadline(call.deadline, &failed.error) {
+                    return Err(call.timed_out());
+                }
+                let outcome =
+                    retry_policy::outcome(call.method, &failed.error, call.require_leader);
+                call.end_attempt(&failed, outcome);
+                let decision = retry_policy::decide(call.method, &failed.error, facts);
+                if matches!(decision, Decision::Retry | Decision::LogIn) {
+                    counts.report(&config, &call, &failed);
+                }
+                if !counts.admit(decision, &failed.endpoint, &config, facts.endpoints) {
+                    return Err(failed.error.into_error(&failed.endpoint, call.outcome(outcome)));
+                }
+                if decision == Decision::LogIn {
+                    request.token = TokenChoice::NewerThan(failed.token);
+                } else if let Some(delay) = counts.delay(&failed.error, &config, facts.endpoints) {
+                    wait(&call, delay).await?;
+                }
+            }
+        })
+    }
+}
+
+/// How much of each retry limit a call has used.
+#[derive(Debug, Default)]
+struct Counts {
+    attempts: u32,
+    logins: u32,
+    no_leader: u32,
+    reported: u32,
+    /// The endpoints that answered "too many requests".
+    overloaded: Vec<String>,
+}
+
+impl Counts {
+    /// Counts a failed attempt, and returns whether another may follow.
+    fn admit(&mut self, decision: Decision, endpoint: &str, config: &Config, total: usize) -> bool {
+        match decision {
+            Decision::Return(_) => return false,
+            Decision::LogIn => {
+                self.logins += 1;
+                return self.logins <= MAX_LOGIN_ATTEMPTS;
+            }
+            Decision::Overloaded => {
+                let seen = self.overloaded.iter().any(|other| other == endpoint);
+                self.overloaded.push(endpoint.to_owned());
+                if seen || self.overloaded.len() >= total {
+                    return false;
+                }
+            }
+            Decision::Resend | Decision::Retry | Decision::Learner => {}
         }
-        Ended::Status(status) => {
-            answered(method, status, at, fate(method, ended, at.asked_for_leader))
+        self.attempts += 1;
+        self.attempts < config.max_attempts
+    }
+
+    fn delay(&mut self, error: &AttemptError, config: &Config, total: usize) -> Option<Duration> {
+        let delay = backoff(config, self.attempts, total);
+        if error.server_message() != Some(rpc_errors::NO_LEADER) {
+            return delay;
+        }
+        // An election takes a second or more, so this delay grows, up to half a second.
+        let grown =
+            config.backoff.as_secs_f64() * 1.5f64.powi(self.no_leader.min(40).cast_signed());
+        self.no_leader += 1;
+        delay.max(Some(Duration::from_secs_f64(grown.min(0.5) * (0.75 + 0.25 * fastrand::f64()))))
+    }
+
+    /// Runs [`Config::retried`]. Like clientv3, it skips attempts that reached no HTTP/2 server.
+    fn report(&mut self, config: &Config, call: &Call, failed: &FailedAttempt) {
+        let Some(callback) = &config.retried else { return };
+        let reached_server = matches!(
+            failed.error.cause(),
+            Cause::Lost(_) | Cause::Reset(_) | Cause::Unprocessed(_) | Cause::Status(_)
+        );
+        if reached_server && call.method.shape == Shape::Unary {
+            let error = failed.error.clone().into_error(&failed.endpoint, Outcome::NotApplied);
+            let (path, number) = (call.method.path, self.reported);
+            (callback.0)(&Retried { path, number, peer: failed.peer, error: &error });
+            self.reported += 1;
         }
     }
 }
 
-/// What a copy that ended so left behind.
-pub(crate) fn fate(method: Method, ended: &Ended, asked_for_leader: bool) -> Outcome {
-    match ended {
-        _ if !method.writes => Outcome::NotApplied,
-        Ended::Broken(broken) if broken.unprocessed => Outcome::NotApplied,
-        Ended::Broken(_) | Ended::Left(_) => Outcome::Unknown,
-        Ended::Reply { outcome, .. } => *outcome,
-        Ended::Status(status) => {
-            rpc_errors::write_outcome(status.code, &status.message, asked_for_leader)
-        }
+/// Sleeps before a retry. Fails at the deadline if too little time remains to retry a write.
+async fn wait(call: &Call, delay: Duration) -> Result<(), Error> {
+    sleep(delay).await;
+    if let Some(deadline) = call.deadline
+        && call.method.writes
+        && deadline - Instant::now() < WRITE_MARGIN.min((deadline - call.started) / 10)
+    {
+        sleep_until(deadline).await;
+        return Err(call.timed_out());
     }
+    Ok(())
 }
 
-fn answered(method: Method, status: &Status, at: Circumstances, outcome: Outcome) -> Next {
-    let text = match rpc_errors::bare(&status.message) {
-        text @ (rpc_errors::DROPPED | rpc_errors::OLD_HEADER) => text,
-        text if rpc_errors::known(&status.message).is_some() => text,
-        _ => "",
-    };
-    match text {
-        rpc_errors::INVALID_TOKEN | rpc_errors::NO_USER if at.can_log_in => return Next::LogIn,
-        // With a certificate for identity there is no token, and the request is just repeated.
-        rpc_errors::OLD_REVISION | rpc_errors::OLD_HEADER => {
-            return if at.can_log_in { Next::LogIn } else { Next::Again };
-        }
-        rpc_errors::LEARNER if at.endpoints > 1 => return Next::Learner,
-        rpc_errors::NO_LEADER if at.asked_for_leader => return Next::Again,
-        rpc_errors::DROPPED => return Next::Again,
-        rpc_errors::TOO_MANY => return Next::Other,
-        _ => {}
-    }
-    if !method.repeatable {
-        return Next::Return(outcome);
-    }
-    let transient = match rpc_errors::known(&status.message) {
-        Some(known) => known.code == Code::Unavailable && known.text != "unhealthy cluster",
-        None => match status.code {
-            Code::Unavailable | Code::Canceled | Code::DeadlineExceeded => true,
-            // What servers before 3.5 call a timeout, and what a deposed leader says.
-            Code::Unknown => matches!(
-                rpc_errors::bare(&status.message),
-                "context deadline exceeded" | "not a primary lessor" | "context canceled"
-            ),
+/// Returns the delay after `failures` attempts. Like clientv3, it waits once per quorum of endpoints.
+pub(crate) fn backoff(config: &Config, failures: u32, endpoints: usize) -> Option<Duration> {
+    let quorum = u32::try_from(endpoints / 2 + 1).unwrap_or(u32::MAX);
+    failures.is_multiple_of(quorum).then(|| {
+        let jitter = config.jitter * (2.0 * fastrand::f64() - 1.0);
+        config.backoff.mul_f64((1.0 + jitter).max(0.0))
+    })
+}
+
+/// Returns whether the server ended the attempt only because the call's own deadline passed.
+pub(crate) fn is_own_deadline(deadline: Option<Instant>, error: &AttemptError) -> bool {
+    let near = deadline.is_some_and(|at| at <= Instant::now() + Duration::from_millis(5));
+    near && match error {
+        AttemptError::Status(Status { code, message }) => match code {
+            Code::DeadlineExceeded | Code::Canceled => true,
+            Code::Unknown => rpc_errors::bare(message).starts_with("context "),
             _ => false,
         },
-    };
-    if transient { Next::Again } else { Next::Return(outcome) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::client::error::Cause;
-
-    const WRITE: Method =
-        Method { path: "", repeatable: false, writes: true, learner: false, leader: true };
-    const READ: Method = Method { repeatable: true, writes: false, ..WRITE };
-    const AT: Circumstances =
-        Circumstances { can_log_in: true, asked_for_leader: true, endpoints: 3 };
-
-    fn status(code: Code, text: &str) -> Ended {
-        Ended::Status(Status::new(code, text))
-    }
-
-    #[test]
-    fn every_row_of_the_table() {
-        use Next::{Again, Free, Learner, LogIn, Other, Return};
-        use Outcome::{NotApplied, Unknown};
-        let broken =
-            |unprocessed| Ended::Broken(Broken { cause: Cause::Lost("x".to_owned()), unprocessed });
-        let left = Ended::Left(Cause::Lost("x".to_owned()));
-        for (ended, read, write) in [
-            (broken(true), Free, Free),
-            (broken(false), Again, Return(Unknown)),
-            (left, Again, Return(Unknown)),
-            (status(Code::Unauthenticated, "etcdserver: invalid auth token"), LogIn, LogIn),
-            (status(Code::InvalidArgument, "etcdserver: user name is empty"), LogIn, LogIn),
-            (
-                status(Code::InvalidArgument, "etcdserver: revision of auth store is old"),
-                LogIn,
-                LogIn,
-            ),
-            (status(Code::Unknown, "auth: revision in header is old"), LogIn, LogIn),
-            (
-                status(Code::FailedPrecondition, "etcdserver: rpc not supported for learner"),
-                Learner,
-                Learner,
-            ),
-            (status(Code::Unavailable, "etcdserver: no leader"), Again, Again),
-            (status(Code::Unknown, "raft proposal dropped"), Again, Again),
-            (status(Code::ResourceExhausted, "etcdserver: too many requests"), Other, Other),
-            (status(Code::Unavailable, "etcdserver: request timed out"), Again, Return(Unknown)),
-            (status(Code::Unavailable, "there is no address available"), Again, Return(Unknown)),
-            (status(Code::DeadlineExceeded, "context deadline exceeded"), Again, Return(Unknown)),
-            (status(Code::Canceled, "context canceled"), Again, Return(Unknown)),
-            (status(Code::Unknown, "context deadline exceeded"), Again, Return(Unknown)),
-            (status(Code::Internal, "x"), Return(NotApplied), Return(Unknown)),
-            (
-                status(Code::ResourceExhausted, "etcdserver: mvcc: database space exceeded"),
-                Return(NotApplied),
-                Return(Unknown),
-            ),
-            (
-                status(Code::Unavailable, "etcdserver: unhealthy cluster"),
-                Return(NotApplied),
-                Return(NotApplied),
-            ),
-            // A known text counts whatever its code was.
-            (
-                status(Code::Unavailable, "etcdserver: permission denied"),
-                Return(NotApplied),
-                Return(NotApplied),
-            ),
-        ] {
-            assert_eq!(next(READ, &ended, AT), read, "read, {ended:?}");
-            assert_eq!(next(WRITE, &ended, AT), write, "write, {ended:?}");
-        }
-    }
-
-    #[test]
-    fn a_write_that_may_be_repeated_has_a_fate_all_the_same() {
-        let revoke = Method { repeatable: true, ..WRITE };
-        let timed_out = status(Code::Unavailable, "etcdserver: request timed out");
-        let dropped = status(Code::Unknown, "raft proposal dropped");
-        let full = status(Code::ResourceExhausted, "etcdserver: mvcc: database space exceeded");
-        for (ended, what, left) in [
-            (timed_out, Next::Again, Outcome::Unknown),
-            (dropped, Next::Again, Outcome::NotApplied),
-            (full, Next::Return(Outcome::Unknown), Outcome::Unknown),
-        ] {
-            assert_eq!(next(revoke, &ended, AT), what, "{ended:?}");
-            assert_eq!(fate(revoke, &ended, true), left, "{ended:?}");
-            assert_eq!(fate(READ, &ended, true), Outcome::NotApplied);
-        }
-    }
-
-    #[test]
-    fn without_credentials_a_bad_token_is_final() {
-        let at = Circumstances { can_log_in: false, ..AT };
-        let bad = status(Code::Unauthenticated, "etcdserver: invalid auth token");
-        assert_eq!(next(READ, &bad, at), Next::Return(Outcome::NotApplied));
-        assert_eq!(next(WRITE, &bad, at), Next::Return(Outcome::NotApplied));
-    }
-
-    #[test]
-    fn a_write_without_a_leader_is_not_sent_again_unless_a_leader_was_asked_for() {
-        let at = Circumstances { asked_for_leader: false, ..AT };
-        let none = status(Code::Unavailable, "etcdserver: no leader");
-        assert_eq!(next(WRITE, &none, at), Next::Return(Outcome::Unknown));
-        assert_eq!(next(READ, &none, at), Next::Again);
+        AttemptError::Broken(Broken { cause: Cause::Reset(reason), .. }) => reason == "CANCEL",
+        _ => false,
     }
 }

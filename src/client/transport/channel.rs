@@ -1,4 +1,4 @@
-//! One endpoint and its connection, made when it is first wanted and made again when it is lost.
+//! The connection state of one endpoint. It connects on first use, and again after a failure.
 //!
 //! ```text
 //!  New ──▶ Connecting ──▶ Ready ──lost──▶ Failed ──▶ Connecting ...
@@ -17,6 +17,7 @@ use tokio::time::Instant;
 use super::conn::{self, Conn, Health, Times};
 use super::dial::{Peer, answers_to_tls, dial};
 use super::endpoint::Endpoint;
+use super::proxy::Proxy;
 use super::tls::{HUNG_UP, HUNG_UP_ON_IT, Trust};
 use crate::client::error::{Cause, Failure};
 use crate::client::tasks::Tasks;
@@ -26,10 +27,13 @@ const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 
 /// How long it may take to find out whether a peer that hung up speaks TLS.
-const PROBE: Duration = Duration::from_secs(1);
+const TLS_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// After this long, a first connection continues in the background and calls stop waiting for its turn.
+const SLOW_CONNECT: Duration = Duration::from_secs(2);
 
 /// A learner is asked this often whether it has been promoted.
-const ASK_LEARNER: Duration = Duration::from_secs(3);
+const LEARNER_CHECK_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(Debug)]
 pub(crate) struct Channel {
@@ -46,6 +50,7 @@ pub(crate) struct Channel {
 #[derive(Debug)]
 pub(crate) struct Dialing {
     pub(crate) trust: Trust,
+    pub(crate) proxy: Proxy,
     pub(crate) times: Times,
     /// Rung whenever a channel changes its state.
     pub(crate) changed: Notify,
@@ -114,9 +119,11 @@ impl Channel {
     pub(crate) fn view(&self) -> View {
         match &*self.state() {
             State::New => View::New,
-            State::Connecting { first, .. } => View::Connecting { first: *first },
+            State::Connecting { first, since, .. } => {
+                View::Connecting { first: *first && since.elapsed() < SLOW_CONNECT }
+            }
             State::Ready(conn) if conn.is_usable() => View::Ready(conn.clone()),
-            State::Ready(conn) if conn.health() == Health::Suspect && conn.has_spoken() => {
+            State::Ready(conn) if conn.health() == Health::Suspect && conn.is_established() => {
                 View::Suspect(conn.clone())
             }
             // Silent since it was opened, or just dead: its end is noted in a moment.
@@ -131,7 +138,7 @@ impl Channel {
             State::Failed { cause, .. } => cause.clone(),
             State::Connecting { last: Some(cause), .. } => cause.clone(),
             State::Connecting { since, .. } => Cause::ConnectTimedOut(since.elapsed()),
-            State::Ready(conn) if !conn.is_usable() || !conn.has_spoken() => conn.cause(),
+            State::Ready(conn) if !conn.is_usable() || !conn.is_established() => conn.cause(),
             State::New | State::Ready(_) => return None,
         };
         Some(Failure { endpoint: self.endpoint.text.clone(), cause })
@@ -140,7 +147,15 @@ impl Channel {
     /// The two ends of its connection, if it has one over which the peer has spoken.
     pub(crate) fn peer(&self) -> Option<Peer> {
         match &*self.state() {
-            State::Ready(conn) if conn.has_spoken() => conn.peer,
+            State::Ready(conn) if conn.is_established() => conn.peer,
+            _ => None,
+        }
+    }
+
+    /// Returns the certificate that the server presented on the current connection, in DER.
+    pub(crate) fn server_certificate(&self) -> Option<Vec<u8>> {
+        match &*self.state() {
+            State::Ready(conn) => conn.certificate.clone(),
             _ => None,
         }
     }
@@ -159,9 +174,9 @@ impl Channel {
     }
 
     /// Whether it is time to ask again if it still is one. True once, then not for a while.
-    pub(crate) fn learner_is_old(&self) -> bool {
+    pub(crate) fn learner_check_due(&self) -> bool {
         let mut since = self.learner.lock().expect("no panic while it is held");
-        let old = since.is_some_and(|since| since.elapsed() >= ASK_LEARNER);
+        let old = since.is_some_and(|since| since.elapsed() >= LEARNER_CHECK_INTERVAL);
         if old {
             *since = Some(Instant::now());
         }
@@ -192,28 +207,28 @@ impl Channel {
     async fn run(self: Arc<Self>, failures: u32) {
         let shared = self.shared.clone();
         let opened = async {
-            let stream = dial(&self.endpoint, &shared.trust, shared.times.connect).await?;
-            let was_asked = stream.was_asked();
-            Ok((conn::open(stream, shared.times).await?, was_asked))
+            let stream = dial(&self.endpoint, &shared).await?;
+            let wants_client_certificate = stream.wants_client_certificate();
+            Ok((conn::open(stream, shared.times).await?, wants_client_certificate))
         };
         let cause = match opened.await {
-            Ok(((conn, driver), was_asked)) => {
+            Ok(((conn, driver), wants_client_certificate)) => {
                 let conn = Arc::new(conn);
-                let (same, mut turns) = (Arc::downgrade(&conn), conn.turns());
+                let (same, mut health_changes) = (Arc::downgrade(&conn), conn.health_changes());
                 self.change(State::Ready(conn));
                 let mut run = pin!(driver.run());
                 let (mut cause, spoke) = loop {
                     tokio::select! {
                         ended = &mut run => break ended,
                         // Silent, it is not picked; once it speaks, who waits has to be told.
-                        _ = turns.changed() => shared.changed.notify_waiters(),
+                        _ = health_changes.changed() => shared.changed.notify_waiters(),
                     }
                 };
                 let silent = matches!(cause, Cause::Silent(_));
                 // A server that is being stopped may do that as well; then the next dial says more.
                 let mute = !spoke && !silent;
                 if mute && matches!(cause, Cause::Lost(_)) {
-                    cause = self.cause_of_hanging_up(cause, was_asked).await;
+                    cause = self.diagnose_early_close(cause, wants_client_certificate).await;
                 }
                 // One that a call has given up (`retire`) has been replaced since.
                 let current = matches!(&*self.state(), State::Ready(now) if same.as_ptr() == Arc::as_ptr(now));
@@ -231,15 +246,23 @@ impl Channel {
     }
 
     /// Why a peer may have ended a connection before it said anything on it.
-    async fn cause_of_hanging_up(&self, told: Cause, was_asked: bool) -> Cause {
+    async fn diagnose_early_close(&self, cause: Cause, wants_client_certificate: bool) -> Cause {
         if self.endpoint.tls {
             // What it says of our certificate goes under when we have sent something meanwhile.
             let given = self.shared.trust.has_certificate();
             let text = if given { HUNG_UP_ON_IT } else { HUNG_UP };
-            return if was_asked { Cause::ClientCertificate(text.to_owned()) } else { told };
+            return if wants_client_certificate {
+                Cause::ClientCertificate(text.to_owned())
+            } else {
+                cause
+            };
         }
-        let limit = self.shared.times.connect.min(PROBE);
-        if answers_to_tls(&self.endpoint, limit).await { Cause::SpeaksTls } else { told }
+        let limit = self.shared.times.connect.min(TLS_PROBE_TIMEOUT);
+        if answers_to_tls(&self.endpoint, &self.shared.proxy, limit).await {
+            Cause::SpeaksTls
+        } else {
+            cause
+        }
     }
 
     /// Notes the last of so many failed dials, and when the next may follow.
@@ -257,7 +280,7 @@ impl Channel {
         }
         let current = matches!(&*self.state(), State::Ready(now) if Arc::ptr_eq(now, conn));
         // One that ended before the peer said anything is a failed dial: its driver says why.
-        if current && conn.has_spoken() {
+        if current && conn.is_established() {
             self.change(State::lost(cause));
         }
     }

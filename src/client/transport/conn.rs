@@ -1,15 +1,15 @@
-//! One HTTP/2 connection, and what is known of its health.
+//! One HTTP/2 connection and its health.
 //!
 //! ```text
-//!             first byte                nothing read although an answer is owed,
-//!  Fresh ────────────────▶ Live ◀──────▶ Suspect     and a ping unanswered for `patience`
-//!    │                      │   a byte     │
-//!    └──────────────────────┴──────────────┴──▶ Dead   ended, broken, silent for too long
+//!             first byte           a ping is unanswered for `patience`
+//!  Fresh ────────────────▶ Live ◀──────▶ Suspect
+//!    │                      │   any byte   │
+//!    └──────────────────────┴──────────────┴──▶ Dead   closed, broken or silent for too long
 //! ```
-//! A read goes out on a `Fresh` connection at once. A write waits until the peer has spoken
-//! (its SETTINGS frame, which every server sends unasked): handed to a peer that never speaks, its
-//! outcome would be unknown. `Suspect` sends reads and watches elsewhere; a write under way stays,
-//! since leaving would only turn a late acknowledgement into an unknown outcome.
+//!
+//! A read is sent on a `Fresh` connection at once. A write waits for the server's SETTINGS frame.
+//! Reads and watches leave a `Suspect` connection. A write in flight stays, because leaving would turn
+//! a late reply into an unknown outcome.
 
 use std::io;
 use std::pin::{Pin, pin};
@@ -32,7 +32,7 @@ use crate::client::config::Keepalive;
 use crate::client::error::Cause;
 
 /// etcd counts a ping that follows another within 5 s as a strike, and drops at the third.
-const PING_APART: Duration = Duration::from_secs(5);
+const MIN_PING_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Room for what the server sends ahead: of one stream, and of all of them. A chunk of `RangeStream`
 /// has up to 3 MiB: in a smaller window the server waits in the middle of it.
@@ -53,13 +53,15 @@ pub(crate) struct Conn {
     sender: SendRequest<Bytes>,
     shared: Arc<Shared>,
     pub(crate) peer: Option<Peer>,
+    /// The server's leaf certificate in DER, if the connection uses TLS.
+    pub(crate) certificate: Option<Vec<u8>>,
 }
 
 #[derive(Debug)]
 struct Shared {
     health: watch::Sender<Health>,
-    /// Rung by a call that has waited for `patience`.
-    doubt: Notify,
+    /// Notified by a call that has waited for `patience`.
+    probe: Notify,
     born: Instant,
     /// When a byte was last read, in microseconds after `born`; 0 is never.
     last_read: AtomicU64,
@@ -100,15 +102,15 @@ pub(crate) struct Broken {
 pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver), Cause> {
     let shared = Arc::new(Shared {
         health: watch::Sender::new(Health::Fresh),
-        doubt: Notify::new(),
+        probe: Notify::new(),
         born: Instant::now(),
         last_read: AtomicU64::new(0),
         busy: AtomicUsize::new(0),
         end: OnceLock::new(),
         patience: times.patience,
     });
-    let peer = stream.peer();
-    let stream = Watched { stream, shared: shared.clone() };
+    let (peer, certificate) = (stream.peer(), stream.server_certificate());
+    let stream = MonitoredStream { stream, shared: shared.clone() };
     let (sender, connection) = h2::client::Builder::new()
         .enable_push(false)
         .initial_window_size(STREAM_WINDOW)
@@ -116,7 +118,7 @@ pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver),
         .handshake(stream)
         .await
         .map_err(|error| shared.broken(&error).cause)?;
-    let conn = Conn { sender, shared: shared.clone(), peer };
+    let conn = Conn { sender, shared: shared.clone(), peer, certificate };
     Ok((conn, Driver { connection, shared, times }))
 }
 
@@ -126,7 +128,7 @@ impl Conn {
     }
 
     /// Its health as it changes. Does not keep the connection open.
-    pub(crate) fn turns(&self) -> watch::Receiver<Health> {
+    pub(crate) fn health_changes(&self) -> watch::Receiver<Health> {
         self.shared.health.subscribe()
     }
 
@@ -135,7 +137,7 @@ impl Conn {
         matches!(self.health(), Health::Fresh | Health::Live)
     }
 
-    pub(crate) fn has_spoken(&self) -> bool {
+    pub(crate) fn is_established(&self) -> bool {
         self.shared.last_read().is_some()
     }
 
@@ -151,8 +153,8 @@ impl Conn {
         self.shared.patience
     }
 
-    /// Until the peer has spoken; the cause if it is suspect or dead before.
-    pub(crate) async fn spoken(&self) -> Result<(), Cause> {
+    /// Waits for the server's first frame. Fails if the connection becomes suspect or dead first.
+    pub(crate) async fn established(&self) -> Result<(), Cause> {
         let mut health = self.shared.health.subscribe();
         let settled = health.wait_for(|now| *now != Health::Fresh).await;
         match settled.map(|now| *now) {
@@ -162,9 +164,10 @@ impl Conn {
         }
     }
 
-    /// Until it is suspect or dead: time to go elsewhere. One that was taken although it was
-    /// suspect, for want of another, is left when it is dead.
-    pub(crate) async fn left(&self, was_suspect: bool) -> Cause {
+    /// Waits until a call should move to another endpoint.
+    ///
+    /// A call that started on a suspect connection had no alternative, so it stays until that is dead.
+    pub(crate) async fn unresponsive(&self, was_suspect: bool) -> Cause {
         let over = |now: &Health| match now {
             Health::Suspect => !was_suspect,
             Health::Dead => true,
@@ -177,9 +180,9 @@ impl Conn {
         }
     }
 
-    /// A call has waited for `patience`: the driver is to see whether the peer lives.
-    pub(crate) fn doubt(&self) {
-        self.shared.doubt.notify_one();
+    /// Asks the driver to ping the server if the connection has been quiet.
+    pub(crate) fn probe(&self) {
+        self.shared.probe.notify_one();
     }
 
     pub(crate) fn busy(&self) -> Busy {
@@ -187,22 +190,19 @@ impl Conn {
         Busy(self.shared.clone())
     }
 
-    /// Sends a request with the first of its messages. A failure here means that it was not sent:
-    /// a server acts on a message, never on headers alone.
-    pub(crate) async fn send(
+    /// Sends the headers of a request. If this fails, the server has not processed the request.
+    pub(crate) async fn open_stream(
         &self,
         request: http::Request<()>,
-        message: Bytes,
-        end: bool,
     ) -> Result<(ResponseFuture, SendStream<Bytes>), Cause> {
-        let unsent = |error: &h2::Error| self.shared.broken(error).cause;
-        let mut sender = self.sender.clone().ready().await.map_err(|error| unsent(&error))?;
-        let (response, mut stream) =
-            sender.send_request(request, false).map_err(|error| unsent(&error))?;
-        if !message.is_empty() || end {
-            stream.send_data(message, end).map_err(|error| unsent(&error))?;
-        }
-        Ok((response, stream))
+        let cause = |error| self.shared.broken(&error).cause;
+        self.sender
+            .clone()
+            .ready()
+            .await
+            .map_err(cause)?
+            .send_request(request, false)
+            .map_err(cause)
     }
 
     pub(crate) fn broken(&self, error: &h2::Error) -> Broken {
@@ -290,13 +290,13 @@ fn not_settings(first: &[u8]) -> Option<Cause> {
 
 /// Runs a connection until it ends.
 pub(crate) struct Driver {
-    connection: h2::client::Connection<Watched>,
+    connection: h2::client::Connection<MonitoredStream>,
     shared: Arc<Shared>,
     times: Times,
 }
 
 impl Driver {
-    /// Ends when the connection does, with the cause, and whether the peer ever said a word.
+    /// Runs the connection. Returns why it ended, and whether the server ever sent a byte.
     pub(crate) async fn run(self) -> (Cause, bool) {
         let Self { mut connection, shared, times } = self;
         let mut pings = connection.ping_pong();
@@ -304,7 +304,7 @@ impl Driver {
         // The ping that waits for its answer, and when the last one was sent.
         let (mut waiting, mut pinged) = (false, None::<Instant>);
         let cause = loop {
-            let wake = next_look(&shared, &times, waiting.then_some(pinged).flatten());
+            let wake = next_check(&shared, &times, waiting.then_some(pinged).flatten());
             tokio::select! {
                 biased;
                 end = &mut connection => break match end {
@@ -312,22 +312,22 @@ impl Driver {
                     Err(error) => shared.broken(&error).cause,
                 },
                 _ = pong(&mut pings), if waiting => waiting = false,
-                () = shared.doubt.notified(), if !waiting => {
+                () = shared.probe.notified(), if !waiting => {
                     let quiet = shared.last_read().is_some_and(|at| at.elapsed() >= times.patience);
-                    if quiet && pinged.is_none_or(|at| at.elapsed() >= PING_APART) {
+                    if quiet && pinged.is_none_or(|at| at.elapsed() >= MIN_PING_INTERVAL) {
                         (waiting, pinged) = (ping(&mut pings), Some(Instant::now()));
                     }
                 }
                 () = sleep_until(wake), if wake > shared.born => {
-                    match look(&shared, &times, waiting.then_some(pinged).flatten()) {
-                        Look::Fine => {}
-                        Look::Ping => {
+                    match check(&shared, &times, waiting.then_some(pinged).flatten()) {
+                        Check::Fine => {}
+                        Check::Ping => {
                             (waiting, pinged) = (ping(&mut pings), Some(Instant::now()));
                         }
-                        Look::Suspect => {
+                        Check::Suspect => {
                             shared.health.send_replace(Health::Suspect);
                         }
-                        Look::Dead => break shared.silence(),
+                        Check::Dead => break shared.silence(),
                     }
                 }
             }
@@ -353,15 +353,15 @@ async fn pong(pings: &mut Option<h2::PingPong>) {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-enum Look {
+enum Check {
     Fine,
     Ping,
     Suspect,
     Dead,
 }
 
-/// Since when an answer is owed, and how long until it is suspicious and until it is fatal.
-fn owed(
+/// Returns since when a reply is awaited, and the delays until `Suspect` and until `Dead`.
+fn awaited_reply(
     shared: &Shared,
     times: &Times,
     ping: Option<Instant>,
@@ -378,8 +378,8 @@ fn owed(
 }
 
 /// When the clock next matters; `born` stands for never.
-fn next_look(shared: &Shared, times: &Times, ping: Option<Instant>) -> Instant {
-    if let Some((since, suspect, fatal)) = owed(shared, times, ping) {
+fn next_check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Instant {
+    if let Some((since, suspect, fatal)) = awaited_reply(shared, times, ping) {
         return match (*shared.health.borrow(), fatal) {
             (Health::Suspect, Some(fatal)) => since + fatal,
             (Health::Suspect, None) => shared.born,
@@ -404,32 +404,32 @@ fn wants_ping(shared: &Shared, keep: &Keepalive) -> bool {
     keep.while_idle || shared.busy.load(Ordering::Relaxed) > 0
 }
 
-fn look(shared: &Shared, times: &Times, ping: Option<Instant>) -> Look {
-    if let Some((since, suspect, fatal)) = owed(shared, times, ping) {
+fn check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Check {
+    if let Some((since, suspect, fatal)) = awaited_reply(shared, times, ping) {
         let quiet = since.elapsed();
         return if fatal.is_some_and(|fatal| quiet >= fatal) {
-            Look::Dead
+            Check::Dead
         } else if quiet >= suspect && *shared.health.borrow() != Health::Suspect {
-            Look::Suspect
+            Check::Suspect
         } else {
-            Look::Fine
+            Check::Fine
         };
     }
     match (times.keepalive, shared.last_read()) {
         (Some(keep), Some(read)) if read.elapsed() >= keep.pace() && wants_ping(shared, &keep) => {
-            Look::Ping
+            Check::Ping
         }
-        _ => Look::Fine,
+        _ => Check::Fine,
     }
 }
 
 /// The stream under h2, noting when bytes come in and what the first of them are.
-struct Watched {
+struct MonitoredStream {
     stream: Stream,
     shared: Arc<Shared>,
 }
 
-impl AsyncRead for Watched {
+impl AsyncRead for MonitoredStream {
     fn poll_read(
         self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -457,7 +457,7 @@ impl AsyncRead for Watched {
     }
 }
 
-impl AsyncWrite for Watched {
+impl AsyncWrite for MonitoredStream {
     fn poll_write(
         self: Pin<&mut Self>,
         cx: &mut Context<'_>,

@@ -1,4 +1,4 @@
-//! From an endpoint to a stream of bytes: name, socket, TLS. Each failure has its own cause.
+//! Connects to an endpoint: name lookup, socket, proxy tunnel and TLS handshake.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
@@ -7,23 +7,34 @@ use std::sync::atomic::Ordering;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use hyper::upgrade::Upgraded;
+use hyper_util::rt::TokioIo;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, ReadBuf};
 use tokio::net::{TcpStream, UnixStream};
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, sleep, timeout_at};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::pki_types::ServerName;
 
 use super::blocking::aside;
+use super::channel::Dialing;
 use super::endpoint::{Endpoint, Target};
-use super::tls::{self, Trust, io_text};
+use super::proxy::Proxy;
+use super::tls::{self, io_text};
 use crate::client::error::Cause;
+
+/// How long one address of a host may take before the next is dialed as well.
+const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(300);
 
 /// A connected stream, of whichever kind.
 #[derive(Debug)]
 pub(crate) enum Stream {
     Tcp(TcpStream),
     Unix(UnixStream),
+    /// A tunnel, and the connection to its proxy.
+    Tunnel(TokioIo<Upgraded>, Option<Peer>),
     /// And whether the server asked for the client's certificate.
     Tls(Box<TlsStream<Stream>>, bool),
 }
@@ -31,19 +42,20 @@ pub(crate) enum Stream {
 /// The two ends of a TCP connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Peer {
+    /// The address of the server, or of the proxy if one is used.
     pub remote: SocketAddr,
+    /// The client's address.
     pub local: SocketAddr,
+    /// Whether the connection uses TLS.
     pub tls: bool,
 }
 
 impl Stream {
-    /// None for a socket of the file system.
+    /// Returns `None` for a Unix socket.
     pub(crate) fn peer(&self) -> Option<Peer> {
         match self {
-            Self::Tcp(stream) => {
-                let (remote, local) = (stream.peer_addr().ok()?, stream.local_addr().ok()?);
-                Some(Peer { remote, local, tls: false })
-            }
+            Self::Tcp(stream) => tcp_peer(stream),
+            Self::Tunnel(_, peer) => *peer,
             Self::Unix(_) => None,
             Self::Tls(stream, _) => {
                 stream.get_ref().0.peer().map(|peer| Peer { tls: true, ..peer })
@@ -51,27 +63,34 @@ impl Stream {
         }
     }
 
+    /// Returns the server's leaf certificate in DER.
+    pub(crate) fn server_certificate(&self) -> Option<Vec<u8>> {
+        let Self::Tls(stream, _) = self else { return None };
+        Some(stream.get_ref().1.peer_certificates()?.first()?.to_vec())
+    }
+
     /// Whether the peer has asked for the client's certificate.
-    pub(crate) fn was_asked(&self) -> bool {
+    pub(crate) fn wants_client_certificate(&self) -> bool {
         matches!(self, Self::Tls(_, true))
     }
 }
 
-/// Connects within `limit`. `trust` is asked only for endpoints with TLS.
-pub(crate) async fn dial(
-    endpoint: &Endpoint,
-    trust: &Trust,
-    limit: Duration,
-) -> Result<Stream, Cause> {
+fn tcp_peer(stream: &TcpStream) -> Option<Peer> {
+    Some(Peer { remote: stream.peer_addr().ok()?, local: stream.local_addr().ok()?, tls: false })
+}
+
+/// Connects to `endpoint` within the connect timeout.
+pub(crate) async fn dial(endpoint: &Endpoint, dialing: &Dialing) -> Result<Stream, Cause> {
+    let (trust, proxy, limit) = (&dialing.trust, &dialing.proxy, dialing.times.connect);
     let by = Instant::now() + limit;
-    let stream = socket(endpoint, by, limit).await?;
+    let stream = socket(endpoint, proxy, by, limit).await?;
     if !endpoint.tls {
         return Ok(stream);
     }
     let (settings, asked) = trust.noting()?;
     let name = trust.server_name().unwrap_or(&endpoint.name).to_owned();
     let name = ServerName::try_from(name.clone())
-        .map_err(|_| Cause::Tls(format!("{name:?} is not a name that a certificate can carry")))?;
+        .map_err(|_| Cause::Tls(format!("{name:?} is not a valid server name")))?;
     let handshake = TlsConnector::from(settings).connect(name, stream);
     match timeout_at(by, handshake).await {
         // The socket is open, and nothing comes: a plaintext server may wait for us to speak.
@@ -79,22 +98,37 @@ pub(crate) async fn dial(
         Ok(Err(error)) => match handshake_cause(&error) {
             // A server of etcd's hangs up on a client that begins with TLS where it has none.
             Cause::Tls(text) if text == CLOSED => {
-                let plain = answers_to_plaintext(endpoint, by, limit).await;
+                let by = by.min(Instant::now() + Duration::from_secs(2));
+                let plain = answers_to_plaintext(endpoint, proxy, by, limit).await;
                 Err(if plain { Cause::SpeaksPlaintext } else { Cause::Tls(text) })
             }
             cause => Err(cause),
         },
         Ok(Ok(stream)) => match stream.get_ref().1.alpn_protocol() {
             Some(b"h2") => Ok(Stream::Tls(Box::new(stream), asked.load(Ordering::Relaxed))),
-            _ => Err(Cause::Tls("it does not offer HTTP/2".to_owned())),
+            _ => Err(Cause::Tls("the server does not offer HTTP/2".to_owned())),
         },
     }
 }
 
-async fn socket(endpoint: &Endpoint, by: Instant, limit: Duration) -> Result<Stream, Cause> {
+async fn socket(
+    endpoint: &Endpoint,
+    proxy: &Proxy,
+    by: Instant,
+    limit: Duration,
+) -> Result<Stream, Cause> {
     match &endpoint.target {
         Target::Bad(why) => Err(Cause::BadAddress(why.clone())),
-        Target::Tcp { host, port } => tcp(host, *port, by, limit).await,
+        Target::Tcp { host, port } => {
+            let Some(tunnel) = proxy.tunnel_to(host, *port)? else {
+                return tcp(host, *port, by, limit).await.map(Stream::Tcp);
+            };
+            let socket = tcp(&tunnel.host, tunnel.port, by, limit).await;
+            let socket = socket.map_err(|cause| tunnel.error(cause))?;
+            let peer = tcp_peer(&socket);
+            let stream = timeout_at(by, tunnel.open(socket)).await;
+            Ok(Stream::Tunnel(stream.map_err(|_| tunnel.error(Cause::Pending(limit)))??, peer))
+        }
         Target::Unix(path) => {
             let socket = timeout_at(by, UnixStream::connect(path)).await;
             let socket = socket.map_err(|_| Cause::ConnectTimedOut(limit))?;
@@ -103,13 +137,18 @@ async fn socket(endpoint: &Endpoint, by: Instant, limit: Duration) -> Result<Str
     }
 }
 
-/// What is said of a peer that ends a TLS handshake without a word of TLS.
+/// The message for a server that closes the connection without a TLS alert.
 pub(crate) const CLOSED: &str = "it closed the connection during the handshake";
 
 /// Whether an endpoint that hung up on TLS answers HTTP/2 in plaintext, whose first frame is SETTINGS.
-async fn answers_to_plaintext(endpoint: &Endpoint, by: Instant, limit: Duration) -> bool {
+async fn answers_to_plaintext(
+    endpoint: &Endpoint,
+    proxy: &Proxy,
+    by: Instant,
+    limit: Duration,
+) -> bool {
     let ask = async {
-        let mut stream = socket(endpoint, by, limit).await.ok()?;
+        let mut stream = socket(endpoint, proxy, by, limit).await.ok()?;
         stream.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").await.ok()?;
         stream.write_all(&[0, 0, 0, 4, 0, 0, 0, 0, 0]).await.ok()?;
         let mut head = [0; 9];
@@ -119,13 +158,12 @@ async fn answers_to_plaintext(endpoint: &Endpoint, by: Instant, limit: Duration)
     timeout_at(by, ask).await.ok().flatten().unwrap_or(false)
 }
 
-/// Whether an endpoint that was called in plaintext, and hung up without a word, answers to TLS: Go's
-/// TLS servers say nothing to a client that does not begin with it.
-pub(crate) async fn answers_to_tls(endpoint: &Endpoint, limit: Duration) -> bool {
+/// Returns whether the endpoint uses TLS. Go's TLS servers close plaintext connections silently.
+pub(crate) async fn answers_to_tls(endpoint: &Endpoint, proxy: &Proxy, limit: Duration) -> bool {
     let Ok(settings) = tls::probing() else { return false };
     let Ok(name) = ServerName::try_from("localhost") else { return false };
     let by = Instant::now() + limit;
-    let Ok(stream) = socket(endpoint, by, limit).await else { return false };
+    let Ok(stream) = socket(endpoint, proxy, by, limit).await else { return false };
     match timeout_at(by, TlsConnector::from(settings).connect(name, stream)).await {
         Ok(Ok(_)) => true,
         // It has read our hello, and wants something else of it.
@@ -142,9 +180,8 @@ async fn lookup(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
     aside(move || Ok((host.as_str(), port).to_socket_addrs()?.collect())).await?
 }
 
-/// Every address of the name in turn; the time is shared out, so that one that does not answer
-/// leaves some for the next.
-async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<Stream, Cause> {
+/// Resolves `host` and connects to one of its addresses.
+async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<TcpStream, Cause> {
     let resolve = |reason: String| Cause::Resolve { host: host.to_owned(), reason };
     let mut found = timeout_at(by, lookup(host, port)).await;
     // The target of an SRV record ends in a dot, and the names of a hosts file do not: Go looks
@@ -153,23 +190,32 @@ async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<Stre
         found = timeout_at(by, lookup(bare, port)).await;
     }
     let addresses = found
-        .map_err(|_| resolve("no answer in time".to_owned()))?
+        .map_err(|_| resolve("the lookup timed out".to_owned()))?
         .map_err(|error| resolve(io_text(&error)))?;
-    let mut last = resolve("no address".to_owned());
-    for (done, address) in addresses.iter().enumerate() {
-        let left = u32::try_from(addresses.len() - done).unwrap_or(u32::MAX);
-        let share = by.saturating_duration_since(Instant::now()) / left;
-        last = match timeout_at(Instant::now() + share, TcpStream::connect(address)).await {
-            Ok(Ok(socket)) => {
-                // Requests are small and each is wanted now. A socket without the option works.
-                let _ = socket.set_nodelay(true);
-                return Ok(Stream::Tcp(socket));
-            }
-            Ok(Err(error)) => socket_cause(&error),
-            Err(_) => Cause::ConnectTimedOut(limit),
-        };
+    let socket = timeout_at(by, connect_any(addresses)).await;
+    let socket =
+        socket.map_err(|_| Cause::ConnectTimedOut(limit))?.map_err(|error| socket_cause(&error))?;
+    // The option only lowers latency, so a failure to set it is harmless.
+    let _ = socket.set_nodelay(true);
+    Ok(socket)
+}
+
+/// Returns the first connection that succeeds. An address that hangs does not block the others.
+async fn connect_any(addresses: Vec<SocketAddr>) -> io::Result<TcpStream> {
+    let mut addresses = addresses.into_iter();
+    let mut connecting = FuturesUnordered::new();
+    let mut last_error = io::Error::other("the host has no address");
+    loop {
+        connecting.extend(addresses.next().map(TcpStream::connect));
+        tokio::select! {
+            result = connecting.next() => match result {
+                Some(Ok(socket)) => return Ok(socket),
+                Some(Err(error)) => last_error = error,
+                None => return Err(last_error),
+            },
+            () = sleep(NEXT_ADDRESS_DELAY), if addresses.len() > 0 => {}
+        }
     }
-    Err(last)
 }
 
 fn socket_cause(error: &io::Error) -> Cause {
@@ -197,6 +243,7 @@ impl AsyncRead for Stream {
         match self.get_mut() {
             Self::Tcp(stream) => Pin::new(stream).poll_read(cx, buf),
             Self::Unix(stream) => Pin::new(stream).poll_read(cx, buf),
+            Self::Tunnel(stream, _) => Pin::new(stream).poll_read(cx, buf),
             Self::Tls(stream, _) => Pin::new(stream.as_mut()).poll_read(cx, buf),
         }
     }
@@ -211,6 +258,7 @@ impl AsyncWrite for Stream {
         match self.get_mut() {
             Self::Tcp(stream) => Pin::new(stream).poll_write(cx, buf),
             Self::Unix(stream) => Pin::new(stream).poll_write(cx, buf),
+            Self::Tunnel(stream, _) => Pin::new(stream).poll_write(cx, buf),
             Self::Tls(stream, _) => Pin::new(stream.as_mut()).poll_write(cx, buf),
         }
     }
@@ -223,6 +271,7 @@ impl AsyncWrite for Stream {
         match self.get_mut() {
             Self::Tcp(stream) => Pin::new(stream).poll_write_vectored(cx, bufs),
             Self::Unix(stream) => Pin::new(stream).poll_write_vectored(cx, bufs),
+            Self::Tunnel(stream, _) => Pin::new(stream).poll_write_vectored(cx, bufs),
             Self::Tls(stream, _) => Pin::new(stream.as_mut()).poll_write_vectored(cx, bufs),
         }
     }
@@ -231,6 +280,7 @@ impl AsyncWrite for Stream {
         match self {
             Self::Tcp(stream) => stream.is_write_vectored(),
             Self::Unix(stream) => stream.is_write_vectored(),
+            Self::Tunnel(stream, _) => stream.is_write_vectored(),
             Self::Tls(stream, _) => stream.is_write_vectored(),
         }
     }
@@ -239,6 +289,7 @@ impl AsyncWrite for Stream {
         match self.get_mut() {
             Self::Tcp(stream) => Pin::new(stream).poll_flush(cx),
             Self::Unix(stream) => Pin::new(stream).poll_flush(cx),
+            Self::Tunnel(stream, _) => Pin::new(stream).poll_flush(cx),
             Self::Tls(stream, _) => Pin::new(stream.as_mut()).poll_flush(cx),
         }
     }
@@ -247,6 +298,7 @@ impl AsyncWrite for Stream {
         match self.get_mut() {
             Self::Tcp(stream) => Pin::new(stream).poll_shutdown(cx),
             Self::Unix(stream) => Pin::new(stream).poll_shutdown(cx),
+            Self::Tunnel(stream, _) => Pin::new(stream).poll_shutdown(cx),
             Self::Tls(stream, _) => Pin::new(stream.as_mut()).poll_shutdown(cx),
         }
     }

@@ -13,7 +13,7 @@
 
 use std::path::PathBuf;
 
-use http::uri::{Authority, Scheme};
+use http::uri::{Authority, Scheme, Uri};
 
 /// One endpoint of the configuration, taken apart.
 #[derive(Debug, Clone)]
@@ -25,7 +25,8 @@ pub struct Endpoint {
     /// The name a certificate has to carry.
     pub(crate) name: String,
     pub(crate) authority: Authority,
-    pub(crate) scheme: Scheme,
+    /// The scheme and authority of requests.
+    pub(crate) origin: Uri,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -67,22 +68,22 @@ impl Endpoint {
                 (address_of(address), address)
             }
             "" => (address_of(rest), rest),
-            other => (Target::Bad(format!("{other} is not a scheme that is known here")), rest),
+            other => (Target::Bad(format!("unsupported URL scheme {other}")), rest),
         };
         let name = match &target {
             // A certificate's names have no dot at the end; the targets of SRV records do.
             Target::Tcp { host, .. } => host.trim_end_matches('.').to_owned(),
             _ => authority.split(':').next().unwrap_or(authority).to_owned(),
         };
-        Self {
-            text: text.to_owned(),
-            target,
-            tls,
-            name,
-            authority: Authority::try_from(authority)
-                .unwrap_or_else(|_| Authority::from_static("localhost")),
-            scheme: if tls { Scheme::HTTPS } else { Scheme::HTTP },
-        }
+        let authority =
+            Authority::try_from(authority).unwrap_or_else(|_| Authority::from_static("localhost"));
+        let origin = Uri::builder()
+            .scheme(if tls { Scheme::HTTPS } else { Scheme::HTTP })
+            .authority(authority.clone())
+            .path_and_query("/")
+            .build()
+            .expect("every part is valid");
+        Self { text: text.to_owned(), target, tls, name, authority, origin }
     }
 }
 
@@ -177,7 +178,7 @@ mod tests {
             ("::1:2379", "address ::1:2379: too many colons in address"),
             ("[::1]", "address [::1]: missing port in address"),
             ("[::1", "address [::1: missing ']' in address"),
-            ("ftp://h:1", "ftp is not a scheme that is known here"),
+            ("ftp://h:1", "unsupported URL scheme ftp"),
             ("unix:", "missing address"),
             ("", "missing address"),
         ] {

@@ -5,7 +5,6 @@ pub(crate) mod channel;
 pub(crate) mod conn;
 pub(crate) mod dial;
 pub(crate) mod endpoint;
-pub(crate) mod frame;
-pub(crate) mod incoming;
 pub(crate) mod pinned;
+pub(crate) mod proxy;
 pub(crate) mod tls;

@@ -14,18 +14,17 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use bytes::Bytes;
 use prost::Message;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 
 use super::track::Track;
 use super::{Gauge, WatchError};
-use crate::client::core::{Core, Duplex, Opening, Options, error_of};
-use crate::client::error::{Code, Error, Outcome, Status};
-use crate::client::layers::auth::Token;
-use crate::client::layers::retry::Ended;
-use crate::client::method;
+use crate::client::core::{Core, Options};
+use crate::client::error::{Code, Error, Status};
+use crate::client::grpc::duplex::{Duplex, Opening};
+use crate::client::grpc::error::AttemptError;
+use crate::client::login::{MAX_LOGIN_ATTEMPTS, Token};
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Health;
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
@@ -34,13 +33,10 @@ use crate::pb::etcdserverpb::{
 };
 
 /// Bytes that may wait in the queue of one watcher before it is parked.
-const MOST_QUEUED: usize = 32 << 20;
+const MAX_QUEUED: usize = 32 << 20;
 
 /// Creations under way at a time.
-const MOST_CREATING: usize = 64;
-
-/// Tokens fetched in a row for creations that were refused.
-const MOST_LOGINS: u32 = 3;
+const MAX_CREATING: usize = 64;
 
 type Queue = mpsc::UnboundedSender<(Result<WatchResponse, WatchError>, usize)>;
 type Done = oneshot::Sender<Result<WatchResponse, WatchError>>;
@@ -77,7 +73,7 @@ pub(super) struct Hub {
     options: Options,
     commands: mpsc::UnboundedReceiver<Command>,
     watches: BTreeMap<u64, Watch>,
-    stream: Option<Duplex>,
+    stream: Option<Duplex<WatchRequest>>,
     /// The connection was silent already when the stream was opened on it.
     was_suspect: bool,
     /// The creations under way, by the ids they asked for, in the order they were sent; none for a
@@ -89,7 +85,7 @@ pub(super) struct Hub {
     /// Whether the server gives the ids that it is asked for, once that is known.
     echoes: Option<bool>,
     /// The stream that is being opened. A command does not disturb it.
-    opening: Option<Opening>,
+    opening: Option<Opening<WatchRequest>>,
     ids: HashMap<i64, u64>,
     breaks: u32,
     logins: u32,
@@ -102,8 +98,8 @@ pub(super) struct Hub {
 
 enum Step {
     Command(Option<Command>),
-    Message(Result<Option<Bytes>, Ended>),
-    Opened(Result<Duplex, Error>),
+    Message(Result<Option<WatchResponse>, AttemptError>),
+    Opened(Result<Duplex<WatchRequest>, Error>),
     /// A creation has gone unanswered for a while.
     Quiet,
 }
@@ -144,14 +140,14 @@ impl Hub {
             match self.step().await {
                 Step::Command(None) => return,
                 Step::Command(Some(command)) => self.command(command),
-                Step::Message(Ok(Some(bytes))) => self.message(&bytes),
+                Step::Message(Ok(Some(reply))) => self.message(reply),
                 Step::Message(Ok(None)) => self.broke(None),
                 Step::Message(Err(ended)) => self.broke(Some(ended)),
                 Step::Opened(Ok(stream)) => self.opened(stream),
                 Step::Opened(Err(error)) => self.not_opened(error),
                 Step::Quiet => {
                     if let Some(stream) = &self.stream {
-                        stream.incoming.conn.doubt();
+                        stream.stub.conn.probe();
                     }
                 }
             }
@@ -164,12 +160,12 @@ impl Hub {
             return Step::Command(self.commands.recv().await);
         }
         if let Some(stream) = &mut self.stream {
-            let conn = stream.incoming.conn.clone();
+            let conn = stream.stub.conn.clone();
             return tokio::select! {
                 biased;
                 command = self.commands.recv() => Step::Command(command),
-                message = stream.incoming.next() => Step::Message(message),
-                cause = conn.left(self.was_suspect) => Step::Message(Err(Ended::Left(cause))),
+                message = stream.next() => Step::Message(message),
+                cause = conn.unresponsive(self.was_suspect) => Step::Message(Err(AttemptError::Unresponsive(cause))),
                 () = sleep(conn.patience()), if !self.creating.is_empty() => Step::Quiet,
             };
         }
@@ -188,10 +184,10 @@ impl Hub {
     }
 
     /// Opens a stream after the pause that is due; none if the client is gone.
-    fn open(&self) -> Option<Opening> {
+    fn open(&self) -> Option<Opening<WatchRequest>> {
         let core = self.core.upgrade()?;
         let old = self.log_in.then(|| self.used.clone());
-        Some(core.open_again(self.pause(), old, self.options.clone(), method::WATCH))
+        Some(core.open_duplex(self.pause(), old, self.options.clone()))
     }
 
     /// None after the first break; then growing to a second, each different.
@@ -254,15 +250,13 @@ impl Hub {
     }
 
     fn send(&mut self, request: RequestUnion) {
-        let Some(stream) = &mut self.stream else { return };
-        let sent = stream.send(&WatchRequest { request_union: Some(request) });
-        if let Err(ended) = sent {
-            self.broke(Some(ended));
+        if let Some(stream) = &self.stream {
+            stream.send(WatchRequest { request_union: Some(request) });
         }
     }
 
     fn send_creates(&mut self) {
-        let most = if self.echoes == Some(true) { MOST_CREATING } else { 1 };
+        let most = if self.echoes == Some(true) { MAX_CREATING } else { 1 };
         while self.stream.is_some() && self.creating.len() < most {
             let Some(id) = self.waiting.pop_front() else { return };
             let Some(watch) = self.watches.get_mut(&id) else { continue };
@@ -278,9 +272,9 @@ impl Hub {
         }
     }
 
-    fn opened(&mut self, stream: Duplex) {
-        self.was_suspect = stream.incoming.conn.health() == Health::Suspect;
-        self.used = stream.token.clone();
+    fn opened(&mut self, stream: Duplex<WatchRequest>) {
+        self.was_suspect = stream.stub.conn.health() == Health::Suspect;
+        self.used = stream.stub.token.clone();
         self.log_in = false;
         self.stream = Some(stream);
         (self.last_asked, self.echoes) = (0, None);
@@ -304,7 +298,7 @@ impl Hub {
     }
 
     /// The stream is gone. Everything on it is made again on the next, from where it stood.
-    fn broke(&mut self, ended: Option<Ended>) {
+    fn broke(&mut self, ended: Option<AttemptError>) {
         let Some(stream) = self.stream.take() else { return };
         self.creating.clear();
         self.ids.clear();
@@ -318,12 +312,12 @@ impl Hub {
         }
         self.breaks = self.breaks.saturating_add(1);
         match ended {
-            Some(Ended::Status(status)) => {
+            Some(AttemptError::Status(status)) => {
                 let text = rpc_errors::bare(&status.message).to_owned();
-                if is_auth(&text) && self.may_log_in() {
+                if rpc_errors::is_stale_token(&text) && self.may_log_in() {
                     self.log_in = true;
                 } else if text == rpc_errors::LEARNER {
-                    stream.channel.set_learner(true);
+                    stream.stub.channel.set_learner(true);
                 } else if !matches!(
                     status.upstream_code(),
                     Code::Unavailable
@@ -332,24 +326,24 @@ impl Hub {
                         | Code::DeadlineExceeded
                         | Code::Unknown
                 ) {
-                    let ended = Ended::Status(status);
-                    self.fail_all(&error_of(&stream.channel, ended, Outcome::NotApplied));
+                    let ended = AttemptError::Status(status);
+                    self.fail_all(&stream.error(ended));
                 }
             }
-            Some(ended @ Ended::Reply { .. }) => {
-                self.fail_all(&error_of(&stream.channel, ended, Outcome::NotApplied));
+            Some(ended @ AttemptError::Reply { .. }) => {
+                self.fail_all(&stream.error(ended));
             }
-            Some(Ended::Broken(broken)) => {
-                stream.channel.retire(&stream.incoming.conn, broken.cause);
+            Some(AttemptError::Broken(broken)) => {
+                stream.stub.channel.retire(&stream.stub.conn, broken.cause);
             }
-            Some(Ended::Left(_)) | None => {}
+            Some(AttemptError::Unresponsive(_)) | None => {}
         }
     }
 
     fn may_log_in(&mut self) -> bool {
         let can = self.core.upgrade().is_some_and(|core| core.login.can_log_in());
         self.logins += 1;
-        can && self.logins <= MOST_LOGINS
+        can && self.logins <= MAX_LOGIN_ATTEMPTS
     }
 
     fn fail_all(&mut self, error: &Error) {
@@ -370,25 +364,18 @@ impl Hub {
         }
     }
 
-    fn message(&mut self, bytes: &Bytes) {
-        let reply = match WatchResponse::decode(bytes.clone()) {
-            Ok(reply) => reply,
-            Err(error) => {
-                let reason = format!("its watch reply does not decode: {error}");
-                let outcome = Outcome::NotApplied;
-                return self.broke(Some(Ended::Reply { reason, outcome }));
-            }
-        };
+    fn message(&mut self, reply: WatchResponse) {
+        let size = reply.encoded_len();
         if reply.created {
             self.created(reply);
         } else if reply.canceled {
             self.canceled(reply);
         } else if let Some(id) = self.ids.get(&reply.watch_id).copied() {
-            self.deliver(id, reply, bytes.len(), true);
+            self.deliver(id, reply, size, true);
         } else if reply.watch_id == -1 && reply.events.is_empty() {
             let live: Vec<_> = self.ids.values().copied().collect();
             for id in live {
-                self.deliver(id, reply.clone(), bytes.len(), false);
+                self.deliver(id, reply.clone(), size, false);
             }
         }
         // Else it is for a watch that was cancelled a moment ago.
@@ -442,7 +429,7 @@ impl Hub {
         let doubtful = watch.done.is_none() || self.used.is_jwt();
         let stale = text == rpc_errors::DENIED && doubtful && !watch.doubted;
         watch.doubted |= stale;
-        if (stale || is_auth(&text)) && self.may_log_in() {
+        if (stale || rpc_errors::is_stale_token(&text)) && self.may_log_in() {
             // A stream keeps the token it was opened with.
             self.log_in = true;
             return self.broke(None);
@@ -455,7 +442,7 @@ impl Hub {
         let Some((reply, size)) = watch.track.take(reply, size, mine) else { return };
         let queued = watch.gauge.bytes.fetch_add(size, Ordering::SeqCst) + size;
         let _ = watch.queue.send((Ok(reply), size));
-        if queued <= MOST_QUEUED {
+        if queued <= MAX_QUEUED {
             return;
         }
         let Place::Live(server_id) = watch.at else { return };
@@ -471,16 +458,6 @@ impl Hub {
             self.command(Command::Unpark(id));
         }
     }
-}
-
-fn is_auth(text: &str) -> bool {
-    matches!(
-        text,
-        rpc_errors::INVALID_TOKEN
-            | rpc_errors::NO_USER
-            | rpc_errors::OLD_REVISION
-            | rpc_errors::OLD_HEADER
-    )
 }
 
 /// A reason as a status: bare, or with a whole status in text form around it.

@@ -179,7 +179,7 @@ impl Client {
         };
         let (sender, commands) = mpsc::unbounded_channel();
         let hub = Hub::new(Arc::downgrade(&self.core), options, commands);
-        self.core.balance.shared.tasks.spawn(hub.run());
+        self.core.balancer.shared.tasks.spawn(hub.run());
         hubs.insert(kind.clone(), sender.clone());
         sender
     }

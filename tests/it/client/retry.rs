@@ -457,9 +457,9 @@ async fn sizes_are_held_to_on_both_sides() {
 async fn a_stream_reset_at_the_deadline_is_our_own_time_and_no_lost_connection() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         let Some(limit) = exchange.header("grpc-timeout") else { return agree(exchange).await };
-        let limit: u64 = limit.trim_end_matches('u').parse().unwrap();
+        let limit: u64 = limit.trim_end_matches('n').parse().unwrap();
         exchange.drain().await;
-        tokio::time::sleep(Duration::from_micros(limit - 2_500)).await;
+        tokio::time::sleep(Duration::from_nanos(limit.saturating_sub(2_500_000))).await;
         exchange.reset(Reason::CANCEL);
     })
     .await;
@@ -469,7 +469,7 @@ async fn a_stream_reset_at_the_deadline_is_our_own_time_and_no_lost_connection()
     assert!(matches!(error, Error::Deadline { .. }), "{error}");
     assert_eq!(error.outcome(), Outcome::Unknown);
     let named = error.to_string();
-    assert!(named.contains(&format!("{}: has not answered within", fake.endpoint())), "{named}");
+    assert!(named.contains(&format!("{}: no response within", fake.endpoint())), "{named}");
     let error = quick.range(get("k")).await.unwrap_err();
     assert!(matches!(error, Error::Deadline { .. }), "{error}");
     let mut pages = quick.range_stream(&get("k"));

@@ -278,7 +278,7 @@ async fn a_compaction_that_overtakes_the_pages_is_named() {
 
 /// A member that goes half-way, one that refuses from then on, and one that never gave anything.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_range_that_breaks_off_says_what_is_shown() {
+async fn interrupted_range_reports_last_key() {
     for (pages, code, text) in [
         (1, 14, "transport is closing"),
         (1, 7, "etcdserver: permission denied"),
@@ -294,11 +294,7 @@ async fn a_range_that_breaks_off_says_what_is_shown() {
         })
         .await;
         let args = ["get", "k", "--prefix", "--page-size=700", "--command-timeout=500ms"];
-        let mut got = call("ekctl", &fake, &args, "").await;
-        // Now and then the time ends just when an attempt is under way, and that is what is said.
-        while got.stderr.contains("has not answered within 0 s") {
-            got = call("ekctl", &fake, &args, "").await;
-        }
+        let got = call("ekctl", &fake, &args, "").await;
         assert_eq!(got.code, 1);
         let hint = "hint: what is shown is a part: revision 9, which all of it is read at, has the rest \
                     from key \"k00699\\x00\" on: --rev 9\n";
@@ -384,7 +380,7 @@ async fn a_lock_waits_no_longer_than_it_may_though_no_lease_is_to_be_had() {
     .await;
     let got = call("ekctl", &fake, &["lock", "l", "--wait=200ms"], "").await;
     assert_eq!((got.code, got.stdout.as_str()), (1, ""), "{got:?}");
-    assert!(got.stderr.starts_with("Error: not locked within 200ms: no answer within"), "{got:?}");
+    assert!(got.stderr.starts_with("Error: not locked within 200ms: timed out after"), "{got:?}");
     // Without one it is the time of a command; a TTL that is none is clientv3's default.
     let args = ["lock", "l", "--ttl=0", "--command-timeout=300ms"];
     let got = call("ekctl", &fake, &args, "").await;

@@ -1,10 +1,10 @@
-//! Which endpoint the next attempt goes to: exact round robin over those that can be used.
+//! Round robin over the usable endpoints.
 //!
-//! The ticket is drawn once an attempt and counted over the usable endpoints only, so that a dead
-//! one's share is spread evenly. An endpoint that was never dialled is dialled and waited for; one
-//! that failed is dialled again behind the back of the calls, which go to the others meanwhile.
+//! Each attempt draws a ticket. Tickets are counted over the usable endpoints only, so a dead
+//! endpoint's share is spread evenly. An attempt waits briefly for an endpoint's first connection.
+//! Failed endpoints reconnect in the background while calls go to the others.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, RwLock};
 use std::time::Duration;
 
@@ -21,37 +21,37 @@ const STAGGER: Duration = Duration::from_millis(200);
 const RECENT: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]
-pub(crate) struct Balance {
+pub(crate) struct Balancer {
     channels: RwLock<Arc<[Arc<Channel>]>>,
     next: AtomicUsize,
     pub(crate) shared: Arc<Dialing>,
 }
 
-/// What one call knows about the endpoints, over all its attempts.
+/// The endpoints that one call may use, and what its attempts learned about them.
 #[derive(Debug)]
-pub(crate) struct Course {
+pub(crate) struct Route {
     channels: Arc<[Arc<Channel>]>,
     /// Failed dials of each channel when the call began.
     dials: Vec<u64>,
     began: Instant,
     /// Left out of the next pick because they just failed this call.
-    avoid: Vec<bool>,
+    avoid: Vec<AtomicBool>,
     /// The call may go to a learner.
     pub(crate) learner: bool,
-    /// The endpoint was named by the caller: what it is does not matter.
+    /// The caller chose the endpoint, so it is used even if it is a learner.
     named: bool,
     pub(crate) wait: bool,
 }
 
-impl Course {
+impl Route {
     pub(crate) fn len(&self) -> usize {
         self.channels.len()
     }
 
-    /// Not this one next time, if there is another.
-    pub(crate) fn avoid(&mut self, channel: &Arc<Channel>) {
-        for (other, avoid) in self.channels.iter().zip(&mut self.avoid) {
-            *avoid |= Arc::ptr_eq(other, channel);
+    /// Makes later attempts prefer other endpoints.
+    pub(crate) fn avoid(&self, channel: &Arc<Channel>) {
+        for (other, avoid) in self.channels.iter().zip(&self.avoid) {
+            avoid.fetch_or(Arc::ptr_eq(other, channel), Ordering::Relaxed);
         }
     }
 
@@ -63,7 +63,8 @@ impl Course {
         let fit = |at: usize| {
             self.named || self.learner || self.channels.get(at).is_some_and(|c| !c.is_learner())
         };
-        let clear = |at: usize| !self.avoid.get(at).is_some_and(|avoid| *avoid);
+        let clear =
+            |at: usize| !self.avoid.get(at).is_some_and(|avoid| avoid.load(Ordering::Relaxed));
         let all = 0..self.channels.len();
         let some: Vec<_> = all.clone().filter(|at| fit(*at) && clear(*at)).collect();
         if !some.is_empty() {
@@ -74,7 +75,7 @@ impl Course {
     }
 }
 
-impl Balance {
+impl Balancer {
     pub(crate) fn new(channels: Vec<Arc<Channel>>, shared: Arc<Dialing>) -> Self {
         // A random first endpoint spreads the load of many short-lived clients.
         let next = AtomicUsize::new(fastrand::usize(..1 << 16));
@@ -97,15 +98,15 @@ impl Balance {
         }
     }
 
-    /// The course of a call: over all endpoints, or the one that it names.
-    pub(crate) fn course(&self, named: Option<&Arc<Channel>>, learner: bool, wait: bool) -> Course {
+    /// Creates the route of a call: all endpoints, or only `named`.
+    pub(crate) fn route(&self, named: Option<&Arc<Channel>>, learner: bool, wait: bool) -> Route {
         let channels = match named {
             Some(channel) => Arc::from([channel.clone()]),
             None => self.channels(),
         };
-        Course {
+        Route {
             dials: channels.iter().map(|channel| channel.failed_dials()).collect(),
-            avoid: vec![false; channels.len()],
+            avoid: channels.iter().map(|_| AtomicBool::new(false)).collect(),
             began: Instant::now(),
             channels,
             learner,
@@ -114,13 +115,13 @@ impl Balance {
         }
     }
 
-    /// A connection for the next attempt; if every endpoint has failed, why each did.
+    /// Returns a connection for the next attempt, or every endpoint's failure.
     pub(crate) async fn pick(
         &self,
-        course: &mut Course,
+        route: &Route,
     ) -> Result<(Arc<Channel>, Arc<Conn>), Vec<Failure>> {
         let ticket = self.next.fetch_add(1, Ordering::Relaxed);
-        let mut patient_until = Instant::now() + STAGGER;
+        let mut turn_ends = Instant::now() + STAGGER;
         loop {
             if self.shared.tasks.is_stopped() {
                 return Err(Vec::new());
@@ -128,9 +129,9 @@ impl Balance {
             let changed = self.shared.changed.notified();
             let mut changed = std::pin::pin!(changed);
             changed.as_mut().enable();
-            let wake = match self.try_pick(course, ticket, &mut patient_until) {
+            let wake = match self.try_pick(route, ticket, &mut turn_ends) {
                 Step::Take(channel, conn) => return Ok((channel, conn)),
-                Step::Fail => return Err(course.failures()),
+                Step::Fail => return Err(route.failures()),
                 Step::Wait(until) => until,
             };
             match wake {
@@ -143,75 +144,80 @@ impl Balance {
         }
     }
 
-    fn try_pick(&self, course: &mut Course, ticket: usize, patient_until: &mut Instant) -> Step {
-        let allowed = course.allowed();
+    fn try_pick(&self, route: &Route, ticket: usize, turn_ends: &mut Instant) -> Step {
+        let allowed = route.allowed();
         let now = Instant::now();
-        let channels = course.channels.clone();
+        let channels = route.channels.clone();
         let views: Vec<_> = allowed
             .iter()
             .filter_map(|at| channels.get(*at).map(|channel| (*at, channel, channel.view())))
             .collect();
-        let mut hopeful = Vec::with_capacity(views.len());
+        let mut candidates = Vec::with_capacity(views.len());
         for view in &views {
             match &view.2 {
                 View::Failed { again, .. } if *again <= now => view.1.start(),
                 View::Failed { .. } | View::Suspect(_) | View::Connecting { first: false } => {}
-                View::New | View::Connecting { first: true } | View::Ready(_) => hopeful.push(view),
+                View::New | View::Connecting { first: true } | View::Ready(_) => {
+                    candidates.push(view)
+                }
             }
         }
-        if let Some((_, channel, view)) = turn(&hopeful, ticket).copied() {
+        if let Some((_, channel, view)) = turn(&candidates, ticket).copied() {
             match view {
                 View::Ready(conn) => return Step::Take((*channel).clone(), conn.clone()),
                 View::New => channel.start(),
                 _ => {}
             }
-            if now < *patient_until {
-                return Step::Wait(Some(*patient_until));
+            if now < *turn_ends {
+                return Step::Wait(Some(*turn_ends));
             }
-            // Its turn is over: any that is ready, else the next that was never dialled.
+            // The chosen endpoint is slow. Use a connected one, or dial the next.
             let ready: Vec<_> =
-                hopeful.iter().filter(|view| matches!(view.2, View::Ready(_))).collect();
+                candidates.iter().filter(|view| matches!(view.2, View::Ready(_))).collect();
             if let Some((_, channel, View::Ready(conn))) = turn(&ready, ticket) {
                 return Step::Take((*channel).clone(), conn.clone());
             }
-            if let Some((_, channel, _)) = hopeful.iter().find(|view| matches!(view.2, View::New)) {
+            if let Some((_, channel, _)) =
+                candidates.iter().find(|view| matches!(view.2, View::New))
+            {
                 channel.start();
-                *patient_until = now + STAGGER;
-                return Step::Wait(Some(*patient_until));
+                *turn_ends = now + STAGGER;
+                return Step::Wait(Some(*turn_ends));
             }
-            return Step::Wait(None);
+            // Check again soon: a slow first connection stops counting as a candidate.
+            return Step::Wait(Some(now + STAGGER));
         }
-        self.nothing_hopeful(course, &views, now)
+        self.pick_fallback(route, &views, now)
     }
 
-    /// Everything has failed before. A call that waits does so; another sees each dialled once.
-    fn nothing_hopeful(
+    /// Handles the case in which no endpoint is usable. A call that does not wait dials each once.
+    fn pick_fallback(
         &self,
-        course: &mut Course,
+        route: &Route,
         views: &[(usize, &Arc<Channel>, View)],
         now: Instant,
     ) -> Step {
-        // What the call avoided is better than nothing.
-        if course.avoid.iter().any(|avoid| *avoid) {
-            course.avoid.fill(false);
+        // An endpoint that already failed this call is better than none.
+        if route.avoid.iter().any(|avoid| avoid.load(Ordering::Relaxed)) {
+            route.avoid.iter().for_each(|avoid| avoid.store(false, Ordering::Relaxed));
             return Step::Wait(Some(now));
         }
-        let (mut soonest, mut under_way) = (None::<Instant>, false);
+        let (mut soonest, mut connecting) = (None::<Instant>, false);
         for (at, channel, view) in views {
             match view {
                 // Was dialled just now, in `try_pick`.
-                View::Failed { again, .. } if *again <= now => under_way = true,
+                View::Failed { again, .. } if *again <= now => connecting = true,
                 View::Failed { again, at: failed } => {
-                    let seen = course.dials.get(*at).is_some_and(|d| channel.failed_dials() > *d)
-                        || failed.is_some_and(|at| at + RECENT > course.began);
-                    if !course.wait && !seen {
-                        // It failed before this call began; this call is owed a try of its own.
+                    let seen = route.dials.get(*at).is_some_and(|d| channel.failed_dials() > *d)
+                        || failed.is_some_and(|at| at + RECENT > route.began);
+                    if !route.wait && !seen {
+                        // It failed before this call began, so dial it once more.
                         channel.start();
-                        under_way = true;
+                        connecting = true;
                     }
                     soonest = Some(soonest.map_or(*again, |soonest| soonest.min(*again)));
                 }
-                View::Connecting { .. } => under_way = true,
+                View::Connecting { .. } => connecting = true,
                 View::New | View::Ready(_) | View::Suspect(_) => {}
             }
         }
@@ -219,7 +225,7 @@ impl Balance {
             View::Suspect(conn) => Some(Step::Take((*channel).clone(), conn.clone())),
             _ => None,
         });
-        match (course.wait, under_way) {
+        match (route.wait, connecting) {
             (_, true) => Step::Wait(soonest),
             // Silent, but it may come back: better than to fail.
             _ if suspect.is_some() => suspect.unwrap_or(Step::Fail),

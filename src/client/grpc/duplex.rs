@@ -1,0 +1,61 @@
+//! A bidirectional stream, as used by watches and lease keepalives.
+
+use futures_util::future::BoxFuture;
+use futures_util::stream;
+use tokio::sync::mpsc;
+use tonic::Streaming;
+
+use super::error::AttemptError;
+use super::method::{DuplexRpc, StubFuture};
+use super::stub::Stub;
+use crate::client::error::{Error, Outcome};
+
+/// A stream that is waiting for a token or a connection.
+pub(crate) type Opening<R> = BoxFuture<'static, Result<Duplex<R>, Error>>;
+
+/// An open stream of requests `R` and their replies. Dropping it cancels the stream.
+pub(crate) struct Duplex<R: DuplexRpc> {
+    pub(crate) stub: Stub,
+    /// Drained whenever `next` waits for the network.
+    requests: mpsc::UnboundedSender<R>,
+    replies: Replies<R::Reply>,
+}
+
+enum Replies<M> {
+    /// A generated client returns after the response headers, which etcd sends with its first reply.
+    AwaitingHeaders(StubFuture<Streaming<M>>),
+    Open(Box<Streaming<M>>),
+}
+
+impl<R: DuplexRpc> Duplex<R> {
+    pub(crate) fn new(stub: Stub) -> Self {
+        let (requests, mut queue) = mpsc::unbounded_channel();
+        let outgoing = stream::poll_fn(move |cx| queue.poll_recv(cx));
+        let replies = Replies::AwaitingHeaders(R::invoke(&stub, outgoing));
+        Self { stub, requests, replies }
+    }
+
+    /// Queues a request. `next` sends it, and reports any failure of the stream.
+    pub(crate) fn send(&self, request: R) {
+        let _ = self.requests.send(request);
+    }
+
+    /// Returns the next reply, or `None` at the end. Cancel safe. Do not call it after an error.
+    pub(crate) async fn next(&mut self) -> Result<Option<R::Reply>, AttemptError> {
+        let convert = |status| self.stub.error(&status);
+        loop {
+            match &mut self.replies {
+                Replies::Open(replies) => return replies.message().await.map_err(convert),
+                Replies::AwaitingHeaders(response) => {
+                    let replies = response.await.map_err(convert)?.into_inner();
+                    self.replies = Replies::Open(Box::new(replies));
+                }
+            }
+        }
+    }
+
+    /// Converts a failure of this stream into a public error.
+    pub(crate) fn error(&self, error: AttemptError) -> Error {
+        error.into_error(&self.stub.channel.endpoint.text, Outcome::NotApplied)
+    }
+}

@@ -1,0 +1,83 @@
+//! The ways in which one attempt can fail.
+
+use std::error::Error as _;
+
+use crate::client::error::{Cause, Error, Failure, Outcome, Status};
+use crate::client::rpc_errors;
+use crate::client::transport::conn::Broken;
+
+/// Why one attempt failed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.cause())]
+pub(crate) enum AttemptError {
+    /// The server returned an error.
+    Status(Status),
+    /// The stream or its connection failed.
+    Broken(Broken),
+    /// The client abandoned the attempt because the server stopped responding.
+    Unresponsive(Cause),
+    /// The reply was invalid or too large. `outcome` applies if the request was a write.
+    Reply { reason: String, outcome: Outcome },
+}
+
+impl AttemptError {
+    /// A failure that happened before the request message was sent.
+    pub(crate) fn unsent(cause: Cause) -> Self {
+        Self::Broken(Broken { cause, unprocessed: true })
+    }
+
+    /// A reply that violates the gRPC protocol.
+    pub(super) fn protocol(reason: &str) -> Self {
+        Self::Reply { reason: format!("invalid gRPC reply: {reason}"), outcome: Outcome::Unknown }
+    }
+
+    /// Converts the error of a generated client whose receive limit is `max_reply`.
+    ///
+    /// The transport reports server statuses and connection failures as `AttemptError`, and tonic
+    /// keeps that as the source. Any other status comes from tonic's decoder.
+    pub(crate) fn from_tonic(status: &tonic::Status, max_reply: usize) -> Self {
+        if let Some(error) = status.source().and_then(|source| source.downcast_ref::<Self>()) {
+            return error.clone();
+        }
+        let message = status.message();
+        let reason = if status.code() == tonic::Code::OutOfRange {
+            // Scripts match grpc-go's message. tonic reports the size only in its own message.
+            let size = message.split(' ').find(|word| word.parse::<u64>().is_ok()).unwrap_or("?");
+            format!("{} ({size} vs. {max_reply})", rpc_errors::TOO_LARGE_REPLY)
+        } else if message.starts_with("failed to decode Protobuf") {
+            format!("the reply does not decode: {message}")
+        } else {
+            return Self::protocol(message);
+        };
+        // A server sends a reply message only after it has applied the request.
+        Self::Reply { reason, outcome: Outcome::Applied }
+    }
+
+    /// Returns the server's error message without the `etcdserver: ` prefix.
+    pub(crate) fn server_message(&self) -> Option<&str> {
+        match self {
+            Self::Status(status) => Some(rpc_errors::bare(&status.message)),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn cause(&self) -> Cause {
+        match self {
+            Self::Status(status) => Cause::Status(status.clone()),
+            Self::Broken(Broken { cause, .. }) | Self::Unresponsive(cause) => cause.clone(),
+            Self::Reply { reason, .. } => Cause::Protocol(reason.clone()),
+        }
+    }
+
+    /// Converts the last attempt's failure into the error of the whole call.
+    pub(crate) fn into_error(self, endpoint: &str, outcome: Outcome) -> Error {
+        let endpoint = endpoint.to_owned();
+        match self {
+            Self::Status(status) => Error::Status { endpoint, status, outcome },
+            Self::Reply { reason, .. } => Error::Reply { endpoint, reason, outcome },
+            Self::Broken(Broken { cause, .. }) | Self::Unresponsive(cause) => {
+                Error::Lost { failure: Failure { endpoint, cause }, outcome }
+            }
+        }
+    }
+}

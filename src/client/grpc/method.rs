@@ -1,0 +1,262 @@
+//! The table of RPCs: each one's generated client, retry class and eligible members.
+//!
+//! The class can depend on the request. For example, a transaction that only reads is repeatable.
+
+use futures_util::future::BoxFuture;
+use futures_util::stream::Stream;
+use prost::Message;
+use tonic::Streaming;
+
+use super::generated::auth_client::AuthClient;
+use super::generated::cluster_client::ClusterClient;
+use super::generated::election_client::ElectionClient;
+use super::generated::kv_client::KvClient;
+use super::generated::lease_client::LeaseClient;
+use super::generated::lock_client::LockClient;
+use super::generated::maintenance_client::MaintenanceClient;
+use super::generated::watch_client::WatchClient;
+use super::stub::Stub;
+use crate::pb::etcdserverpb::alarm_request::AlarmAction;
+use crate::pb::etcdserverpb::downgrade_request::DowngradeAction;
+use crate::pb::etcdserverpb::request_op::Request as Op;
+use crate::pb::etcdserverpb::*;
+use crate::pb::{v3electionpb, v3lockpb};
+
+/// What the layers need to know about an RPC.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Method {
+    pub(crate) path: &'static str,
+    pub(crate) shape: Shape,
+    /// Applying it twice is harmless, so any transient failure is retried.
+    pub(crate) repeatable: bool,
+    /// It changes the cluster, so a failed attempt has an outcome.
+    pub(crate) writes: bool,
+    /// A learner can serve it.
+    pub(crate) learner: bool,
+    /// A member without a leader cannot serve it.
+    pub(crate) leader: bool,
+}
+
+/// Which sides of an RPC send more than one message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Shape {
+    Unary,
+    ServerStream,
+    Duplex,
+}
+
+/// A running call of a generated client.
+pub(crate) type StubFuture<T> = BoxFuture<'static, Result<tonic::Response<T>, tonic::Status>>;
+
+/// The request of a unary RPC.
+pub(crate) trait UnaryRpc: Message + Clone + Send + Sync + 'static {
+    type Reply: Send + 'static;
+    fn method(&self) -> Method;
+    fn invoke(stub: &Stub, request: Self) -> StubFuture<Self::Reply>;
+}
+
+/// The request of an RPC that returns a stream.
+pub(crate) trait StreamRpc: Clone + Send + Sync + 'static {
+    type Reply: Send + 'static;
+    fn method(&self) -> Method;
+    fn invoke(stub: &Stub, request: Self) -> StubFuture<Streaming<Self::Reply>>;
+}
+
+/// A request on a bidirectional stream.
+pub(crate) trait DuplexRpc: Sized + Send + 'static {
+    type Reply: Send + 'static;
+    const METHOD: Method;
+    fn invoke(
+        stub: &Stub,
+        requests: impl Stream<Item = Self> + Send + 'static,
+    ) -> StubFuture<Streaming<Self::Reply>>;
+}
+
+const WRITE: Method = Method {
+    path: "",
+    shape: Shape::Unary,
+    repeatable: false,
+    writes: true,
+    learner: false,
+    leader: true,
+};
+const READ: Method = Method { repeatable: true, writes: false, ..WRITE };
+const IDEMPOTENT: Method = Method { repeatable: true, ..WRITE };
+/// A read that a member serves from its own state.
+const LOCAL: Method = Method { leader: false, ..READ };
+
+/// Starts one call of a generated client.
+macro_rules! invoke {
+    ($client:ident :: $function:ident, $stub:expr, $message:expr) => {{
+        let mut client =
+            $client::with_origin($stub.transport(), $stub.channel.endpoint.origin.clone())
+                .max_decoding_message_size($stub.max_reply);
+        let request = $stub.request($message);
+        Box::pin(async move { client.$function(request).await })
+    }};
+}
+
+macro_rules! rpcs {
+    (impl $rpc:ident as $shape:ident -> $output:ty;
+     $(service $service:literal $client:ident:
+        $($name:literal $function:ident($request:ty) -> $reply:ty, |$this:pat_param| $kind:expr;)*)*
+    ) => {
+        $($(impl $rpc for $request {
+            type Reply = $reply;
+
+            fn method(&self) -> Method {
+                let $this = self;
+                Method { path: concat!("/", $service, "/", $name), shape: Shape::$shape, ..$kind }
+            }
+
+            fn invoke(stub: &Stub, request: Self) -> StubFuture<$output> {
+                invoke!($client::$function, stub, request)
+            }
+        })*)*
+    };
+}
+
+rpcs! {
+    impl UnaryRpc as Unary -> Self::Reply;
+    service "etcdserverpb.KV" KvClient:
+        "Range" range(RangeRequest) -> RangeResponse, |r| range(r);
+        "Put" put(PutRequest) -> PutResponse, |_| WRITE;
+        "DeleteRange" delete_range(DeleteRangeRequest) -> DeleteRangeResponse, |_| WRITE;
+        "Txn" txn(TxnRequest) -> TxnResponse, |r| if only_reads(r) { READ } else { WRITE };
+        "Compact" compact(CompactionRequest) -> CompactionResponse, |_| WRITE;
+    service "etcdserverpb.Lease" LeaseClient:
+        // `Client::lease_grant` always chooses an ID.
+        "LeaseGrant" lease_grant(LeaseGrantRequest) -> LeaseGrantResponse, |r| if r.id != 0 { IDEMPOTENT } else { WRITE };
+        "LeaseRevoke" lease_revoke(LeaseRevokeRequest) -> LeaseRevokeResponse, |_| IDEMPOTENT;
+        "LeaseTimeToLive" lease_time_to_live(LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse, |_| READ;
+        "LeaseLeases" lease_leases(LeaseLeasesRequest) -> LeaseLeasesResponse, |_| READ;
+    service "etcdserverpb.Cluster" ClusterClient:
+        "MemberAdd" member_add(MemberAddRequest) -> MemberAddResponse, |_| WRITE;
+        "MemberRemove" member_remove(MemberRemoveRequest) -> MemberRemoveResponse, |_| WRITE;
+        "MemberUpdate" member_update(MemberUpdateRequest) -> MemberUpdateResponse, |_| WRITE;
+        "MemberPromote" member_promote(MemberPromoteRequest) -> MemberPromoteResponse, |_| WRITE;
+        "MemberList" member_list(MemberListRequest) -> MemberListResponse, |r| if r.linearizable { READ } else { LOCAL };
+    service "etcdserverpb.Maintenance" MaintenanceClient:
+        "Alarm" alarm(AlarmRequest) -> AlarmResponse, |r| if r.action() == AlarmAction::Get { LOCAL } else { IDEMPOTENT };
+        "Status" status(StatusRequest) -> StatusResponse, |_| Method { learner: true, ..LOCAL };
+        "Defragment" defragment(DefragmentRequest) -> DefragmentResponse, |_| Method { leader: false, ..WRITE };
+        "Hash" hash(HashRequest) -> HashResponse, |_| LOCAL;
+        "HashKV" hash_kv(HashKvRequest) -> HashKvResponse, |_| LOCAL;
+        // A retry could fail with "not leader" after the first attempt succeeded.
+        "MoveLeader" move_leader(MoveLeaderRequest) -> MoveLeaderResponse, |_| WRITE;
+        "Downgrade" downgrade(DowngradeRequest) -> DowngradeResponse,
+            |r| if r.action() == DowngradeAction::Validate { READ } else { WRITE };
+    service "etcdserverpb.Auth" AuthClient:
+        "AuthEnable" auth_enable(AuthEnableRequest) -> AuthEnableResponse, |_| WRITE;
+        "AuthDisable" auth_disable(AuthDisableRequest) -> AuthDisableResponse, |_| WRITE;
+        "AuthStatus" auth_status(AuthStatusRequest) -> AuthStatusResponse, |_| READ;
+        // A retry only creates an unused token.
+        "Authenticate" authenticate(AuthenticateRequest) -> AuthenticateResponse, |_| READ;
+        "UserAdd" user_add(AuthUserAddRequest) -> AuthUserAddResponse, |_| WRITE;
+        "UserGet" user_get(AuthUserGetRequest) -> AuthUserGetResponse, |_| READ;
+        "UserList" user_list(AuthUserListRequest) -> AuthUserListResponse, |_| READ;
+        "UserDelete" user_delete(AuthUserDeleteRequest) -> AuthUserDeleteResponse, |_| WRITE;
+        "UserChangePassword" user_change_password(AuthUserChangePasswordRequest) -> AuthUserChangePasswordResponse, |_| WRITE;
+        "UserGrantRole" user_grant_role(AuthUserGrantRoleRequest) -> AuthUserGrantRoleResponse, |_| WRITE;
+        "UserRevokeRole" user_revoke_role(AuthUserRevokeRoleRequest) -> AuthUserRevokeRoleResponse, |_| WRITE;
+        "RoleAdd" role_add(AuthRoleAddRequest) -> AuthRoleAddResponse, |_| WRITE;
+        "RoleGet" role_get(AuthRoleGetRequest) -> AuthRoleGetResponse, |_| READ;
+        "RoleList" role_list(AuthRoleListRequest) -> AuthRoleListResponse, |_| READ;
+        "RoleDelete" role_delete(AuthRoleDeleteRequest) -> AuthRoleDeleteResponse, |_| WRITE;
+        "RoleGrantPermission" role_grant_permission(AuthRoleGrantPermissionRequest) -> AuthRoleGrantPermissionResponse, |_| WRITE;
+        "RoleRevokePermission" role_revoke_permission(AuthRoleRevokePermissionRequest) -> AuthRoleRevokePermissionResponse, |_| WRITE;
+    service "v3lockpb.Lock" LockClient:
+        "Lock" lock(v3lockpb::LockRequest) -> v3lockpb::LockResponse, |_| WRITE;
+        "Unlock" unlock(v3lockpb::UnlockRequest) -> v3lockpb::UnlockResponse, |_| WRITE;
+    service "v3electionpb.Election" ElectionClient:
+        "Campaign" campaign(v3electionpb::CampaignRequest) -> v3electionpb::CampaignResponse, |_| WRITE;
+        "Proclaim" proclaim(v3electionpb::ProclaimRequest) -> v3electionpb::ProclaimResponse, |_| WRITE;
+        "Leader" leader(v3electionpb::LeaderRequest) -> v3electionpb::LeaderResponse, |_| READ;
+        "Resign" resign(v3electionpb::ResignRequest) -> v3electionpb::ResignResponse, |_| WRITE;
+}
+
+rpcs! {
+    impl StreamRpc as ServerStream -> Streaming<Self::Reply>;
+    service "etcdserverpb.KV" KvClient:
+        // A learner rejects it even if it is serializable.
+        "RangeStream" range_stream(RangeRequest) -> RangeStreamResponse, |r| Method { learner: false, ..range(r) };
+    service "etcdserverpb.Maintenance" MaintenanceClient:
+        "Snapshot" snapshot(SnapshotRequest) -> SnapshotResponse, |_| Method { learner: true, ..LOCAL };
+    service "v3electionpb.Election" ElectionClient:
+        "Observe" observe(v3electionpb::LeaderRequest) -> v3electionpb::LeaderResponse, |_| READ;
+}
+
+impl DuplexRpc for WatchRequest {
+    type Reply = WatchResponse;
+    const METHOD: Method =
+        Method { path: "/etcdserverpb.Watch/Watch", shape: Shape::Duplex, ..READ };
+
+    fn invoke(
+        stub: &Stub,
+        requests: impl Stream<Item = Self> + Send + 'static,
+    ) -> StubFuture<Streaming<Self::Reply>> {
+        invoke!(WatchClient::watch, stub, requests)
+    }
+}
+
+impl DuplexRpc for LeaseKeepAliveRequest {
+    type Reply = LeaseKeepAliveResponse;
+    const METHOD: Method =
+        Method { path: "/etcdserverpb.Lease/LeaseKeepAlive", shape: Shape::Duplex, ..READ };
+
+    fn invoke(
+        stub: &Stub,
+        requests: impl Stream<Item = Self> + Send + 'static,
+    ) -> StubFuture<Streaming<Self::Reply>> {
+        invoke!(LeaseClient::lease_keep_alive, stub, requests)
+    }
+}
+
+pub(crate) const RANGE: &str = "/etcdserverpb.KV/Range";
+
+fn range(request: &RangeRequest) -> Method {
+    if request.serializable { Method { learner: true, ..LOCAL } } else { READ }
+}
+
+/// Whether no branch of the transaction writes.
+fn only_reads(txn: &TxnRequest) -> bool {
+    txn.success.iter().chain(&txn.failure).all(|op| match &op.request {
+        Some(Op::RequestRange(_)) => true,
+        Some(Op::RequestTxn(txn)) => only_reads(txn),
+        Some(Op::RequestPut(_) | Op::RequestDeleteRange(_)) | None => false,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Op, UnaryRpc};
+    use crate::pb::etcdserverpb::*;
+    use crate::pb::v3lockpb;
+
+    #[test]
+    fn a_transaction_is_a_read_only_if_all_of_it_reads() {
+        let op = |request| RequestOp { request: Some(request) };
+        let get = || op(Op::RequestRange(RangeRequest::default()));
+        let put = || op(Op::RequestPut(PutRequest::default()));
+        let txn = |success, failure| TxnRequest { compare: Vec::new(), success, failure };
+        assert!(txn(vec![get()], vec![get()]).method().repeatable);
+        assert!(!txn(vec![get()], vec![put()]).method().repeatable);
+        let nested = |inner| txn(vec![op(Op::RequestTxn(inner))], Vec::new());
+        assert!(nested(txn(vec![get()], Vec::new())).method().repeatable);
+        assert!(!nested(txn(vec![put()], Vec::new())).method().repeatable);
+    }
+
+    #[test]
+    fn paths_are_grpc_s() {
+        assert_eq!(HashKvRequest::default().method().path, "/etcdserverpb.Maintenance/HashKV");
+        assert_eq!(v3lockpb::LockRequest::default().method().path, "/v3lockpb.Lock/Lock");
+    }
+
+    #[test]
+    fn a_learner_gets_only_what_it_answers() {
+        assert!(!RangeRequest::default().method().learner);
+        assert!(RangeRequest { serializable: true, ..Default::default() }.method().learner);
+        assert!(StatusRequest {}.method().learner);
+        assert!(!HashKvRequest::default().method().learner);
+    }
+}

@@ -1,0 +1,189 @@
+//! The request and error types of the layers, and the record of a call's attempts.
+
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+
+use tokio::time::Instant;
+
+use crate::client::balancer::Route;
+use crate::client::error::{Cause, Error, Failure, Outcome};
+use crate::client::grpc::error::AttemptError;
+use crate::client::grpc::method::Method;
+use crate::client::login::Token;
+use crate::client::transport::channel::Channel;
+use crate::client::transport::conn::Conn;
+use crate::client::transport::dial::Peer;
+
+/// One call, shared by all its attempts.
+///
+/// It outlives the future that a deadline drops, so the outcome of a write stays known.
+#[derive(Debug)]
+pub(crate) struct Call {
+    pub(crate) method: Method,
+    pub(crate) route: Route,
+    pub(crate) require_leader: bool,
+    pub(crate) started: Instant,
+    pub(crate) deadline: Option<Instant>,
+    history: Mutex<History>,
+}
+
+#[derive(Debug, Default)]
+struct History {
+    /// The last failure of each endpoint that was tried.
+    failures: Vec<Failure>,
+    /// The endpoint of the current attempt, and when its request was sent.
+    in_flight: Option<(Arc<Channel>, Arc<OnceLock<Instant>>)>,
+    /// An earlier attempt may have been applied.
+    maybe_applied: bool,
+}
+
+/// The input of the deadline, retry and auth layers.
+#[derive(Debug, Clone)]
+pub(crate) struct Request {
+    pub(crate) call: Arc<Call>,
+    pub(crate) token: TokenChoice,
+}
+
+/// Which token the auth layer attaches.
+#[derive(Debug, Clone)]
+pub(crate) enum TokenChoice {
+    /// The client's token. The first call logs in.
+    Current,
+    /// A newer token than this one, which a server rejected.
+    NewerThan(Token),
+    /// This token. The login request itself uses this.
+    Fixed(Token),
+}
+
+/// A request that has its token.
+#[derive(Debug)]
+pub(crate) struct Authenticated {
+    pub(crate) call: Arc<Call>,
+    pub(crate) token: Token,
+}
+
+/// A request that has its token and its connection.
+#[derive(Debug)]
+pub(crate) struct Routed {
+    pub(crate) call: Arc<Call>,
+    pub(crate) token: Token,
+    pub(crate) channel: Arc<Channel>,
+    pub(crate) conn: Arc<Conn>,
+}
+
+/// The error of the layers below the retry layer.
+#[derive(Debug)]
+pub(crate) enum LayerError {
+    /// An attempt was made and failed.
+    Attempt(Box<FailedAttempt>),
+    /// No endpoint could be connected.
+    Unreachable(Vec<Failure>),
+    /// The login failed, or the client was closed.
+    Aborted(Error),
+}
+
+#[derive(Debug)]
+pub(crate) struct FailedAttempt {
+    pub(crate) endpoint: String,
+    pub(crate) peer: Option<Peer>,
+    pub(crate) token: Token,
+    pub(crate) error: AttemptError,
+}
+
+impl Call {
+    pub(crate) fn new(
+        method: Method,
+        route: Route,
+        require_leader: bool,
+        started: Instant,
+        deadline: Option<Instant>,
+    ) -> Self {
+        Self { method, route, require_leader, started, deadline, history: Mutex::default() }
+    }
+
+    fn history(&self) -> MutexGuard<'_, History> {
+        self.history.lock().expect("no panic while it is held")
+    }
+
+    /// Records a new attempt. The transport fills the returned cell when it sends the request.
+    pub(super) fn begin_attempt(&self, channel: &Arc<Channel>) -> Arc<OnceLock<Instant>> {
+        let sent_at = Arc::new(OnceLock::new());
+        self.history().in_flight = Some((channel.clone(), sent_at.clone()));
+        sent_at
+    }
+
+    /// Records that the current attempt failed with the given outcome.
+    pub(super) fn end_attempt(&self, failed: &FailedAttempt, outcome: Outcome) {
+        let mut history = self.history();
+        history.in_flight = None;
+        history.maybe_applied |= outcome == Outcome::Unknown;
+        history.failures.retain(|failure| failure.endpoint != failed.endpoint);
+        let failure = Failure { endpoint: failed.endpoint.clone(), cause: failed.error.cause() };
+        history.failures.push(failure);
+    }
+
+    /// Returns the outcome of the whole call, given that of its last attempt.
+    pub(super) fn outcome(&self, last: Outcome) -> Outcome {
+        match last {
+            Outcome::NotApplied if self.history().maybe_applied => Outcome::Unknown,
+            _ => last,
+        }
+    }
+
+    /// Returns `error`, unless it would hide that an earlier attempt may have been applied.
+    pub(super) fn aborted(&self, error: Error) -> Error {
+        let history = self.history();
+        match history.failures.last() {
+            Some(failure) if history.maybe_applied => {
+                Error::Lost { failure: failure.clone(), outcome: Outcome::Unknown }
+            }
+            _ => error,
+        }
+    }
+
+    /// Builds the error for a call whose endpoints all failed to connect.
+    pub(super) fn unreachable(&self, current: Vec<Failure>) -> Error {
+        let failures = merge(current, self.history().failures.clone());
+        self.aborted(match failures.as_slice() {
+            [Failure { cause: Cause::Files(error), .. }] => Error::Config(error.clone()),
+            _ => Error::Unreachable(failures),
+        })
+    }
+
+    /// Builds the error for a call that ran out of time.
+    pub(crate) fn timed_out(&self) -> Error {
+        let history = self.history();
+        let after = self.started.elapsed();
+        let mut failures = merge(history.failures.clone(), self.route.failures());
+        let mut maybe_applied = history.maybe_applied;
+        if let Some((channel, sent_at)) = &history.in_flight
+            && let Some(waited) = sent_at.get().map(Instant::elapsed)
+        {
+            maybe_applied |= self.method.writes;
+            let endpoint = &channel.endpoint.text;
+            // A retry that the deadline cut short says less than the failure that caused it.
+            let cut_short = waited < after / 2;
+            failures.retain(|failure| {
+                failure.endpoint != *endpoint
+                    || cut_short
+                    || matches!(failure.cause, Cause::Status(_) | Cause::Silent(_))
+            });
+            let explained = failures.iter().any(|failure| {
+                failure.endpoint == *endpoint
+                    && (cut_short || matches!(failure.cause, Cause::Silent(_)))
+            });
+            if !explained {
+                failures
+                    .push(Failure { endpoint: endpoint.clone(), cause: Cause::Pending(waited) });
+            }
+        }
+        let outcome = if maybe_applied { Outcome::Unknown } else { Outcome::NotApplied };
+        Error::Deadline { after, failures, outcome }
+    }
+}
+
+/// Appends the failures of the endpoints that `preferred` does not mention.
+fn merge(mut preferred: Vec<Failure>, mut others: Vec<Failure>) -> Vec<Failure> {
+    others.retain(|other| preferred.iter().all(|failure| failure.endpoint != other.endpoint));
+    preferred.append(&mut others);
+    preferred
+}

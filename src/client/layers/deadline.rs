@@ -1,0 +1,38 @@
+//! The layer that ends a call at its deadline.
+
+use std::task::{Context, Poll};
+
+use futures_util::future::BoxFuture;
+use tokio::time::timeout_at;
+use tower::Service;
+
+use super::call::Request;
+use crate::client::error::Error;
+
+/// Fails with [`Error::Deadline`] if all attempts together take too long.
+#[derive(Debug, Clone)]
+pub(crate) struct Deadline<S> {
+    pub(crate) inner: S,
+}
+
+impl<S> Service<Request> for Deadline<S>
+where
+    S: Service<Request, Error = Error, Future: Send + 'static>,
+{
+    type Response = S::Response;
+    type Error = Error;
+    type Future = BoxFuture<'static, Result<S::Response, Error>>;
+
+    fn poll_ready(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Error>> {
+        self.inner.poll_ready(cx)
+    }
+
+    fn call(&mut self, request: Request) -> Self::Future {
+        let call = request.call.clone();
+        let response = self.inner.call(request);
+        Box::pin(async move {
+            let Some(deadline) = call.deadline else { return response.await };
+            timeout_at(deadline, response).await.unwrap_or_else(|_| Err(call.timed_out()))
+        })
+    }
+}
