@@ -3,4 +3,5 @@
 pub(crate) mod discovery;
 pub(crate) mod retry;
 pub(crate) mod tls;
+mod transport;
 pub(crate) mod watch;

@@ -3,8 +3,8 @@
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU16, Ordering};
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use etcdkit::client::{
@@ -16,9 +16,13 @@ use etcdkit::pb::etcdserverpb::*;
 use crate::support::etcd;
 use crate::support::proxy::Proxy;
 
+/// Returns unused ports below the ephemeral range, so that no outgoing connection takes one while
+/// its member is down. Each port is handed out once per process.
 pub(crate) fn free_ports(count: usize) -> Vec<u16> {
-    let held: Vec<_> = (0..count).map(|_| TcpListener::bind("127.0.0.1:0").unwrap()).collect();
-    held.iter().map(|socket| socket.local_addr().unwrap().port()).collect()
+    static NEXT: LazyLock<AtomicU16> =
+        LazyLock::new(|| AtomicU16::new(fastrand::u16(10_000..28_000)));
+    let candidates = std::iter::repeat_with(|| NEXT.fetch_add(1, Ordering::Relaxed));
+    candidates.filter(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).take(count).collect()
 }
 
 /// Members on loopback, their data in a folder that goes when they do.
@@ -173,7 +177,9 @@ impl Cluster {
     pub(crate) async fn ready(&self) {
         let client = self.client().wait_for_ready(true).within(Duration::from_secs(30));
         let put = PutRequest { key: "ready".into(), value: "1".into(), ..Default::default() };
-        while client.put(put.clone()).await.is_err() {
+        let started = std::time::Instant::now();
+        while let Err(error) = client.put(put.clone()).await {
+            assert!(started.elapsed().as_secs() < 120, "the cluster did not start: {error}");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }

@@ -1,5 +1,4 @@
-//! The client on a real cluster of three, of which one or two are taken away in every manner:
-//! `ETCDKIT_LIVE=<folder with a folder of binaries per version>`.
+//! The client on a real three-member cluster whose members are killed, frozen or partitioned.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -10,6 +9,7 @@ use etcdkit::client::{Client, Error, Gone, Outcome, WatchError, Watcher};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::{v3electionpb, v3lockpb};
+use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
 use crate::client::retry::client_of;
@@ -30,7 +30,7 @@ fn put(key: &str, value: &str) -> PutRequest {
 }
 
 /// How one put ended.
-struct Ended {
+struct PutResult {
     key: String,
     began: Instant,
     error: Option<Error>,
@@ -39,7 +39,8 @@ struct Ended {
 /// Puts of keys that nobody else writes, many at once, until it is stopped.
 struct Storm {
     stop: Arc<AtomicBool>,
-    writers: JoinSet<Vec<Ended>>,
+    acknowledged: Arc<Semaphore>,
+    writers: JoinSet<Vec<PutResult>>,
     readers: JoinSet<u64>,
     prefix: &'static str,
 }
@@ -47,17 +48,20 @@ struct Storm {
 impl Storm {
     fn begin(client: &Client, prefix: &'static str) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
+        let acknowledged = Arc::new(Semaphore::new(0));
         let next = Arc::new(AtomicU64::new(0));
         let (mut writers, mut readers) = (JoinSet::new(), JoinSet::new());
         for _ in 0..WRITERS {
             let (client, stop, next) = (client.clone(), stop.clone(), next.clone());
+            let acknowledged = acknowledged.clone();
             writers.spawn(async move {
                 let mut all = Vec::new();
                 while !stop.load(Ordering::SeqCst) {
                     let key = format!("{prefix}/{:08}", next.fetch_add(1, Ordering::SeqCst));
                     let began = Instant::now();
                     let error = client.put(put(&key, "x")).await.err();
-                    all.push(Ended { key, began, error });
+                    acknowledged.add_permits(usize::from(error.is_none()));
+                    all.push(PutResult { key, began, error });
                     tokio::time::sleep(Duration::from_millis(2)).await;
                 }
                 all
@@ -75,7 +79,15 @@ impl Storm {
                 count
             });
         }
-        Self { stop, writers, readers, prefix }
+        Self { stop, acknowledged, writers, readers, prefix }
+    }
+
+    /// Waits until 200 more puts are acknowledged.
+    async fn progress(&self) {
+        self.acknowledged.forget_permits(usize::MAX);
+        let more =
+            tokio::time::timeout(Duration::from_secs(60), self.acknowledged.acquire_many(200));
+        more.await.expect("puts succeed").unwrap().forget();
     }
 
     /// Holds what the puts were told against what is there: none twice, none lost that was
@@ -130,8 +142,9 @@ impl Storm {
 
 /// The place of the leader, as every member of `of` sees it.
 async fn leader_of(cluster: &Cluster, of: &[usize]) -> usize {
-    let client = cluster.client();
+    let (client, started) = (cluster.client(), Instant::now());
     loop {
+        assert!(started.elapsed().as_secs() < 120, "members {of:?} elected no leader");
         let mut leaders = Vec::new();
         let mut ids = HashMap::new();
         for at in of {
@@ -167,7 +180,7 @@ fn leading(cluster: &Cluster) -> Client {
 const PAUSE: Duration = Duration::from_millis(500);
 
 #[expect(clippy::print_stderr, reason = "the figures of a run are worth a look")]
-fn tell(what: &str, counts: [usize; 3]) {
+fn print_counts(what: &str, counts: [usize; 3]) {
     let [known, refused, unknown] = counts;
     eprintln!("{what}: {known} acknowledged, {refused} not applied, {unknown} unknown");
 }
@@ -188,7 +201,7 @@ async fn puts_in_flight_while_one_of_three_is_killed_or_frozen() {
             let first = leader_of(&cluster, &[0, 1, 2]).await;
             let victim = if leader { first } else { (first + 1) % 3 };
             let storm = Storm::begin(&client, prefix);
-            tokio::time::sleep(PAUSE).await;
+            storm.progress().await;
             if killed {
                 cluster.kill(victim);
             } else {
@@ -198,17 +211,19 @@ async fn puts_in_flight_while_one_of_three_is_killed_or_frozen() {
             // A frozen connection is found out by its silence, a moment after the election.
             tokio::time::sleep(if killed { Duration::ZERO } else { 2 * PAUSE }).await;
             let known = Instant::now();
-            tokio::time::sleep(4 * PAUSE).await;
             if killed {
+                storm.progress().await;
                 cluster.run(victim);
             } else {
+                // Every writer may be waiting on the frozen member, so there is no progress to await.
+                tokio::time::sleep(4 * PAUSE).await;
                 cluster.signal(victim, "-CONT");
             }
             let all = leader_of(&cluster, &[0, 1, 2]);
             tokio::time::timeout(Duration::from_secs(30), all).await.expect("it comes back");
-            tokio::time::sleep(PAUSE).await;
+            storm.progress().await;
             let counts = storm.end(&client, known).await;
-            tell(&format!("etcd {version}, {prefix}"), counts);
+            print_counts(&format!("etcd {version}, {prefix}"), counts);
             assert!(counts[0] > WRITERS, "{counts:?}");
         }
     }
@@ -223,7 +238,7 @@ async fn puts_in_flight_while_the_leader_is_moved() {
         let client = leading(&cluster);
         let storm = Storm::begin(&client, "moved");
         for _ in 0..3 {
-            tokio::time::sleep(PAUSE).await;
+            storm.progress().await;
             let leader = leader_of(&cluster, &[0, 1, 2]).await;
             let target_id = id_of(&cluster, (leader + 1) % 3).await;
             let at = client.at(&cluster.endpoint(leader));
@@ -231,9 +246,9 @@ async fn puts_in_flight_while_the_leader_is_moved() {
         }
         leader_of(&cluster, &[0, 1, 2]).await;
         let known = Instant::now();
-        tokio::time::sleep(PAUSE).await;
+        storm.progress().await;
         let counts = storm.end(&client, known).await;
-        tell(&format!("etcd {version}, leader moved three times"), counts);
+        print_counts(&format!("etcd {version}, leader moved three times"), counts);
     }
 }
 
@@ -256,7 +271,7 @@ async fn a_member_that_is_cut_off_is_avoided() {
                 own.set_endpoints(&cluster.endpoints());
             }
             let storm = Storm::begin(&client, prefix);
-            tokio::time::sleep(PAUSE).await;
+            storm.progress().await;
             cluster.partition(victim, id, true);
             leader_of(&cluster, &others(victim)).await;
             // The member that is cut off finds out by itself, an election timeout or two later.
@@ -282,7 +297,7 @@ async fn a_member_that_is_cut_off_is_avoided() {
             let all = leader_of(&cluster, &[0, 1, 2]);
             tokio::time::timeout(Duration::from_secs(60), all).await.expect("it comes back");
             let counts = storm.end(&client, known).await;
-            tell(&format!("etcd {version}, {prefix}"), counts);
+            print_counts(&format!("etcd {version}, {prefix}"), counts);
         }
     }
 }
@@ -293,7 +308,12 @@ async fn real_members_get_exact_thirds_and_a_dead_one_costs_no_read() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
-        let client = cluster.client().within(Duration::from_secs(20));
+        // A member that is still starting, or that seems silent under load, would lose its turn.
+        let client = cluster.client_with(|config| config.patience = Duration::from_secs(20));
+        let client = client.within(Duration::from_secs(20));
+        for endpoint in cluster.endpoints() {
+            client.at(&endpoint).wait_for_ready(true).range(get("ready")).await.unwrap();
+        }
         async fn spread(client: &Client, calls: usize) -> HashMap<u64, usize> {
             let mut spread = HashMap::new();
             for _ in 0..calls {
@@ -327,6 +347,9 @@ async fn two_of_three_are_gone() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
+        // The survivor must have joined and applied the key before it loses its peers.
+        let survivor = leading(&cluster).at(&cluster.endpoint(2)).wait_for_ready(true);
+        survivor.range(get("ready")).await.unwrap();
         cluster.kill(0);
         cluster.kill(1);
         let left = cluster.client().at(&cluster.endpoint(2)).within(Duration::from_secs(5));
@@ -378,6 +401,7 @@ async fn a_watch_leaves_a_member_that_froze() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 3, &[]);
     cluster.ready().await;
+    leader_of(&cluster, &[0, 1, 2]).await;
     for victim in 0..3 {
         let rest: Vec<_> = others(victim).into_iter().map(|at| cluster.endpoint(at)).collect();
         let writer = client_of(&rest, |_| {}).within(Duration::from_secs(20));
