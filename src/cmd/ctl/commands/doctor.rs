@@ -1,1 +1,201 @@
-//! `ekctl doctor`.
+//! `doctor`: checks a live cluster and suggests fixes.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::time::UNIX_EPOCH;
+
+use serde_json::{Value, json};
+
+use crate::client::doctor::{self, Finding, Fix, Member, Severity, Survey};
+use crate::cmd::Exit;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::globals::Globals;
+use crate::cmd::ctl::session::Context;
+use crate::cmd::output::{Format, Look, Show, humanize, table};
+
+const DETAILS: &str =
+    "Checks reachability, leadership, lag, versions, quota use, fragmentation, alarms,
+data hashes, certificate expiry and fsync latency on every member. Changes nothing.
+
+Exit codes: 0 if no check reports an error, 1 if one does, 2 if no endpoint can be queried.";
+
+const EXAMPLES: &str = "  ekctl doctor --endpoints 10.0.0.1:2379,10.0.0.2:2379
+  ekctl doctor --skip-hash -w json";
+
+#[derive(Debug, clap::Args)]
+#[command(override_usage = "doctor [options]", after_help = DETAILS, after_long_help = EXAMPLES)]
+pub struct DoctorArgs {
+    /// Do not compare data hashes, which makes each member read its whole database
+    #[arg(long)]
+    skip_hash: bool,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
+    if !args.args.is_empty() {
+        return Err(Failure::args(
+            "doctor takes no arguments\nhint: choose a cluster with --endpoints, or check files with `ekutl doctor`",
+        ));
+    }
+    let setup = context.configure()?;
+    setup.can_show::<Report>()?;
+    let session = setup.connect(&setup.globals.endpoints)?;
+    let client = session.client.within(session.timeout());
+    let survey = session.call("Maintenance/Status", doctor::survey(&client, !args.skip_hash));
+    let survey =
+        session.block_on(survey).map_err(|failure| failure.exiting(Exit::BadConnection))?;
+    let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed();
+    let findings = doctor::diagnose(&survey, now);
+    let report = Report { flags: connection_flags(&survey, &setup.globals), survey, findings };
+    context.show(&setup.look, &report)?;
+    if report.severity() == Severity::Error { Err(Failure::Quiet(Exit::Error)) } else { Ok(()) }
+}
+
+struct Report {
+    survey: Survey,
+    findings: Vec<Finding>,
+    /// The connection flags of suggested commands.
+    flags: String,
+}
+
+impl Report {
+    fn severity(&self) -> Severity {
+        self.findings.iter().map(|finding| finding.severity).fold(Severity::Ok, Ord::max)
+    }
+
+    fn commands(&self, finding: &Finding) -> Vec<String> {
+        let command = |fix: &Fix| match fix {
+            Fix::Compact { revision } => {
+                format!("compaction {revision} --physical --command-timeout=10m")
+            }
+            Fix::Defragment => "defrag --command-timeout=10m".to_owned(),
+            Fix::DisarmAlarms => "alarm disarm".to_owned(),
+        };
+        finding.fixes.iter().map(|fix| format!("ekctl {} {}", command(fix), self.flags)).collect()
+    }
+}
+
+impl Show for Report {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
+
+    fn simple(&self, _: &Look, out: &mut dyn Write) -> io::Result<()> {
+        self.table(out)
+    }
+
+    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
+        let headings = ["member", "endpoint", "role", "version", "size", "in use", "quota", "lag"];
+        table::list(
+            out,
+            &headings,
+            &self.survey.members.iter().map(member_row).collect::<Vec<_>>(),
+        )?;
+        for finding in &self.findings {
+            let (severity, message) = (finding.severity.name(), printable(&finding.message));
+            writeln!(out, "{severity:<8} {:<14} {message}", finding.check)?;
+            if let Some(hint) = finding.hint {
+                writeln!(out, "         hint: {hint}")?;
+            }
+            for command in self.commands(finding) {
+                writeln!(out, "           {}", printable(&command))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn json(&self, _: &Look, out: &mut dyn Write) -> io::Result<()> {
+        let finding_json = |finding: &Finding| {
+            json!({
+                "check": finding.check,
+                "status": finding.severity.name(),
+                "message": finding.message,
+                "hint": finding.hint,
+                "commands": self.commands(finding),
+            })
+        };
+        let report = json!({
+            "status": self.severity().name(),
+            "cluster": {
+                "id": format!("{:x}", self.survey.cluster_id),
+                "members": self.survey.members.iter().map(member_json).collect::<Value>(),
+            },
+            "findings": self.findings.iter().map(finding_json).collect::<Value>(),
+        });
+        write!(out, "{report}")
+    }
+}
+
+fn role(member: &Member) -> &'static str {
+    match &member.state {
+        Err(_) => "unreachable",
+        Ok(_) if member.is_leader() => "leader",
+        Ok(_) if member.is_learner => "learner",
+        Ok(_) => "follower",
+    }
+}
+
+fn member_row(member: &Member) -> Vec<String> {
+    let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
+    let details = member.state.as_ref().map(|state| {
+        [
+            state.status.version.clone(),
+            size(state.status.db_size),
+            size(state.status.db_size_in_use),
+            state.quota_percent().map(|percent| format!("{percent}%")).unwrap_or_default(),
+            state.lag.to_string(),
+        ]
+    });
+    let identity = [member.name.clone(), member.endpoint.clone(), role(member).to_owned()];
+    identity.into_iter().chain(details.unwrap_or_default()).collect()
+}
+
+fn member_json(member: &Member) -> Value {
+    let state = member.state.as_ref().ok();
+    json!({
+        "id": format!("{:x}", member.id),
+        "name": member.name,
+        "endpoint": member.endpoint,
+        "role": role(member),
+        "error": member.state.as_ref().err(),
+        "version": state.map(|state| &state.status.version),
+        "revision": state.map(|state| state.revision()),
+        "lag": state.map(|state| state.lag),
+        "db_size": state.map(|state| state.status.db_size),
+        "db_size_in_use": state.map(|state| state.status.db_size_in_use),
+        "quota": state.and_then(|state| state.quota),
+        "fsync_p99_seconds": state.and_then(|state| state.fsync_p99),
+        "certificate_expiry": state.and_then(|state| state.certificate_expiry),
+    })
+}
+
+/// Returns the flags that reach the working members as the same user. Omits passwords and tokens.
+fn connection_flags(survey: &Survey, globals: &Globals) -> String {
+    let mut flags = vec![format!("--endpoints={}", survey.voter_endpoints().join(","))];
+    for (name, path) in
+        [("cacert", &globals.cacert), ("cert", &globals.cert), ("key", &globals.key)]
+    {
+        flags.extend(path.as_ref().map(|path| format!("--{name}={}", path.display())));
+    }
+    if !globals.insecure_transport {
+        flags.push("--insecure-transport=false".to_owned());
+    }
+    if globals.insecure_skip_tls_verify {
+        flags.push("--insecure-skip-tls-verify".to_owned());
+    }
+    let user = globals.user.split(':').next().filter(|user| !user.is_empty());
+    flags.extend(user.map(|user| format!("--user={user}")));
+    flags.iter().map(|flag| shell_quote(flag)).collect::<Vec<_>>().join(" ")
+}
+
+fn shell_quote(word: &str) -> String {
+    if word.chars().all(|c| c.is_ascii_alphanumeric() || "-_=./:,@".contains(c)) {
+        word.to_owned()
+    } else {
+        format!("'{}'", word.replace('\'', r"'\''"))
+    }
+}
+
+/// Replaces control characters, since names and errors come from the servers.
+fn printable(text: &str) -> String {
+    text.replace(char::is_control, "\u{fffd}")
+}

@@ -1,11 +1,12 @@
-//! `snapshot`: save a member's database to a file.
+//! `snapshot save`: writes a member's database to a file or to stdout.
 
 use std::ffi::OsString;
 use std::io::Write;
 use std::path::Path;
 use std::time::Instant;
 
-use crate::client::{self, SaveError, Saved, Saving};
+use crate::client::snapshot::Compression;
+use crate::client::{self, Client, SaveError, Saved, Saving};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, words};
@@ -14,23 +15,10 @@ use crate::cmd::ctl::session::{Context, Session, complain, go_error, runtime};
 use crate::cmd::output::humanize;
 use crate::cmd::{Exit, Voice};
 
-pub(crate) const EXAMPLES: &str = "\x20 # Save snapshot to a given file
-  etcdctl snapshot save /backup/etcd-snapshot.db
-\x20 
-  # Get snapshot from given address and save it to file
-  etcdctl snapshot save --endpoints=127.0.0.1:3000 /backup/etcd-snapshot.db
-\x20 
-  # Get snapshot from given address with certificates
-  etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/etcd/ca.crt --cert=/etc/etcd/etcd.crt --key=/etc/etcd/etcd.key snapshot save /backup/etcd-snapshot.db
-\x20 
-  # Get snapshot with certain user and password
-  etcdctl --user=root --password=password123 snapshot save /backup/etcd-snapshot.db
-\x20 
-  # Get snapshot from given address with timeout
-  etcdctl --endpoints=https://127.0.0.1:2379 --dial-timeout=20s snapshot save /backup/etcd-snapshot.db
-\x20 
-  # Save snapshot with desirable time format
-  etcdctl snapshot save /mnt/backup/etcd/backup_$(date +%Y%m%d_%H%M%S).db";
+pub(crate) const EXAMPLES: &str = "  ekctl snapshot save backup.db
+  ekctl snapshot save backup.db.zst --compress zstd
+  # Stream to another program without a local file
+  ekctl snapshot save - --compress gzip | ssh backups 'cat > etcd.db.gz'";
 
 #[derive(Debug, clap::Args)]
 pub struct Snapshot {
@@ -40,7 +28,7 @@ pub struct Snapshot {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum SnapshotCommand {
-    /// Stores an etcd node backend snapshot to a given file
+    /// Download a member's database and verify its hash
     #[command(override_usage = "save <filename>", after_long_help = EXAMPLES)]
     Save(SaveArgs),
     /// See `ekutl snapshot status`
@@ -51,7 +39,7 @@ pub enum SnapshotCommand {
     Restore(MovedArgs),
 }
 
-/// What etcdctl took up to 3.5 for commands that etcdutl has now.
+/// The flags of the commands that moved from etcdctl to etcdutl after 3.5.
 #[derive(Debug, clap::Args)]
 pub struct MovedArgs {
     #[arg(long, value_name = "string", hide = true)]
@@ -75,13 +63,16 @@ pub struct MovedArgs {
 /// Points to the tool that has the command.
 fn moved(name: &str) -> Failure {
     Failure::args(format!(
-        "`snapshot {name}` works on files, not on a cluster\nhint: it is a command of ekutl, which takes \
-         the same arguments: ekutl snapshot {name} ..."
+        "`snapshot {name}` works on files, not on a cluster\nhint: run \
+         `ekutl snapshot {name}` with the same arguments"
     ))
 }
 
 #[derive(Debug, clap::Args)]
 pub struct SaveArgs {
+    /// Compress the snapshot with gzip or zstd
+    #[arg(long, value_name = "string", help_heading = BEYOND)]
+    pub compress: Option<String>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -98,6 +89,14 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
     let [path] = &args.args[..] else {
         return Err(Failure::args("snapshot save expects one argument <filename>"));
     };
+    let compression = args.compress.as_deref().map(parse_compression).transpose()?;
+    // etcdctl creates a file named "-".
+    let to_stdout = path == "-" && context.voice == Voice::Ours;
+    if to_stdout && context.out.is_terminal() {
+        return Err(Failure::args(
+            "cannot write a snapshot to a terminal\nhint: redirect stdout, or give a file name",
+        ));
+    }
     let setup = context.configure()?;
     setup.check()?;
     let endpoints = &setup.globals.endpoints;
@@ -113,25 +112,47 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
     let session = setup.anonymous(endpoints, &runtime, "client").map_err(interrupted)?;
     session.log_in().map_err(interrupted)?;
     let path = Path::new(path);
+    let timed = setup.inherited.is_given("command-timeout");
+    if to_stdout {
+        let stream = async |client: &Client, _: &Log<'_>| {
+            client.stream_snapshot(&mut context.out, Path::new("stdout"), compression, |_| {}).await
+        };
+        return download(&session, path, timed, stream).map(drop);
+    }
     if session.voice == Voice::Ours && path.exists() && !path.is_file() {
         let path = path.display();
         return Err(Failure::args(format!(
-            "{path}: not a regular file, and is not replaced by one"
+            "{path}: not a regular file\nhint: give a file name, or - to write to stdout"
         )));
     }
-    let saved = write(&session, path, setup.inherited.is_given("command-timeout"))?;
+    let saved = download(&session, path, timed, async |client, log| {
+        client.save_compressed_snapshot(path, compression, |step| log.step(step)).await
+    })?;
     writeln!(context.out, "Snapshot saved at {}", path.display())?;
     if !saved.version.is_empty() {
         writeln!(context.out, "Server version {}", saved.version)?;
     }
     if let (Some(error), Voice::Ours) = (saved.unsynced, session.voice) {
-        complain(&format!("note: the file is not safe from a power loss yet: {error}\n"));
+        complain(&format!("note: a power loss may remove the file; cannot sync {error}\n"));
     }
     Ok(())
 }
 
-/// Saves from the first endpoint that lets us.
-fn write(session: &Session, path: &Path, timed: bool) -> Result<Saved, Failure> {
+fn parse_compression(name: &str) -> Result<Compression, Failure> {
+    match name {
+        "gzip" => Ok(Compression::Gzip),
+        "zstd" => Ok(Compression::Zstd),
+        _ => Err(Failure::args(format!("--compress must be gzip or zstd, found {name:?}"))),
+    }
+}
+
+/// Runs `fetch` on each endpoint until one starts to send data.
+fn download(
+    session: &Session,
+    path: &Path,
+    timed: bool,
+    mut fetch: impl AsyncFnMut(&Client, &Log<'_>) -> Result<Saved, SaveError>,
+) -> Result<Saved, Failure> {
     let endpoints = session.client.endpoints();
     let mut last = None;
     for endpoint in &endpoints {
@@ -140,7 +161,7 @@ fn write(session: &Session, path: &Path, timed: bool) -> Result<Saved, Failure> 
             client = client.within(session.timeout());
         }
         let log = Log { voice: session.voice, endpoint, path, began: Instant::now() };
-        match session.block_on(client.save_snapshot(path, |step| log.step(step))) {
+        match session.block_on(fetch(&client, &log)) {
             Ok(saved) => return Ok(saved),
             Err(SaveError::Refused(error)) => {
                 log.refused(session, &error);
@@ -159,7 +180,7 @@ fn write(session: &Session, path: &Path, timed: bool) -> Result<Saved, Failure> 
     Err(Failure::with(Exit::Interrupted, text))
 }
 
-/// The error in the voice's words; Go names the call and the file in front of the system's word.
+/// Formats the error. Under etcdctl's name, file errors have Go's form.
 fn explain(error: SaveError, voice: Voice) -> String {
     match (&error, voice) {
         (SaveError::Refused(error), Voice::Original) => match error.status() {
@@ -167,7 +188,7 @@ fn explain(error: SaveError, voice: Voice) -> String {
             None => words(error, voice),
         },
         (SaveError::Refused(error), Voice::Ours) => words(error, voice),
-        // A copy has no outcome.
+        // A download changes nothing, so omit the outcome.
         (SaveError::Broken(client::Error::Lost { failure, .. }), Voice::Ours) => {
             format!("could not write snapshot: {failure}")
         }
@@ -179,7 +200,7 @@ fn explain(error: SaveError, voice: Voice) -> String {
             format!("could not open {part} (open {part}: {})", go_error(source))
         }
         (SaveError::Rename { part, path, source }, Voice::Original) => {
-            // Go looks first, and has one word for every folder in the way.
+            // Go reports "file exists" if the target is a directory.
             let error = if path.is_dir() { "file exists".to_owned() } else { go_error(source) };
             let (part, path) = (part.display(), path.display());
             format!("could not rename {part} to {path} (rename {part} {path}: {error})")
@@ -188,7 +209,7 @@ fn explain(error: SaveError, voice: Voice) -> String {
     }
 }
 
-/// The lines that etcd's client logs on the way.
+/// The log lines that etcdctl prints during a download.
 struct Log<'a> {
     voice: Voice,
     endpoint: &'a str,

@@ -1,1 +1,5 @@
-//! Tests of the `ekctl` commands that operate on a whole cluster.
+//! Tests of `ekctl doctor` and `ekctl snapshot save`.
+
+mod doctor;
+mod run;
+mod snapshot;

@@ -124,7 +124,7 @@ async fn a_mirror_makes_do_with_a_destination_that_takes_less() {
         let done = call("ekctl", &source, &["make-mirror", &there.endpoint()], "").await;
         let came = came.lock().unwrap();
         if bytes < 10_000 {
-            let hint = "hint: it is the key \"k00000\", with a value of 10000 bytes: raise the destination's";
+            let hint = "hint: key \"k00000\" has a value of 10000 bytes; raise the destination's";
             assert!(done.stderr.contains(hint) && came.is_empty(), "{done:?}");
             continue;
         }

@@ -1,18 +1,20 @@
-//! Following a prefix from the beginning: what is there at one revision, then every change after.
-//!
-//! Both halves can be taken up again by another process: the base from the key and revision of
-//! [`Pages::position`], the updates from the last revision that was taken over.
+//! Reads a prefix at one revision, and then follows its changes.
 
-use super::error::Error;
-use super::keys::range_of_prefix;
-use super::pages::Pages;
-use super::rpc::Client;
-use super::watch::{WatchError, Watcher};
+use crate::client::error::Error;
+use crate::client::keys::range_of_prefix;
+use crate::client::pages::Pages;
+use crate::client::rpc::Client;
+use crate::client::watch::{WatchError, Watcher};
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest};
 
-/// Keys in a page of the base, as clientv3.
-const PAGE: i64 = 1000;
+/// The page size that clientv3 uses.
+const PAGE_KEYS: i64 = 1000;
 
+/// A consistent copy of a prefix, followed by every later change.
+///
+/// Read [`base`](Self::base) to its end, and then follow [`updates`](Self::updates). Another process
+/// can resume either phase with [`base_from`](Self::base_from) or
+/// [`updates_after`](Self::updates_after).
 #[derive(Debug, Clone)]
 pub struct Syncer {
     client: Client,
@@ -21,7 +23,11 @@ pub struct Syncer {
 }
 
 impl Syncer {
-    /// Of all keys under `prefix`; from `revision` on, or from now if that is 0.
+    /// Creates a syncer for `prefix` at `revision`, or at the current revision if that is 0.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the current revision cannot be read.
     pub async fn new(client: &Client, prefix: &[u8], revision: i64) -> Result<Self, Error> {
         let mut revision = revision;
         if revision == 0 {
@@ -32,31 +38,31 @@ impl Syncer {
         Ok(Self { client: client.clone(), prefix: prefix.to_vec(), revision })
     }
 
-    /// The revision at which the base is read.
+    /// Returns the revision at which the base is read.
     pub fn revision(&self) -> i64 {
         self.revision
     }
 
-    /// Everything under the prefix at that revision.
+    /// Returns all keys under the prefix at the base revision.
     pub fn base(&self) -> Pages {
         self.base_from(&[])
     }
 
-    /// The rest of it, from `key` on; nothing before it is read.
+    /// Returns the base starting at `key`, which usually comes from [`Pages::position`].
     pub fn base_from(&self, key: &[u8]) -> Pages {
         let mut request = RangeRequest { revision: self.revision, ..range_of_prefix(&self.prefix) };
         if !key.is_empty() {
             request.key = bytes::Bytes::copy_from_slice(key);
         }
-        self.client.pages(request, Some(PAGE)).expect("it is by ascending keys")
+        self.client.pages(request, Some(PAGE_KEYS)).expect("it is by ascending keys")
     }
 
-    /// Every change after that revision.
+    /// Watches the changes after the base revision. Fails as [`Client::watch`] does.
     pub async fn updates(&self) -> Result<Watcher, WatchError> {
         self.updates_after(self.revision).await
     }
 
-    /// Every change after a revision that was taken over before.
+    /// Watches the changes after `revision`. Fails as [`Client::watch`] does.
     pub async fn updates_after(&self, revision: i64) -> Result<Watcher, WatchError> {
         let range = range_of_prefix(&self.prefix);
         let request = WatchCreateRequest {

@@ -1,0 +1,255 @@
+//! Copies a prefix to another cluster, and then applies every change to it.
+
+use std::cell::Cell;
+use std::time::Duration;
+
+use bytes::Bytes;
+
+use super::syncer::Syncer;
+use crate::client::{Cause, Client, Code, Error, WatchError};
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
+use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
+
+/// The size of a batch of keys and values. Servers accept 1.5 MiB by default.
+const BATCH_BYTES: usize = 1 << 20;
+const RECONNECT_DELAY: Duration = Duration::from_secs(1);
+
+/// What to mirror, and how.
+#[derive(Debug)]
+pub(crate) struct MirrorOptions<'a> {
+    pub(crate) prefix: &'a [u8],
+    /// Replaces `prefix` in the destination's keys.
+    pub(crate) destination_prefix: &'a [u8],
+    /// The first revision to copy. With 0 or 1, the existing keys are copied first.
+    pub(crate) start_revision: i64,
+    /// The maximum number of operations in a transaction. 0 keeps each revision whole.
+    pub(crate) max_txn_ops: usize,
+    /// Whether existing keys are copied in transactions, instead of one put per key.
+    pub(crate) batch_existing: bool,
+    /// Whether to wait for an unavailable destination, and to split batches that it rejects.
+    pub(crate) retry: bool,
+}
+
+/// Why mirroring stopped.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum MirrorError {
+    #[error("cannot read the source: {0}")]
+    Read(#[source] Error),
+    #[error("cannot watch the source: {0}")]
+    Watch(#[from] WatchError),
+    #[error("cannot write a key to the destination: {source}")]
+    Put { key: Bytes, value_size: usize, source: Error },
+    #[error("cannot write to the destination: {0}")]
+    Txn(#[source] Error),
+}
+
+/// A one-way copy between two clusters.
+pub(crate) struct Mirror<'a> {
+    source: &'a Client,
+    destination: &'a Client,
+    options: MirrorOptions<'a>,
+    on_outage: &'a dyn Fn(&Error),
+    /// Lowered when the destination rejects a transaction as too long.
+    max_txn_ops: Cell<usize>,
+    copied: Cell<u64>,
+}
+
+impl<'a> Mirror<'a> {
+    /// Creates a mirror. It calls `on_outage` whenever it starts to wait for the destination.
+    pub(crate) fn new(
+        source: &'a Client,
+        destination: &'a Client,
+        options: MirrorOptions<'a>,
+        on_outage: &'a dyn Fn(&Error),
+    ) -> Self {
+        let max_txn_ops = Cell::new(options.max_txn_ops);
+        Self { source, destination, options, on_outage, max_txn_ops, copied: Cell::new(0) }
+    }
+
+    /// Returns the number of puts and deletes applied so far.
+    pub(crate) fn copied(&self) -> u64 {
+        self.copied.get()
+    }
+
+    /// Mirrors until an error occurs or the source client is closed.
+    pub(crate) async fn run(&self) -> Result<(), MirrorError> {
+        let after = self.options.start_revision.max(1) - 1;
+        let syncer = Syncer::new(self.source, self.options.prefix, after)
+            .await
+            .map_err(MirrorError::Read)?;
+        if after == 0 {
+            self.copy_existing(&syncer).await?;
+        }
+        let mut watcher = syncer.updates().await?;
+        while let Some(response) = watcher.next().await? {
+            for events in batches(&response.events, self.max_txn_ops.get()) {
+                self.apply(events.iter().map(|event| self.operation(event)).collect()).await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn copy_existing(&self, syncer: &Syncer) -> Result<(), MirrorError> {
+        let mut pages = syncer.base();
+        while let Some(page) = pages.next().await.map_err(MirrorError::Read)? {
+            let (mut batch, mut bytes) = (Vec::new(), 0);
+            for pair in page.kvs {
+                let size =
+                    pair.key.len() + self.options.destination_prefix.len() + pair.value.len();
+                let full = batch.len() >= self.max_txn_ops.get() || bytes + size > BATCH_BYTES;
+                if full || !self.options.batch_existing {
+                    self.apply(std::mem::take(&mut batch)).await?;
+                    bytes = 0;
+                }
+                bytes += size;
+                batch.push(self.put(pair));
+            }
+            self.apply(batch).await?;
+        }
+        Ok(())
+    }
+
+    fn operation(&self, event: &Event) -> Request {
+        let pair = event.kv.clone().unwrap_or_default();
+        match event.r#type() {
+            EventType::Put => self.put(pair),
+            EventType::Delete => {
+                let key = self.destination_key(&pair.key);
+                Request::RequestDeleteRange(DeleteRangeRequest { key, ..Default::default() })
+            }
+        }
+    }
+
+    fn put(&self, pair: KeyValue) -> Request {
+        let key = self.destination_key(&pair.key);
+        Request::RequestPut(PutRequest { key, value: pair.value, ..Default::default() })
+    }
+
+    fn destination_key(&self, key: &[u8]) -> Bytes {
+        map_key(key, self.options.prefix, self.options.destination_prefix).into()
+    }
+
+    /// Applies `ops` in order, halving any batch that exceeds the destination's limits.
+    async fn apply(&self, ops: Vec<Request>) -> Result<(), MirrorError> {
+        let mut pending = if ops.is_empty() { Vec::new() } else { vec![&ops[..]] };
+        while let Some(batch) = pending.pop() {
+            let Err(source) = self.send_with_retry(batch).await else {
+                self.copied.set(self.copied.get() + batch.len() as u64);
+                continue;
+            };
+            if let [Request::RequestPut(put)] = batch {
+                let (key, value_size) = (put.key.clone(), put.value.len());
+                return Err(MirrorError::Put { key, value_size, source });
+            }
+            let too_many = source.is_text("too many operations in txn request");
+            let over_limit = too_many || source.is_request_too_large();
+            if !over_limit || !self.options.retry || batch.len() == 1 {
+                return Err(MirrorError::Txn(source));
+            }
+            let (first, second) = batch.split_at(batch.len().div_ceil(2));
+            let limit = self.max_txn_ops.get();
+            if too_many && (limit == 0 || first.len() < limit) {
+                self.max_txn_ops.set(first.len());
+            }
+            pending.extend([second, first]);
+        }
+        Ok(())
+    }
+
+    /// Applying a batch twice leaves the same keys and values, so an unknown outcome is retried.
+    async fn send_with_retry(&self, ops: &[Request]) -> Result<(), Error> {
+        let mut reported = false;
+        while let Err(error) = self.send(ops).await {
+            if !self.options.retry || !is_outage(&error) {
+                return Err(error);
+            }
+            if !std::mem::replace(&mut reported, true) {
+                (self.on_outage)(&error);
+            }
+            tokio::time::sleep(RECONNECT_DELAY).await;
+        }
+        Ok(())
+    }
+
+    async fn send(&self, ops: &[Request]) -> Result<(), Error> {
+        if let [Request::RequestPut(put)] = ops {
+            return self.destination.put(put.clone()).await.map(drop);
+        }
+        let success = ops.iter().map(|op| RequestOp { request: Some(op.clone()) }).collect();
+        self.destination.txn(TxnRequest { success, ..Default::default() }).await.map(drop)
+    }
+}
+
+/// Returns whether waiting may help. It does not help with a bad certificate, for example.
+fn is_outage(error: &Error) -> bool {
+    let temporary = |cause: &Cause| {
+        matches!(
+            cause,
+            Cause::Refused
+                | Cause::ConnectTimedOut(_)
+                | Cause::Silent(_)
+                | Cause::Socket(_)
+                | Cause::Lost(_)
+                | Cause::Reset(_)
+                | Cause::Unprocessed(_)
+                | Cause::Unanswered(_)
+                | Cause::Resolve { .. }
+                | Cause::Status(_)
+        )
+    };
+    let lost = matches!(error, Error::Lost { .. });
+    (lost || matches!(error.code(), Code::Unavailable | Code::DeadlineExceeded))
+        && error.failures().iter().all(|failure| temporary(&failure.cause))
+}
+
+/// Groups events by revision, with at most `limit` per group. 0 means no limit.
+fn batches(events: &[Event], limit: usize) -> Vec<&[Event]> {
+    let revision = |event: &Event| event.kv.as_ref().map_or(0, |pair| pair.mod_revision);
+    let same = events.chunk_by(|a, b| revision(a) == revision(b));
+    same.flat_map(|run| run.chunks(if limit == 0 { usize::MAX } else { limit })).collect()
+}
+
+/// Replaces the first occurrence of `from`. An empty `from` matches at the start.
+fn map_key(key: &[u8], from: &[u8], to: &[u8]) -> Vec<u8> {
+    let at = match from.is_empty() {
+        true => Some(0),
+        false => key.windows(from.len()).position(|window| window == from),
+    };
+    match at {
+        Some(at) => [&key[..at], to, &key[at + from.len()..]].concat(),
+        None => key.to_vec(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_are_mapped_as_go_replaces() {
+        for (key, from, to, mapped) in [
+            (&b"p/x"[..], &b"p/"[..], &b"q/"[..], &b"q/x"[..]),
+            (b"p/p/x", b"p/", b"", b"p/x"),
+            (b"x", b"", b"q/", b"q/x"),
+            (b"x", b"", b"", b"x"),
+            (b"x", b"longer", b"q", b"x"),
+        ] {
+            assert_eq!(map_key(key, from, to), mapped);
+        }
+    }
+
+    #[test]
+    fn events_of_one_revision_stay_together() {
+        let event = |mod_revision| Event {
+            kv: Some(KeyValue { mod_revision, ..Default::default() }),
+            ..Default::default()
+        };
+        let events: Vec<_> = [5, 5, 5, 6, 7, 7].into_iter().map(event).collect();
+        let sizes = |limit| batches(&events, limit).iter().map(|run| run.len()).collect::<Vec<_>>();
+        assert_eq!(sizes(128), [3, 1, 2]);
+        assert_eq!(sizes(2), [2, 1, 1, 2]);
+        assert_eq!(sizes(0), [3, 1, 2]);
+        assert!(batches(&[], 1).is_empty());
+    }
+}

@@ -1,0 +1,64 @@
+//! Compresses a snapshot while it downloads.
+
+use std::io::{self, Write};
+
+use flate2::write::GzEncoder;
+
+/// A compressed file format.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Compression {
+    Gzip,
+    Zstd,
+}
+
+/// An encoder that writes its trailer only in [`finish`](Self::finish).
+///
+/// It compresses into a buffer because `GzEncoder` finishes its stream on drop, which would make a
+/// failed download look complete.
+pub(super) enum Encoder {
+    Plain,
+    Gzip(Box<GzEncoder<Vec<u8>>>),
+    Zstd(zstd::Encoder<'static, Vec<u8>>),
+}
+
+impl Encoder {
+    pub(super) fn new(compression: Option<Compression>) -> io::Result<Self> {
+        Ok(match compression {
+            None => Self::Plain,
+            Some(Compression::Gzip) => {
+                Self::Gzip(Box::new(GzEncoder::new(Vec::new(), flate2::Compression::default())))
+            }
+            Some(Compression::Zstd) => {
+                let mut encoder = zstd::Encoder::new(Vec::new(), zstd::DEFAULT_COMPRESSION_LEVEL)?;
+                encoder.include_checksum(true)?;
+                Self::Zstd(encoder)
+            }
+        })
+    }
+
+    pub(super) fn write(&mut self, data: &[u8], out: &mut impl Write) -> io::Result<()> {
+        let compressed = match self {
+            Self::Plain => return out.write_all(data),
+            Self::Gzip(encoder) => {
+                encoder.write_all(data)?;
+                encoder.get_mut()
+            }
+            Self::Zstd(encoder) => {
+                encoder.write_all(data)?;
+                encoder.get_mut()
+            }
+        };
+        out.write_all(compressed)?;
+        compressed.clear();
+        Ok(())
+    }
+
+    pub(super) fn finish(self, out: &mut impl Write) -> io::Result<()> {
+        match self {
+            Self::Plain => {}
+            Self::Gzip(encoder) => out.write_all(&encoder.finish()?)?,
+            Self::Zstd(encoder) => out.write_all(&encoder.finish()?)?,
+        }
+        out.flush()
+    }
+}

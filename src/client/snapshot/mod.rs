@@ -1,0 +1,8 @@
+//! Downloads a member's database, verifies its hash and optionally compresses it.
+
+mod compress;
+mod save;
+mod verify;
+
+pub(crate) use compress::Compression;
+pub use save::{SaveError, Saved, Saving};

@@ -1,0 +1,167 @@
+//! Saves a snapshot to a file, or streams it to a writer.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+
+use tempfile::TempPath;
+
+use super::compress::{Compression, Encoder};
+use super::verify::Verifier;
+use crate::client::{Client, Error};
+
+/// A progress report from [`Client::save_snapshot`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Saving<'a> {
+    /// The temporary file was created.
+    Created(&'a Path),
+    /// The server responded, possibly with an error.
+    Opened,
+    /// The first chunk arrived.
+    Fetching,
+    /// `bytes` were received so far, and the server announces `left` more.
+    Written { bytes: u64, left: u64 },
+    /// The last chunk arrived.
+    Complete,
+    /// The hash matches, and the temporary file is synced.
+    Synced { bytes: u64, version: &'a str },
+    /// The file was renamed to its final path.
+    Saved,
+}
+
+/// The result of [`Client::save_snapshot`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Saved {
+    /// The size of the snapshot, including its hash.
+    pub bytes: u64,
+    /// The server's storage version. Empty before etcd 3.6.
+    pub version: String,
+    /// Why the directory could not be synced. If set, a power loss may remove the file.
+    pub unsynced: Option<String>,
+}
+
+/// An error from [`Client::save_snapshot`]. `part` is the temporary file.
+#[derive(Debug, thiserror::Error)]
+pub enum SaveError {
+    /// The temporary file could not be created.
+    #[error("could not open {} ({source})", part.display())]
+    Create { part: PathBuf, source: io::Error },
+    /// The request failed before any data arrived.
+    #[error(transparent)]
+    Refused(Error),
+    /// The download was interrupted.
+    #[error("could not write snapshot: {0}")]
+    Broken(Error),
+    /// The data could not be written.
+    #[error("could not write snapshot: {}: {source}", part.display())]
+    Write { part: PathBuf, source: io::Error },
+    /// The data does not end with a hash.
+    #[error("sha256 checksum not found [bytes: {bytes}]")]
+    NoDigest { bytes: u64 },
+    /// The server sent the hash `said`, but the data has the hash `found`.
+    #[error("sha256 mismatch: expected {said}, but the received data has {found} [bytes: {bytes}]")]
+    WrongDigest { said: String, found: String, bytes: u64 },
+    /// The fsync failed.
+    #[error("could not fsync snapshot: {}: {source}", part.display())]
+    Sync { part: PathBuf, source: io::Error },
+    /// The temporary file could not be renamed.
+    #[error("could not rename {} to {} ({source})", part.display(), path.display())]
+    Rename { part: PathBuf, path: PathBuf, source: io::Error },
+}
+
+impl Client {
+    /// Saves a member's database to `path`, and calls `progress` at each step.
+    ///
+    /// Choose the member with [`Client::at`]. The data goes to `PATH.part` with mode 0600. That
+    /// file is verified, synced and then renamed, so `path` never holds a partial snapshot.
+    /// File writes block the current thread.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the download fails, the SHA-256 does not match or the file cannot be written. The
+    /// temporary file is then removed.
+    pub async fn save_snapshot(
+        &self,
+        path: &Path,
+        progress: impl FnMut(Saving<'_>),
+    ) -> Result<Saved, SaveError> {
+        self.save_compressed_snapshot(path, None, progress).await
+    }
+
+    /// Like [`Client::save_snapshot`], with optional compression.
+    pub(crate) async fn save_compressed_snapshot(
+        &self,
+        path: &Path,
+        compression: Option<Compression>,
+        mut progress: impl FnMut(Saving<'_>),
+    ) -> Result<Saved, SaveError> {
+        let mut part = path.to_owned();
+        part.as_mut_os_string().push(".part");
+        let (mut file, cleanup) = create_private(&part)
+            .map_err(|source| SaveError::Create { part: part.clone(), source })?;
+        progress(Saving::Created(&part));
+        let mut saved = self.stream_snapshot(&mut file, &part, compression, &mut progress).await?;
+        file.sync_all().map_err(|source| SaveError::Sync { part: part.clone(), source })?;
+        progress(Saving::Synced { bytes: saved.bytes, version: &saved.version });
+        if let Err(failure) = cleanup.persist(path) {
+            return Err(SaveError::Rename { part, path: path.to_owned(), source: failure.error });
+        }
+        let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty());
+        let directory = directory.unwrap_or(Path::new("."));
+        // A directory without read permission cannot be synced.
+        let synced = File::open(directory).and_then(|directory| directory.sync_all());
+        saved.unsynced = synced.err().map(|error| format!("{}: {error}", directory.display()));
+        progress(Saving::Saved);
+        Ok(saved)
+    }
+
+    /// Writes a verified snapshot to `out`, which errors refer to as `name`.
+    ///
+    /// [`SaveError::Refused`] means that nothing was written. After any other error, the output
+    /// lacks a valid hash or the trailer of its compression format.
+    pub(crate) async fn stream_snapshot(
+        &self,
+        out: &mut impl Write,
+        name: &Path,
+        compression: Option<Compression>,
+        mut progress: impl FnMut(Saving<'_>),
+    ) -> Result<Saved, SaveError> {
+        let write_error = |source| SaveError::Write { part: name.to_owned(), source };
+        let mut encoder = Encoder::new(compression).map_err(write_error)?;
+        let mut messages = self.snapshot();
+        let first = messages.next().await;
+        if first.as_ref().err().is_none_or(|error| error.status().is_some()) {
+            progress(Saving::Opened);
+        }
+        let mut next = first.map_err(SaveError::Refused)?;
+        let mut version = String::new();
+        if let Some(first) = &next {
+            version.clone_from(&first.version);
+            progress(Saving::Fetching);
+        }
+        let mut verifier = Verifier::default();
+        while let Some(message) = next {
+            verifier.update(&message.blob);
+            encoder.write(&message.blob, out).map_err(write_error)?;
+            progress(Saving::Written { bytes: verifier.bytes, left: message.remaining_bytes });
+            // Dropping the message first lets the decoder reuse its buffer.
+            drop(message);
+            next = messages.next().await.map_err(SaveError::Broken)?;
+        }
+        progress(Saving::Complete);
+        let bytes = verifier.finish()?;
+        encoder.finish(out).map_err(write_error)?;
+        Ok(Saved { bytes, version, unsynced: None })
+    }
+}
+
+/// Creates a file with mode 0600 that is removed on drop. Replaces a file left by an earlier run.
+fn create_private(path: &Path) -> io::Result<(File, TempPath)> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+        _ => {}
+    }
+    let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
+    Ok((file, TempPath::try_from_path(path)?))
+}

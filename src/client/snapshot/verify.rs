@@ -1,0 +1,59 @@
+//! Checks the SHA-256 that a server appends to its database.
+
+use sha2::{Digest, Sha256};
+
+use super::save::SaveError;
+
+const DIGEST_LEN: usize = 32;
+/// Every database size is a multiple of this.
+const SECTOR: u64 = 512;
+
+/// Hashes all but the last 32 bytes of a stream.
+#[derive(Default)]
+pub(super) struct Verifier {
+    hash: Sha256,
+    tail: Vec<u8>,
+    pub(super) bytes: u64,
+}
+
+impl Verifier {
+    pub(super) fn update(&mut self, chunk: &[u8]) {
+        self.bytes += chunk.len() as u64;
+        self.tail.extend_from_slice(chunk);
+        let ready = self.tail.len().saturating_sub(DIGEST_LEN);
+        self.hash.update(&self.tail[..ready]);
+        self.tail.drain(..ready);
+    }
+
+    /// Returns the length of the stream if it ends with the right hash.
+    pub(super) fn finish(self) -> Result<u64, SaveError> {
+        let Self { hash, tail, bytes } = self;
+        if bytes % SECTOR != DIGEST_LEN as u64 {
+            return Err(SaveError::NoDigest { bytes });
+        }
+        let (said, found) = (hex::encode(tail), hex::encode(hash.finalize()));
+        if said == found { Ok(bytes) } else { Err(SaveError::WrongDigest { said, found, bytes }) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hash_is_checked_at_any_chunk_size() {
+        let good = [&[7; 1024][..], &Sha256::digest([7; 1024])].concat();
+        let changed = [&[8], &good[1..]].concat();
+        for size in [1, 31, 32, 33, 500, 2000] {
+            let verify = |stream: &[u8]| {
+                let mut verifier = Verifier::default();
+                stream.chunks(size).for_each(|chunk| verifier.update(chunk));
+                verifier.finish()
+            };
+            assert_eq!(verify(&good).unwrap(), 1056);
+            assert!(matches!(verify(&changed), Err(SaveError::WrongDigest { .. })));
+            assert!(matches!(verify(&good[1..]), Err(SaveError::NoDigest { bytes: 1055 })));
+            assert!(matches!(verify(b"x"), Err(SaveError::NoDigest { bytes: 1 })));
+        }
+    }
+}

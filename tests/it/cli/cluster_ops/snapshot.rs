@@ -1,0 +1,123 @@
+//! `ekctl snapshot save` to stdout and with compression.
+
+use std::fs;
+use std::io::{self, Read};
+use std::os::unix::fs::PermissionsExt;
+
+use etcdkit::pb::etcdserverpb::SnapshotResponse;
+use sha2::{Digest, Sha256};
+
+use super::run::{shell, stderr};
+use crate::support::fake_server::{Exchange, Fake};
+
+const FORMATS: [&str; 3] = ["", "--compress=gzip", "--compress=zstd"];
+
+/// Incompressible data followed by its hash, so that encoders produce output before the end.
+fn snapshot() -> Vec<u8> {
+    let mut data = vec![0; 512 << 10];
+    fastrand::Rng::with_seed(1).fill(&mut data);
+    [&data[..], &Sha256::digest(&data)].concat()
+}
+
+/// Sends `data` and ends the stream with the status `code`.
+async fn serving(data: Vec<u8>, code: u32) -> Fake {
+    Fake::start(move |mut exchange: Exchange| {
+        let data = data.clone();
+        async move {
+            if exchange.path.ends_with("Authenticate") {
+                return exchange.refuse(9, "etcdserver: authentication is not enabled").await;
+            }
+            for chunk in data.chunks(32 << 10) {
+                exchange
+                    .send(&SnapshotResponse { blob: chunk.to_vec().into(), ..Default::default() });
+            }
+            exchange.refuse(code, "stopping").await;
+        }
+    })
+    .await
+}
+
+fn unpack(format: &str, bytes: &[u8]) -> io::Result<Vec<u8>> {
+    let mut data = Vec::new();
+    match format {
+        "--compress=gzip" => {
+            flate2::read::GzDecoder::new(bytes).read_to_end(&mut data).map(|_| data)
+        }
+        "--compress=zstd" => zstd::decode_all(bytes),
+        _ => Ok(bytes.to_vec()),
+    }
+}
+
+#[tokio::test]
+async fn stdout_and_files_hold_the_snapshot_in_each_format() {
+    let (refusing, server) = (serving(Vec::new(), 7).await, serving(snapshot(), 0).await);
+    for format in FORMATS {
+        let directory = tempfile::tempdir().unwrap();
+        let save = format!(
+            "ekctl snapshot save {format} --endpoints={},{}",
+            refusing.address, server.address
+        );
+        let piped = shell(directory.path(), &format!("{save} -")).await;
+        assert_eq!((piped.status.code(), stderr(&piped)), (Some(0), ""));
+        assert!(unpack(format, &piped.stdout).unwrap() == snapshot(), "{format}");
+
+        let saved = shell(directory.path(), &format!("{save} out")).await;
+        assert_eq!(saved.stdout, b"Snapshot saved at out\n", "{}", stderr(&saved));
+        let file = directory.path().join("out");
+        assert!(fs::read(&file).unwrap() == piped.stdout, "{format}");
+        assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+        assert_eq!(directory.path().read_dir().unwrap().count(), 1);
+    }
+}
+
+#[tokio::test]
+async fn failed_download_never_looks_complete() {
+    let mut changed = snapshot();
+    changed[100] ^= 1;
+    let half = snapshot()[..256 << 10].to_vec();
+    let spare = serving(snapshot(), 0).await;
+    for (data, code, message) in [
+        (changed, 0, "sha256 mismatch"),
+        (half.clone(), 0, "checksum not found"),
+        (half, 14, "stopping"),
+    ] {
+        let server = serving(data, code).await;
+        for format in FORMATS {
+            let directory = tempfile::tempdir().unwrap();
+            let file = directory.path().join("out");
+            fs::write(&file, "previous").unwrap();
+            let save = format!(
+                "ekctl snapshot save {format} --endpoints={},{}",
+                server.address, spare.address
+            );
+            let piped = shell(directory.path(), &format!("{save} -")).await;
+            let saved = shell(directory.path(), &format!("{save} out")).await;
+            for output in [&piped, &saved] {
+                assert_eq!(output.status.code(), Some(5));
+                assert!(stderr(output).contains(message), "{}", stderr(output));
+            }
+            assert!(format.is_empty() || unpack(format, &piped.stdout).is_err(), "{format}");
+            assert_eq!(fs::read_to_string(file).unwrap(), "previous");
+            assert_eq!(directory.path().read_dir().unwrap().count(), 1);
+        }
+    }
+    assert_eq!(spare.count("Snapshot"), 0, "data from two members must not be mixed");
+}
+
+#[tokio::test]
+async fn password_prompt_stays_out_of_the_stream() {
+    let (server, directory) = (serving(snapshot(), 0).await, tempfile::tempdir().unwrap());
+    let line =
+        format!("echo pw | ekctl snapshot save - --user=root --endpoints={}", server.address);
+    let output = shell(directory.path(), &line).await;
+    assert!(output.status.success() && output.stdout == snapshot(), "{}", stderr(&output));
+}
+
+#[tokio::test]
+async fn unknown_compression_is_rejected() {
+    let (server, directory) = (serving(snapshot(), 0).await, tempfile::tempdir().unwrap());
+    let line = format!("ekctl snapshot save out --compress=xz --endpoints={}", server.address);
+    let output = shell(directory.path(), &line).await;
+    assert_eq!(stderr(&output), "Error: --compress must be gzip or zstd, found \"xz\"\n");
+    assert_eq!((output.status.code(), server.count("Snapshot")), (Some(128), 0));
+}
