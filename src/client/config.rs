@@ -1,4 +1,4 @@
-//! What a client is told at its making. Every default is clientv3's, or says why not.
+//! The client's configuration.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -8,49 +8,66 @@ use std::time::Duration;
 use super::error::{ConfigError, Error};
 use super::transport::dial::Peer;
 
-/// How to reach a cluster, as whom, and how patiently.
+/// The settings of a [`Client`](super::Client).
+///
+/// # Examples
+///
+/// ```
+/// use etcdkit::client::{Config, Identity, Tls};
+///
+/// let config = Config {
+///     endpoints: vec!["https://10.0.0.1:2379".into()],
+///     tls: Tls { ca: Some("ca.crt".into()), ..Tls::default() },
+///     identity: Identity::Password { user: "app".into(), password: "secret".into() },
+///     ..Config::default()
+/// };
+/// assert!(config.tls.is_set());
+/// ```
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// `http://h:p`, `https://h:p`, `unix:path`, `unixs:path`, `h:p` or `[v6]:p`.
+    /// The servers, in the forms that [`Endpoint`](super::Endpoint) lists. Defaults to `127.0.0.1:2379`.
     pub endpoints: Vec<String>,
-    /// Used by `https` and `unixs` endpoints; if anything in it is set, by bare and `unix` ones too.
+    /// TLS settings. Setting any field also enables TLS for `host:port` and `unix` endpoints.
     pub tls: Tls,
+    /// The credentials.
     pub identity: Identity,
-    /// For one endpoint to become usable: name, socket, TLS and its first HTTP/2 frame.
+    /// The timeout for connecting to one endpoint, and for its first HTTP/2 frame. Defaults to 20 s.
+    ///
+    /// Calls use the other endpoints while one is slow to connect.
     pub connect_timeout: Duration,
-    /// For a unary call that was given no deadline of its own. None: it may wait for ever.
+    /// The timeout of unary calls on handles without their own. Defaults to none.
     pub call_timeout: Option<Duration>,
-    /// For each log-in. None: it may take as long as the call that needs it.
+    /// The timeout of a login. By default, only the call's deadline applies.
     pub login_timeout: Option<Duration>,
+    /// HTTP/2 keepalive pings. Enabled by default.
     pub keepalive: Option<Keepalive>,
-    /// Largest encoded request, in bytes.
+    /// The maximum size of an encoded request in bytes. Defaults to 2 MiB.
     pub max_request: usize,
-    /// Largest reply, in bytes.
+    /// The maximum size of a reply in bytes. Defaults to 2 GiB.
     pub max_reply: usize,
-    /// Attempts of one call, the first included.
+    /// The maximum number of attempts per call, including the first. Defaults to 100.
     pub max_attempts: u32,
-    /// Pause between rounds of attempts over the endpoints.
+    /// The delay after attempts on a majority of the endpoints have failed. Defaults to 25 ms.
     pub backoff: Duration,
-    /// Share of the pause that is random, either way.
+    /// The fraction by which `backoff` varies at random. Defaults to 0.1.
     pub jitter: f64,
-    /// Whether a call waits for an endpoint, as clientv3's do, when all of them fail to connect.
-    /// If not, it fails as soon as each has failed once.
+    /// Whether a call keeps trying when no endpoint accepts a connection. Defaults to `false`.
     pub wait_for_ready: bool,
-    /// Whether calls that need a leader ask for one (`hasleader`): a member without one then
-    /// refuses at once, and the call goes to another instead of waiting there.
-    /// Reads that may be stale are answered by any member all the same.
+    /// Whether a member without a leader rejects calls at once, so that they move to another member.
+    ///
+    /// Serializable reads are not affected. Defaults to `false`.
     pub require_leader: bool,
-    /// Takes the client URLs of the members as endpoints, anew every so often. None: never, as
-    /// clientv3. What a failed look-up would have changed stays as it was.
+    /// How often to run [`Client::sync_members`](super::Client::sync_members). Defaults to never.
     pub auto_sync: Option<Duration>,
-    /// A connection that is owed an answer and brings nothing for this long is asked (by a
-    /// ping) whether it lives; if that is not answered either, reads go elsewhere.
+    /// How long a call waits on a quiet connection before the client pings the server.
+    ///
+    /// If the ping goes unanswered for as long again, reads move to another endpoint. Defaults to 500 ms.
     pub patience: Duration,
-    /// Is told of each attempt of a unary call that failed and is followed by another.
+    /// A callback for each failed attempt of a unary call that is then retried.
     pub retried: Option<Told>,
 }
 
-/// Who is told of attempts.
+/// The callback in [`Config::retried`].
 #[derive(Clone)]
 pub struct Told(pub Arc<dyn Fn(&Retried<'_>) + Send + Sync>);
 
@@ -60,14 +77,16 @@ impl fmt::Debug for Told {
     }
 }
 
-/// An attempt that failed and is followed by another.
+/// A failed attempt, as passed to [`Config::retried`].
 #[derive(Debug)]
 pub struct Retried<'a> {
-    /// `/etcdserverpb.KV/Range`.
+    /// The gRPC method, such as `/etcdserverpb.KV/Range`.
     pub path: &'static str,
-    /// 0 is the first.
+    /// The attempt's number, starting at 0.
     pub number: u32,
+    /// The attempt's TCP connection.
     pub peer: Option<Peer>,
+    /// Why the attempt failed.
     pub error: &'a Error,
 }
 
@@ -95,60 +114,63 @@ impl Default for Config {
     }
 }
 
-/// Files and rules of TLS. Files are read again at every connection, so that replaced ones count.
+/// TLS settings. Each new connection rereads the files, so certificates can be rotated.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Tls {
-    /// Roots to trust, PEM; instead of the system's.
+    /// A PEM file of trusted certificates, used instead of the system's.
     pub ca: Option<PathBuf>,
-    /// A `ca` without a certificate in it is taken, and trusts nobody: as Go does, where ours is an error.
+    /// Accept a `ca` file without certificates, as Go does. No server is then trusted.
     pub ca_may_be_empty: bool,
-    /// The client's certificate chain, PEM; with `key`.
+    /// A PEM file with the client's certificate chain. Requires `key`.
     pub cert: Option<PathBuf>,
+    /// A PEM file with the private key of `cert`.
     pub key: Option<PathBuf>,
-    /// The name a server's certificate has to carry, instead of the endpoint's host.
+    /// The name to verify in server certificates, instead of the endpoint's host.
     pub server_name: Option<String>,
-    /// Take any certificate.
+    /// Accept any server certificate. This allows anyone on the network to impersonate the server.
     pub skip_verify: bool,
-    /// TLS for bare and `unix` endpoints even if nothing else is set
-    /// (`--insecure-transport=false`).
+    /// Use TLS for `host:port` and `unix` endpoints even if no other field is set.
     pub required: bool,
 }
 
 impl Tls {
-    /// Whether a bare endpoint is to be called with TLS.
+    /// Returns whether any field differs from its default.
     pub fn is_set(&self) -> bool {
         *self != Self::default()
     }
 
-    /// Reads and parses every file, as a connection would.
+    /// Loads the files without connecting.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a file is unreadable or invalid, or if the key does not match the certificate.
     pub fn check(&self) -> Result<(), ConfigError> {
         super::transport::tls::Trust::new(self.clone()).settings().map(|_| ())
     }
 }
 
-/// As whom calls are made.
+/// The credentials that the client presents.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum Identity {
-    /// Nobody, or whoever the client's certificate names.
+    /// No token. The server may take the user from the client certificate.
     #[default]
     None,
-    /// Logged in at the first call and again whenever the token no longer counts. An empty name
-    /// or password is nobody, as in clientv3.
+    /// Logs in at the first call, and again when the token expires. Ignored if either field is empty.
     Password { user: String, password: String },
-    /// A token made elsewhere (JWT), sent as it is and never renewed.
+    /// A token issued elsewhere, such as a JWT. The client never renews it.
     Token(String),
 }
 
-/// HTTP/2 pings on a connection that has calls under way.
+/// Settings for the HTTP/2 pings that detect dead connections.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Keepalive {
-    /// After this long without a byte from the server. Less than 10 s counts as 10 s, as in
-    /// gRPC for Go: servers drop clients that ping more often than every 5 s.
+    /// How long a connection may be quiet before a ping.
+    ///
+    /// The default and minimum is 10 s, because servers disconnect clients that ping too often.
     pub interval: Duration,
-    /// The connection is given up if a ping stays unanswered this long; 0 counts as 20 s, as in gRPC
-    /// for Go.
+    /// How long to wait for a ping's reply before closing. Defaults to 6 s. Zero means 20 s.
     pub timeout: Duration,
-    /// Also without calls under way. etcd drops a client that does so more than every 2 h.
+    /// Also ping while no call is active. etcd disconnects clients that do so more than every 2 hours.
     pub while_idle: bool,
 }
 

@@ -50,7 +50,7 @@ pub struct Srv {
 
 /// Custom DNS settings for discovery.
 ///
-/// A name that contains a dot is tried as given, and then under each search domain. Use [`discover`]
+/// A name that contains a dot is tried as given, and then under each search domain. Use [`discover()`]
 /// to honor the system's `ndots` option.
 #[derive(Debug, Clone)]
 pub struct Resolver {
@@ -102,7 +102,7 @@ impl Resolver {
         system_settings().0
     }
 
-    /// Like [`discover`], but with this resolver.
+    /// Like [`discover()`], but with this resolver.
     ///
     /// # Errors
     ///

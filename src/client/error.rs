@@ -1,14 +1,4 @@
-//! Why a call failed: the cause at each endpoint, and what became of a write.
-//!
-//! ```text
-//!  Error ──┬─ Config        nothing was tried
-//!          ├─ Unreachable   every endpoint's Failure; nothing was sent
-//!          ├─ Status        a server's answer, one endpoint
-//!          ├─ Lost          the connection went while an answer was owed
-//!          ├─ Deadline      the caller's time ended; the Failures on the way
-//!          └─ ...           each knows its Outcome
-//!  Failure = endpoint + Cause
-//! ```
+//! The client's errors: what failed on each endpoint, and whether a write took effect.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -16,15 +6,14 @@ use std::time::Duration;
 
 use super::rpc_errors;
 
-/// What a failed call left behind. Only a write has anything to lose; a read that failed is
-/// always `NotApplied`.
+/// Whether a failed write took effect. A failed read is always `NotApplied`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Outcome {
-    /// Certainly without effect: not sent, or refused before it could be applied.
+    /// The write had no effect, so it is safe to repeat.
     NotApplied,
-    /// It may have been applied, now or a little later: read back before trying again.
+    /// The write may have been applied, or may be applied shortly. Read the key before repeating it.
     Unknown,
-    /// It was applied, and only the reply could not be taken in.
+    /// The write was applied, but its reply was invalid or too large.
     Applied,
 }
 
@@ -82,7 +71,7 @@ impl Code {
         Self::Unauthenticated,
     ];
 
-    /// The code of a `grpc-status` number; one that gRPC does not define is `Unknown`.
+    /// Converts a `grpc-status` value. Undefined values become `Unknown`.
     pub fn from_number(number: u32) -> Self {
         usize::try_from(number)
             .ok()
@@ -105,84 +94,96 @@ impl fmt::Display for Code {
 /// Why one attempt at one endpoint failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Cause {
-    /// The text of the endpoint names nothing that can be dialled.
+    /// The endpoint is not a valid address.
     #[error("{0}")]
     BadAddress(String),
+    /// The host name could not be resolved.
     #[error("cannot resolve {host}: {reason}")]
     Resolve { host: String, reason: String },
+    /// Nothing listens on the address.
     #[error("connection refused")]
     Refused,
+    /// The connection was not established within this time.
     #[error("could not connect within {}", seconds(.0))]
     ConnectTimedOut(Duration),
-    /// Any other failure of the socket, in the system's words.
+    /// Another socket error, or a failure of the HTTP proxy.
     #[error("{0}")]
     Socket(String),
-    /// It accepts connections, and then says nothing.
+    /// The server accepted the connection but sent nothing for this long.
     #[error("accepted the connection but sent nothing for {}", seconds(.0))]
     Silent(Duration),
-    /// We dialled in plaintext, and it speaks TLS.
+    /// The server requires TLS.
     #[error("the server requires TLS, but the client used plaintext")]
     SpeaksTls,
-    /// We dialled with TLS, and it speaks plaintext.
+    /// The server does not use TLS.
     #[error("the server uses plaintext, but the client used TLS")]
     SpeaksPlaintext,
+    /// The server responded in another protocol, starting with this text.
     #[error("the server does not support HTTP/2: it sent {0:?}")]
     NotHttp2(String),
+    /// The server certificate covers the names in `has`, but not `wanted`.
     #[error("the server certificate is valid for {}, not {wanted:?}", names(.has))]
     WrongName { wanted: String, has: Vec<String> },
+    /// No trusted authority signed the server certificate.
     #[error("the server certificate is signed by an unknown authority")]
     UnknownAuthority,
+    /// The server certificate has expired. Holds the date if it is known.
     #[error("the server certificate has expired{}", dated(.0))]
     Expired(Option<String>),
+    /// The server certificate is not valid yet. Holds the date if it is known.
     #[error("the server certificate is not valid yet{}", dated(.0))]
     NotYetValid(Option<String>),
-    /// The server ended the handshake because of our certificate, or for want of one.
+    /// The server rejected the client certificate, or requires one.
     #[error("client certificate rejected: {0}")]
     ClientCertificate(String),
+    /// Another TLS error.
     #[error("tls: {0}")]
     Tls(String),
-    /// A certificate or key of ours could not be read when it was needed.
+    /// A TLS file could not be loaded for this connection.
     #[error(transparent)]
     Files(#[from] ConfigError),
-    /// The connection went while an answer was owed.
+    /// The connection closed before the reply arrived.
     #[error("connection lost: {0}")]
     Lost(String),
-    /// The server ended this call, and the connection lives: HTTP/2's name of the reason.
+    /// The server reset the stream with this HTTP/2 error code. The connection stays open.
     #[error("the server ended the call (RST_STREAM, {0})")]
     Reset(String),
-    /// The server said that it has not processed the request (GOAWAY, REFUSED_STREAM).
+    /// The server reported with GOAWAY or REFUSED_STREAM that it did not process the request.
     #[error("the server did not process the request: {0}")]
     Unprocessed(String),
-    /// The connection is up, and nothing comes over it.
+    /// An established connection or stream was silent for this long.
     #[error("the server has been unresponsive for {}", seconds(.0))]
     Unanswered(Duration),
-    /// It has the request, and the caller's time ended before its answer.
+    /// The deadline passed this long after the request was sent.
     #[error("no response within {}", seconds(.0))]
     Pending(Duration),
-    /// The same, and it says of itself that it knows no leader. Never found by a call: whoever
-    /// asks for it afterwards puts it in the other's place.
+    /// Like `Pending`, on a member without a leader. Only callers that check the status create this.
     #[error("no response within {}: it has no leader", seconds(.0))]
     Leaderless(Duration),
+    /// The server returned an error.
     #[error("{0}")]
     Status(Status),
-    /// The peer broke the rules of gRPC.
+    /// The reply violated the protocol.
     #[error("protocol error: {0}")]
     Protocol(String),
 }
 
-/// The answer of a server that refused a call.
+/// An error returned by a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Status {
+    /// The gRPC status code.
     pub code: Code,
+    /// The server's message, such as `etcdserver: no leader`.
     pub message: String,
 }
 
 impl Status {
+    /// Creates a status.
     pub fn new(code: Code, message: impl Into<String>) -> Self {
         Self { code, message: message.into() }
     }
 
-    /// As clientv3 prints it: a text that it knows stands alone, others carry their code.
+    /// Formats the status as clientv3 does: etcd's own messages alone, and others with their code.
     pub fn upstream_text(&self) -> String {
         if rpc_errors::known(&self.message).is_some() {
             self.message.clone()
@@ -191,7 +192,7 @@ impl Status {
         }
     }
 
-    /// The code that clientv3 goes by: its own table's for a text that it knows.
+    /// Returns the code that clientv3 reports, which it derives from the message if it can.
     pub fn upstream_code(&self) -> Code {
         rpc_errors::known(&self.message).map_or(self.code, |known| known.code)
     }
@@ -206,10 +207,12 @@ impl fmt::Display for Status {
     }
 }
 
-/// One endpoint, as the configuration spells it, and what went wrong there.
+/// The failure of one endpoint.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
+    /// The endpoint, as it was configured.
     pub endpoint: String,
+    /// What went wrong.
     pub cause: Cause,
 }
 
@@ -219,56 +222,83 @@ impl fmt::Display for Failure {
     }
 }
 
-/// A configuration that cannot work, found before anything is dialled.
+/// An invalid client configuration.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
+    /// The endpoint list is empty.
     #[error("no available endpoints")]
     NoEndpoints,
+    /// A file could not be read or parsed.
     #[error("{}: {reason}", file.display())]
     File { file: PathBuf, reason: String },
+    /// Only one of the client certificate and its key was given.
     #[error("a client certificate and its key must be given together: {}", .0)]
     CertificateWithoutKey(&'static str),
+    /// A file lacks the expected PEM block.
     #[error("{}: no {what} in PEM form", file.display())]
     NoPem { file: PathBuf, what: &'static str },
+    /// The key does not match the certificate.
     #[error("{}: does not belong to the certificate {}", key.display(), cert.display())]
     KeyMismatch { cert: PathBuf, key: PathBuf },
+    /// The TLS library rejected the settings.
     #[error("{0}")]
     Tls(String),
+    /// Both a token and a user were given.
     #[error("a token and a user name cannot be used together")]
     TokenAndUser,
+    /// The named value cannot be sent in an HTTP header.
     #[error("the {0} contains characters that are invalid in an HTTP header")]
     Header(&'static str),
 }
 
-/// Why a call failed.
+/// An error from a call.
+///
+/// # Examples
+///
+/// ```
+/// use etcdkit::client::{Client, Config, Outcome};
+/// use etcdkit::pb::etcdserverpb::PutRequest;
+///
+/// # #[tokio::main(flavor = "current_thread")]
+/// # async fn main() -> Result<(), etcdkit::client::Error> {
+/// let endpoints = vec!["unix:missing.sock".into()];
+/// let client = Client::new(Config { endpoints, ..Config::default() })?;
+/// let error = client.put(PutRequest { key: "k".into(), ..Default::default() }).await.unwrap_err();
+///
+/// assert_eq!(error.outcome(), Outcome::NotApplied);
+/// assert_eq!(error.failures()[0].endpoint, "unix:missing.sock");
+/// # Ok(()) }
+/// ```
 #[derive(Debug, Clone, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
+    /// The configuration is invalid. Nothing was sent.
     #[error(transparent)]
     Config(#[from] ConfigError),
-    /// No endpoint could be used. Nothing was sent.
+    /// No endpoint accepted a connection. Nothing was applied.
     #[error("{}", unreachable(.0))]
     Unreachable(Vec<Failure>),
-    /// A server's answer.
+    /// A server returned an error.
     #[error("{endpoint}: {status}")]
     Status { endpoint: String, status: Status, outcome: Outcome },
-    /// The connection broke, or stayed silent, after the request was handed to it.
+    /// The connection failed or went silent after the request was sent.
     #[error("{}: {} ({outcome})", failure.endpoint, failure.cause)]
     Lost { failure: Failure, outcome: Outcome },
-    /// The caller's time ended. `failures` holds the last cause of each endpoint tried.
+    /// The deadline passed. `failures` holds each endpoint's last failure.
+    ///
+    /// An endpoint that returned an error and then stalled on the retry appears twice.
     #[error("{}", deadline(after, failures))]
     Deadline { after: Duration, failures: Vec<Failure>, outcome: Outcome },
-    /// The encoded request is beyond the limit; it was not sent.
+    /// The request exceeds [`Config::max_request`](super::Config::max_request), and was not sent.
     #[error("trying to send message larger than max ({size} vs. {limit})")]
     RequestTooLarge { size: usize, limit: usize },
-    /// A reply beyond the limit, or one that does not decode.
+    /// The reply is invalid, or exceeds [`Config::max_reply`](super::Config::max_reply).
     #[error("{endpoint}: {reason}")]
     Reply { endpoint: String, reason: String, outcome: Outcome },
-    /// The log in failed; the call itself was not sent.
+    /// The login failed, so the request was not applied.
     #[error("{0}")]
     Login(Box<Error>),
-    /// [`Client::reject_old_cluster`](super::Client::reject_old_cluster) found a server that is
-    /// older than a client of this release is meant for.
+    /// [`Client::reject_old_cluster`](super::Client::reject_old_cluster) found an old server.
     #[error("{endpoint}: etcd {version} is older than {oldest}")]
     OldCluster { endpoint: String, version: String, oldest: &'static str },
     /// The client was dropped or closed.
@@ -277,7 +307,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// What a write that failed with this left behind.
+    /// Returns whether the failed write took effect.
     pub fn outcome(&self) -> Outcome {
         match self {
             Self::Status { outcome, .. }
@@ -293,7 +323,7 @@ impl Error {
         }
     }
 
-    /// Whether it may be better at another time or place.
+    /// Returns whether a later attempt may succeed.
     pub(super) fn is_transient(&self) -> bool {
         match self {
             Self::Unreachable(_) | Self::Deadline { .. } | Self::Lost { .. } => true,
@@ -303,7 +333,7 @@ impl Error {
         }
     }
 
-    /// The server's answer, if that is what failed.
+    /// Returns the server's error, if there is one.
     pub fn status(&self) -> Option<&Status> {
         match self {
             Self::Status { status, .. } => Some(status),
@@ -312,7 +342,7 @@ impl Error {
         }
     }
 
-    /// The gRPC code that clientv3 would report.
+    /// Returns the gRPC code that clientv3 would report.
     pub fn code(&self) -> Code {
         match self {
             Self::Status { status, .. } => status.upstream_code(),
@@ -333,7 +363,7 @@ impl Error {
         }
     }
 
-    /// Every endpoint that had a part in the failure, with its cause.
+    /// Returns the endpoints involved, each with its cause.
     pub fn failures(&self) -> Vec<Failure> {
         match self {
             Self::Unreachable(failures) | Self::Deadline { failures, .. } => failures.clone(),
@@ -352,8 +382,7 @@ impl Error {
         }
     }
 
-    /// In the words that etcdctl 3.7 has for it: etcd's own text bare, another status with its
-    /// code, and for a cluster that is out of reach the deadline that clientv3 waits for.
+    /// Returns the message that etcdctl 3.7 prints for the same failure.
     pub fn upstream_text(&self) -> String {
         match self {
             Self::Status { status, .. } => status.upstream_text(),
@@ -381,12 +410,12 @@ impl Error {
         }
     }
 
-    /// Whether the server answered with this text of etcd's, given without `etcdserver: `.
+    /// Returns whether the server's message equals `text`, ignoring the `etcdserver: ` prefix.
     pub fn is_text(&self, text: &str) -> bool {
         self.status().is_some_and(|status| rpc_errors::bare(&status.message) == text)
     }
 
-    /// Whether the request has more bytes than this client sends, or than the server takes.
+    /// Returns whether the request exceeded the client's or the server's size limit.
     pub fn is_request_too_large(&self) -> bool {
         matches!(self, Self::RequestTooLarge { .. })
             || self.is_text("request is too large")

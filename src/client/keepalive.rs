@@ -1,13 +1,8 @@
-//! Leases kept alive: one stream for all of a client's, in a rhythm that a break does not disturb.
+//! Renews all of a client's leases over one stream.
 //!
-//! ```text
-//!  sent            answered: TTL t       due again        without an answer: gone
-//!   |───────────────▶|                      |                      |
-//!   0                                     t / 3                    t      counted from the sending
-//! ```
-//! Counted from the sending, since that is when the server's clock starts at the latest. After a
-//! break the stream is opened elsewhere at once, and every lease whose ping was unanswered is sent
-//! again. Unlike clientv3 the end of a lease says why: [`Gone`].
+//! A lease is renewed after a third of its TTL, and counts as lost after the whole TTL. Both times are
+//! measured from when the last acknowledged request was sent, because the server's timer cannot start
+//! earlier. If the stream fails, it is reopened and unacknowledged requests are sent again.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::{Arc, Mutex, Weak};
@@ -35,17 +30,16 @@ const AGAIN: Duration = Duration::from_millis(500);
 /// Answers that wait for a listener; beyond that the oldest matter no more.
 const MAX_QUEUED: usize = 16;
 
-/// Why a lease is no longer kept.
+/// Why a lease is no longer kept alive.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum Gone {
-    /// The server knows no such lease: it has expired, or was revoked.
+    /// The lease expired or was revoked.
     #[error("lease {0:016x} expired or revoked")]
     Expired(i64),
-    /// No server has answered for the whole of its TTL: it may be gone, and must be taken as gone.
-    /// `failures` holds the last cause of each endpoint that has one.
+    /// No server responded for a whole TTL, so the lease must be treated as expired.
     #[error("lease {id:016x} may have expired: no answer for {} ms{}", .silent.as_millis(), behind(.failures))]
     Unanswered { id: i64, silent: Duration, failures: Vec<Failure> },
-    /// The servers refuse to keep it, and will go on to.
+    /// The keepalive stream failed permanently.
     #[error(transparent)]
     Failed(#[from] Error),
 }
@@ -54,7 +48,7 @@ fn behind(failures: &[Failure]) -> String {
     if failures.is_empty() { String::new() } else { format!(": {}", listed(failures)) }
 }
 
-/// A lease that is kept alive for as long as this lives.
+/// Renews a lease in the background until it is dropped. Returned by [`Client::keep_alive`].
 #[derive(Debug)]
 pub struct KeepAlive {
     id: i64,
@@ -85,15 +79,20 @@ struct Listener {
 }
 
 impl Client {
-    /// Keeps a lease alive until the result is dropped. Nothing is checked here: a lease that does
-    /// not exist is found out by [`KeepAlive::next`]. The first answer has to come within the client's
-    /// limit, or 10 s; unless the configuration says to wait, endpoints that all fail end it at once.
+    /// Keeps a lease alive until the returned value is dropped.
+    ///
+    /// [`KeepAlive::next`] reports failures, including a missing lease. The first reply must arrive by the
+    /// handle's deadline, or within 10 s if there is none.
+    ///
+    /// # Panics
+    ///
+    /// Panics if called outside a tokio runtime.
     pub fn keep_alive(&self, lease: i64) -> KeepAlive {
         let first = self.limit().unwrap_or(Instant::now() + FIRST_ANSWER);
         self.keep(lease, first, !self.core.config.wait_for_ready)
     }
 
-    /// The same of a lease that lasts until `deadline` if no answer comes. One ping it is owed anyway.
+    /// Like `keep_alive`, for a lease that is known to last until `deadline`.
     pub(super) fn keep_alive_from(&self, lease: i64, deadline: Instant) -> KeepAlive {
         self.keep(lease, deadline, false)
     }
@@ -118,7 +117,11 @@ impl Client {
         KeepAlive { id: lease, listener, answers: receiver, end: ended, keeper, _core }
     }
 
-    /// One ping and its answer. A lease that is gone is an error, as in clientv3.
+    /// Renews a lease once.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the lease does not exist or no server responds.
     pub async fn keep_alive_once(&self, lease: i64) -> Result<LeaseKeepAliveResponse, Gone> {
         let hasty = !self.core.config.wait_for_ready;
         let mut kept = self.keep(lease, Instant::now() + FIRST_ANSWER, hasty);
@@ -153,11 +156,16 @@ impl Client {
 }
 
 impl KeepAlive {
+    /// Returns the lease ID.
     pub fn lease(&self) -> i64 {
         self.id
     }
 
-    /// The next answer of a server, or why there will be none.
+    /// Waits for the next renewal. The lease is renewed whether or not this is called.
+    ///
+    /// # Errors
+    ///
+    /// Fails when the lease is no longer kept alive.
     pub async fn next(&mut self) -> Result<LeaseKeepAliveResponse, Gone> {
         match self.answers.recv().await {
             Some(answer) => Ok(answer),
@@ -165,7 +173,7 @@ impl KeepAlive {
         }
     }
 
-    /// Until the lease is gone. Answers are left where they are.
+    /// Waits until the lease is lost. Does not consume renewals.
     pub async fn gone(&self) -> Gone {
         let _ = self.end.clone().wait_for(Option::is_some).await;
         self.reason()

@@ -1,11 +1,19 @@
-//! Keys and the ends of ranges.
+//! Helpers for building key ranges.
 
 use bytes::Bytes;
 
 use crate::pb::etcdserverpb::RangeRequest;
 
-/// The end of the range of all keys with this prefix: its last byte below 0xff raised, what
-/// follows cut. Where there is none, `\0`, which stands for the end of the key space.
+/// Returns the `range_end` that selects all keys starting with `prefix`.
+///
+/// If the range has no upper bound, returns `\0`, which etcd reads as the end of the key space.
+///
+/// ```
+/// use etcdkit::client::prefix_end;
+///
+/// assert_eq!(prefix_end(b"app/"), "app0");
+/// assert_eq!(prefix_end(b""), "\0");
+/// ```
 pub fn prefix_end(prefix: &[u8]) -> Bytes {
     let mut end = prefix.to_vec();
     while let Some(last) = end.pop() {
@@ -17,7 +25,7 @@ pub fn prefix_end(prefix: &[u8]) -> Bytes {
     Bytes::from_static(b"\0")
 }
 
-/// The key right after this one.
+/// Returns the smallest key that is greater than `key`.
 pub fn next_key(key: &[u8]) -> Bytes {
     key_of(&[key, b"\0"])
 }

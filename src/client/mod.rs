@@ -1,45 +1,51 @@
-//! The client: endpoints, TLS, tokens, retries; a method for every RPC, and the recipes on top.
+//! An asynchronous etcd client with load balancing, safe retries and automatic login.
 //!
-//! ```text
-//!  Client ── a handle: cheap to clone, carries deadline and endpoint of its calls
-//!    │  kv lease cluster maintenance auth services      a method per RPC
-//!    │  watch keepalive                                 streams that outlive a connection
-//!    │  session mutex election stm mirror               recipes, keys laid out as clientv3's
-//!    ▼
-//!  core ── login (token)  balance (whose turn)  retry (what may be sent again)
-//!            │
-//!          channel: one endpoint ── dial, tls ── conn: one HTTP/2 connection ── frame: gRPC
-//! ```
-//!
-//! A call is made through a handle, and the handle says how:
+//! [`Client`] has a method for each RPC. Requests and replies are the protobuf messages in
+//! [`pb`](crate::pb). Calls must run inside a tokio runtime, which may be single-threaded.
 //!
 //! ```no_run
-//! # async fn example() -> Result<(), etcdkit::client::Error> {
-//! use etcdkit::client::{Client, Config};
-//! use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, StatusRequest};
 //! use std::time::Duration;
 //!
+//! use etcdkit::client::{Client, Config};
+//! use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
+//!
+//! # async fn example() -> Result<(), etcdkit::client::Error> {
 //! let client = Client::new(Config {
 //!     endpoints: vec!["10.0.0.1:2379".into(), "10.0.0.2:2379".into()],
+//!     call_timeout: Some(Duration::from_secs(5)),
 //!     ..Config::default()
-//! })?;                                            // dials nothing yet
-//! let client = client.within(Duration::from_secs(5)); // of each call
-//! client.put(PutRequest { key: "k".into(), value: "v".into(), ..Default::default() }).await?;
-//! let reply = client.range(RangeRequest { key: "k".into(), ..Default::default() }).await?;
-//! let status = client.at("10.0.0.2:2379").status().await?; // that endpoint and no other
+//! })?;
+//!
+//! client.put(PutRequest { key: "color".into(), value: "red".into(), ..Default::default() }).await?;
+//! let reply = client.range(RangeRequest { key: "color".into(), ..Default::default() }).await?;
+//! assert_eq!(reply.kvs[0].value, "red");
 //! # Ok(()) }
 //! ```
 //!
-//! What a caller can rely on:
+//! # Where to start
 //!
-//! - Nothing is dialled, resolved or read before a call needs it, save the files of TLS when an
-//!   endpoint uses it. Handles must be used within a tokio runtime, of either flavour.
-//! - A read that failed at one endpoint is tried at the others within the call. A write is sent
-//!   again only if the copy before it was certainly not applied; [`Error::outcome`] tells the rest.
-//! - If every endpoint fails to connect, the call fails as soon as each was tried once, with
-//!   [`Error::Unreachable`] naming each cause; [`Client::wait_for_ready`] waits, as clientv3 does.
-//! - [`Error::upstream_text`] is what etcdctl would print.
-//! - Dropping a future cancels its call; dropping the last handle ends every connection.
+//! | task | API |
+//! |---|---|
+//! | Read a large range | [`Client::pages`] |
+//! | Follow changes | [`Client::watch`], [`Syncer`] |
+//! | Keep a lease alive | [`Client::keep_alive`], [`Session`] |
+//! | Coordinate processes | [`Mutex`], [`Election`], [`transact`] |
+//! | Back up a member | [`Client::save_snapshot`] |
+//! | Find and reach a cluster | [`discover()`], [`Tls`], [`Identity`], [`Proxy`] |
+//!
+//! # Retries
+//!
+//! Calls go to the endpoints in turn. A read that fails on one endpoint is retried on the others. A
+//! write is retried only if it was certainly not applied, or if applying it twice is harmless.
+//! Otherwise it fails, and [`Error::outcome`] says whether it may have taken effect.
+//!
+//! If no endpoint accepts a connection, a call fails with [`Error::Unreachable`] after trying each
+//! once. Use [`Client::wait_for_ready`] to keep trying, as clientv3 does.
+//!
+//! # Cancellation
+//!
+//! Dropping a future cancels its call, but a write that was already sent may still be applied. The
+//! connections close when the last clone of the client and its last stream are dropped.
 
 pub(crate) mod analysis;
 mod balancer;

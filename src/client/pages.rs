@@ -1,8 +1,7 @@
-//! A long range in pages at one revision, for servers of every version.
+//! Reads a large range in pages at one revision.
 //!
-//! The page grows or shrinks to a size in bytes, since a server counts the keys to the end of the
-//! range for every page: few large pages cost it less than many small ones. One page is fetched
-//! while the caller deals with the one before.
+//! A server counts the remaining keys for every page, so a few large pages cost less than many small
+//! ones. The page length therefore adapts to a size in bytes.
 
 use bytes::Bytes;
 use tokio::sync::oneshot;
@@ -20,7 +19,9 @@ const PAGE_BYTES: usize = 1 << 20;
 const FIRST_PAGE: i64 = 1000;
 const LARGEST_PAGE: i64 = 100_000;
 
-/// The pages of one range, in the order of its keys.
+/// The pages of a range in key order, returned by [`Client::pages`].
+///
+/// The next page is fetched while the caller processes the current one.
 #[derive(Debug)]
 pub struct Pages {
     client: Client,
@@ -35,9 +36,25 @@ pub struct Pages {
 }
 
 impl Client {
-    /// The range in pages of `size` keys, or of about a MiB. All pages are of one revision: the
-    /// request's, or that of the first page. Not for a request that sorts by anything but ascending
-    /// keys, since the order of the whole cannot be had page by page: none is then given.
+    /// Reads a range in pages of `size` keys, or of about 1 MiB if `size` is `None`.
+    ///
+    /// All pages use the request's revision, or else the first page's. Returns `None` unless the request
+    /// sorts by ascending key, which is the default.
+    ///
+    /// # Examples
+    ///
+    /// ```no_run
+    /// use etcdkit::client::prefix_end;
+    /// use etcdkit::pb::etcdserverpb::RangeRequest;
+    ///
+    /// # async fn example(client: etcdkit::client::Client) -> Result<(), etcdkit::client::Error> {
+    /// let range = RangeRequest { key: "app/".into(), range_end: prefix_end(b"app/"), ..Default::default() };
+    /// let mut pages = client.pages(range, None).expect("sorted by key");
+    /// while let Some(page) = pages.next().await? {
+    ///     println!("{} keys", page.kvs.len());
+    /// }
+    /// # Ok(()) }
+    /// ```
     pub fn pages(&self, request: RangeRequest, size: Option<i64>) -> Option<Pages> {
         // As etcd: another target without an order is sorted by, too.
         let by_key = request.sort_target == i32::from(SortTarget::Key)
@@ -53,8 +70,9 @@ impl Client {
         })
     }
 
-    /// A range, and a handle for the member that answered it. That one has the revision of the answer,
-    /// so that whatever it is asked at that revision may be asked as serializable.
+    /// Reads a range, and also returns a handle to the member that served it.
+    ///
+    /// That member has the reply's revision, so further reads at that revision can be serializable.
     pub async fn range_and_there(
         &self,
         request: &RangeRequest,
@@ -68,7 +86,11 @@ impl Client {
 }
 
 impl Pages {
-    /// The next page. `more` and `count` of the first say what they say of the whole range.
+    /// Returns the next page, or `None` after the last. The first page's `count` covers the whole range.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the read fails, for example because the revision was compacted. Later calls return `None`.
     pub async fn next(&mut self) -> Result<Option<RangeResponse>, Error> {
         if self.over {
             return Ok(None);
@@ -103,7 +125,7 @@ impl Pages {
         Ok(Some(page))
     }
 
-    /// Where the next page begins: with the revision, enough to go on in another process.
+    /// Returns the first key and the revision of the next page, from which a new read can resume.
     pub fn position(&self) -> (&Bytes, i64) {
         (&self.request.key, self.request.revision)
     }

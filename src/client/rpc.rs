@@ -1,4 +1,4 @@
-//! The handle, and a method for every unary RPC.
+//! The [`Client`] handle and its unary RPCs.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,11 +17,17 @@ use super::transport::proxy::Proxy;
 use crate::pb::etcdserverpb::*;
 use crate::pb::{v3electionpb, v3lockpb};
 
-/// One release before the one that this client stands for.
+/// The oldest release that [`Client::reject_old_cluster`] accepts.
 const OLDEST: (u64, u64) = (3, 6);
 const OLDEST_TEXT: &str = "3.6";
 
-/// A cluster, and how calls to it are made. Clones share connections and token.
+/// A handle to an etcd cluster.
+///
+/// Cloning is cheap, and clones share their connections and auth token. Methods such as
+/// [`within`](Self::within) and [`at`](Self::at) return a clone with different call settings.
+///
+/// Every RPC returns [`Error`] if no endpoint is reachable, the deadline passes or the server rejects
+/// the request. The [module documentation](crate::client#retries) explains which failures are retried.
 #[derive(Debug, Clone)]
 pub struct Client {
     pub(super) core: Arc<Core>,
@@ -29,7 +35,22 @@ pub struct Client {
 }
 
 impl Client {
-    /// Checks the configuration; dials nothing.
+    /// Creates a client. It connects on the first call.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Config`] if there are no endpoints, the token is malformed, or an endpoint needs
+    /// a TLS file that cannot be loaded.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use etcdkit::client::{Client, Config};
+    ///
+    /// let client = Client::new(Config { endpoints: vec!["10.0.0.1:2379".into()], ..Config::default() })?;
+    /// assert_eq!(client.endpoints(), ["10.0.0.1:2379"]);
+    /// # Ok::<(), etcdkit::client::Error>(())
+    /// ```
     pub fn new(config: Config) -> Result<Self, Error> {
         Self::with_proxy(config, Proxy::default())
     }
@@ -43,41 +64,40 @@ impl Client {
         Ok(Self { core: Core::new(config, proxy)?, options: Options::default() })
     }
 
-    /// The same client, with calls that end at `by`.
+    /// Returns a handle whose calls must all finish by the deadline `by`.
     #[must_use]
     pub fn by(&self, by: Instant) -> Self {
         self.with(|options| options.by = Some(by))
     }
 
-    /// The same client, with calls that end `time` after they began.
+    /// Returns a handle whose calls each time out after `time`, including retries.
     #[must_use]
     pub fn within(&self, time: Duration) -> Self {
         self.with(|options| options.within = Some(time))
     }
 
-    /// The same client, with calls to this endpoint alone, which need not be in the list.
+    /// Returns a handle that calls only `endpoint`, which need not be in the endpoint list.
     #[must_use]
     pub fn at(&self, endpoint: &str) -> Self {
         let channel = self.core.channel(endpoint);
         self.with(|options| options.named = Some(channel))
     }
 
-    /// The same client, with calls that ask for a leader or not: [`Config::require_leader`]. Said here,
-    /// it counts for serializable reads too: a member that is cut off does not answer them then, and
-    /// another is asked.
+    /// Returns a handle that overrides [`Config::require_leader`].
+    ///
+    /// Unlike that setting, this also applies to serializable reads, so they avoid a partitioned member.
     #[must_use]
     pub fn require_leader(&self, require: bool) -> Self {
         self.with(|options| options.leader = Some(require))
     }
 
-    /// The same client, with calls that wait for an endpoint or not: [`Config::wait_for_ready`].
+    /// Returns a handle that overrides [`Config::wait_for_ready`].
     #[must_use]
     pub fn wait_for_ready(&self, wait: bool) -> Self {
         self.with(|options| options.wait = Some(wait))
     }
 
-    /// The same client, with watches on a stream of their own: those of one number share it.
-    /// Without it all watches of a client share one, which is cheapest for both sides.
+    /// Returns a handle whose watches use stream `number`. By default, all watches share stream 0.
     #[must_use]
     pub fn watch_stream(&self, number: u32) -> Self {
         self.with(|options| options.watch_stream = number)
@@ -89,23 +109,24 @@ impl Client {
         client
     }
 
-    /// The endpoints as they are spelled, in the order of the configuration or the last sync.
+    /// Returns the current endpoint list.
     pub fn endpoints(&self) -> Vec<String> {
         self.core.balancer.channels().iter().map(|channel| channel.endpoint.text.clone()).collect()
     }
 
-    /// The two ends of the connection to an endpoint, if there is one now: for logs.
+    /// Returns the addresses of the TCP connection to `endpoint`, if one is established.
     pub fn peer(&self, endpoint: &str) -> Option<Peer> {
         self.core.channel(endpoint).peer()
     }
 
-    /// Puts another list in the place of the endpoints. An empty one changes nothing.
+    /// Replaces the endpoint list of this client and its clones. An empty list is ignored.
     pub fn set_endpoints(&self, endpoints: &[String]) {
         self.core.set_endpoints(endpoints);
     }
 
-    /// Takes the client URLs of the members as endpoints, learners and members that have not
-    /// started left out; the new list. A list that would be empty is not taken.
+    /// Replaces the endpoint list with the members' client URLs, and returns it.
+    ///
+    /// Learners and members that have not started are omitted. If none remain, the list is unchanged.
     pub async fn sync_members(&self) -> Result<Vec<String>, Error> {
         let reply = self.member_list(MemberListRequest { linearizable: true }).await?;
         let fit = |member: &&Member| !member.name.is_empty() && !member.is_learner;
@@ -115,8 +136,11 @@ impl Client {
         Ok(self.endpoints())
     }
 
-    /// Asks every endpoint for its version, as clientv3 does with `reject-old-cluster`: an error if
-    /// one does not answer, or is older than the release before this client's.
+    /// Checks that every endpoint runs etcd 3.6 or later.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::OldCluster`] for an older server. Also fails if an endpoint does not respond.
     pub async fn reject_old_cluster(&self) -> Result<(), Error> {
         for endpoint in self.endpoints() {
             let version = self.at(&endpoint).status().await?.version;
@@ -128,18 +152,22 @@ impl Client {
         Ok(())
     }
 
-    /// Logs in now, if there is a name and a password. Calls do so by themselves when needed.
+    /// Logs in now, instead of at the first call.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Error::Login`] if the cluster is unreachable or rejects the password.
     pub async fn log_in(&self) -> Result<LoggedIn, Error> {
         self.core.login.renew(&self.core, &Token::default(), self.limit()).await
     }
 
-    /// When a call that begins now has to end.
+    /// Returns the deadline of a call that starts now.
     pub(super) fn limit(&self) -> Option<Instant> {
         let within = self.options.within.map(|time| Instant::now() + time);
         [within, self.options.by].into_iter().flatten().min()
     }
 
-    /// Ends every connection and stream now. Calls fail from here on.
+    /// Closes all connections and streams. Later calls on any clone fail with [`Error::Closed`].
     pub fn close(&self) {
         self.core.balancer.shared.tasks.stop();
         // Whoever waits for an endpoint is to look again.
@@ -150,8 +178,9 @@ impl Client {
         Ok(self.core.unary(&self.options, request, TokenChoice::Current).await?.0)
     }
 
-    /// Grants a lease. With id 0 the id is chosen here, at random: a grant whose reply was lost
-    /// can then be repeated without leaving a second lease behind, as it would upstream.
+    /// Grants a lease.
+    ///
+    /// If the ID is 0, the client picks a random one, so a retry cannot create a second lease.
     pub async fn lease_grant(
         &self,
         request: LeaseGrantRequest,
@@ -174,8 +203,9 @@ impl Client {
         }
     }
 
-    /// Revokes a lease. Repeated after a transient failure: that the lease is not there then means
-    /// that the first copy came through.
+    /// Revokes a lease and deletes its keys.
+    ///
+    /// A missing lease is an error, unless an earlier attempt of this call may have revoked it.
     pub async fn lease_revoke(
         &self,
         request: LeaseRevokeRequest,
@@ -209,61 +239,91 @@ macro_rules! rpcs {
 }
 
 rpcs! {
-    /// Keys and values. Sent again after a transient failure.
+    /// Reads a key or a range of keys.
     range(request: RangeRequest) -> RangeResponse;
+    /// Sets the value of a key.
     put(request: PutRequest) -> PutResponse;
+    /// Deletes a key or a range of keys.
     delete_range(request: DeleteRangeRequest) -> DeleteRangeResponse;
-    /// Sent again like a read if no branch writes.
+    /// Runs a transaction. If no branch writes, it is retried like a read.
     txn(request: TxnRequest) -> TxnResponse;
+    /// Discards the history before a revision.
     compact(request: CompactionRequest) -> CompactionResponse;
 
-    /// An unknown lease is not an error: its TTL is -1.
+    /// Returns a lease's remaining TTL, which is -1 if the lease does not exist.
     lease_time_to_live(request: LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse;
+    /// Lists all leases.
     lease_leases() -> LeaseLeasesResponse = LeaseLeasesRequest {};
 
+    /// Adds a member or a learner.
     member_add(request: MemberAddRequest) -> MemberAddResponse;
+    /// Removes a member.
     member_remove(request: MemberRemoveRequest) -> MemberRemoveResponse;
+    /// Changes a member's peer URLs.
     member_update(request: MemberUpdateRequest) -> MemberUpdateResponse;
+    /// Makes a learner a voting member.
     member_promote(request: MemberPromoteRequest) -> MemberPromoteResponse;
+    /// Lists the members.
     member_list(request: MemberListRequest) -> MemberListResponse;
 
     /// Lists, raises or clears alarms.
     alarm(request: AlarmRequest) -> AlarmResponse;
-    /// Of one member: call it on [`Client::at`].
+    /// Returns the status of the member chosen with [`Client::at`].
     status() -> StatusResponse = StatusRequest {};
-    /// Of one member: call it on [`Client::at`].
+    /// Defragments the member chosen with [`Client::at`]. The member pauses meanwhile.
     defragment() -> DefragmentResponse = DefragmentRequest {};
-    /// Of one member: call it on [`Client::at`].
+    /// Hashes the whole database of the member chosen with [`Client::at`].
     hash() -> HashResponse = HashRequest {};
-    /// Of one member: call it on [`Client::at`].
+    /// Hashes the key history of the member chosen with [`Client::at`].
     hash_kv(request: HashKvRequest) -> HashKvResponse;
-    /// To be asked of the leader: call it on [`Client::at`].
+    /// Transfers leadership. Send it to the current leader with [`Client::at`].
     move_leader(request: MoveLeaderRequest) -> MoveLeaderResponse;
+    /// Validates, starts or cancels a cluster downgrade.
     downgrade(request: DowngradeRequest) -> DowngradeResponse;
 
+    /// Turns authentication on.
     auth_enable() -> AuthEnableResponse = AuthEnableRequest {};
+    /// Turns authentication off.
     auth_disable() -> AuthDisableResponse = AuthDisableRequest {};
+    /// Returns whether authentication is on.
     auth_status() -> AuthStatusResponse = AuthStatusRequest {};
+    /// Creates a user.
     user_add(request: AuthUserAddRequest) -> AuthUserAddResponse;
+    /// Returns a user's roles.
     user_get(request: AuthUserGetRequest) -> AuthUserGetResponse;
+    /// Lists the users.
     user_list() -> AuthUserListResponse = AuthUserListRequest {};
+    /// Deletes a user.
     user_delete(request: AuthUserDeleteRequest) -> AuthUserDeleteResponse;
+    /// Sets a user's password.
     user_change_password(request: AuthUserChangePasswordRequest) -> AuthUserChangePasswordResponse;
+    /// Gives a role to a user.
     user_grant_role(request: AuthUserGrantRoleRequest) -> AuthUserGrantRoleResponse;
+    /// Takes a role from a user.
     user_revoke_role(request: AuthUserRevokeRoleRequest) -> AuthUserRevokeRoleResponse;
+    /// Creates a role.
     role_add(request: AuthRoleAddRequest) -> AuthRoleAddResponse;
+    /// Returns a role's permissions.
     role_get(request: AuthRoleGetRequest) -> AuthRoleGetResponse;
+    /// Lists the roles.
     role_list() -> AuthRoleListResponse = AuthRoleListRequest {};
+    /// Deletes a role.
     role_delete(request: AuthRoleDeleteRequest) -> AuthRoleDeleteResponse;
+    /// Gives a role access to a key range.
     role_grant_permission(request: AuthRoleGrantPermissionRequest) -> AuthRoleGrantPermissionResponse;
+    /// Removes a role's access to a key range.
     role_revoke_permission(request: AuthRoleRevokePermissionRequest) -> AuthRoleRevokePermissionResponse;
 
-    /// The lock service of a member: [`super::Mutex`] run at the server.
+    /// Acquires a lock through the server's lock service. See also [`Mutex`](super::Mutex).
     lock(request: v3lockpb::LockRequest) -> v3lockpb::LockResponse;
+    /// Releases a lock acquired with [`Client::lock`].
     unlock(request: v3lockpb::UnlockRequest) -> v3lockpb::UnlockResponse;
-    /// The election service of a member: [`super::Election`] run at the server.
+    /// Waits for leadership through the server's election service. See also [`Election`](super::Election).
     campaign(request: v3electionpb::CampaignRequest) -> v3electionpb::CampaignResponse;
+    /// Changes the value of an election's leader.
     proclaim(request: v3electionpb::ProclaimRequest) -> v3electionpb::ProclaimResponse;
+    /// Returns an election's current leader.
     leader(request: v3electionpb::LeaderRequest) -> v3electionpb::LeaderResponse;
+    /// Gives up the leadership of an election.
     resign(request: v3electionpb::ResignRequest) -> v3electionpb::ResignResponse;
 }

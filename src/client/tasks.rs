@@ -1,4 +1,4 @@
-//! The background work of a client. It ends with the client.
+//! The client's background tasks, which stop when the client closes.
 
 use std::future::Future;
 use std::sync::Mutex;

@@ -1,4 +1,4 @@
-//! An election, as clientv3's: who made the first key under the name leads; the value is its word.
+//! Leader election. The oldest key under the election's name leads.
 
 use bytes::Bytes;
 
@@ -14,6 +14,7 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
+/// A candidate in an election, compatible with clientv3's and with `etcdctl elect`.
 #[derive(Debug)]
 pub struct Election {
     session: Session,
@@ -25,23 +26,30 @@ pub struct Election {
 }
 
 impl Election {
+    /// Creates a candidate for the election `name`, without campaigning.
     pub fn new(session: &Session, name: &[u8]) -> Self {
         let prefix = queue(name);
         let key = session.key(&prefix);
         Self { session: session.clone(), prefix, key, revision: 0, entered: false }
     }
 
+    /// Returns this candidate's key.
     pub fn key(&self) -> &Bytes {
         &self.key
     }
 
-    /// When the own key was made: a fencing token. 0 before a campaign.
+    /// Returns the key's creation revision, usable as a fencing token. It is 0 before a campaign.
     pub fn revision(&self) -> i64 {
         self.revision
     }
 
-    /// Waits until this contender leads, with `value` for its word. If it fails the own key is
-    /// deleted again; if the future is dropped, [`Election::resign`] does so.
+    /// Publishes `value` and waits until this candidate leads.
+    ///
+    /// If you drop this future, call [`resign`](Self::resign) to leave the queue.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a call fails or the session expires. The candidate then leaves the queue.
     pub async fn campaign(&mut self, value: &[u8]) -> Result<ResponseHeader, RecipeError> {
         let result = self.wait(value).await;
         if result.is_err() {
@@ -62,7 +70,11 @@ impl Election {
         self.session.is_ours(&self.key, self.revision).await
     }
 
-    /// Changes the word of this contender.
+    /// Changes the published value without a new election.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`RecipeError::NotLeader`] if this candidate's key no longer exists.
     pub async fn proclaim(&mut self, value: &[u8]) -> Result<ResponseHeader, RecipeError> {
         let put = PutRequest {
             key: self.key.clone(),
@@ -117,13 +129,17 @@ impl Election {
     }
 }
 
-/// Who leads now.
+/// Returns the key and value of the current leader of the election `name`.
+///
+/// # Errors
+///
+/// Returns [`RecipeError::NoLeader`] if there is no candidate.
 pub async fn leader(client: &Client, name: &[u8]) -> Result<KeyValue, RecipeError> {
     let reply = client.range(first_created(&queue(name))).await?;
     reply.kvs.into_iter().next().ok_or(RecipeError::NoLeader)
 }
 
-/// The leaders of an election as they come, and what they proclaim.
+/// Follows the leaders of an election and their values.
 #[derive(Debug)]
 pub struct Observer {
     client: Client,
@@ -136,6 +152,7 @@ pub struct Observer {
 }
 
 impl Observer {
+    /// Creates an observer of the election `name`.
     pub fn new(client: &Client, name: &[u8]) -> Self {
         Self {
             client: client.clone(),
@@ -146,7 +163,7 @@ impl Observer {
         }
     }
 
-    /// The next word of a leader, as if it had been read; waits until there is one.
+    /// Returns the current leader on the first call. Later calls wait for a new leader or a new value.
     pub async fn next(&mut self) -> Result<RangeResponse, RecipeError> {
         loop {
             if let Some(kv) = self.waiting.pop_front() {

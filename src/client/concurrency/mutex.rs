@@ -1,13 +1,29 @@
-//! A lock, as clientv3's: who made the first key under the name holds it.
-//!
-//! Advisory, as every lock with a lease is: a holder that is cut off may not know that its lease has
-//! expired. Guard what it protects with [`Mutex::guard`], or pass on [`Mutex::revision`].
+//! A distributed lock. The oldest key under the lock's name holds it.
 
 use bytes::Bytes;
 
 use super::session::{RecipeError, Session, created_at, first_created, queue};
 use crate::pb::etcdserverpb::{Compare, ResponseHeader};
 
+/// A distributed lock, compatible with clientv3's and with `etcdctl lock`.
+///
+/// A partitioned holder may not know that its lease has expired. Protect writes to etcd with
+/// [`guard`](Self::guard), and pass [`revision`](Self::revision) to other systems as a fencing token.
+/// Dropping a `Mutex` does not unlock it.
+///
+/// # Examples
+///
+/// ```no_run
+/// use etcdkit::client::{Mutex, Session};
+///
+/// # async fn example(client: etcdkit::client::Client) -> Result<(), etcdkit::client::RecipeError> {
+/// let session = Session::new(&client, 10).await?;
+/// let mut mutex = Mutex::new(&session, b"migrations");
+/// mutex.lock().await?;
+/// println!("fencing token: {}", mutex.revision());
+/// mutex.unlock().await?;
+/// # Ok(()) }
+/// ```
 #[derive(Debug)]
 pub struct Mutex {
     session: Session,
@@ -19,29 +35,33 @@ pub struct Mutex {
 }
 
 impl Mutex {
+    /// Creates a handle to the lock `name`, without acquiring it.
     pub fn new(session: &Session, name: &[u8]) -> Self {
         let prefix = queue(name);
         let key = session.key(&prefix);
         Self { session: session.clone(), prefix, key, revision: 0, entered: false }
     }
 
-    /// The key that stands for this contender.
+    /// Returns this session's key in the lock's queue.
     pub fn key(&self) -> &Bytes {
         &self.key
     }
 
-    /// When the own key was made. Grows from holder to holder: a fencing token.
+    /// Returns the key's creation revision, which increases with each holder.
     pub fn revision(&self) -> i64 {
         self.revision
     }
 
-    /// Holds in a transaction as long as the lock is held.
+    /// Returns a transaction comparison that succeeds while the acquired lock is still held.
     pub fn guard(&self) -> Compare {
         created_at(&self.key, self.revision)
     }
 
-    /// Waits until the lock is held. If it fails the own key is deleted again; if the future is
-    /// dropped, [`Mutex::unlock`] does so.
+    /// Waits for the lock. If you drop this future, call [`unlock`](Self::unlock) to leave the queue.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a call fails or the session expires. The session then leaves the queue.
     pub async fn lock(&mut self) -> Result<ResponseHeader, RecipeError> {
         let result = self.wait().await;
         if result.is_err() {
@@ -60,7 +80,11 @@ impl Mutex {
         self.session.is_ours(&self.key, self.revision).await
     }
 
-    /// Takes the lock if nobody holds it.
+    /// Acquires the lock without waiting.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`RecipeError::Locked`] if another session holds it.
     pub async fn try_lock(&mut self) -> Result<ResponseHeader, RecipeError> {
         let (holds, header) = self.enter().await?;
         if holds {
@@ -79,7 +103,11 @@ impl Mutex {
         Ok((holder.is_none_or(|holder| holder == self.revision), entered.header))
     }
 
-    /// Gives it back, or leaves the queue.
+    /// Releases the lock, or leaves its queue.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`RecipeError::Released`] if this handle neither holds nor awaits the lock.
     pub async fn unlock(&mut self) -> Result<ResponseHeader, RecipeError> {
         if !self.entered {
             return Err(RecipeError::Released);

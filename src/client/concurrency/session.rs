@@ -1,7 +1,7 @@
-//! A lease kept alive on behalf of locks and elections, and the waiting they share.
+//! Sessions, and the queue that locks and elections share.
 //!
-//! The keys are those of clientv3's concurrency package, so that locks exclude those of every other
-//! client: `<name>/<lease id in hex>`, one for each contender, in the order of their creation.
+//! Each contender has the key `<name>/<lease ID in hex>`, as in clientv3. The queue is ordered by
+//! creation revision.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,32 +24,36 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
-/// What went wrong with a lock or an election.
+/// An error from a lock or an election.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum RecipeError {
+    /// A call failed.
     #[error(transparent)]
     Call(#[from] Error),
+    /// The watch on another contender failed.
     #[error(transparent)]
     Watch(#[from] WatchError),
-    /// The own key went while we waited: the lease is over, or somebody deleted it.
+    /// The session's key disappeared during the wait, because it expired or was deleted.
     #[error("session is expired")]
     SessionExpired,
     /// `try_lock` found another holder.
     #[error("locked by another session")]
     Locked,
-    /// The lock was given back before.
+    /// The lock was already released.
     #[error("lock has already been released")]
     Released,
+    /// The candidate does not lead.
     #[error("election: not leader")]
     NotLeader,
+    /// The election has no candidate.
     #[error("election: no leader")]
     NoLeader,
-    /// The server's answer does not have the shape of what was asked.
+    /// The server's reply does not match the request.
     #[error("unexpected reply: {0}")]
     Reply(&'static str),
 }
 
-/// A lease that is kept alive as long as this, or a lock made from it, lives.
+/// A lease that is renewed until the session and all its locks and elections are dropped.
 #[derive(Debug, Clone)]
 pub struct Session(Arc<Parts>);
 
@@ -62,34 +66,35 @@ struct Parts {
 }
 
 impl Session {
-    /// Grants a lease of `ttl` seconds (clientv3's default is 60, etcdctl's for locks 10).
+    /// Grants a lease of `ttl` seconds and starts to renew it.
     pub async fn new(client: &Client, ttl: i64) -> Result<Self, Error> {
         let since = Instant::now();
         let lease = client.lease_grant(LeaseGrantRequest { ttl, id: 0 }).await?;
         Ok(Self::adopt(client, lease.id, lease.ttl, since))
     }
 
-    /// On a lease that exists: `since` is when its grant, or its last keepalive, was sent.
+    /// Starts to renew an existing lease. `since` is when its grant or last renewal was sent.
     pub fn adopt(client: &Client, lease: i64, ttl: i64, since: Instant) -> Self {
         let kept = client.keep_alive_from(lease, since + seconds(ttl));
         Self(Arc::new(Parts { client: client.clone(), lease, ttl, kept }))
     }
 
+    /// Returns the lease ID.
     pub fn lease(&self) -> i64 {
         self.0.lease
     }
 
+    /// Returns the session's client.
     pub fn client(&self) -> &Client {
         &self.0.client
     }
 
-    /// Until the lease is gone, and why. Locks held by it are lost then, perhaps a little before.
+    /// Waits until the lease is lost. The session's locks may be lost shortly before this returns.
     pub async fn gone(&self) -> Gone {
         self.0.kept.gone().await
     }
 
-    /// Revokes the lease, and with it every key of the session. Tried for at most its TTL, after
-    /// which the keys are gone by themselves.
+    /// Revokes the lease, which releases all its locks. Gives up after one TTL.
     pub async fn close(self) -> Result<(), Error> {
         let client = self.0.client.within(seconds(self.0.ttl));
         client.lease_revoke(LeaseRevokeRequest { id: self.0.lease }).await.map(|_| ())
@@ -262,10 +267,10 @@ impl Entered {
             Some(Reply::ResponsePut(_)) if reply.succeeded => (header.revision, None),
             Some(Reply::ResponseRange(range)) if !reply.succeeded => {
                 let own = range.kvs.into_iter().next();
-                let own = own.ok_or(RecipeError::Reply("the key that exists is not there"))?;
+                let own = own.ok_or(RecipeError::Reply("the session's key is missing"))?;
                 (own.create_revision, Some(own))
             }
-            _ => return Err(RecipeError::Reply("not what the transaction asked for")),
+            _ => return Err(RecipeError::Reply("the responses do not match the transaction")),
         };
         Ok(Self { header, revision, existing, others })
     }

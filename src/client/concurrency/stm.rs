@@ -1,13 +1,6 @@
-//! Software transactional memory: read and write as if alone, and commit if nobody interfered.
+//! Software transactional memory: optimistic transactions that restart on conflict.
 //!
-//! ```text
-//!  level                  reads                          commit requires
-//!  SerializableSnapshot   all at the first's revision    what was read and written is unchanged
-//!  Serializable           all at the first's revision    what was read is unchanged
-//!  RepeatableReads        each as it is, then kept       what was read is unchanged
-//!  ReadCommitted          each as it is, then kept       nothing
-//! ```
-//! A conflict brings the values back with it, so that the next try needs no reads of its own.
+//! A failed commit returns the current values, so the next attempt does not read them again.
 
 use std::collections::BTreeMap;
 
@@ -23,12 +16,17 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::mvccpb::KeyValue;
 
+/// The isolation level of an [`Stm`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Isolation {
+    /// Reads use one revision. A change to a key that was read or written is a conflict.
     #[default]
     SerializableSnapshot,
+    /// Reads use one revision. A change to a key that was read is a conflict.
     Serializable,
+    /// Each key is read once, at any revision. A change to a key that was read is a conflict.
     RepeatableReads,
+    /// Each key is read once, at any revision. There are no conflicts.
     ReadCommitted,
 }
 
@@ -38,7 +36,7 @@ impl Isolation {
     }
 }
 
-/// One try of a transaction.
+/// One attempt of an optimistic transaction. Writes are buffered until the commit.
 #[derive(Debug)]
 pub struct Stm {
     client: Client,
@@ -53,16 +51,39 @@ pub struct Stm {
     ahead_at: i64,
 }
 
-/// How a commit went.
+/// The result of [`Stm::commit`].
 #[derive(Debug)]
 pub enum Commit {
+    /// The writes were applied.
     Done(TxnResponse),
-    /// Somebody changed what was read. The new try starts with the values of now.
+    /// Another client changed a key. Holds a new attempt with the current values.
     Conflict(Stm),
 }
 
-/// Runs `apply` and commits, again after each conflict. `apply` must have no effects but through
-/// the transaction. A commit whose outcome is unknown is an error and is not tried again.
+/// Runs `apply` in a transaction, and repeats it after each conflict.
+///
+/// `apply` may run several times, so it should have no other side effects.
+///
+/// # Errors
+///
+/// Fails if `apply` or the commit fails. A commit with an unknown outcome is not repeated.
+///
+/// # Examples
+///
+/// ```no_run
+/// use etcdkit::client::{Error, Isolation, transact};
+///
+/// # async fn example(client: etcdkit::client::Client) -> Result<(), Error> {
+/// transact(&client, Isolation::default(), async |stm| {
+///     if let Some(value) = stm.get(b"old-name").await? {
+///         stm.put("new-name", value);
+///         stm.delete("old-name");
+///     }
+///     Ok::<_, Error>(())
+/// })
+/// .await?;
+/// # Ok(()) }
+/// ```
 pub async fn transact<T, E: From<Error>>(
     client: &Client,
     isolation: Isolation,
@@ -79,6 +100,7 @@ pub async fn transact<T, E: From<Error>>(
 }
 
 impl Stm {
+    /// Starts a transaction. [`transact`] also handles the retries.
     pub fn new(client: &Client, isolation: Isolation) -> Self {
         Self {
             client: client.clone(),
@@ -91,7 +113,7 @@ impl Stm {
         }
     }
 
-    /// The value, as this transaction sees it; none if there is no such key.
+    /// Returns the value of `key`, including this transaction's own writes.
     pub async fn get(&mut self, key: &[u8]) -> Result<Option<Bytes>, Error> {
         if let Some(written) = self.writes.get(key) {
             return Ok(written.as_ref().map(|(value, _)| value.clone()));
@@ -99,7 +121,7 @@ impl Stm {
         Ok(self.read(key).await?.map(|kv| kv.value))
     }
 
-    /// The modification revision of what was there before this transaction; 0 if nothing.
+    /// Returns the stored modification revision of `key`, or 0 if it does not exist.
     pub async fn revision(&mut self, key: &[u8]) -> Result<i64, Error> {
         Ok(self.read(key).await?.map_or(0, |kv| kv.mod_revision))
     }
@@ -133,14 +155,17 @@ impl Stm {
         Ok(kv)
     }
 
+    /// Sets `key` at the commit.
     pub fn put(&mut self, key: impl Into<Bytes>, value: impl Into<Bytes>) {
         self.put_with_lease(key, value, 0);
     }
 
+    /// Sets `key` at the commit, and attaches it to `lease`.
     pub fn put_with_lease(&mut self, key: impl Into<Bytes>, value: impl Into<Bytes>, lease: i64) {
         self.writes.insert(key.into(), Some((value.into(), lease)));
     }
 
+    /// Deletes `key` at the commit.
     pub fn delete(&mut self, key: impl Into<Bytes>) {
         self.writes.insert(key.into(), None);
     }
@@ -179,7 +204,7 @@ impl Stm {
         TxnRequest { success: success.collect(), failure: failure.collect(), compare }
     }
 
-    /// Applies what was written if what was read still holds.
+    /// Applies the writes atomically, unless there is a conflict.
     pub async fn commit(self) -> Result<Commit, Error> {
         let reply = self.client.txn(self.request()).await?;
         if reply.succeeded {

@@ -1,13 +1,16 @@
-//! Work that blocks, on a thread of its own. Tokio has threads for that, and panics where it gets none.
+//! Runs blocking work on its own thread.
 
 use std::io;
 
 use tokio::sync::oneshot;
 
-/// The result of `work`. Whoever drops this does not wait for it.
+/// Runs `work` on a new thread. Dropping the future detaches the thread.
+///
+/// Unlike tokio's `spawn_blocking`, this does not panic if the system has no thread to spare.
 ///
 /// # Errors
-/// No thread can be had; `work` has panicked.
+///
+/// Fails if the thread cannot be created or `work` panics.
 pub async fn aside<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
     let (done, result) = oneshot::channel();
     let run = move || {
@@ -15,6 +18,7 @@ pub async fn aside<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static)
         let _ = done.send(work());
     };
     let thread = std::thread::Builder::new().spawn(run);
-    thread.map_err(|error| io::Error::new(error.kind(), format!("no thread: {error}")))?;
+    thread
+        .map_err(|error| io::Error::new(error.kind(), format!("cannot start a thread: {error}")))?;
     result.await.map_err(|_| io::Error::other("the thread has panicked"))
 }

@@ -1,24 +1,24 @@
-//! The text of an endpoint: what to dial, which name to check, TLS or not.
-//!
-//! ```text
-//!  text             dials              name checked     TLS
-//!  http://h:p/..    h:p                h                never       what stands before an @ is cut off
-//!  https://h:p/..   h:p                h                always
-//!  h:p  [v6]:p      as it stands       h                if a TLS setting is given
-//!  unix:path        a socket           last segment     if a TLS setting is given
-//!  unixs:path       a socket           last segment     always
-//! ```
-//! `unix:rel`, `unix://rel` and `unix:///abs` are all read. As clientv3 3.7, but TLS is decided
-//! for each endpoint by itself, not for all by the first. No port is ever added.
+//! Parses endpoint strings.
 
 use std::path::PathBuf;
 
 use http::uri::{Authority, Scheme, Uri};
 
-/// One endpoint of the configuration, taken apart.
+/// A parsed endpoint.
+///
+/// | form | TLS | name verified in the certificate |
+/// |---|---|---|
+/// | `http://host:port` | never | |
+/// | `https://host:port` | always | the host |
+/// | `host:port`, `[v6]:port` | if any TLS setting is given | the host |
+/// | `unix:path`, `unix://path` | if any TLS setting is given | the file name |
+/// | `unixs:path`, `unixs://path` | always | the file name |
+///
+/// There is no default port. A URL's user and path are ignored. Unlike in clientv3, one client can mix
+/// TLS and plaintext endpoints.
 #[derive(Debug, Clone)]
 pub struct Endpoint {
-    /// As the configuration spells it.
+    /// The original string, without surrounding whitespace.
     pub text: String,
     pub(crate) target: Target,
     pub(crate) tls: bool,
@@ -41,7 +41,7 @@ pub(crate) enum Target {
 }
 
 impl Endpoint {
-    /// Never fails: a text that names nothing fails when it is dialled.
+    /// Parses `text`. An invalid address is reported when the endpoint is dialed.
     pub fn parse(text: &str, tls_is_set: bool) -> Self {
         let text = text.trim();
         let (scheme, rest) = split(text);

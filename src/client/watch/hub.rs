@@ -1,13 +1,14 @@
-//! The task behind the watches of one kind: one stream, made again whenever it breaks.
+//! The task that multiplexes watches on one stream, and reopens the stream when it fails.
 //!
 //! ```text
-//!  Waiting ──create──▶ Creating ──created──▶ Live(id) ──queue too full──▶ Parked
-//!     ▲                    │                    │                           │
-//!     └──── the stream broke ───────────────────┴───── the queue is empty ──┘
+//!  Waiting ──create──▶ Creating ──created──▶ Live(id) ──queue is full──▶ Parked
+//!     ▲                    │                    │                          │
+//!     └──── stream failed ──────────────────────┴────── queue is empty ────┘
 //! ```
-//! Each creation carries an id of our choice, which etcd from 3.4 on gives back in its answer: that is
-//! the link. Refusals carry -1 and come in the order of the creations. An etcd 3.3 or a grpc-proxy
-//! chooses the ids itself, and the proxy answers in any order: there one is created at a time.
+//!
+//! Each creation request carries an ID that etcd 3.4 and later echo. Rejections carry -1, and arrive
+//! in request order. etcd 3.3 and grpc-proxy assign their own IDs, and the proxy replies in any order,
+//! so with them the hub creates one watch at a time.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::atomic::Ordering;

@@ -1,19 +1,8 @@
-//! Watches that survive their connection.
+//! Watches that resume after a connection failure.
 //!
-//! ```text
-//!  Client::watch ──▶ hub (one stream for all watches of equal kind) ──▶ server
-//!      │              │  track: what was delivered, where to resume, fragments joined
-//!      ▼              ▼
-//!  Watcher ◀── queue, bounded by bytes: a slow reader is parked, its watch cancelled at the
-//!              server and made again from where it stood once the queue is empty
-//! ```
-//! Kept for each watcher, over any number of breaks: events in the order of their revisions, none
-//! twice, none missing, all of one revision together. If history in between was compacted away, the
-//! watch ends with [`WatchError::Compacted`], which names the gap.
-//!
-//! A watch from revision 0 ("from now") is preceded by a read, so that the revision it started
-//! after is known: a break before the first event can then be resumed exactly, which clientv3
-//! cannot. Where that read is not permitted the watch starts without.
+//! A hub task multiplexes watches on one stream, and tracks where each must resume. A watch from
+//! revision 0 first reads the current revision if it is permitted to. It can then resume exactly, even
+//! before its first event.
 
 mod hub;
 mod track;
@@ -33,32 +22,34 @@ use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
 use hub::{Command, Hub};
 use track::Track;
 
-/// Why a watch is over.
+/// Why a watch ended.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum WatchError {
-    /// History that was still to come has been compacted away. Read anew, and watch from the
-    /// revision of that read + 1.
+    /// Undelivered events were compacted. Read the keys again, and watch from that revision plus one.
     #[error(
-        "revisions {wanted} to {} are gone: required revision has been compacted, the oldest that is left is {compacted}",
+        "revisions {wanted} to {} are gone: required revision has been compacted; the oldest available revision is {compacted}",
         .compacted - 1
     )]
     Compacted {
-        /// The revision the watch would have gone on from.
+        /// The first revision that was not delivered.
         wanted: i64,
         /// The store's compact revision.
         compacted: i64,
-        /// The server's message, for those who print it.
+        /// The server's response.
         reply: Box<WatchResponse>,
     },
-    /// The server refused or cancelled it, with this reason.
+    /// The server rejected or canceled the watch.
     #[error("the watch was canceled: {}", .status.message)]
     Canceled { status: Status, reply: Box<WatchResponse> },
-    /// The stream cannot be had.
+    /// The stream could not be opened, or failed permanently.
     #[error(transparent)]
     Failed(#[from] Error),
 }
 
-/// One watch. Dropping it cancels it at the server.
+/// An active watch, returned by [`Client::watch`]. Dropping it cancels the watch.
+///
+/// Events arrive once each and in revision order, even across reconnects. The events of one revision
+/// arrive together. If 32 MiB of events are unread, the watch pauses until the reader catches up.
 #[derive(Debug)]
 pub struct Watcher {
     id: u64,
@@ -93,11 +84,28 @@ pub(super) struct Hubs {
 }
 
 impl Client {
-    /// Begins a watch; returns once the server has it. The handle's time limit counts up to then
-    /// and not after. Unless the handle says otherwise a leader is asked for: a watch on a member
-    /// that was cut off would stay silent, and so moves to another.
+    /// Starts a watch, and returns when the server has created it.
     ///
-    /// `fragment` and `watch_id` of the request are this client's business and are set over.
+    /// The handle's deadline applies only to the creation. By default, the watch leaves a member that has
+    /// no leader. The client overrides the request's `fragment` and `watch_id`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the cluster is unreachable or the server rejects the watch.
+    ///
+    /// # Examples
+    ///
+    /// ```no_run
+    /// use etcdkit::pb::etcdserverpb::WatchCreateRequest;
+    ///
+    /// # async fn example(client: etcdkit::client::Client) -> Result<(), etcdkit::client::WatchError> {
+    /// let request = WatchCreateRequest { key: "config".into(), ..Default::default() };
+    /// let mut watcher = client.watch(request).await?;
+    /// while let Some(response) = watcher.next().await? {
+    ///     println!("{:?}", response.events);
+    /// }
+    /// # Ok(()) }
+    /// ```
     pub async fn watch(&self, request: WatchCreateRequest) -> Result<Watcher, WatchError> {
         let began = Instant::now();
         let by = self.limit();
@@ -208,13 +216,16 @@ impl Client {
 }
 
 impl Watcher {
-    /// The server's answer to the creation.
+    /// Returns the server's response to the creation request.
     pub fn created(&self) -> &WatchResponse {
         &self.created
     }
 
-    /// The next events, or a progress notice (no events) if the request asked for them or
-    /// [`Watcher::request_progress`] did. After an error there are no more: none.
+    /// Returns the next events, or a progress notification without events. This method is cancel safe.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the watch cannot continue. Later calls return `None`.
     pub async fn next(&mut self) -> Result<Option<WatchResponse>, WatchError> {
         let Some((message, bytes)) = self.queue.recv().await else { return Ok(None) };
         let left = self.gauge.bytes.fetch_sub(bytes, Ordering::SeqCst) - bytes;
@@ -227,8 +238,9 @@ impl Watcher {
         message.map(Some)
     }
 
-    /// Asks the server where all watches of this stream stand. It answers with a notice that has
-    /// no events once every one of them has seen all there is, and not at all before.
+    /// Requests a progress notification for all watches on this stream.
+    ///
+    /// The server sends one only if all of them are up to date.
     pub fn request_progress(&self) {
         let _ = self.hub.send(Command::Progress);
     }

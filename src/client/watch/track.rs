@@ -1,11 +1,8 @@
-//! What one watcher has seen, and from where it goes on after a break. Pure.
+//! Tracks what one watcher has received, and where it resumes after a reconnect.
 //!
-//! ```text
-//!  delivered ... floor-1 │ floor ... resume-1: nothing for us in there │ resume ...
-//! ```
-//! An event below `floor` is a repetition and is dropped. `resume` runs ahead of it by progress
-//! notices. Only those of the watcher itself count: before 3.4.25 and 3.5.8 a server's notice to all
-//! watches of a stream could overtake events that were still on their way.
+//! An event below `floor` is a duplicate and is dropped. Progress notifications move `resume` ahead
+//! of `floor`. Only those addressed to this watcher count: before 3.4.25 and 3.5.8, a notification
+//! to the whole stream could overtake events.
 
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;
