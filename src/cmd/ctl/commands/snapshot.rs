@@ -8,10 +8,11 @@ use std::time::Instant;
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving};
 use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::{Field, LogLine};
-use crate::cmd::ctl::session::{Context, Session, complain, go_error, runtime};
+use crate::cmd::ctl::session::{Context, Session, complain, runtime};
 use crate::cmd::output::humanize;
 use crate::cmd::{Exit, Voice};
 

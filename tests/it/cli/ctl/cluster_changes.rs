@@ -1,4 +1,4 @@
-//! Commands of `ekctl` on clusters that are about to change, or are not well.
+//! `ekctl` commands on clusters that are changing or unhealthy.
 
 use std::io::Read;
 use std::os::unix::process::CommandExt;
@@ -296,8 +296,7 @@ async fn interrupted_range_reports_last_key() {
         let args = ["get", "k", "--prefix", "--page-size=700", "--command-timeout=500ms"];
         let got = call("ekctl", &fake, &args, "").await;
         assert_eq!(got.code, 1);
-        let hint = "hint: what is shown is a part: revision 9, which all of it is read at, has the rest \
-                    from key \"k00699\\x00\" on: --rev 9\n";
+        let hint = "hint: the output is incomplete; to continue, read from key \"k00699\\x00\" with --rev 9\n";
         assert!(got.stderr.contains(text), "{got:?}");
         assert_eq!(got.stderr.ends_with(hint), pages > 0, "{got:?}");
     }
