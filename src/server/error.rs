@@ -7,10 +7,11 @@ use std::borrow::Cow;
 
 use super::cluster::downgrade;
 use super::cluster::members;
-use super::write::propose::Unanswered;
+use super::write::propose::{ProposalError, Unanswered};
 use crate::client::Code;
 use crate::mvcc::OutOfRange;
 use crate::store::Refusal;
+use crate::store::auth::AuthError;
 
 /// Why a call ended without an answer.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -78,6 +79,21 @@ pub mod texts {
         AUTH_NOT_ENABLED FailedPrecondition "etcdserver: authentication is not enabled"
         INVALID_AUTH_TOKEN Unauthenticated "etcdserver: invalid auth token"
         AUTH_OLD_REVISION InvalidArgument "etcdserver: revision of auth store is old"
+        AUTH_FAILED InvalidArgument "etcdserver: authentication failed, invalid user ID or password"
+        INVALID_AUTH_MANAGEMENT InvalidArgument "etcdserver: invalid auth management"
+        ROOT_USER_MISSING FailedPrecondition "etcdserver: root user does not exist"
+        ROOT_ROLE_MISSING FailedPrecondition "etcdserver: root user does not have root role"
+        USER_EXISTS FailedPrecondition "etcdserver: user name already exists"
+        USER_NOT_FOUND FailedPrecondition "etcdserver: user name not found"
+        ROLE_EMPTY InvalidArgument "etcdserver: role name is empty"
+        ROLE_EXISTS FailedPrecondition "etcdserver: role name already exists"
+        ROLE_NOT_FOUND FailedPrecondition "etcdserver: role name not found"
+        ROLE_NOT_GRANTED FailedPrecondition "etcdserver: role is not granted to the user"
+        PERMISSION_NOT_GIVEN InvalidArgument "etcdserver: permission not given"
+        PERMISSION_NOT_GRANTED FailedPrecondition "etcdserver: permission is not granted to the role"
+        NO_PASSWORD_USER Unknown "auth: authentication failed, password was given for no password user"
+        VERIFY_ONLY Unknown "auth: token signing attempted with verify-only key"
+        PASSWORD_TOO_LONG Unknown "bcrypt: password length exceeds 72 bytes"
         NO_LEADER Unavailable "etcdserver: no leader"
         NOT_LEADER FailedPrecondition "etcdserver: not leader"
         LEADER_CHANGED Unavailable "etcdserver: leader changed"
@@ -122,6 +138,41 @@ impl From<Refusal> for Refused {
             Refusal::OutOfRange(out) => out.into(),
             Refusal::NoSpace => texts::NO_SPACE,
             Refusal::Corrupt => texts::CORRUPT,
+        }
+    }
+}
+
+impl From<AuthError> for Refused {
+    fn from(error: AuthError) -> Self {
+        match error {
+            AuthError::UserEmpty => texts::USER_EMPTY,
+            AuthError::OldRevision => texts::AUTH_OLD_REVISION,
+            AuthError::PermissionDenied => texts::PERMISSION_DENIED,
+            AuthError::UserExists => texts::USER_EXISTS,
+            AuthError::UserNotFound => texts::USER_NOT_FOUND,
+            AuthError::RoleEmpty => texts::ROLE_EMPTY,
+            AuthError::RoleExists => texts::ROLE_EXISTS,
+            AuthError::RoleNotFound => texts::ROLE_NOT_FOUND,
+            AuthError::RoleNotGranted => texts::ROLE_NOT_GRANTED,
+            AuthError::PermissionNotGiven => texts::PERMISSION_NOT_GIVEN,
+            AuthError::PermissionNotGranted => texts::PERMISSION_NOT_GRANTED,
+            AuthError::RootUserMissing => texts::ROOT_USER_MISSING,
+            AuthError::RootRoleMissing => texts::ROOT_ROLE_MISSING,
+            AuthError::InvalidManagement => texts::INVALID_AUTH_MANAGEMENT,
+            AuthError::NoPassword => texts::NO_PASSWORD_USER,
+            AuthError::NameTooLong => Self::new(
+                Code::InvalidArgument,
+                "etcdserver: user or role name exceeds 32768 bytes",
+            ),
+        }
+    }
+}
+
+impl From<ProposalError> for Refused {
+    fn from(error: ProposalError) -> Self {
+        match error {
+            ProposalError::Auth(error) => error.into(),
+            ProposalError::Unanswered(unanswered) => unanswered.into(),
         }
     }
 }

@@ -22,9 +22,11 @@ use crate::disk::Storage;
 use crate::pb::etcdserverpb::{AlarmMember, AlarmRequest, AlarmType, ResponseHeader};
 use crate::pb::write::Release;
 use crate::schema::{Member, Version};
+use crate::store::auth::Identity;
 use crate::store::{self, Commits, View};
 use crate::wal::SnapshotRecord;
 
+use super::auth::Auth;
 use super::cluster::features::Feature;
 use super::cluster::members::{self, MemberChange};
 use super::lessor::Lessor;
@@ -34,7 +36,9 @@ use super::metrics::Counters;
 use super::state::{Inbox, Interest, Known, Life, Runtime, State, lock};
 use super::write::apply::Applier;
 use super::write::persist::Durable;
-use super::write::propose::{Checked, ClusterChange, Outcome, Proposal, Unanswered, Waiter};
+use super::write::propose::{
+    Checked, ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter,
+};
 
 /// How long a proposal waits, and a linearizable read: as etcd, 5 s and two election timeouts.
 pub const PATIENCE: Duration = Duration::from_secs(7);
@@ -160,19 +164,30 @@ impl Node {
         !self.state.leaderless()
     }
 
-    /// Takes a request through the log: its outcome once it is durable, applied and visible. It
-    /// waits [`PATIENCE`] at most; a shorter deadline is the caller's, who drops the future: the
-    /// request may be applied all the same.
+    /// Logs and applies a request with root's permissions.
+    ///
+    /// Returns once the request is durable and visible, or after [`PATIENCE`]. Dropping the future
+    /// does not withdraw the request.
     pub async fn propose(&self, request: Checked) -> Result<Outcome, Unanswered> {
+        let outcome = self.propose_as(self.root_identity(), request.into()).await;
+        outcome.map_err(ProposalError::into_unanswered)
+    }
+
+    /// Like [`Node::propose`], but with the permissions of `identity`.
+    pub(super) async fn propose_as(
+        &self,
+        identity: Option<Identity>,
+        command: Command,
+    ) -> Result<Outcome, ProposalError> {
         let failed = |unanswered| {
             self.state.counters.failed.fetch_add(1, Ordering::Relaxed);
-            Err(unanswered)
+            Err(ProposalError::Unanswered(unanswered))
         };
         if self.state.leaderless() {
             tokio::time::sleep(PATIENCE).await;
             return failed(Unanswered::NoLeader);
         }
-        let answer = self.submit(request)?;
+        let answer = self.submit(identity, command)?;
         match tokio::time::timeout(PATIENCE, answer).await {
             Ok(Ok(outcome)) => outcome,
             Ok(Err(_)) => failed(Unanswered::Stopped),
@@ -184,12 +199,13 @@ impl Node {
     /// Sends a request to the log.
     fn submit(
         &self,
-        request: Checked,
-    ) -> Result<oneshot::Receiver<Result<Outcome, Unanswered>>, Unanswered> {
+        identity: Option<Identity>,
+        command: Command,
+    ) -> Result<oneshot::Receiver<Result<Outcome, ProposalError>>, Unanswered> {
         let state = &*self.state;
         let (reply, answer) = oneshot::channel();
         let waiter = Some(Waiter { runtime: self.runtime, reply });
-        let proposal = Proposal::new(request, state.next_id(), state.release, waiter);
+        let proposal = Proposal::new_as(identity, command, state.next_id(), state.release, waiter);
         if proposal.data.len() > state.max_request_bytes {
             return Err(Unanswered::TooLarge);
         }
@@ -241,8 +257,9 @@ impl Node {
             return std::future::pending().await;
         }
         let request = Checked::Cluster(Box::new(ClusterChange::Conf(conf)));
-        match self.submit(request)?.await {
-            Ok(outcome) => outcome.map(|_| (about, self.members())),
+        match self.submit(None, request.into())?.await {
+            Ok(Ok(_)) => Ok((about, self.members())),
+            Ok(Err(error)) => Err(error.into_unanswered()),
             Err(_) => Err(Unanswered::Stopped),
         }
     }
@@ -325,6 +342,10 @@ impl Node {
     /// last; waits while it is being hashed.
     pub async fn compaction_hash(&self, revision: i64) -> Option<Kept> {
         self.state.hashes.of(revision).await
+    }
+
+    pub(super) fn auth(&self) -> &Auth {
+        &self.state.auth
     }
 
     pub(super) fn counters(&self) -> &Counters {

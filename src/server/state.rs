@@ -10,7 +10,9 @@ use tokio::sync::{mpsc as channel, watch};
 use crate::pb::etcdserverpb::{AlarmMember, AlarmType};
 use crate::pb::write::Release;
 use crate::store;
+use crate::store::auth::AuthError;
 
+use super::auth::Auth;
 use super::bootstrap::start::Options;
 use super::cluster::features::Feature;
 use super::cluster::members::{Cluster, Rules};
@@ -58,6 +60,7 @@ pub struct State {
     pub(super) alarming: AtomicBool,
     pub(super) next_id: AtomicU64,
     pub(super) runtimes: Mutex<Vec<Runtime>>,
+    pub(super) auth: Auth,
     pub(super) lessor: Lessor,
     pub(super) leases: Option<LeaseHook>,
     pub(super) hashes: Arc<Hashes>,
@@ -97,6 +100,7 @@ impl State {
         release: Release,
         store: &Arc<store::Shared>,
         options: &Options,
+        auth: Auth,
     ) -> Self {
         // As etcd: 16 bits of the member, 40 of the time in milliseconds, 8 to count on with.
         let first = (member & 0xffff) << 48 | (options.now & ((1 << 40) - 1)) << 8;
@@ -118,6 +122,7 @@ impl State {
             alarming: AtomicBool::new(false),
             next_id: AtomicU64::new(first),
             runtimes: Mutex::default(),
+            auth,
             lessor: Lessor::new(options.lease_checkpoint),
             leases: options.leases.clone(),
             hashes: Arc::default(),
@@ -192,6 +197,12 @@ impl State {
         if let Some(hook) = &self.leases {
             hook(leases);
         }
+    }
+
+    /// Answers a proposal that the auth state machine rejected.
+    pub(super) fn deny(&self, waiter: Waiter, error: AuthError) {
+        self.waiting.fetch_sub(1, Ordering::Relaxed);
+        waiter.deny(error);
     }
 
     /// Tells everybody what came of a batch: the view is published already.

@@ -20,6 +20,7 @@ use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
 use crate::schema::{self, Bucket, Member, Row, StorageVersion, Version};
 use crate::snap::{self, Snap, SnapName};
+use crate::store::auth::AuthState;
 use crate::store::{self, Alarms, Loaded};
 use crate::wal::{
     self, ConfChangeType, Cursor, Entry, Opened, RecordKind, SnapshotRecord, Start, Summary, Wal,
@@ -51,7 +52,7 @@ impl Places {
 #[derive(Debug, thiserror::Error)]
 pub enum Refused {
     #[error(
-        "{}: auth is on, and this server does not check permissions yet: served, its keys would be open to all. Start the etcd it came from, or turn auth off there (`etcdctl auth disable`)",
+        "{}: auth is enabled, but user or role records are damaged; run `ekutl doctor` on the data directory",
         db.display()
     )]
     AuthOn { db: PathBuf },
@@ -128,7 +129,9 @@ struct Database {
     meta: schema::Meta,
     /// Members, version and downgrade as 3.6 and 3.7 keep them.
     cluster: Cluster,
-    auth: bool,
+    auth: AuthState,
+    /// Auth buckets with unreadable records.
+    damaged_auth: Vec<Bucket>,
     /// Whether there is any key.
     keys: bool,
 }
@@ -137,14 +140,14 @@ impl Database {
     fn read(db: &mut Db) -> Result<Self, store::Error> {
         let snapshot = db.snapshot()?;
         let tx = snapshot.tx();
-        let (mut cluster, mut auth, mut keys) = (Cluster::default(), false, false);
+        let (mut cluster, mut keys) = (Cluster::default(), false);
+        // Decoding `auth` rejects a damaged flag, which etcd would take for "disabled".
         for bucket in [Bucket::Members, Bucket::MembersRemoved, Bucket::Cluster, Bucket::Auth] {
             store::each_row(tx, bucket, |row| match row {
                 Row::Member(id, member) => drop(cluster.members.insert(id, member)),
                 Row::RemovedMember(id) => drop(cluster.removed.insert(id)),
                 Row::ClusterVersion(version) => cluster.version = Some(version),
                 Row::Downgrade(downgrade) => cluster.downgrade = downgrade,
-                Row::AuthEnabled(enabled) => auth = enabled,
                 _ => {}
             })?;
         }
@@ -153,7 +156,8 @@ impl Database {
             cursor.first()?;
             keys = cursor.entry()?.is_some();
         }
-        Ok(Self { meta: store::read_meta(tx)?, cluster, auth, keys })
+        let (auth, damaged_auth) = AuthState::load(tx)?;
+        Ok(Self { meta: store::read_meta(tx)?, cluster, auth, damaged_auth, keys })
     }
 
     fn index(&self) -> u64 {
@@ -229,8 +233,12 @@ fn take(
         received = Some(newer);
     }
     let release = release(options, places, &place, &database, look, &snapshots)?;
-    if database.auth {
-        return Err(Refused::AuthOn { db: place }.into());
+    for bucket in &database.damaged_auth {
+        if database.auth.enabled() {
+            return Err(Refused::AuthOn { db: place }.into());
+        }
+        let bucket = bucket.name();
+        tracing::warn!(bucket, "skipped damaged records; run `ekutl doctor` before enabling auth");
     }
     if database.keys && database.index() == 0 {
         return Err(Refused::NoIndex { db: place }.into());
@@ -256,7 +264,7 @@ fn take(
         db = create::database(&**storage, &places.db, &options.bolt)?;
     }
     create::buckets(&mut db)?;
-    recovery.run(db, plan)
+    recovery.run(db, database.auth, plan)
 }
 
 /// Whose directory it is.
@@ -435,8 +443,8 @@ impl Recovery<'_> {
                 // Refused as it was when its turn came.
                 let _ = cluster.change(&conf, self.options.rules.max_learners, rows);
             }
-            match entry::decode(entry) {
-                Ok(Checked::Cluster(change)) if entry.index > self.from => match *change {
+            match entry::cluster_change(entry) {
+                Ok(Some(change)) if entry.index > self.from => match change {
                     ClusterChange::Version(found) if minor(&found) > 7 => {
                         Err(Refused::NewerCluster { place: wal(), found })
                     }
@@ -504,7 +512,7 @@ impl Recovery<'_> {
     }
 
     /// Applies what the database does not have.
-    fn run(self, db: Db, plan: Plan) -> Result<Taken, Error> {
+    fn run(self, db: Db, auth: AuthState, plan: Plan) -> Result<Taken, Error> {
         let Self { options, places, release, base, from, opened, .. } = self;
         let Opened { writer: mut log, summary, wal, .. } = opened;
         let Plan { metadata, to, forced } = plan;
@@ -530,7 +538,7 @@ impl Recovery<'_> {
                 if entry.index > from {
                     return Ok(());
                 }
-                if let Ok(Checked::Cluster(change)) = entry::decode(entry) {
+                if let Ok(Some(change)) = entry::cluster_change(entry) {
                     // Refused as it was when its turn came.
                     let _ = cluster.apply(&change, options.rules.max_learners, rows);
                 }
@@ -538,13 +546,14 @@ impl Recovery<'_> {
             })?;
         }
         let mut applier = Applier::new(writer, alarms, cluster, how);
+        applier.auth = Arc::new(auth);
         summary.each_entry_above(&wal, from, |entry| -> Result<(), Error> {
             if entry.index > to {
                 return Ok(());
             }
-            let Ok(request) = entry::decode(entry) else { return Ok(()) };
+            let Ok((identity, command)) = entry::decode(entry) else { return Ok(()) };
             // What was refused is refused again, and changes nothing again.
-            let _ = applier.entry(entry.index, entry.term, &request, false)?;
+            let _ = applier.apply(entry.index, entry.term, identity.as_ref(), &command, false)?;
             if applier.writer.due(std::time::Instant::now()).is_some_and(|due| due.is_zero())
                 && let Some(job) = applier.writer.freeze()
             {

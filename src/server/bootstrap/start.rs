@@ -23,6 +23,7 @@ use crate::wal;
 
 use super::create::{self, FOLDER_MODE};
 use super::recover::{self, Places};
+use crate::server::auth::{Auth, AuthOptions};
 use crate::server::cluster::features::{FEATURES, Feature};
 use crate::server::cluster::members::Rules;
 use crate::server::maintenance::snapshot::Snapshots;
@@ -199,6 +200,15 @@ pub struct Parts {
 /// # Errors
 /// What is there cannot be served; each error says what was found, where, and what to do.
 pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Error> {
+    start_with_auth(storage, options, AuthOptions::default())
+}
+
+/// Like [`start`], with explicit token and password settings.
+pub(crate) fn start_with_auth(
+    storage: &Arc<dyn Storage>,
+    options: &Options,
+    auth: AuthOptions,
+) -> Result<Parts, Error> {
     let member = options.data_dir.join("member");
     let snap = member.join("snap");
     let wal = options.wal_dir.clone().unwrap_or_else(|| member.join("wal"));
@@ -220,7 +230,8 @@ pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Err
     let (encoder, appender) = log.split();
     let term = encoder.hard_state().term().max(applier.writer.applied().1) + 1;
     let shared = applier.writer.shared();
-    let state = Arc::new(State::new(member, cluster_id, term, release, shared, options));
+    let auth = Auth::new(auth, &applier.auth);
+    let state = Arc::new(State::new(member, cluster_id, term, release, shared, options, auth));
     let persister = Persister::new(encoder, appender, member, term);
     let mut parts = Parts { state, persister, applier, committer, snapshots };
     parts.lead(options)?;

@@ -8,9 +8,10 @@ use std::time::Duration;
 use super::Count;
 use crate::server::write::propose::{Checked, ClusterChange};
 use crate::store::Durations;
+use crate::store::auth::AuthChange;
 
 /// As etcd names them.
-pub(super) const OPERATIONS: [&str; 11] = [
+pub(super) const OPERATIONS: [&str; 22] = [
     "Put",
     "DeleteRange",
     "Txn",
@@ -22,6 +23,17 @@ pub(super) const OPERATIONS: [&str; 11] = [
     "ClusterVersionSet",
     "ClusterMemberAttrSet",
     "DowngradeInfoSet",
+    "AuthEnable",
+    "AuthDisable",
+    "AuthUserAdd",
+    "AuthUserDelete",
+    "AuthUserChangePassword",
+    "AuthUserGrantRole",
+    "AuthUserRevokeRole",
+    "AuthRoleAdd",
+    "AuthRoleDelete",
+    "AuthRoleGrantPermission",
+    "AuthRoleRevokePermission",
 ];
 
 /// Where a request stands in [`OPERATIONS`].
@@ -53,6 +65,12 @@ impl Tally {
     pub(in super::super) fn count(&mut self, request: &Checked, done: bool) {
         if let Some(place) = place(request) {
             self.0[place][usize::from(done)] += 1;
+        }
+    }
+
+    pub(in super::super) fn count_auth(&mut self, change: &AuthChange, done: bool) {
+        if let Some(index) = OPERATIONS.iter().position(|name| *name == change.name()) {
+            self.0[index][usize::from(done)] += 1;
         }
     }
 

@@ -10,6 +10,8 @@ use tokio::sync::Semaphore;
 use super::http;
 use super::listener::Door;
 use crate::client::Code;
+use crate::server::auth::rules;
+use crate::server::concurrency;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::services::{auth, cluster, health, kv, lease, maintenance, watch};
 use crate::server::grpc::{Admit, Call, Ended, Table};
@@ -127,7 +129,7 @@ impl Admit for Local {
         }
         match version {
             Some(Err(_)) => Err(texts::INVALID_CLIENT_API_VERSION),
-            _ => Ok(()),
+            _ => rules::admit(&self.node, call),
         }
     }
 
@@ -159,5 +161,5 @@ pub(crate) fn table(door: Door) -> Table<Local> {
     };
     let table = watch::methods(lease::methods(kv::methods(table)));
     let table = auth::methods(health::methods(table));
-    maintenance::methods(cluster::methods(table))
+    concurrency::methods(maintenance::methods(cluster::methods(table)))
 }

@@ -14,10 +14,13 @@ use std::time::{Duration, Instant};
 
 use crate::pb::etcdserverpb::{AlarmType, RangeRequest, RangeResponse};
 use crate::pb::write::Release;
+use crate::store::auth::{AuthChange, AuthError, AuthState, Identity};
 use crate::store::{self, Alarms, Applied, Failure, Fresh, Refusal, View, Writer};
 
 use super::persist::Durable;
-use super::propose::{Checked, ClusterChange, Outcome, Unanswered, Waiter};
+use super::propose::{
+    Checked, ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter,
+};
 use crate::server::cluster::members::{Cluster, Rows};
 use crate::server::metrics::Tally;
 use crate::server::state::State;
@@ -89,6 +92,9 @@ pub struct Applier {
     pub(crate) writer: Writer,
     pub(crate) alarms: Alarms,
     pub(crate) cluster: Cluster,
+    pub(crate) auth: Arc<AuthState>,
+    /// `auth` differs from the published state.
+    auth_changed: bool,
     how: Applying,
     leases: Vec<LeaseChange>,
     proposals: Vec<Checked>,
@@ -103,6 +109,8 @@ impl Applier {
             writer,
             alarms,
             cluster,
+            auth: Arc::default(),
+            auth_changed: false,
             how,
             leases: Vec::new(),
             proposals: Vec::new(),
@@ -137,24 +145,45 @@ impl Applier {
         let Durable { first, term, proposals } = batch;
         let mut outcomes = Vec::with_capacity(proposals.len());
         let mut tally = Tally::default();
-        for (index, proposal) in (first..).zip(proposals) {
-            let on_lease = match &proposal.request {
-                Checked::LeaseRevoke(revoke) => {
+        let mut denied = Vec::new();
+        for (index, Proposal { command, identity, waiter, .. }) in (first..).zip(proposals) {
+            let on_lease = match &command {
+                Command::Request(Checked::LeaseRevoke(revoke)) => {
                     self.writer.leases().get(revoke.id).map_or(0, |lease| lease.keys.len())
                 }
                 _ => 0,
             };
-            let outcome = self.entry(index, term, &proposal.request, true)?;
-            tally.count(&proposal.request, outcome.is_ok());
-            if let Ok(outcome) = &outcome {
-                state.counters.operations.applied(&proposal.request, &outcome.applied, on_lease);
+            let outcome = self.apply(index, term, identity.as_ref(), &command, true)?;
+            match &command {
+                Command::Request(request) => {
+                    tally.count(request, outcome.is_ok());
+                    if let Ok(outcome) = &outcome {
+                        state.counters.operations.applied(request, &outcome.applied, on_lease);
+                    }
+                    if self.auth.enabled() {
+                        state.auth.renewals.invalidate(request.op());
+                    }
+                }
+                Command::Auth(change) => {
+                    tally.count_auth(change, outcome.is_ok());
+                    if outcome.is_ok() {
+                        log_auth_change(identity.as_ref(), change);
+                    }
+                }
             }
-            if let Some(waiter) = proposal.waiter {
-                outcomes.push((waiter, outcome));
+            let Some(waiter) = waiter else { continue };
+            match outcome {
+                Ok(outcome) => outcomes.push((waiter, Ok(outcome))),
+                Err(ProposalError::Unanswered(error)) => outcomes.push((waiter, Err(error))),
+                Err(ProposalError::Auth(error)) => denied.push((waiter, error)),
             }
         }
         self.writer.touch(now);
         let changes = self.publish(state);
+        // Reply after publishing, so that a retry sees the auth change that caused the denial.
+        for (waiter, error) in denied {
+            state.deny(waiter, error);
+        }
         let (leases, proposals) =
             (std::mem::take(&mut self.leases), std::mem::take(&mut self.proposals));
         for lease in &leases {
@@ -168,6 +197,10 @@ impl Applier {
 
     /// Makes everything applied so far visible.
     pub(crate) fn publish(&mut self, state: &State) -> Arc<Changes> {
+        // Permissions first: no reader may pair new keys with revoked permissions.
+        if std::mem::take(&mut self.auth_changed) {
+            state.auth.publish(&self.auth);
+        }
         let rows = self.writer.publish();
         if std::mem::take(&mut self.changed) {
             state.publish(self.cluster.clone(), self.alarms.iter().collect());
@@ -176,7 +209,7 @@ impl Applier {
         Arc::new(Changes { view: self.writer.shared().view(), rows })
     }
 
-    /// Applies one entry; `answers` is whether anybody is to hear of what it found.
+    /// Applies an entry that the server wrote for itself during startup.
     pub(crate) fn entry(
         &mut self,
         index: u64,
@@ -184,19 +217,50 @@ impl Applier {
         request: &Checked,
         answers: bool,
     ) -> Result<Result<Outcome, Unanswered>, store::Error> {
-        let outcome = match request {
-            Checked::Cluster(change) => self.cluster_change(change),
-            request => self.request(request, answers),
+        let outcome = self.apply(index, term, None, &request.clone().into(), answers)?;
+        Ok(outcome.map_err(ProposalError::into_unanswered))
+    }
+
+    /// Applies one entry on behalf of `who`. A replay clears `answers` to skip building responses.
+    pub(crate) fn apply(
+        &mut self,
+        index: u64,
+        term: u64,
+        who: Option<&Identity>,
+        command: &Command,
+        answers: bool,
+    ) -> Result<Result<Outcome, ProposalError>, store::Error> {
+        let outcome = match command {
+            Command::Request(Checked::Cluster(change)) => self.cluster_change(change),
+            Command::Request(request) => self.request(who, request, answers),
+            Command::Auth(change) => self.auth_change(who, change),
         };
         self.writer.set_applied(index, term);
         match outcome {
             Ok(applied) => Ok(Ok(Outcome { revision: self.writer.revision(), applied })),
-            Err(Stop::Refused(refused)) => Ok(Err(refused)),
+            Err(Stop::Refused(refused)) => Ok(Err(refused.into())),
+            Err(Stop::Denied(error)) => Ok(Err(ProposalError::Auth(error))),
             Err(Stop::Broken(error)) => Err(error),
         }
     }
 
-    fn request(&mut self, request: &Checked, answers: bool) -> Result<Applied, Stop> {
+    fn auth_change(
+        &mut self,
+        who: Option<&Identity>,
+        change: &AuthChange,
+    ) -> Result<Applied, Stop> {
+        Arc::make_mut(&mut self.auth).apply(who, change, &mut self.writer).map_err(Stop::Denied)?;
+        self.auth_changed = true;
+        Ok(Applied::Elsewhere)
+    }
+
+    fn request(
+        &mut self,
+        who: Option<&Identity>,
+        request: &Checked,
+        answers: bool,
+    ) -> Result<Applied, Stop> {
+        self.auth.check_op(who, request.op(), Some(self.writer.leases())).map_err(Stop::Denied)?;
         let spent = answers && self.spent(request.cost());
         let ranges = self.how.ranges;
         let mut answer = move |view: &View, range: &RangeRequest| ranges(view, range);
@@ -262,8 +326,14 @@ impl Applier {
     }
 }
 
+fn log_auth_change(who: Option<&Identity>, change: &AuthChange) {
+    let ((user, role), by) = (change.subjects(), who.map(|who| &*who.user));
+    tracing::info!(request = change.name(), user, role, by, "applied an auth change");
+}
+
 /// Why an entry has changed nothing.
 enum Stop {
+    Denied(AuthError),
     Refused(Unanswered),
     Broken(store::Error),
 }

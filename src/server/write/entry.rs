@@ -1,36 +1,31 @@
-//! An entry of a log, read: what [`propose`](super::propose) wrote, or any etcd from 3.4 on.
+//! Turns a WAL entry of `ekd` or of etcd 3.4 and later into the command it asks for.
 //!
-//! ```text
-//!   data         kind ConfChange   raftpb.ConfChange, its context a member as JSON
-//!                kind Normal       InternalRaftRequest; up to 3.6 also a bare v2 Request
-//! ```
-//! As etcd: of v2 requests those that set a member's attributes and the cluster version count, QGET
-//! and SYNC change nothing. Any other would change the v2 store, which is carried and not changed:
-//! it is refused by name.
-
-use prost::Message;
+//! Two v2 requests are applied: setting a member's attributes and setting the cluster version. QGET
+//! and SYNC change nothing. Any other v2 request is rejected, because the server preserves the v2
+//! store but cannot change it.
 
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
-use crate::pb::nested::Deep;
 use crate::schema::{MemberChange, Version};
 use crate::snap::Attributes;
+use crate::store::auth::{AuthChange, Identity};
+use crate::store::entry::{Payload, PayloadError};
 use crate::wal::{ConfChange, Entry, EntryKind};
 
-use super::propose::{Checked, ClusterChange, Conf};
+use super::propose::{Checked, ClusterChange, Command, Conf};
 
-/// What an entry asks that is not served here.
+/// Why the server cannot apply a WAL entry.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unserved {
     #[error("it cannot be decoded: {0}")]
     Undecodable(String),
-    /// Users, roles, auth itself.
-    #[error("it changes users, roles or auth ({0}), which this server does not apply yet")]
+    /// Never returned: the server applies every auth entry.
+    #[error("it changes users, roles or auth ({0})")]
     Auth(&'static str),
-    #[error("it is a v2 request, {method} {path}, and v2 keys are carried but not changed here")]
+    #[error("it is the v2 request {method} {path}, and ekd cannot change v2 keys")]
     V2 { method: String, path: String },
-    #[error("it is a request of a later etcd")]
+    #[error("its request type is unknown and may come from a newer etcd")]
     Unknown,
-    #[error("it is {0}, which etcd proposes none of")]
+    #[error("it is {0}, which etcd never writes")]
     Kind(String),
 }
 
@@ -57,40 +52,44 @@ pub(crate) fn conf(entry: &Entry<'_>) -> Result<Option<Conf>, Unserved> {
     Ok(Some(Conf { id: change.id, kind: change.kind, node: change.node_id, member, promote }))
 }
 
-/// What an entry does.
-pub(crate) fn decode(entry: &Entry<'_>) -> Result<Checked, Unserved> {
-    match entry.kind {
-        EntryKind::Normal | EntryKind::ConfChange => {}
-        EntryKind::ConfChangeV2 => {
-            return Err(Unserved::Kind("a membership change of raft's second form".to_owned()));
+/// Returns the entry's user and command.
+pub(crate) fn decode(entry: &Entry<'_>) -> Result<(Option<Identity>, Command), Unserved> {
+    let request = match Payload::decode(entry) {
+        Ok(Payload::V3(request)) => return decode_request(request),
+        Ok(Payload::V2(request)) => v2(&request)?,
+        Ok(Payload::Empty | Payload::ConfChange) => {
+            cluster(conf(entry)?.map_or(ClusterChange::Nothing, ClusterChange::Conf))
         }
-        EntryKind::Unknown(kind) => {
+        Err(PayloadError::Decode(error)) => return Err(undecodable(error)),
+        Err(PayloadError::Kind(EntryKind::Unknown(kind))) => {
             return Err(Unserved::Kind(format!("an entry of kind {kind}")));
         }
-    }
-    if let Some(conf) = conf(entry)? {
-        return Ok(cluster(ClusterChange::Conf(conf)));
-    }
-    if entry.data().is_empty() {
-        return Ok(cluster(ClusterChange::Nothing));
-    }
-    let request = match Deep::<InternalRaftRequest>::decode(entry.data()) {
-        Ok(Deep(InternalRaftRequest { v2: Some(request), .. })) => return v2(&request),
-        Ok(Deep(request)) => request,
-        // As etcd up to 3.6: what is no request of v3 is one of v2.
-        Err(error) => match Request::decode(entry.data()) {
-            Ok(request) if request.method.is_some() => return v2(&request),
-            _ => return Err(undecodable(error)),
-        },
+        Err(PayloadError::Kind(kind)) => return Err(Unserved::Kind(format!("a {kind:?} entry"))),
     };
-    v3(request)
+    Ok((None, request.into()))
+}
+
+pub(crate) fn decode_request(
+    mut request: InternalRaftRequest,
+) -> Result<(Option<Identity>, Command), Unserved> {
+    let identity = Identity::from_header(request.header.as_ref());
+    let command = match AuthChange::take_from(&mut request) {
+        Some(change) => Command::Auth(Box::new(change)),
+        None => v3(request)?.into(),
+    };
+    Ok((identity, command))
+}
+
+/// Returns the entry's change to the cluster, if it makes one.
+pub(crate) fn cluster_change(entry: &Entry<'_>) -> Result<Option<ClusterChange>, Unserved> {
+    Ok(match decode(entry)? {
+        (_, Command::Request(Checked::Cluster(change))) => Some(*change),
+        _ => None,
+    })
 }
 
 fn v3(request: InternalRaftRequest) -> Result<Checked, Unserved> {
-    if let Some(name) = changes_auth(&request) {
-        return Err(Unserved::Auth(name));
-    }
-    let asks = request.range.is_some()
+    let read_only = request.range.is_some()
         || request.auth_status.is_some()
         || request.authenticate.is_some()
         || request.auth_user_get.is_some()
@@ -127,29 +126,11 @@ fn v3(request: InternalRaftRequest) -> Result<Checked, Unserved> {
             false => None,
         };
         Ok(cluster(ClusterChange::Downgrade(target)))
-    } else if asks {
+    } else if read_only {
         Ok(cluster(ClusterChange::Nothing))
     } else {
         Err(Unserved::Unknown)
     }
-}
-
-/// Which change of auth a request makes, if it makes one.
-fn changes_auth(request: &InternalRaftRequest) -> Option<&'static str> {
-    let made = [
-        (request.auth_enable.is_some(), "auth enable"),
-        (request.auth_disable.is_some(), "auth disable"),
-        (request.auth_user_add.is_some(), "user add"),
-        (request.auth_user_delete.is_some(), "user delete"),
-        (request.auth_user_change_password.is_some(), "user passwd"),
-        (request.auth_user_grant_role.is_some(), "user grant-role"),
-        (request.auth_user_revoke_role.is_some(), "user revoke-role"),
-        (request.auth_role_add.is_some(), "role add"),
-        (request.auth_role_delete.is_some(), "role delete"),
-        (request.auth_role_grant_permission.is_some(), "role grant-permission"),
-        (request.auth_role_revoke_permission.is_some(), "role revoke-permission"),
-    ];
-    made.iter().find(|(made, _)| *made).map(|(_, name)| *name)
 }
 
 fn v2(request: &Request) -> Result<Checked, Unserved> {
@@ -172,19 +153,18 @@ fn v2(request: &Request) -> Result<Checked, Unserved> {
     Err(Unserved::V2 { method: method.to_owned(), path: path.to_owned() })
 }
 
-/// The version that an entry sets for the cluster, if it does: tells whose log it is.
+/// Returns the cluster version that the entry sets, if it sets one.
 pub(crate) fn version(entry: &Entry<'_>) -> Option<Version> {
-    match decode(entry) {
-        Ok(Checked::Cluster(change)) => match *change {
-            ClusterChange::Version(version) => Some(version),
-            _ => None,
-        },
+    match cluster_change(entry) {
+        Ok(Some(ClusterChange::Version(version))) => Some(version),
         _ => None,
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use prost::Message;
+
     use super::*;
     use crate::pb::etcdserverpb::PutRequest;
     use crate::pb::write::Release;
@@ -192,7 +172,11 @@ mod tests {
     use crate::wal::ConfChangeType;
 
     fn read(kind: EntryKind, data: &[u8]) -> Result<Checked, Unserved> {
-        decode(&Entry { kind, term: 2, index: 3, data: Some(data).filter(|data| !data.is_empty()) })
+        let data = Some(data).filter(|data| !data.is_empty());
+        match decode(&Entry { kind, term: 2, index: 3, data })? {
+            (None, Command::Request(request)) => Ok(request),
+            other => panic!("{other:?}"),
+        }
     }
 
     /// Everything that is written is read as what it was.
@@ -254,14 +238,10 @@ mod tests {
         };
         let refused = read(EntryKind::Normal, &request.encode_to_vec()).unwrap_err().to_string();
         assert!(refused.contains("PUT /1/key"), "{refused}");
-        let enable =
-            InternalRaftRequest { auth_enable: Some(Default::default()), ..Default::default() };
-        let refused = read(EntryKind::Normal, &enable.encode_to_vec()).unwrap_err();
-        assert_eq!(refused, Unserved::Auth("auth enable"));
         assert!(read(EntryKind::Normal, b"\xff\xff").is_err());
         // Whatever it holds.
         let second = read(EntryKind::ConfChangeV2, b"").unwrap_err().to_string();
-        assert!(second.contains("membership change of raft's second form"), "{second}");
+        assert!(second.contains("a ConfChangeV2 entry"), "{second}");
         let other = read(EntryKind::Unknown(7), b"").unwrap_err().to_string();
         assert!(other.contains("an entry of kind 7"), "{other}");
     }

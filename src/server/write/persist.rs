@@ -66,7 +66,7 @@ impl Persister {
         let last = self.encoder.last_index() + proposals.len() as u64;
         let entries = (first..).zip(&proposals).map(|(index, proposal)| {
             let data = Some(proposal.data.as_slice()).filter(|data| !data.is_empty());
-            Entry { kind: proposal.request.kind(), term, index, data }
+            Entry { kind: proposal.command.kind(), term, index, data }
         });
         let state = self.state(last);
         self.encoder.encode(&mut self.batch, entries, Some(state))?;

@@ -55,7 +55,7 @@ impl Persisting {
                     Some(Order::Propose(proposal)) => {
                         // A change of the membership ends its batch: what follows it may be
                         // nothing that one voter can commit.
-                        let conf = proposal.request.kind() != EntryKind::Normal;
+                        let conf = proposal.command.kind() != EntryKind::Normal;
                         if conf && !batch.is_empty() {
                             held = Some(proposal);
                             break false;

@@ -9,6 +9,7 @@
 use prost::Message;
 use tokio::sync::oneshot;
 
+use super::entry::{self, Unserved};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
     AlarmRequest, CompactionRequest, DeleteRangeRequest, InternalRaftRequest,
@@ -20,6 +21,7 @@ use crate::pb::membershippb::{
 };
 use crate::pb::write::{self, Release};
 use crate::schema::{Member, Version};
+use crate::store::auth::{AuthChange, AuthError, Identity};
 use crate::store::{Applied, Op, Refusal};
 use crate::wal::{ConfChange, ConfChangeType, EntryKind};
 
@@ -135,25 +137,64 @@ impl Checked {
     /// The data of its entry: the request with a header of this id, as etcd of that release writes
     /// it. Empty only for [`ClusterChange::Nothing`].
     pub fn encode(&self, id: u64, release: Release) -> Vec<u8> {
+        self.encode_as(None, id, release)
+    }
+
+    fn encode_as(&self, identity: Option<&Identity>, id: u64, release: Release) -> Vec<u8> {
         match self {
-            Self::Put(put) => tagged(4, put, id),
-            Self::DeleteRange(delete) => tagged(5, delete, id),
-            Self::Txn(txn) => tagged(6, &**txn, id),
-            Self::Compact(compact) => tagged(7, compact, id),
-            Self::LeaseGrant(grant) => tagged(8, grant, id),
-            Self::LeaseRevoke(revoke) => tagged(9, revoke, id),
-            Self::Alarm(alarm) => tagged(10, alarm, id),
-            Self::LeaseCheckpoint(checkpoint) => tagged(11, checkpoint, id),
+            Self::Put(put) => tagged(4, put, id, identity),
+            Self::DeleteRange(delete) => tagged(5, delete, id, identity),
+            Self::Txn(txn) => tagged(6, &**txn, id, identity),
+            Self::Compact(compact) => tagged(7, compact, id, identity),
+            Self::LeaseGrant(grant) => tagged(8, grant, id, identity),
+            Self::LeaseRevoke(revoke) => tagged(9, revoke, id, identity),
+            Self::Alarm(alarm) => tagged(10, alarm, id, identity),
+            Self::LeaseCheckpoint(checkpoint) => tagged(11, checkpoint, id, identity),
             Self::Cluster(change) => change.encode(id, release),
         }
     }
 }
 
-fn put_cost(put: &PutRequest) -> u64 {
+/// Anything that a WAL entry can ask for.
+#[derive(Debug)]
+pub(crate) enum Command {
+    Request(Checked),
+    Auth(Box<AuthChange>),
+}
+
+impl From<Checked> for Command {
+    fn from(request: Checked) -> Self {
+        Self::Request(request)
+    }
+}
+
+impl Command {
+    pub(crate) fn kind(&self) -> EntryKind {
+        match self {
+            Self::Request(request) => request.kind(),
+            Self::Auth(_) => EntryKind::Normal,
+        }
+    }
+
+    fn encode(&self, identity: Option<&Identity>, id: u64, release: Release) -> Vec<u8> {
+        match self {
+            Self::Request(request) => request.encode_as(identity, id, release),
+            Self::Auth(change) => {
+                // Auth fields have higher numbers than the header.
+                let mut out = Vec::new();
+                write_header(&mut out, id, identity);
+                change.to_request().encode(&mut out).expect("a vector grows");
+                out
+            }
+        }
+    }
+}
+
+pub(crate) fn put_cost(put: &PutRequest) -> u64 {
     256 + put.key.len() as u64 + put.value.len() as u64
 }
 
-fn txn_cost(txn: &TxnRequest) -> u64 {
+pub(crate) fn txn_cost(txn: &TxnRequest) -> u64 {
     let branch = |ops: &[RequestOp]| -> u64 {
         let cost = |op: &RequestOp| match &op.request {
             Some(Request::RequestPut(put)) => put_cost(put),
@@ -165,16 +206,23 @@ fn txn_cost(txn: &TxnRequest) -> u64 {
     branch(&txn.success).max(branch(&txn.failure))
 }
 
-/// A request as field `number` of an InternalRaftRequest, the header behind it: fields ascend, and
-/// the header's number is 100.
-fn tagged(number: u32, request: &impl Message, id: u64) -> Vec<u8> {
+/// Encodes an `InternalRaftRequest` with `request` as field `number`, followed by the header.
+fn tagged(number: u32, request: &impl Message, id: u64, identity: Option<&Identity>) -> Vec<u8> {
     let length = request.encoded_len();
-    let mut out = Vec::with_capacity(length + 4 * write::MAX_VARINT);
+    let user_length = identity.map_or(0, |identity| identity.user.len());
+    let mut out = Vec::with_capacity(length + user_length + 4 * write::MAX_VARINT);
     write::bytes_head(&mut out, number, length);
     request.encode(&mut out).expect("a vector grows");
-    write::bytes_head(&mut out, 100, 1 + write::varint_length(id));
-    write::number(&mut out, 1, id);
+    write_header(&mut out, id, identity);
     out
+}
+
+fn write_header(out: &mut Vec<u8>, id: u64, identity: Option<&Identity>) {
+    let (username, auth_revision) =
+        identity.map(|who| (String::from(&*who.user), who.revision)).unwrap_or_default();
+    let header = RequestHeader { id, username, auth_revision };
+    write::bytes_head(out, 100, header.encoded_len());
+    header.encode(out).expect("a vector grows");
 }
 
 impl ClusterChange {
@@ -286,24 +334,55 @@ pub enum Unanswered {
     Members(#[from] crate::server::cluster::members::Refused),
 }
 
+/// Why a proposal failed. The public [`Unanswered`] has no variant for auth errors.
+#[derive(Debug)]
+pub(crate) enum ProposalError {
+    Auth(AuthError),
+    Unanswered(Unanswered),
+}
+
+impl From<Unanswered> for ProposalError {
+    fn from(unanswered: Unanswered) -> Self {
+        Self::Unanswered(unanswered)
+    }
+}
+
+impl ProposalError {
+    /// Converts the error of a request that the server made itself.
+    ///
+    /// Such a request is only denied if an auth change overtakes it. The remedy is to retry, as
+    /// after a timeout.
+    pub(crate) fn into_unanswered(self) -> Unanswered {
+        match self {
+            Self::Auth(_) => Unanswered::TimedOut,
+            Self::Unanswered(unanswered) => unanswered,
+        }
+    }
+}
+
 /// Who waits for an outcome, and on which runtime.
 #[derive(Debug)]
 pub struct Waiter {
     pub(crate) runtime: Option<usize>,
-    pub(crate) reply: oneshot::Sender<Result<Outcome, Unanswered>>,
+    pub(crate) reply: oneshot::Sender<Result<Outcome, ProposalError>>,
 }
 
 impl Waiter {
     /// Hands over the outcome; who no longer waits gets none.
     pub fn complete(self, outcome: Result<Outcome, Unanswered>) {
-        let _ = self.reply.send(outcome);
+        let _ = self.reply.send(outcome.map_err(ProposalError::from));
+    }
+
+    pub(crate) fn deny(self, error: AuthError) {
+        let _ = self.reply.send(Err(ProposalError::Auth(error)));
     }
 }
 
 /// A request on its way to the log.
 #[derive(Debug)]
 pub struct Proposal {
-    pub(crate) request: Checked,
+    pub(crate) command: Command,
+    pub(crate) identity: Option<Identity>,
     /// Of its entry.
     pub(crate) data: Vec<u8>,
     /// None for what nobody waits for.
@@ -312,8 +391,26 @@ pub struct Proposal {
 
 impl Proposal {
     pub fn new(request: Checked, id: u64, release: Release, waiter: Option<Waiter>) -> Self {
-        let data = request.encode(id, release);
-        Self { request, data, waiter }
+        Self::new_as(None, request.into(), id, release, waiter)
+    }
+
+    pub(crate) fn new_as(
+        identity: Option<Identity>,
+        command: Command,
+        id: u64,
+        release: Release,
+        waiter: Option<Waiter>,
+    ) -> Self {
+        let data = command.encode(identity.as_ref(), id, release);
+        Self { command, identity, data, waiter }
+    }
+
+    /// Builds a proposal from a raw request and its header, for crash simulations.
+    #[doc(hidden)]
+    pub fn from_raw(request: InternalRaftRequest, release: Release) -> Result<Self, Unserved> {
+        let id = request.header.as_ref().map_or(0, |header| header.id);
+        let (identity, command) = entry::decode_request(request)?;
+        Ok(Self::new_as(identity, command, id, release, None))
     }
 }
 

@@ -364,7 +364,7 @@ fn a_received_database_is_judged_where_it_lies() {
     for (bucket, key, value, told) in [
         ("cluster", &b"clusterVersion"[..], &b"3.9.0"[..], "cluster version 3.9.0"),
         ("meta", b"storageVersion", b"3.9.0", "version \"3.9.0\" is not supported"),
-        ("auth", b"authEnabled", b"\x01", "auth is on"),
+        ("auth", b"authEnabled", b"\x02", "key authEnabled: expected one byte"),
         ("meta", b"consistent_index", &0_u64.to_be_bytes(), "no consistent index"),
         ("meta", b"consistent_index", &1_u64.to_be_bytes(), "consistent index is 1"),
     ] {
@@ -467,7 +467,7 @@ fn an_entry_of_another_kind_is_refused() {
     served(&options, 1);
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::ConfChangeV2, &[&data]);
-    assert!(refused(&options).contains("a membership change of raft's second form"));
+    assert!(refused(&options).contains("a ConfChangeV2 entry"));
     let replayed = etcdkit::store::replay(&options.data_dir, None, Default::default());
     assert!(replayed.unwrap_err().to_string().contains("of kind ConfChangeV2"));
 }

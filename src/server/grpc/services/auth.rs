@@ -1,54 +1,203 @@
-//! `etcdserverpb.Auth`, as far as a server without it can answer: that it is off.
+//! The `etcdserverpb.Auth` service.
 //!
-//! A directory with auth on is not served at all until the service is built. Clients that are given a
-//! name and a password ask here first, and go on without when they hear that auth is off.
+//! Changes go through the WAL. Queries read the published auth state. `server::auth::rules` has
+//! already required root for the RPCs that need it.
 
 use std::rc::Rc;
 
-use crate::pb::etcdserverpb::{
-    AuthStatusRequest, AuthStatusResponse, AuthenticateRequest, AuthenticateResponse,
-};
-use crate::schema::Bucket;
+use bytes::Bytes;
+
+use crate::pb::authpb::{Permission, permission};
+use crate::pb::etcdserverpb::{self as pb, ResponseHeader};
+use crate::pb::write::Release;
+use crate::server::auth::random_secret;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::{Call, Table};
 use crate::server::net::context::Local;
-use crate::store::View;
+use crate::server::write::propose::Command;
+use crate::store::auth::{AuthChange, ROOT};
+
+/// Builds a handler that logs its request unchanged.
+macro_rules! logged {
+    ($change:ident, $response:ident) => {
+        |local: Rc<Local>, call: Call, request| async move {
+            let header = change(&local, &call, AuthChange::$change(request)).await?;
+            Ok(pb::$response { header })
+        }
+    };
+}
 
 /// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table
+        .unary("/etcdserverpb.Auth/AuthEnable", logged!(Enable, AuthEnableResponse))
+        .unary("/etcdserverpb.Auth/AuthDisable", logged!(Disable, AuthDisableResponse))
         .unary("/etcdserverpb.Auth/AuthStatus", status)
         .unary("/etcdserverpb.Auth/Authenticate", authenticate)
+        .unary("/etcdserverpb.Auth/UserAdd", add_user)
+        .unary("/etcdserverpb.Auth/UserGet", get_user)
+        .unary("/etcdserverpb.Auth/UserList", list_users)
+        .unary("/etcdserverpb.Auth/UserDelete", logged!(UserDelete, AuthUserDeleteResponse))
+        .unary("/etcdserverpb.Auth/UserChangePassword", change_password)
+        .unary(
+            "/etcdserverpb.Auth/UserGrantRole",
+            logged!(UserGrantRole, AuthUserGrantRoleResponse),
+        )
+        .unary(
+            "/etcdserverpb.Auth/UserRevokeRole",
+            logged!(UserRevokeRole, AuthUserRevokeRoleResponse),
+        )
+        .unary("/etcdserverpb.Auth/RoleAdd", logged!(RoleAdd, AuthRoleAddResponse))
+        .unary("/etcdserverpb.Auth/RoleGet", get_role)
+        .unary("/etcdserverpb.Auth/RoleList", list_roles)
+        .unary("/etcdserverpb.Auth/RoleDelete", logged!(RoleDelete, AuthRoleDeleteResponse))
+        .unary(
+            "/etcdserverpb.Auth/RoleGrantPermission",
+            logged!(RoleGrantPermission, AuthRoleGrantPermissionResponse),
+        )
+        .unary(
+            "/etcdserverpb.Auth/RoleRevokePermission",
+            logged!(RoleRevokePermission, AuthRoleRevokePermissionResponse),
+        )
+}
+
+/// Applies a change and returns the header of its response.
+async fn change(
+    local: &Local,
+    call: &Call,
+    change: AuthChange,
+) -> Result<Option<ResponseHeader>, Refused> {
+    // etcd would crash on replaying a name that it cannot store.
+    change.check_names()?;
+    let outcome = local.node.write_for(call, Command::Auth(Box::new(change))).await?;
+    Ok(Some(local.node.header(outcome.revision)))
+}
+
+/// Returns the header of a query's response, once the query can be linearizable.
+async fn query_header(local: &Local) -> Result<Option<ResponseHeader>, Refused> {
+    local.node.linearizable().await?;
+    Ok(Some(local.node.header_now()))
 }
 
 async fn status(
     local: Rc<Local>,
     _: Call,
-    _: AuthStatusRequest,
-) -> Result<AuthStatusResponse, Refused> {
-    local.node.linearizable().await?;
-    let view = local.node.view();
-    Ok(AuthStatusResponse {
-        header: Some(local.node.header(view.revision())),
-        enabled: false,
-        auth_revision: revision(&view)?,
-    })
-}
-
-/// Of users and roles: nothing changes it while the service is not built.
-fn revision(view: &View) -> Result<u64, Refused> {
-    let tx = view.base().tx();
-    let bucket = tx.bucket(Bucket::Auth.name().as_bytes()).map_err(Refused::unknown)?;
-    let Some(bucket) = bucket else { return Ok(0) };
-    let row = bucket.get(b"authRevision").map_err(Refused::unknown)?;
-    let number = row.and_then(|row| <[u8; 8]>::try_from(&row[..]).ok());
-    Ok(number.map_or(0, u64::from_be_bytes))
+    _: pb::AuthStatusRequest,
+) -> Result<pb::AuthStatusResponse, Refused> {
+    let header = query_header(&local).await?;
+    let state = local.node.auth().state();
+    Ok(pb::AuthStatusResponse { header, enabled: state.enabled(), auth_revision: state.revision() })
 }
 
 async fn authenticate(
-    _: Rc<Local>,
+    local: Rc<Local>,
+    call: Call,
+    request: pb::AuthenticateRequest,
+) -> Result<pb::AuthenticateResponse, Refused> {
+    let (node, pb::AuthenticateRequest { name, password }) = (&local.node, request);
+    let token = node.auth().log_in(&name, password, node.facts().applied_index).await;
+    if token == Err(texts::AUTH_FAILED) {
+        // An unknown name may be a password typed into the wrong field, so it is not logged.
+        let user = node.auth().state().user(&name).is_ok().then_some(name);
+        let remote = call.peer.map(|peer| peer.to_string());
+        tracing::warn!(user, remote, "login failed: unknown user or wrong password");
+    }
+    Ok(pb::AuthenticateResponse { header: Some(node.header_now()), token: token? })
+}
+
+/// etcd 3.4 ignores the hash in a WAL entry. It would replay a missing password as an empty one.
+fn wal_needs_password(local: &Local) -> bool {
+    local.node.release() == Release::V3_4
+}
+
+async fn add_user(
+    local: Rc<Local>,
+    call: Call,
+    mut request: pb::AuthUserAddRequest,
+) -> Result<pb::AuthUserAddResponse, Refused> {
+    let no_password = request.options.is_some_and(|options| options.no_password);
+    if !no_password {
+        request.hashed_password = local.node.auth().passwords.hash(&request.password).await?;
+    }
+    if no_password || !wal_needs_password(&local) {
+        request.password.clear();
+    }
+    let header = change(&local, &call, AuthChange::UserAdd(request)).await?;
+    Ok(pb::AuthUserAddResponse { header })
+}
+
+async fn change_password(
+    local: Rc<Local>,
+    call: Call,
+    mut request: pb::AuthUserChangePasswordRequest,
+) -> Result<pb::AuthUserChangePasswordResponse, Refused> {
+    if !request.password.is_empty() {
+        request.hashed_password = local.node.auth().passwords.hash(&request.password).await?;
+    }
+    // With only a hash to log, give etcd 3.4 a password that nobody knows. Committing the entry
+    // before the reply keeps etcd from replaying it.
+    let needs_decoy = wal_needs_password(&local) && request.password.is_empty();
+    if needs_decoy {
+        request.password = random_secret()?;
+    } else if !wal_needs_password(&local) {
+        request.password.clear();
+    }
+    let header = change(&local, &call, AuthChange::UserChangePassword(request)).await?;
+    if needs_decoy {
+        local.node.committed().await?;
+    }
+    Ok(pb::AuthUserChangePasswordResponse { header })
+}
+
+async fn get_user(
+    local: Rc<Local>,
+    call: Call,
+    request: pb::AuthUserGetRequest,
+) -> Result<pb::AuthUserGetResponse, Refused> {
+    let header = query_header(&local).await?;
+    let caller = local.node.caller(&call)?;
+    if caller.user() != Some(&request.name) {
+        caller.check_admin()?;
+    }
+    let roles = local.node.auth().state().user(&request.name)?.roles().to_vec();
+    Ok(pb::AuthUserGetResponse { header, roles })
+}
+
+async fn get_role(
+    local: Rc<Local>,
+    call: Call,
+    request: pb::AuthRoleGetRequest,
+) -> Result<pb::AuthRoleGetResponse, Refused> {
+    let header = query_header(&local).await?;
+    let (caller, state) = (local.node.caller(&call)?, local.node.auth().state());
+    let account = caller.user().and_then(|user| state.user(user).ok());
+    if !account.is_some_and(|account| account.has_role(&request.role)) {
+        caller.check_admin()?;
+    }
+    let role = state.role(&request.role)?;
+    let perm = if request.role == ROOT {
+        let perm_type = permission::Type::Readwrite.into();
+        vec![Permission { perm_type, key: Bytes::new(), range_end: Bytes::from_static(&[0]) }]
+    } else {
+        role.key_permission.clone()
+    };
+    Ok(pb::AuthRoleGetResponse { header, perm })
+}
+
+async fn list_users(
+    local: Rc<Local>,
     _: Call,
-    _: AuthenticateRequest,
-) -> Result<AuthenticateResponse, Refused> {
-    Err(texts::AUTH_NOT_ENABLED)
+    _: pb::AuthUserListRequest,
+) -> Result<pb::AuthUserListResponse, Refused> {
+    let header = query_header(&local).await?;
+    Ok(pb::AuthUserListResponse { header, users: local.node.auth().state().user_names() })
+}
+
+async fn list_roles(
+    local: Rc<Local>,
+    _: Call,
+    _: pb::AuthRoleListRequest,
+) -> Result<pb::AuthRoleListResponse, Refused> {
+    let header = query_header(&local).await?;
+    Ok(pb::AuthRoleListResponse { header, roles: local.node.auth().state().role_names() })
 }

@@ -4,6 +4,7 @@
 //! enter the log, and neither does a transaction that only reads.
 
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use crate::pb::etcdserverpb::{
@@ -11,14 +12,15 @@ use crate::pb::etcdserverpb::{
     PutResponse, RangeRequest, TxnRequest, TxnResponse,
 };
 use crate::pb::nested::Deep;
+use crate::server::auth::Caller;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::{Call, Encoded, Outgoing, Table};
 use crate::server::net::context::Local;
 use crate::server::read;
 use crate::server::state::Life;
-use crate::server::write::propose::{Checked, Outcome};
+use crate::server::write::propose::{Checked, Outcome, put_cost, txn_cost};
 use crate::server::write::validate;
-use crate::store::{Applied, Error};
+use crate::store::{Applied, Error, Op, View};
 
 /// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
@@ -31,19 +33,24 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
         .server_stream("/etcdserverpb.KV/RangeStream", range_stream)
 }
 
-async fn range(local: Rc<Local>, _: Call, request: RangeRequest) -> Result<Encoded, Refused> {
+pub(crate) async fn range(
+    local: Rc<Local>,
+    call: Call,
+    request: RangeRequest,
+) -> Result<Encoded, Refused> {
     validate::range(&request)?;
     if !request.serializable {
         local.node.linearizable().await?;
     }
+    let may_read = |caller: &Caller| caller.check_read(&request.key, &request.range_end);
+    let view = local.node.view_for(&call, may_read)?;
     let began = Instant::now();
-    let answer = answer(&local, request).await;
+    let answer = answer(&local, view, request).await;
     local.calls.ranged(began.elapsed(), answer.is_ok());
     Ok(answer?)
 }
 
-async fn answer(local: &Local, request: RangeRequest) -> Result<Encoded, Error> {
-    let view = local.node.view();
+async fn answer(local: &Local, view: Arc<View>, request: RangeRequest) -> Result<Encoded, Error> {
     let header = local.node.header(view.revision());
     if read::is_page(&request) {
         return Ok(local.ahead.page(&local.node, &view, request).await?.with(&header));
@@ -53,7 +60,7 @@ async fn answer(local: &Local, request: RangeRequest) -> Result<Encoded, Error> 
 
 async fn range_stream(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     request: RangeRequest,
     out: Outgoing<Encoded>,
 ) -> Result<(), Refused> {
@@ -61,7 +68,10 @@ async fn range_stream(
     if !request.serializable {
         local.node.linearizable().await?;
     }
-    let view = local.node.view();
+    let (key, range_end) = (request.key.clone(), request.range_end.clone());
+    let may_read = |caller: &Caller| caller.check_read(&key, &range_end);
+    let generation = local.node.auth().generation();
+    let view = local.node.view_for(&call, may_read)?;
     let header = local.node.header(view.revision());
     let mut pieces = read::Pieces::begin(&view, request, header, local.rules.max_request_bytes)?;
     drop(view);
@@ -71,19 +81,20 @@ async fn range_stream(
         let piece = pieces.next(&local.node.view()).await;
         let Some(piece) = piece.transpose() else { return Ok(()) };
         local.calls.ranged(began.elapsed(), piece.is_ok());
+        // The stream may outlive its token, but not its permission.
+        if local.node.auth().generation() != generation {
+            may_read(&local.node.caller(&call)?)?;
+        }
         if out.send(piece?).await.is_err() {
             return Ok(());
         }
     }
 }
 
-async fn put(local: Rc<Local>, _: Call, request: PutRequest) -> Result<PutResponse, Refused> {
-    let checked = Checked::Put(request);
-    local.node.afford(checked.cost())?;
-    if let Checked::Put(request) = &checked {
-        validate::put(request)?;
-    }
-    match local.node.propose(checked).await? {
+async fn put(local: Rc<Local>, call: Call, request: PutRequest) -> Result<PutResponse, Refused> {
+    local.node.afford(put_cost(&request))?;
+    validate::put(&request)?;
+    match local.node.write_for(&call, Checked::Put(request)).await? {
         Outcome { revision, applied: Applied::Put(mut reply) } => {
             reply.header = Some(local.node.header(revision));
             Ok(reply)
@@ -92,13 +103,13 @@ async fn put(local: Rc<Local>, _: Call, request: PutRequest) -> Result<PutRespon
     }
 }
 
-async fn delete_range(
+pub(crate) async fn delete_range(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     request: DeleteRangeRequest,
 ) -> Result<DeleteRangeResponse, Refused> {
     validate::delete_range(&request)?;
-    match local.node.propose(Checked::DeleteRange(request)).await? {
+    match local.node.write_for(&call, Checked::DeleteRange(request)).await? {
         Outcome { revision, applied: Applied::DeleteRange(mut reply) } => {
             reply.header = Some(local.node.header(revision));
             Ok(reply)
@@ -107,25 +118,23 @@ async fn delete_range(
     }
 }
 
-async fn txn(
+pub(crate) async fn txn(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     Deep(request): Deep<TxnRequest>,
 ) -> Result<TxnResponse, Refused> {
-    let checked = Checked::Txn(Box::new(request));
-    local.node.afford(checked.cost())?;
-    let Checked::Txn(request) = checked else { unreachable!("it was made above") };
+    local.node.afford(txn_cost(&request))?;
     validate::txn(&request, local.rules.max_txn_ops)?;
     if validate::reads_only(&request) {
         if !validate::serializable(&request) {
             local.node.linearizable().await?;
         }
-        let view = local.node.view();
+        let view = local.node.view_for(&call, |caller| caller.check_op(Op::Txn(&request)))?;
         let mut reply = read::txn(&view, &request).await?;
         reply.header = Some(local.node.header(view.revision()));
         return Ok(reply);
     }
-    match local.node.propose(Checked::Txn(request)).await? {
+    match local.node.write_for(&call, Checked::Txn(Box::new(request))).await? {
         Outcome { revision, applied: Applied::Txn(mut reply) } => {
             reply.header = Some(local.node.header(revision));
             Ok(reply)
@@ -139,11 +148,11 @@ const LOOK: Duration = Duration::from_millis(2);
 
 async fn compact(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     request: CompactionRequest,
 ) -> Result<CompactionResponse, Refused> {
     let (physical, revision) = (request.physical, request.revision);
-    let outcome = local.node.propose(Checked::Compact(request)).await.map_err(Refused::from);
+    let outcome = local.node.write_for(&call, Checked::Compact(request)).await;
     // As etcd: it is waited for though it was asked for before.
     let under_way = matches!(&outcome, Err(refused) if *refused == texts::COMPACTED);
     if physical && (outcome.is_ok() || under_way) {

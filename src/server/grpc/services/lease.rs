@@ -18,6 +18,7 @@ use crate::server::lessor::Renewal;
 use crate::server::net::context::Local;
 use crate::server::node::PATIENCE;
 use crate::server::write::propose::Checked;
+use crate::store::auth::Access;
 
 /// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
@@ -29,18 +30,20 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
         .bidi("/etcdserverpb.Lease/LeaseKeepAlive", keep_alive)
 }
 
-async fn grant(
+pub(crate) async fn grant(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     mut request: LeaseGrantRequest,
 ) -> Result<LeaseGrantResponse, Refused> {
+    // The lock and election services call this handler directly.
+    local.node.caller(&call)?.check_identified()?;
     while request.id == 0 {
         request.id = local.node.lease_id();
     }
     let LeaseGrantRequest { id, ttl } = request;
     let checked = Checked::LeaseGrant(request);
     local.node.afford(checked.cost())?;
-    let outcome = local.node.propose(checked).await?;
+    let outcome = local.node.write_for(&call, checked).await?;
     Ok(LeaseGrantResponse {
         header: Some(local.node.header(outcome.revision)),
         id,
@@ -51,16 +54,16 @@ async fn grant(
 
 async fn revoke(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     request: LeaseRevokeRequest,
 ) -> Result<LeaseRevokeResponse, Refused> {
-    let outcome = local.node.propose(Checked::LeaseRevoke(request)).await?;
+    let outcome = local.node.write_for(&call, Checked::LeaseRevoke(request)).await?;
     Ok(LeaseRevokeResponse { header: Some(local.node.header(outcome.revision)) })
 }
 
 async fn time_to_live(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     request: LeaseTimeToLiveRequest,
 ) -> Result<LeaseTimeToLiveResponse, Refused> {
     let LeaseTimeToLiveRequest { id, keys: with_keys } = request;
@@ -69,7 +72,7 @@ async fn time_to_live(
         tokio::time::sleep(PATIENCE).await;
         return Err(texts::NO_LEADER);
     }
-    let keys = if with_keys { Some(keys(&local, id).await?) } else { None };
+    let keys = if with_keys { Some(keys(&local, &call, id).await?) } else { None };
     let header = Some(local.node.header_now());
     let left = local.node.lessor().left(id, Instant::now());
     // As etcd: no error where there is no lease.
@@ -87,20 +90,32 @@ async fn time_to_live(
     })
 }
 
-/// The keys that hang on a lease, in key order.
-async fn keys(local: &Local, id: i64) -> Result<Vec<Bytes>, Refused> {
+/// Returns the keys attached to a lease, in order, if the caller may read all of them.
+async fn keys(local: &Local, call: &Call, id: i64) -> Result<Vec<Bytes>, Refused> {
+    let identity = local.node.caller(call)?.identity;
     let keys = local.node.ask(move |applier| {
         let lease = applier.writer().leases().get(id);
-        lease.map(|lease| lease.keys.iter().map(|key| Bytes::copy_from_slice(key)).collect())
+        applier.auth.check_lease(identity.as_ref(), Access::Read, lease)?;
+        let keys = lease.into_iter().flat_map(|lease| &lease.keys);
+        Ok(keys.map(|key| Bytes::copy_from_slice(key)).collect())
     });
-    Ok(keys.await?.unwrap_or_default())
+    keys.await?
 }
 
 async fn leases(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     _: LeaseLeasesRequest,
 ) -> Result<LeaseLeasesResponse, Refused> {
+    let caller = local.node.caller(&call)?;
+    if caller.check_admin().is_err() {
+        let readable = local.node.ask(move |applier| {
+            applier.writer().leases().iter().try_for_each(|lease| {
+                applier.auth.check_lease(caller.identity.as_ref(), Access::Read, Some(lease))
+            })
+        });
+        readable.await??;
+    }
     let leases =
         local.node.lessor().by_deadline().into_iter().map(|id| LeaseStatus { id }).collect();
     Ok(LeaseLeasesResponse { header: Some(local.node.header_now()), leases })
@@ -117,6 +132,7 @@ async fn keep_alive(
             // As etcd: the revision from before the renewal, so that it is never one at which the
             // lease was gone already.
             let header = Some(local.node.header_now());
+            local.node.check_renewal(&call, id).await?;
             let ttl = renew(&local, id).await?;
             if out.send(LeaseKeepAliveResponse { header, id, ttl }).await.is_err() {
                 break;

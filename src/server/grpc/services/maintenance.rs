@@ -38,7 +38,14 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
         .unary("/etcdserverpb.Maintenance/Downgrade", downgrade)
 }
 
-async fn alarm(local: Rc<Local>, _: Call, request: AlarmRequest) -> Result<AlarmResponse, Refused> {
+async fn alarm(
+    local: Rc<Local>,
+    call: Call,
+    request: AlarmRequest,
+) -> Result<AlarmResponse, Refused> {
+    if request.action != AlarmAction::Get as i32 {
+        local.node.caller(&call)?.check_admin()?;
+    }
     if !(0..=2).contains(&request.action) {
         // Unlike etcd, which dies of it.
         let text = "etcdserver: alarm action is none of GET, ACTIVATE, DEACTIVATE";
@@ -55,7 +62,7 @@ async fn alarm(local: Rc<Local>, _: Call, request: AlarmRequest) -> Result<Alarm
         let text = "etcdserver: alarm is none of NOSPACE, CORRUPT, and no other is in the log of this directory's version";
         return Err(Refused::new(Code::InvalidArgument, text));
     }
-    match local.node.propose(Checked::Alarm(request)).await? {
+    match local.node.write_for(&call, Checked::Alarm(request)).await? {
         Outcome { revision, applied: Applied::Alarm(alarms) } => {
             Ok(AlarmResponse { header: Some(local.node.header(revision)), alarms })
         }

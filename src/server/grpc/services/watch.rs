@@ -9,8 +9,8 @@ use bytes::{BufMut as _, BytesMut};
 use tokio::time::{Instant, Sleep, sleep_until};
 
 use crate::framing::HEAD;
-use crate::pb::etcdserverpb::WatchRequest;
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
+use crate::pb::etcdserverpb::{WatchCreateRequest, WatchRequest};
 use crate::server::error::Refused;
 use crate::server::grpc::{Call, Incoming, Outgoing, Reply, Table};
 use crate::server::net::context::Local;
@@ -60,6 +60,7 @@ async fn watch(
     let interval = local.watching.interval();
     let next = Instant::now() + interval;
     let work = Work {
+        call: &call,
         requests,
         more: true,
         held: false,
@@ -71,7 +72,14 @@ async fn watch(
     local.unless_leaderless(&call, work).await
 }
 
-struct Work {
+/// Requires read permission on the watched range. As in etcd, only creation is checked.
+fn authorize(local: &Local, call: &Call, create: &WatchCreateRequest) -> Result<(), Refused> {
+    let key: &[u8] = if create.key.is_empty() { &[0] } else { &create.key };
+    local.node.caller(call)?.check_read(key, &create.range_end)
+}
+
+struct Work<'c> {
+    call: &'c Call,
     requests: Incoming<WatchRequest>,
     /// The client may send more. That it does not ends nothing: events go on.
     more: bool,
@@ -83,7 +91,7 @@ struct Work {
     notify: Pin<Box<Sleep>>,
 }
 
-impl Future for Work {
+impl Future for Work<'_> {
     type Output = Result<(), Refused>;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
@@ -100,7 +108,7 @@ impl Future for Work {
     }
 }
 
-impl Work {
+impl Work<'_> {
     fn take_requests(&mut self, cx: &mut Context<'_>) -> Result<(), Refused> {
         let (local, stream) = (&self.open.local, self.open.stream);
         for _ in 0..REQUESTS {
@@ -120,7 +128,19 @@ impl Work {
             let view = local.node.view();
             let mut hub = local.watching.hub();
             match &request.request_union {
-                Some(RequestUnion::CreateRequest(create)) => hub.create(stream, create, &view),
+                Some(RequestUnion::CreateRequest(create)) => {
+                    match authorize(local, self.call, create) {
+                        Ok(()) => hub.create(stream, create, &view),
+                        // Clients match this format to decide whether to log in again.
+                        Err(Refused { code, text }) => {
+                            hub.refuse(
+                                stream,
+                                format!("rpc error: code = {code} desc = {text}"),
+                                &view,
+                            );
+                        }
+                    }
+                }
                 Some(RequestUnion::CancelRequest(cancel)) => {
                     hub.cancel(stream, cancel.watch_id, &view);
                 }

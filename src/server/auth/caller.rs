@@ -1,0 +1,160 @@
+//! Identifies the caller of an RPC, and reads and writes with that caller's permissions.
+
+use std::sync::Arc;
+
+use crate::server::error::{Refused, texts};
+use crate::server::grpc::Call;
+use crate::server::node::Node;
+use crate::server::write::propose::{Command, Outcome};
+use crate::store::auth::{Access, AuthError, AuthState, Identity, ROOT};
+use crate::store::{KeyRange, Op, View};
+
+/// The sender of a call, with the auth state in which it was identified.
+#[derive(Debug)]
+pub(crate) struct Caller {
+    /// `None` while auth is disabled.
+    state: Option<Arc<AuthState>>,
+    /// `None` for an anonymous caller.
+    pub(crate) identity: Option<Identity>,
+}
+
+impl Caller {
+    fn check(
+        &self,
+        check: impl FnOnce(&AuthState, Option<&Identity>) -> Result<(), AuthError>,
+    ) -> Result<(), Refused> {
+        let Some(state) = &self.state else { return Ok(()) };
+        Ok(check(state, self.identity.as_ref())?)
+    }
+
+    pub(crate) fn check_identified(&self) -> Result<(), Refused> {
+        self.check(|_, who| who.map(drop).ok_or(AuthError::UserEmpty))
+    }
+
+    pub(crate) fn check_admin(&self) -> Result<(), Refused> {
+        self.check(AuthState::check_admin)
+    }
+
+    pub(crate) fn check_read(&self, key: &[u8], range_end: &[u8]) -> Result<(), Refused> {
+        self.check(|state, who| state.check_range(who, Access::Read, KeyRange::new(key, range_end)))
+    }
+
+    /// Checks everything about `op` except the keys attached to its leases.
+    pub(crate) fn check_op(&self, op: Op<'_>) -> Result<(), Refused> {
+        self.check(|state, who| state.check_op(who, op, None))
+    }
+
+    /// As in etcd, a read also rejects a JWT whose auth revision is too new.
+    fn check_revision(&self) -> Result<(), Refused> {
+        self.check(|state, who| match who {
+            Some(who) if who.revision != state.revision() => Err(AuthError::OldRevision),
+            _ => Ok(()),
+        })
+    }
+
+    pub(crate) fn user(&self) -> Option<&str> {
+        self.identity.as_ref().map(|identity| &*identity.user)
+    }
+}
+
+impl Node {
+    pub(crate) fn auth_enabled(&self) -> bool {
+        self.auth().enabled()
+    }
+
+    pub(crate) fn auth_revision(&self) -> u64 {
+        self.auth().state().revision()
+    }
+
+    fn enabled_auth_state(&self) -> Option<Arc<AuthState>> {
+        self.auth_enabled().then(|| self.auth().state()).filter(|state| state.enabled())
+    }
+
+    /// Returns the identity under which the server makes its own requests, such as lease expiry.
+    pub(crate) fn root_identity(&self) -> Option<Identity> {
+        let revision = self.enabled_auth_state()?.revision();
+        Some(Identity { user: ROOT.into(), revision })
+    }
+
+    /// Identifies a call by its token or, if it has none, by its client certificate.
+    ///
+    /// # Errors
+    /// Fails if auth is enabled and the call has an invalid token.
+    pub(crate) fn caller(&self, call: &Call) -> Result<Caller, Refused> {
+        let Some(state) = self.enabled_auth_state() else {
+            return Ok(Caller { state: None, identity: None });
+        };
+        let auth = self.auth();
+        let identity = match call.token() {
+            Some(token) => {
+                Some(auth.tokens.resolve(token, &state).ok_or(texts::INVALID_AUTH_TOKEN)?)
+            }
+            None => (call.common_name())
+                .filter(|_| auth.client_cert_auth && !is_proxied_gateway_call(call))
+                .map(|name| Identity { user: name.into(), revision: state.revision() }),
+        };
+        Ok(Caller { state: Some(state), identity })
+    }
+
+    /// Returns the current view if the caller passes `check`.
+    ///
+    /// The view holds nothing that was written after the caller lost the permission.
+    pub(crate) fn view_for(
+        &self,
+        call: &Call,
+        check: impl Fn(&Caller) -> Result<(), Refused>,
+    ) -> Result<Arc<View>, Refused> {
+        loop {
+            let generation = self.auth().generation();
+            let caller = self.caller(call)?;
+            check(&caller)?;
+            caller.check_revision()?;
+            let view = self.view();
+            if self.auth().generation() == generation {
+                return Ok(view);
+            }
+        }
+    }
+
+    /// Logs and applies `command` on behalf of the caller.
+    ///
+    /// The check at apply time is the binding one. Checking here too keeps denied writes out of
+    /// the WAL, where they would cost an fsync and an old etcd with fewer checks could apply them.
+    pub(crate) async fn write_for(
+        &self,
+        call: &Call,
+        command: impl Into<Command>,
+    ) -> Result<Outcome, Refused> {
+        let (caller, command) = (self.caller(call)?, command.into());
+        if let Command::Request(request) = &command {
+            caller.check_op(request.op())?;
+        }
+        Ok(self.propose_as(caller.identity, command).await?)
+    }
+
+    /// Requires write permission on every key attached to `lease`.
+    pub(crate) async fn check_renewal(&self, call: &Call, lease: i64) -> Result<(), Refused> {
+        let caller = self.caller(call)?;
+        if caller.check_admin().is_ok() {
+            return Ok(());
+        }
+        let identity = caller.identity.ok_or(AuthError::UserEmpty)?;
+        if self.auth().renewals.is_approved(lease, &identity) {
+            return Ok(());
+        }
+        let state = Arc::clone(&self.state);
+        let checked = self.ask(move |applier| -> Result<(), Refused> {
+            if let Some(found) = applier.writer().leases().get(lease) {
+                applier.auth.check_lease(Some(&identity), Access::Write, Some(found))?;
+                state.auth.renewals.approve(lease, identity);
+            }
+            Ok(())
+        });
+        checked.await?
+    }
+}
+
+/// A separate grpc-gateway process presents its own certificate, not its client's.
+fn is_proxied_gateway_call(call: &Call) -> bool {
+    call.headers.contains_key("grpcgateway-accept")
+}

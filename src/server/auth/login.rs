@@ -1,0 +1,129 @@
+//! Exchanges a password for a token, and a token for an identity.
+//!
+//! A login writes no WAL entry. etcd logs one to share a simple token with the other members.
+
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+
+use super::sessions::{Session, Sessions};
+use super::{Auth, TokenProvider};
+use crate::server::error::{Refused, texts};
+use crate::server::state::lock;
+use crate::store::auth::{AuthError, AuthState, Identity};
+
+const MAX_SIMPLE_TOKENS: usize = 100_000;
+const MAX_CACHED_JWTS: usize = 10_000;
+/// A longer JWT is verified on every call.
+const MAX_CACHED_JWT_BYTES: usize = 4096;
+
+impl Auth {
+    /// Checks a password and returns a new token. A simple token ends in `applied_index`.
+    pub(crate) async fn log_in(
+        &self,
+        user: &str,
+        password: String,
+        applied_index: u64,
+    ) -> Result<String, Refused> {
+        let before = self.state();
+        if !before.enabled() {
+            return Err(texts::AUTH_NOT_ENABLED);
+        }
+        let account = before.user(user).map_err(|_| texts::AUTH_FAILED)?;
+        let hash = account.password_hash().ok_or(AuthError::NoPassword)?;
+        let matches = self.passwords.verify(password, hash.clone()).await?;
+        // The state may have changed while bcrypt ran.
+        let after = self.state();
+        if !after.enabled() {
+            return Err(texts::AUTH_NOT_ENABLED);
+        }
+        if !matches || !after.login_is_valid(user, before.revision()) {
+            return Err(texts::AUTH_FAILED);
+        }
+        let identity = Identity { user: user.into(), revision: after.revision() };
+        self.tokens.issue(identity, applied_index).await
+    }
+}
+
+/// Issues and resolves the tokens of one provider.
+pub(super) struct Tokens {
+    provider: TokenProvider,
+    sessions: Mutex<Sessions>,
+    /// The origin of the monotonic clock by which simple tokens expire.
+    started: Instant,
+}
+
+impl Tokens {
+    pub(super) fn new(provider: TokenProvider) -> Self {
+        let is_jwt = matches!(provider, TokenProvider::Jwt(_));
+        let sessions = Sessions::new(if is_jwt { MAX_CACHED_JWTS } else { MAX_SIMPLE_TOKENS });
+        Self { provider, sessions: Mutex::new(sessions), started: Instant::now() }
+    }
+
+    async fn issue(&self, identity: Identity, applied_index: u64) -> Result<String, Refused> {
+        match &self.provider {
+            TokenProvider::Simple { ttl } => {
+                let token = format!("{}.{applied_index}", random_secret()?);
+                let now = self.started.elapsed();
+                let session = Session { identity, expires: now.saturating_add(*ttl) };
+                lock(&self.sessions).insert(token.as_bytes(), session, now);
+                Ok(token)
+            }
+            TokenProvider::Jwt(jwt) => {
+                // An RSA signature takes milliseconds.
+                let jwt = Arc::clone(jwt);
+                let signed = tokio::task::spawn_blocking(move || jwt.sign(&identity, unix_time()));
+                signed.await.map_err(|_| texts::STOPPED)?
+            }
+            TokenProvider::Disabled => Err(texts::AUTH_FAILED),
+        }
+    }
+
+    /// Returns the identity behind a valid token. Using a simple token restarts its TTL.
+    pub(super) fn resolve(&self, token: &[u8], state: &AuthState) -> Option<Identity> {
+        match &self.provider {
+            TokenProvider::Simple { ttl } => {
+                let now = self.started.elapsed();
+                let mut sessions = lock(&self.sessions);
+                let Session { identity, expires } = sessions.get(token, now)?;
+                if identity.revision < state.revision() {
+                    if !state.login_is_valid(&identity.user, identity.revision) {
+                        return None;
+                    }
+                    // Unlike a JWT, a simple token survives unrelated auth changes.
+                    identity.revision = state.revision();
+                }
+                *expires = now.saturating_add(*ttl);
+                Some(Identity { user: Arc::clone(&identity.user), revision: state.revision() })
+            }
+            TokenProvider::Jwt(jwt) => {
+                let now = unix_time();
+                if let Some(session) = lock(&self.sessions).get(token, now) {
+                    return Some(session.identity.clone());
+                }
+                let (identity, expires) = jwt.verify(token, now)?;
+                if token.len() <= MAX_CACHED_JWT_BYTES {
+                    let session = Session { identity: identity.clone(), expires };
+                    lock(&self.sessions).insert(token, session, now);
+                }
+                Some(identity)
+            }
+            TokenProvider::Disabled => None,
+        }
+    }
+}
+
+/// Returns 16 ASCII letters from the secure random number generator.
+pub(crate) fn random_secret() -> Result<String, Refused> {
+    const LETTERS: usize = 16;
+    let (mut secret, mut bytes) = (String::new(), [0; 128]);
+    while secret.len() < LETTERS {
+        aws_lc_rs::rand::fill(&mut bytes).map_err(Refused::unknown)?;
+        secret.extend(bytes.into_iter().filter(u8::is_ascii_alphabetic).map(char::from));
+    }
+    secret.truncate(LETTERS);
+    Ok(secret)
+}
+
+fn unix_time() -> Duration {
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
+}

@@ -1,0 +1,49 @@
+//! Remembers who may renew each lease.
+//!
+//! A keepalive needs write permission on every key of its lease, and only the apply thread knows
+//! those keys. This cache lets repeated keepalives skip that thread. Only the apply thread changes
+//! the cache, so an approval never outlives the keys it was computed from.
+
+use std::collections::HashMap;
+use std::sync::Mutex;
+
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::server::state::lock;
+use crate::store::Op;
+use crate::store::auth::Identity;
+
+/// The last identity that was allowed to renew each lease.
+#[derive(Default)]
+pub(crate) struct Renewals(Mutex<HashMap<i64, Identity>>);
+
+impl Renewals {
+    pub(super) fn is_approved(&self, lease: i64, identity: &Identity) -> bool {
+        lock(&self.0).get(&lease) == Some(identity)
+    }
+
+    pub(super) fn approve(&self, lease: i64, identity: Identity) {
+        lock(&self.0).insert(lease, identity);
+    }
+
+    pub(super) fn clear(&self) {
+        lock(&self.0).clear();
+    }
+
+    /// Drops the approval of each lease that `op` revokes or may attach a key to.
+    pub(crate) fn invalidate(&self, op: Op<'_>) {
+        match op {
+            Op::Put(put) if put.lease != 0 => drop(lock(&self.0).remove(&put.lease)),
+            Op::LeaseRevoke(revoke) => drop(lock(&self.0).remove(&revoke.id)),
+            Op::Txn(txn) => {
+                for op in txn.success.iter().chain(&txn.failure) {
+                    match &op.request {
+                        Some(Request::RequestPut(put)) => self.invalidate(Op::Put(put)),
+                        Some(Request::RequestTxn(nested)) => self.invalidate(Op::Txn(nested)),
+                        _ => {}
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+}
