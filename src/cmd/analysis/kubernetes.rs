@@ -8,9 +8,10 @@ use std::sync::{Mutex, PoisonError};
 
 use serde_json::Value;
 
+use super::escape;
 use crate::analysis::json::member;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::legible;
+use crate::cmd::output::{diff, legible, yaml};
 use crate::kubernetes::{ConfigError, DecodeError, Decoder, Keyring, mask_secret};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
@@ -29,6 +30,10 @@ pub(crate) struct KubernetesArgs {
 }
 
 impl KubernetesArgs {
+    /// The error for flags that have no effect in the chosen format.
+    pub(crate) const UNUSED: &str =
+        "--encryption-config and --show-secrets need decoded output, such as -w k8s-json";
+
     /// Returns whether either flag was given.
     pub(crate) fn is_set(&self) -> bool {
         self.encryption_config.is_some() || self.show_secrets
@@ -109,6 +114,40 @@ impl KubernetesPrinter {
         self.write(&document, out)
     }
 
+    /// Writes a value for a person: an object decoded, text as it is, and other bytes escaped.
+    pub(crate) fn write_value(&self, pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
+        let text = match self.object(&pair.key, &pair.value, pair.mod_revision) {
+            Some(object) => self.render(&object)?,
+            None => readable(&pair.value),
+        };
+        writeln!(out, "{}", text.strip_suffix('\n').unwrap_or(&text))
+    }
+
+    /// Writes the lines that differ between two values of a key, after decoding them.
+    pub(crate) fn write_diff(
+        &self,
+        key: &[u8],
+        [old, new]: [&[u8]; 2],
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let [before, after] = [old, new].map(|value| self.decode(key, value, 0));
+        let unmasked = before.as_ref().ok().and_then(Clone::clone);
+        let text = |decoded, value: &[u8], previous| match decoded {
+            Ok(Some(object)) => self.render(&self.masked(object, previous)),
+            Ok(None) => Ok(readable(value)),
+            // The checksum shows whether the stored bytes changed.
+            Err(_) => {
+                let (length, checksum) = (value.len(), crc32fast::hash(value));
+                Ok(format!("(not decoded: {length} bytes, CRC-32 {checksum:08x})"))
+            }
+        };
+        let (before, after) = (text(before, old, None)?, text(after, new, unmasked.as_ref())?);
+        if before == after && old != new {
+            return writeln!(out, " (the stored bytes changed, but the decoded value did not)");
+        }
+        diff::write(before.as_bytes(), after.as_bytes(), out)
+    }
+
     fn document(&self, pair: &KeyValue) -> Value {
         self.object(&pair.key, &pair.value, pair.mod_revision).unwrap_or_else(|| {
             Value::from_iter([member("key", &pair.key), member("value", &pair.value)])
@@ -138,9 +177,15 @@ impl KubernetesPrinter {
     fn write(&self, document: &Value, out: &mut dyn Write) -> io::Result<()> {
         match self.format {
             KubernetesFormat::Json => writeln!(out, "{document}"),
-            KubernetesFormat::Yaml => {
-                write!(out, "---\n{}", serde_saphyr::to_string(document).map_err(io::Error::other)?)
-            }
+            KubernetesFormat::Yaml => yaml::write_document(document, out),
+        }
+    }
+
+    /// Renders an object with one field per line.
+    fn render(&self, object: &Value) -> io::Result<String> {
+        match self.format {
+            KubernetesFormat::Json => Ok(format!("{object:#}\n")),
+            KubernetesFormat::Yaml => yaml::to_string(object),
         }
     }
 
@@ -157,4 +202,9 @@ impl KubernetesPrinter {
         // A closed stderr must not stop the output.
         let _ = writeln!(io::stderr(), "warning: {}", legible(&text));
     }
+}
+
+/// Escapes everything that a terminal would interpret, except line breaks and tabs in text.
+fn readable(value: &[u8]) -> String {
+    str::from_utf8(value).map_or_else(|_| escape(value), |text| legible(text).into_owned())
 }

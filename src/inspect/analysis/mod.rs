@@ -1,1 +1,24 @@
-//! Offline analyses.
+//! Analyzes database files and WALs: space, writes, history, differences and exports.
+//!
+//! The readers scan the `key` bucket from its newest row to its oldest, so the first row of a key
+//! is its current state. They keep row IDs and read values from the file only when needed.
+
+mod churn;
+mod defrag_size;
+mod diff;
+mod divergence;
+mod export;
+mod key_table;
+mod report;
+mod rows;
+mod select;
+mod top;
+
+pub(crate) use churn::{churn, open_wal};
+pub(crate) use diff::{Change, Diff, Side, diff};
+pub(crate) use divergence::Divergence;
+pub(crate) use export::export;
+pub(crate) use report::{Overview, overview};
+pub(crate) use rows::{RowId, Rows};
+pub(crate) use select::{DeletedKey, DeletedKeys, deleted, key_history};
+pub(crate) use top::{KeyUsage, Top, top};

@@ -1,10 +1,14 @@
 //! The analysis commands of `ekutl`.
 
-use super::{Context, Exit, Failure};
+mod churn;
+mod command;
+mod deleted;
+mod diff;
+mod export;
+mod history;
+mod report;
+mod source;
+mod top;
 
-#[derive(Debug, clap::Subcommand)]
-pub(super) enum Command {}
-
-pub(super) fn run(command: &Command, _context: &mut Context) -> Result<Exit, Failure> {
-    match *command {}
-}
+pub(super) use command::{Command, run};
+pub(super) use deleted::show_deleted;

@@ -1,0 +1,18 @@
+//! The NDJSON export format, which `docs/formats/export.md` specifies.
+//!
+//! ```text
+//! {"type":"header","format":"etcdkit-export","version":1,"revision":9}
+//! {"type":"lease","id":"694d5765fc71500b","ttl":60}
+//! {"type":"key","key":"a","value":"1","lease":"694d5765fc71500b",...}
+//! {"type":"end","records":2,"crc32":"..."}
+//! ```
+
+mod line;
+mod reader;
+mod validated;
+mod writer;
+
+pub(crate) use line::SIGNATURE;
+pub(crate) use reader::{ReadError, fuzz};
+pub(crate) use validated::ValidatedExport;
+pub(crate) use writer::{ExportSummary, Writer};

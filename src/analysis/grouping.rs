@@ -1,0 +1,95 @@
+//! Assigns keys to groups: prefixes, Kubernetes resources or namespaces.
+
+use std::borrow::Cow;
+
+use serde::Serialize;
+
+use super::{KeyList, Ranking, json};
+use crate::kubernetes::ObjectKey;
+
+const NOT_KUBERNETES: &[u8] = b"(not Kubernetes)";
+const CLUSTER_SCOPED: &[u8] = b"(cluster-scoped)";
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Grouping {
+    /// The first `skip` bytes, and up to `depth` further segments that end in `delimiter`.
+    Prefix {
+        skip: usize,
+        depth: usize,
+        delimiter: u8,
+    },
+    Resource,
+    Namespace,
+}
+
+impl Grouping {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Prefix { .. } => "prefix",
+            Self::Resource => "resource",
+            Self::Namespace => "namespace",
+        }
+    }
+
+    /// Returns the name of the key's group.
+    pub(crate) fn group_of(self, key: &[u8]) -> Cow<'_, [u8]> {
+        if let Self::Prefix { skip, depth, delimiter } = self {
+            let (head, tail) = key.split_at(skip.min(key.len()));
+            let length = prefixes(tail, delimiter).take(depth).last().map_or(0, <[u8]>::len);
+            return key[..head.len() + length].into();
+        }
+        let Some(object) = ObjectKey::parse(key) else { return NOT_KUBERNETES.into() };
+        match (self, object.group) {
+            (Self::Namespace, _) => object.namespace.unwrap_or(CLUSTER_SCOPED).into(),
+            (_, Some(group)) => [object.resource, group].join(&b'.').into(),
+            (_, None) => object.resource.into(),
+        }
+    }
+}
+
+/// Returns the prefixes that end in `delimiter`, shortest first. A leading one is not a level.
+pub(super) fn prefixes(key: &[u8], delimiter: u8) -> impl Iterator<Item = &[u8]> {
+    (1..key.len()).filter(move |end| key[*end] == delimiter).map(|end| &key[..=end])
+}
+
+/// The totals of one group.
+#[derive(Debug, Serialize)]
+pub(crate) struct Group<T> {
+    #[serde(flatten, serialize_with = "json::name")]
+    pub(crate) name: Vec<u8>,
+    #[serde(flatten)]
+    pub(crate) totals: T,
+}
+
+impl<T: Ord + Copy> Group<T> {
+    /// Returns the `limit` groups with the highest scores. Ties are in name order.
+    pub(crate) fn rank(groups: &KeyList<T>, limit: usize, score: fn(&T) -> u64) -> Vec<Self> {
+        let mut ranking = Ranking::new(limit);
+        for (name, totals) in groups.iter() {
+            ranking.offer(score(totals), || (name, totals));
+        }
+        ranking.finish().map(|(name, &totals)| Self { name: name.to_vec(), totals }).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_map_to_groups() {
+        let prefix = |skip, depth| Grouping::Prefix { skip, depth, delimiter: b'/' };
+        for (grouping, key, group) in [
+            (prefix(0, 2), "/registry/pods/shop/web", "/registry/pods/"),
+            (prefix(0, 2), "app/name", "app/"),
+            (prefix(0, 2), "flat", ""),
+            (prefix(14, 1), "/registry/pods/shop/web", "/registry/pods/shop/"),
+            (prefix(15, 1), "/registry/pods/shop/web", "/registry/pods/shop/"),
+            (Grouping::Resource, "/registry/example.test/widgets/a/b", "widgets.example.test"),
+            (Grouping::Namespace, "/registry/minions/a", "(cluster-scoped)"),
+            (Grouping::Namespace, "flat", "(not Kubernetes)"),
+        ] {
+            assert_eq!(grouping.group_of(key.as_bytes()), group.as_bytes(), "{key}");
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! Totals the space that keys use. A revision's size is the length of its key and value.
+
+use std::ops::AddAssign;
+
+use serde::Serialize;
+
+use super::{Group, Grouping, KeyList, KeyMap, Query, Ranking, json};
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub(crate) struct Usage {
+    /// Keys that exist.
+    pub(crate) keys: u64,
+    /// The size of their newest revisions.
+    pub(crate) live_bytes: u64,
+    /// The size of all other revisions, which compaction removes.
+    pub(crate) history_bytes: u64,
+    /// All stored revisions, including the newest ones and tombstones.
+    pub(crate) revisions: u64,
+    pub(crate) tombstones: u64,
+}
+
+impl Usage {
+    pub(crate) fn bytes(&self) -> u64 {
+        self.live_bytes + self.history_bytes
+    }
+}
+
+impl AddAssign for Usage {
+    fn add_assign(&mut self, other: Self) {
+        self.keys += other.keys;
+        self.live_bytes += other.live_bytes;
+        self.history_bytes += other.history_bytes;
+        self.revisions += other.revisions;
+        self.tombstones += other.tombstones;
+    }
+}
+
+/// The newest revision of a key that exists.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub(crate) struct LargeKey {
+    #[serde(flatten, serialize_with = "json::key")]
+    pub(crate) key: Vec<u8>,
+    pub(crate) live_bytes: u64,
+    /// The number of writes since the key was created.
+    pub(crate) version: i64,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct UsageSummary {
+    pub(crate) total: Usage,
+    pub(crate) by: &'static str,
+    /// The number of groups before the limit is applied.
+    pub(crate) group_count: usize,
+    pub(crate) groups: Vec<Group<Usage>>,
+    pub(crate) largest: Vec<LargeKey>,
+    #[serde(skip)]
+    pub(crate) all_groups: KeyList<Usage>,
+}
+
+/// Adds up revisions in any order. Its memory grows with the number of groups only.
+#[derive(Debug)]
+pub(crate) struct UsageCounter {
+    grouping: Grouping,
+    limit: usize,
+    groups: KeyMap<Usage>,
+    largest: Ranking<LargeKey>,
+}
+
+impl UsageCounter {
+    pub(crate) fn new(&Query { grouping, limit, .. }: &Query) -> Self {
+        Self { grouping, limit, groups: KeyMap::default(), largest: Ranking::new(limit) }
+    }
+
+    /// Counts the newest revision of a key that exists.
+    pub(crate) fn add_live(&mut self, key: &[u8], live_bytes: u64, version: i64) {
+        self.add(key, Usage { keys: 1, live_bytes, revisions: 1, ..Usage::default() });
+        self.largest.offer(live_bytes, || LargeKey { key: key.to_vec(), live_bytes, version });
+    }
+
+    /// Counts an older revision or a tombstone.
+    pub(crate) fn add_history(&mut self, key: &[u8], history_bytes: u64, tombstone: bool) {
+        let tombstones = tombstone.into();
+        self.add(key, Usage { history_bytes, revisions: 1, tombstones, ..Usage::default() });
+    }
+
+    fn add(&mut self, key: &[u8], usage: Usage) {
+        *self.groups.entry(&self.grouping.group_of(key)) += usage;
+    }
+
+    pub(crate) fn finish(self) -> UsageSummary {
+        let all_groups = self.groups.into_list();
+        let group_count = all_groups.iter().len();
+        let mut total = Usage::default();
+        all_groups.iter().for_each(|(_, usage)| total += *usage);
+        UsageSummary {
+            total,
+            by: self.grouping.name(),
+            group_count,
+            groups: Group::rank(&all_groups, self.limit, Usage::bytes),
+            largest: self.largest.finish().collect(),
+            all_groups,
+        }
+    }
+}

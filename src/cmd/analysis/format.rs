@@ -1,0 +1,49 @@
+//! Output formats and text helpers for analysis results.
+
+use std::io::{self, Write};
+
+use serde::Serialize;
+
+pub(crate) use crate::cmd::ctl::commands::lock::list::printable_bytes as escape;
+use crate::cmd::output::{Format, ShowError, yaml};
+
+/// The formats of a result that is not an etcd response.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SummaryFormat {
+    Text,
+    Json,
+    Yaml,
+}
+
+impl SummaryFormat {
+    pub(crate) fn of(format: Format) -> Result<Self, ShowError> {
+        match format {
+            Format::Simple | Format::Table | Format::Grid => Ok(Self::Text),
+            Format::Json | Format::Ndjson => Ok(Self::Json),
+            Format::Yaml => Ok(Self::Yaml),
+            other => Err(ShowError::Unsupported(other)),
+        }
+    }
+
+    /// Serializes `result`, or calls `text` for the default format.
+    pub(crate) fn write<T: Serialize>(
+        self,
+        result: &T,
+        out: &mut dyn Write,
+        text: impl FnOnce(&T, &mut dyn Write) -> io::Result<()>,
+    ) -> io::Result<()> {
+        match self {
+            Self::Text => text(result, out),
+            Self::Yaml => yaml::write_document(result, out),
+            Self::Json => {
+                serde_json::to_writer(&mut *out, result)?;
+                writeln!(out)
+            }
+        }
+    }
+}
+
+/// Formats a number and a noun with a regular plural: `1 key`, `2 keys`.
+pub(crate) fn count(number: u64, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}

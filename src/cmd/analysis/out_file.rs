@@ -1,0 +1,74 @@
+//! The file that `--out` names.
+
+use std::fs::File;
+use std::io::{self, BufWriter, Read, Write};
+use std::path::{Path, PathBuf};
+
+use tempfile::NamedTempFile;
+
+/// A file with mode 0600 that appears under its name only when it is complete.
+#[derive(Debug)]
+pub(crate) struct OutFile {
+    path: PathBuf,
+    file: BufWriter<NamedTempFile>,
+}
+
+impl OutFile {
+    /// An existing file must be empty or start with `signature`, which marks earlier output of
+    /// the same command. A mistyped path therefore cannot destroy a database.
+    pub(crate) fn create(path: &Path, signature: &str) -> Result<Self, String> {
+        if path.exists() && !is_replaceable(path, signature) {
+            return Err(format!(
+                "{} exists and was not written by this command\nhint: give --out another path",
+                path.display()
+            ));
+        }
+        let file =
+            tempfile::Builder::new().prefix(".etcdkit-partial-").tempfile_in(directory(path));
+        let file =
+            file.map_err(|error| format!("cannot create {}: {}", path.display(), reason(&error)))?;
+        Ok(Self { path: path.to_owned(), file: BufWriter::with_capacity(1 << 16, file) })
+    }
+
+    pub(crate) fn writer(&mut self) -> &mut dyn Write {
+        &mut self.file
+    }
+
+    /// Returns the message for a failed write.
+    pub(crate) fn describe(&self, error: &io::Error) -> String {
+        describe(&self.path, error)
+    }
+
+    /// Syncs the file and renames it.
+    pub(crate) fn commit(self) -> Result<(), String> {
+        let Self { path, file } = self;
+        let commit = || {
+            let file = file.into_inner()?;
+            file.as_file().sync_all()?;
+            file.persist(&path)?;
+            File::open(directory(&path))?.sync_all()
+        };
+        commit().map_err(|error| describe(&path, &error))
+    }
+}
+
+fn describe(path: &Path, error: &io::Error) -> String {
+    format!("cannot write {}: {}", path.display(), reason(error))
+}
+
+/// Drops the temporary file's name, which tempfile appends to its errors.
+fn reason(error: &io::Error) -> String {
+    error.to_string().split(" at path ").next().unwrap_or_default().to_owned()
+}
+
+fn directory(path: &Path) -> &Path {
+    path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+fn is_replaceable(path: &Path, signature: &str) -> bool {
+    let mut start = Vec::new();
+    let read = |file: File| file.take(signature.len() as u64).read_to_end(&mut start);
+    path.symlink_metadata().is_ok_and(|metadata| metadata.is_file())
+        && File::open(path).and_then(read).is_ok()
+        && (start.is_empty() || start == signature.as_bytes())
+}

@@ -1,0 +1,138 @@
+//! The tables of `top`, `churn` and the HTML report.
+
+use std::io::{self, Write};
+
+use super::escape;
+use crate::analysis::{Churn, Group, LargeKey, Usage, Writes};
+use crate::cmd::output::{humanize, table};
+use crate::inspect::analysis::KeyUsage;
+
+/// Longer names are shortened in tables. JSON output has them in full.
+const MAX_NAME_CHARS: usize = 300;
+
+#[derive(Debug)]
+pub(crate) enum Cell {
+    Text(String),
+    Count(u64),
+    Bytes(u64),
+}
+
+impl Cell {
+    pub(crate) fn name(name: &[u8]) -> Self {
+        Self::Text(match name {
+            [] => "(no prefix)".into(),
+            _ => shorten(escape(name), MAX_NAME_CHARS),
+        })
+    }
+
+    pub(crate) fn text(&self) -> String {
+        match self {
+            Self::Text(text) => text.clone(),
+            Self::Count(count) => count.to_string(),
+            Self::Bytes(bytes) => humanize(*bytes),
+        }
+    }
+}
+
+pub(crate) fn shorten(mut text: String, max_chars: usize) -> String {
+    if let Some((end, _)) = text.char_indices().nth(max_chars) {
+        text.replace_range(end.., "…");
+    }
+    text
+}
+
+#[derive(Debug)]
+pub(crate) struct Table {
+    pub(crate) title: String,
+    pub(crate) headings: Vec<&'static str>,
+    pub(crate) rows: Vec<Vec<Cell>>,
+}
+
+impl Table {
+    pub(crate) fn new<const N: usize>(
+        title: impl Into<String>,
+        headings: [&'static str; N],
+        rows: impl Iterator<Item = [Cell; N]>,
+    ) -> Self {
+        Self { title: title.into(), headings: headings.into(), rows: rows.map(Vec::from).collect() }
+    }
+
+    /// States in the title how many rows exist, if some are left out.
+    pub(crate) fn out_of(mut self, total: usize) -> Self {
+        if total > self.rows.len() {
+            self.title += &format!(" (top {} of {total})", self.rows.len());
+        }
+        self
+    }
+
+    /// Writes nothing if there are no rows.
+    pub(crate) fn write(&self, out: &mut dyn Write) -> io::Result<()> {
+        if self.rows.is_empty() {
+            return Ok(());
+        }
+        writeln!(out, "\n{}", self.title)?;
+        let rows = self.rows.iter().map(|row| row.iter().map(Cell::text).collect());
+        table::list(out, &self.headings, &rows.collect::<Vec<_>>())
+    }
+}
+
+pub(crate) fn usage(by: &'static str, groups: &[Group<Usage>]) -> Table {
+    let rows = groups.iter().map(|Group { name, totals }| {
+        [
+            Cell::name(name),
+            Cell::Count(totals.keys),
+            Cell::Bytes(totals.live_bytes),
+            Cell::Bytes(totals.history_bytes),
+            Cell::Count(totals.revisions),
+            Cell::Count(totals.tombstones),
+        ]
+    });
+    let headings = [by, "keys", "live", "history", "revisions", "tombstones"];
+    Table::new(format!("Space by {by}"), headings, rows)
+}
+
+pub(crate) fn live_keys(title: &str, keys: &[LargeKey]) -> Table {
+    let rows = keys.iter().map(|key| {
+        [Cell::name(&key.key), Cell::Bytes(key.live_bytes), Cell::Count(key.version.unsigned_abs())]
+    });
+    Table::new(title, ["key", "size", "version"], rows)
+}
+
+pub(crate) fn rewritten(keys: &[KeyUsage]) -> Table {
+    let rows = keys.iter().map(|KeyUsage { key, usage, .. }| {
+        [
+            Cell::name(key),
+            Cell::Count(usage.revisions),
+            Cell::Bytes(usage.live_bytes),
+            Cell::Bytes(usage.history_bytes),
+        ]
+    });
+    Table::new("Most rewritten keys", ["key", "revisions", "live", "history"], rows)
+}
+
+/// Writes the totals and tables of a write count. With `seconds`, it adds rates.
+pub(crate) fn write_churn(
+    churn: &Churn,
+    seconds: Option<f64>,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let Writes { puts, deletes, bytes } = churn.total;
+    writeln!(out, "Puts:     {puts} ({})\nDeletes:  {deletes}", humanize(bytes))?;
+    let row = |name: &[u8], writes: Writes| {
+        let counts =
+            [Cell::Count(writes.puts), Cell::Count(writes.deletes), Cell::Bytes(writes.bytes)];
+        let rates = seconds.into_iter().flat_map(|seconds| {
+            let writes_per_second = format!("{:.1}", writes.count() as f64 / seconds);
+            [Cell::Text(writes_per_second), Cell::Bytes((writes.bytes as f64 / seconds) as u64)]
+        });
+        [Cell::name(name)].into_iter().chain(counts).chain(rates).collect::<Vec<_>>()
+    };
+    let table = |by, rows| {
+        let mut headings = vec![by, "puts", "deletes", "bytes"];
+        headings.extend(seconds.into_iter().flat_map(|_| ["writes/s", "bytes/s"]));
+        Table { title: format!("Writes by {by}"), headings, rows }
+    };
+    let groups = churn.groups.iter().map(|group| row(&group.name, group.totals));
+    table(churn.by, groups.collect()).out_of(churn.group_count).write(out)?;
+    table("key", churn.keys.iter().map(|key| row(&key.key, key.writes)).collect()).write(out)
+}

@@ -1,0 +1,42 @@
+//! `churn`: counts the writes in a WAL.
+
+use std::ffi::OsString;
+use std::io::Write;
+
+use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables};
+use crate::cmd::utl::{Context, Failure};
+use crate::cmd::{Exit, Progress};
+use crate::inspect::analysis::{churn, open_wal};
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cmd::utl) struct ChurnArgs {
+    #[command(flatten)]
+    query: QueryArgs,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Failure> {
+    const USAGE: &str = "churn takes one data directory, WAL directory or WAL segment";
+    let [input] = &args.args[..] else { return Err(Failure::Args(USAGE.into())) };
+    let query = args.query.query().map_err(Failure::Args)?;
+    let format = SummaryFormat::of(context.look()?.format)?;
+    let log = open_wal(&context.input(input)?, context.opening.no_mmap).map_err(|error| {
+        Failure::new(error).with_hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`"))
+    })?;
+    let progress = Progress::until_done(context.voice, "reading the WAL");
+    let mut found = churn(&log, &query, &|done, total| progress.update(done, total));
+    drop(progress);
+    found.damage.iter_mut().for_each(|finding| *finding = context.display(finding));
+    format.write(&found, &mut context.out, |found, out| {
+        let (first, last) = (found.first_index, found.last_index);
+        writeln!(out, "Entries:  {} (index {first} to {last})", found.entries)?;
+        tables::write_churn(&found.churn, None, out)
+    })?;
+    context.out.flush()?;
+    match found.damage.first() {
+        None => Ok(Exit::Success),
+        Some(damage) => Err(Failure::new(format_args!("the counts may be incomplete: {damage}"))
+            .with_hint("run `ekutl verify` to list all damage")),
+    }
+}

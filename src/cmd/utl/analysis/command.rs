@@ -1,0 +1,86 @@
+//! The list of analysis commands and their help.
+
+use super::{churn, diff, export, history, report, top};
+use crate::cmd::Exit;
+use crate::cmd::compat::cobra;
+use crate::cmd::utl::{Context, Failure};
+
+#[derive(Debug, clap::Subcommand)]
+pub(in crate::cmd::utl) enum Command {
+    /// Show what fills a database, and what compaction and defragmentation would free
+    ///
+    /// Sizes are the lengths of keys and values. "Live" is the newest revision of each key that
+    /// exists. "History" is every other revision, which compaction removes.
+    #[command(
+        override_usage = "top [options] <file|data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl top backup.db\n  \
+                           ekutl top --by namespace --prefix /registry/secrets/ backup.db"
+    )]
+    Top(top::TopArgs),
+    /// Count the writes in a WAL by prefix and by key
+    ///
+    /// The WAL records requests, not their results. A transaction counts with its success branch,
+    /// or with its failure branch if only that one writes. A range delete counts once.
+    #[command(
+        override_usage = "churn [options] <data-dir|wal-dir|segment>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl churn --by resource /var/lib/etcd"
+    )]
+    Churn(churn::ChurnArgs),
+    /// Show every stored revision of a key
+    ///
+    /// The default output decodes Kubernetes objects and masks Secrets. Use -w json for the stored
+    /// bytes.
+    #[command(
+        override_usage = "history [options] <key> <file|data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl history --diff /registry/deployments/shop/web backup.db"
+    )]
+    History(history::HistoryArgs),
+    /// Compare two snapshots, members or revisions
+    ///
+    /// Lists the keys that were added (+), removed (-) or changed (~) from A to B. For two
+    /// databases, it also reports the first revision at which their histories diverge.
+    ///
+    /// Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.
+    #[command(
+        override_usage = "diff [options] <a> [b]",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl diff monday.db tuesday.db\n  \
+                           ekutl diff --strict --summary member1/ member2/\n  \
+                           ekutl diff --rev-a 1200 --values backup.db"
+    )]
+    Diff(diff::DiffArgs),
+    /// Write keys and their leases as NDJSON for `ekctl import`
+    ///
+    /// Values are exported as stored, including Secrets.
+    #[command(
+        override_usage = "export [options] <file|data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl export --prefix /app/ --out app.ndjson backup.db\n  \
+                           ekutl export --deleted --exact-key /app/config backup.db | ekctl import"
+    )]
+    Export(export::ExportArgs),
+    /// Write a self-contained HTML report about a database
+    ///
+    /// The report has the verify result, a treemap of space, the largest and most rewritten keys,
+    /// members, leases and alarms. It contains key names but no values.
+    #[command(
+        override_usage = "report [options] <file|data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl report backup.db --out report.html"
+    )]
+    Report(report::ReportArgs),
+}
+
+pub(in crate::cmd::utl) fn run(command: &Command, context: &mut Context) -> Result<Exit, Failure> {
+    match command {
+        Command::Top(args) => top::run(args, context),
+        Command::Churn(args) => churn::run(args, context),
+        Command::History(args) => history::run(args, context),
+        Command::Diff(args) => diff::run(args, context),
+        Command::Export(args) => export::run(args, context),
+        Command::Report(args) => report::run(args, context),
+    }
+}

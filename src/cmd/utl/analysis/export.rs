@@ -1,0 +1,38 @@
+//! `export`: writes the keys of a database as NDJSON.
+
+use std::ffi::OsString;
+
+use super::source::{SourceArgs, one_input, resolve};
+use crate::cmd::Exit;
+use crate::cmd::analysis::{ExportFlags, SummaryFormat};
+use crate::cmd::utl::{Context, Failure};
+use crate::inspect::analysis::export;
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cmd::utl) struct ExportArgs {
+    #[command(flatten)]
+    flags: ExportFlags,
+    #[command(flatten)]
+    source: SourceArgs,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let selection = args.flags.selection().map_err(Failure::Args)?;
+    let format = SummaryFormat::of(context.look()?.format)?;
+    let path = context.database(one_input("export", &args.args)?)?;
+    let mut target = args.flags.target().map_err(Failure::new)?;
+    let exported = args.source.open(&path, context, |rows, context| {
+        resolve(rows, selection.revision)?;
+        let progress = target.progress(context.voice);
+        let out = target.writer(&mut context.out);
+        export(rows, &selection, out, &|done, total| progress.update(done, total))
+    });
+    let summary = exported.map_err(|failure| match (failure, &target.file) {
+        (Failure::Stdout(error), Some(file)) => Failure::new(file.describe(&error)),
+        (failure, _) => failure,
+    })?;
+    target.finish(&summary, format, &mut context.out, Failure::new)?;
+    Ok(Exit::Success)
+}

@@ -1,0 +1,85 @@
+//! `report`: writes an HTML page about a database.
+
+mod html;
+
+use std::ffi::OsString;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+
+use serde_json::json;
+
+use super::source::one_input;
+use crate::cmd::analysis::{OutFile, SummaryFormat, parse_delimiter};
+use crate::cmd::output::legible;
+use crate::cmd::utl::{Context, Failure};
+use crate::cmd::{Exit, Progress};
+use crate::inspect::analysis::{Overview, Rows, overview};
+use crate::inspect::verify::{Severity, verify};
+use crate::inspect::{HistoryError, with_steady_database};
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cmd::utl) struct ReportArgs {
+    /// File to write, or - for stdout
+    #[arg(long, value_name = "file", default_value = "report.html")]
+    out: PathBuf,
+    /// Character that separates key segments in the treemap
+    #[arg(long, value_name = "char", default_value = "/")]
+    delimiter: OsString,
+    /// WAL directory to verify, if it is outside the data directory
+    #[arg(long, value_name = "dir")]
+    wal_dir: Option<PathBuf>,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let delimiter = parse_delimiter(&args.delimiter).map_err(Failure::Args)?;
+    let format = SummaryFormat::of(context.look()?.format)?;
+    let input = one_input("report", &args.args)?;
+    let path = context.database(input)?;
+    let file = (args.out != Path::new("-")).then(|| OutFile::create(&args.out, html::SIGNATURE));
+    let file = file.transpose().map_err(Failure::new)?;
+
+    let progress = Progress::until_done(context.voice, "verifying and scanning");
+    let verified = verify(&path, None, args.wal_dir.as_deref(), &context.opening)
+        .map_err(Failure::CannotTell)?;
+    let overview = with_steady_database::<_, HistoryError>(&path, &context.opening, |database| {
+        Ok(overview(&Rows::open(database)?, delimiter, &|done, total| progress.update(done, total)))
+    });
+    drop(progress);
+    // A damaged database still gets a report, with its findings.
+    let overview =
+        overview.unwrap_or_else(|error| Overview { errors: vec![error], ..Overview::default() });
+    for error in &overview.errors {
+        context.note(format_args!("warning: the report is incomplete: {error}"));
+    }
+    let verdict = match verified.verdict() {
+        Severity::Note => "sound",
+        other => other.word(),
+    };
+    let page = html::Page {
+        name: &input.to_string_lossy(),
+        verdict,
+        findings: &verified.findings,
+        overview: &overview,
+        display: &|text| context.display(text),
+    }
+    .to_string();
+
+    let Some(mut file) = file else {
+        context.out.write_all(page.as_bytes())?;
+        return Ok(Exit::Success);
+    };
+    file.writer()
+        .write_all(page.as_bytes())
+        .map_err(|error| Failure::new(file.describe(&error)))?;
+    file.commit().map_err(Failure::new)?;
+    let name = args.out.to_string_lossy();
+    let complete = overview.errors.is_empty();
+    let result =
+        json!({"out": name, "bytes": page.len(), "verdict": verdict, "complete": complete});
+    format.write(&result, &mut context.out, |_, out| {
+        writeln!(out, "Wrote {} (verify: {verdict})", legible(&name))
+    })?;
+    Ok(Exit::Success)
+}

@@ -1,0 +1,69 @@
+//! Opens the database that an analysis command reads.
+
+use std::ffi::{OsStr, OsString};
+use std::path::{Path, PathBuf};
+
+use crate::cmd::utl::{Context, Failure};
+use crate::inspect::analysis::Rows;
+use crate::inspect::{self, Database};
+use crate::store;
+
+#[derive(Debug, Default, clap::Args)]
+pub(super) struct SourceArgs {
+    /// Apply the data directory's WAL in memory first, to include the latest writes
+    #[arg(long)]
+    replay: bool,
+    /// WAL directory for --replay, if it is outside the data directory
+    #[arg(long, value_name = "dir")]
+    wal_dir: Option<PathBuf>,
+}
+
+impl SourceArgs {
+    pub(super) fn new(replay: bool) -> Self {
+        Self { replay, wal_dir: None }
+    }
+
+    /// Calls `read` on a view of the database that does not change.
+    pub(super) fn open<T>(
+        &self,
+        path: &Path,
+        context: &mut Context,
+        read: impl FnOnce(&Rows<'_>, &mut Context) -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        let opening = context.opening.clone();
+        if self.replay {
+            let opening = store::Opening { no_mmap: opening.no_mmap, wait: opening.timeout };
+            let replayed = store::replay(path, self.wal_dir.as_deref(), opening)?;
+            for warning in &replayed.warnings {
+                context.note(format_args!("{}: {warning}", path.display()));
+            }
+            return read(&Rows::open(&Database::of(&*replayed.image)?)?, context);
+        }
+        if self.wal_dir.is_some() {
+            return Err(Failure::Args("--wal-dir needs --replay".into()));
+        }
+        inspect::with_steady_database(path, &opening, |database| {
+            context.warn_unapplied(path, inspect::applied(database));
+            read(&Rows::open(database)?, context)
+        })
+    }
+}
+
+/// Returns the only positional argument.
+pub(super) fn one_input<'a>(command: &str, args: &'a [OsString]) -> Result<&'a OsStr, Failure> {
+    match args {
+        [input] => Ok(input),
+        _ => {
+            Err(Failure::Args(format!("{command} takes one snapshot, database or data directory")))
+        }
+    }
+}
+
+/// Resolves a revision flag. The error names the revisions that the database has.
+pub(super) fn resolve(rows: &Rows<'_>, revision: i64) -> Result<i64, Failure> {
+    rows.resolve(revision).map_err(|error| {
+        let (first, last) = (rows.compact_revision().max(1), rows.revision());
+        Failure::new(format_args!("cannot read revision {revision}: {error}"))
+            .with_hint(format_args!("the database has revisions {first} to {last}"))
+    })
+}

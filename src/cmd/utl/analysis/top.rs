@@ -1,0 +1,69 @@
+//! `top`: shows what fills a database.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+
+use super::source::{SourceArgs, one_input};
+use crate::cmd::analysis::{QueryArgs, SummaryFormat, count, tables};
+use crate::cmd::output::humanize;
+use crate::cmd::utl::{Context, Failure};
+use crate::cmd::{Exit, Progress};
+use crate::inspect::analysis::{Top, top};
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cmd::utl) struct TopArgs {
+    #[command(flatten)]
+    query: QueryArgs,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let query = args.query.query().map_err(Failure::Args)?;
+    let format = SummaryFormat::of(context.look()?.format)?;
+    let path = context.database(one_input("top", &args.args)?)?;
+    let found = SourceArgs::default().open(&path, context, |rows, context| {
+        let progress = Progress::until_done(context.voice, "scanning");
+        Ok(top(rows, &query, &|done, total| progress.update(done, total))?)
+    })?;
+    format.write(&found, &mut context.out, write_text)?;
+    Ok(Exit::Success)
+}
+
+/// Returns the headline figures as label, value and detail.
+pub(super) fn figures(top: &Top) -> [(&'static str, String, String); 6] {
+    let total = top.usage.total;
+    let compacted = match top.compact_revision {
+        0 => "never compacted".into(),
+        revision => format!("compacted at {revision}"),
+    };
+    let history = format!(
+        "{}, {}",
+        count(total.revisions - total.keys - total.tombstones, "old revision"),
+        count(total.tombstones, "tombstone")
+    );
+    let estimate = |label, size| {
+        (
+            label,
+            humanize(size),
+            format!("frees about {}", humanize(top.db_size.saturating_sub(size))),
+        )
+    };
+    [
+        ("Revision", top.revision.to_string(), compacted),
+        ("Live", humanize(total.live_bytes), count(total.keys, "key")),
+        ("History", humanize(total.history_bytes), history),
+        ("Database", humanize(top.db_size), "counts toward the quota".into()),
+        estimate("After defrag", top.size_after_defrag),
+        estimate("After compact and defrag", top.size_after_compact_and_defrag),
+    ]
+}
+
+fn write_text(top: &Top, out: &mut dyn Write) -> io::Result<()> {
+    for (label, value, detail) in figures(top) {
+        writeln!(out, "{:<26}{value} ({detail})", format!("{label}:"))?;
+    }
+    tables::usage(top.usage.by, &top.usage.groups).out_of(top.usage.group_count).write(out)?;
+    tables::live_keys("Largest keys", &top.usage.largest).write(out)?;
+    tables::rewritten(&top.most_rewritten).write(out)
+}

@@ -1,0 +1,120 @@
+//! Counts the write requests in a WAL.
+
+use std::convert::Infallible;
+use std::path::{Path, PathBuf};
+
+use prost::Message;
+use serde::Serialize;
+
+use crate::analysis::{Churn, ChurnCounter, OnProgress, Query};
+use crate::data_dir::{self, DataDir, Kind};
+use crate::inspect::logs::{Content, EntryKind, Fault, Log, Severity};
+use crate::pb::etcdserverpb::{InternalRaftRequest, RequestOp, TxnRequest, request_op::Request};
+use crate::wal::{self, Listing, SegmentName};
+
+#[derive(Debug, Serialize)]
+pub(crate) struct WalChurn {
+    pub(crate) first_index: u64,
+    pub(crate) last_index: u64,
+    pub(crate) entries: u64,
+    #[serde(flatten)]
+    pub(crate) churn: Churn,
+    /// Damage that makes the counts incomplete.
+    pub(crate) damage: Vec<String>,
+}
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum OpenWalError {
+    #[error(transparent)]
+    Path(#[from] data_dir::Error),
+    #[error(transparent)]
+    Wal(#[from] wal::Error),
+    #[error("{} is not a WAL segment", .0.display())]
+    OtherFile(PathBuf),
+}
+
+/// Opens the WAL of a data directory, a WAL directory, or a single segment.
+pub(crate) fn open_wal(path: &Path, no_mmap: bool) -> Result<Log, OpenWalError> {
+    let listing = if path.is_dir() {
+        Listing::read(DataDir::open(path).as_ref().map_or(path, DataDir::wal))?
+    } else if let Kind::Segment(file) = Kind::of(path)? {
+        let name = file.file_name().and_then(|name| SegmentName::parse(name.to_str()?));
+        let segments = vec![(name.unwrap_or(SegmentName { sequence: 0, index: 0 }), file)];
+        Listing { folder: path.to_owned(), segments, ignored: Vec::new() }
+    } else {
+        return Err(OpenWalError::OtherFile(path.to_owned()));
+    };
+    Ok(Log::open_all(&listing, no_mmap)?)
+}
+
+/// Counts every intact entry that a later leader did not replace.
+pub(crate) fn churn(log: &Log, query: &Query, progress: OnProgress<'_>) -> WalChurn {
+    let survey = log.survey();
+    let mut counter = ChurnCounter::new(query);
+    let (mut first_index, mut last_index, mut entries, mut records) = (None, 0, 0, 0);
+    let Ok(()) = log.each_seen::<Infallible>(|event| {
+        records += 1;
+        progress(records, survey.records);
+        if let Ok(located) = event
+            && located.checked
+            && let Ok(Content::Entry(entry)) = Content::of(&located.record)
+            && survey.live.contains(located.at, entry.index)
+        {
+            first_index.get_or_insert(entry.index);
+            (last_index, entries) = (entry.index, entries + 1);
+            // An entry that does not decode is a v2 request, which writes no v3 key.
+            if entry.kind == EntryKind::Normal
+                && let Ok(request) = InternalRaftRequest::decode(entry.data())
+            {
+                count_request(&request, &mut counter);
+            }
+        }
+        Ok(())
+    });
+    // A lone segment lacks records that a complete WAL needs, but its entries are intact.
+    let damage = survey.findings.iter().filter(|finding| {
+        finding.severity == Severity::Damaged
+            && !matches!(
+                finding.fault,
+                Fault::NoSnapshotRecord | Fault::Commit { .. } | Fault::SegmentName { .. }
+            )
+    });
+    WalChurn {
+        first_index: first_index.unwrap_or(0),
+        last_index,
+        entries,
+        churn: counter.finish(),
+        damage: damage.map(ToString::to_string).collect(),
+    }
+}
+
+fn count_request(request: &InternalRaftRequest, counter: &mut ChurnCounter<'_>) {
+    if let Some(put) = &request.put {
+        counter.put(&put.key, &put.value);
+    } else if let Some(delete) = &request.delete_range {
+        counter.delete(&delete.key);
+    } else if let Some(txn) = &request.txn {
+        count_txn(txn, counter);
+    }
+}
+
+/// Counts the first branch that writes, because the WAL does not record which branch ran.
+/// Returns whether there is one. prost has already limited the nesting depth.
+fn count_txn(txn: &TxnRequest, counter: &mut ChurnCounter<'_>) -> bool {
+    count_branch(&txn.success, counter)
+        || (!txn.compare.is_empty() && count_branch(&txn.failure, counter))
+}
+
+fn count_branch(branch: &[RequestOp], counter: &mut ChurnCounter<'_>) -> bool {
+    let mut writes = false;
+    for op in branch {
+        match &op.request {
+            Some(Request::RequestPut(put)) => counter.put(&put.key, &put.value),
+            Some(Request::RequestDeleteRange(delete)) => counter.delete(&delete.key),
+            Some(Request::RequestTxn(txn)) if count_txn(txn, counter) => {}
+            _ => continue,
+        }
+        writes = true;
+    }
+    writes
+}

@@ -1,0 +1,96 @@
+//! Predicts the size of a defragmented database.
+//!
+//! Defragmentation copies rows in order and fills each page to 90%. A page holds at least two
+//! rows and grows by whole pages to fit them. The overhead therefore depends on the row sizes,
+//! and this module simulates the packing instead of applying a fixed factor.
+
+use prost::encoding::encoded_len_varint;
+
+use crate::bolt::{self, Tx};
+use crate::inspect::keyspace::history::Row;
+use crate::mvcc::Revision;
+use crate::schema::Bucket;
+
+/// The size of a page header, and of an element header.
+const HEADER: u64 = 16;
+/// The size of a branch element with a revision as its key.
+const BRANCH_ELEMENT: u64 = HEADER + Revision::LENGTH as u64;
+/// Two meta pages, the root bucket, and the pages that the first commit frees.
+const FIXED_PAGES: u64 = 5;
+
+/// Counts the pages of one bucket.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Packer {
+    page_size: u64,
+    leaves: u64,
+    leaf_pages: u64,
+    open_rows: u64,
+    open_bytes: u64,
+}
+
+impl Packer {
+    pub(super) fn new(tx: &Tx<'_>) -> Self {
+        Self { page_size: tx.reader().page_size().into(), ..Self::default() }
+    }
+
+    /// Adds a row whose key and value take `bytes` in total.
+    pub(super) fn add(&mut self, bytes: u64) {
+        let element = HEADER + bytes;
+        if self.open_rows >= 2 && self.open_bytes + element > self.capacity() {
+            self.close_leaf();
+        }
+        self.open_rows += 1;
+        self.open_bytes += element;
+    }
+
+    /// Returns the size of the bucket's pages in bytes.
+    pub(super) fn finish(mut self) -> u64 {
+        // A small bucket is stored inline in its parent.
+        if self.leaves == 0 && HEADER + self.open_bytes <= self.page_size / 4 {
+            return 0;
+        }
+        self.close_leaf();
+        let (mut pages, mut level) = (self.leaf_pages, self.leaves);
+        while level > 1 {
+            level = level.div_ceil((self.capacity() / BRANCH_ELEMENT).max(2));
+            pages += level;
+        }
+        pages * self.page_size
+    }
+
+    fn capacity(&self) -> u64 {
+        (self.page_size * 9 / 10).saturating_sub(HEADER)
+    }
+
+    fn close_leaf(&mut self) {
+        self.leaves += 1;
+        self.leaf_pages += (HEADER + self.open_bytes).div_ceil(self.page_size);
+        (self.open_rows, self.open_bytes) = (0, 0);
+    }
+}
+
+/// Returns the stored size of a row: its revision and its encoded `KeyValue`.
+pub(super) fn stored_size(row: &Row<'_>) -> u64 {
+    let kv = &row.kv;
+    let field = |number: u64| if number == 0 { 0 } else { 1 + encoded_len_varint(number) };
+    let ints = [kv.create, kv.modified, kv.version, kv.lease].map(|int| field(int.cast_unsigned()));
+    let bytes = [kv.key, kv.value].map(|bytes| field(bytes.len() as u64) + bytes.len());
+    let revision = Revision::LENGTH + usize::from(row.row.tombstone);
+    (revision + ints.iter().sum::<usize>() + bytes.iter().sum::<usize>()) as u64
+}
+
+/// Returns the defragmented size of everything except the `key` bucket.
+pub(super) fn size_without_keys(tx: &Tx<'_>) -> Result<u64, bolt::Error> {
+    let mut size = FIXED_PAGES * u64::from(tx.reader().page_size());
+    for (name, bucket) in tx.buckets()? {
+        if Bucket::named(&name) != Some(Bucket::Key) {
+            let (parts, mut packer) = (bucket.parts()?, Packer::new(tx));
+            parts.each::<bolt::Error>(0..parts.len(), |entry| {
+                packer.add((entry.key.len() + entry.value.len()) as u64);
+                Ok(())
+            })?;
+            size += packer.finish();
+        }
+    }
+    Ok(size)
+}

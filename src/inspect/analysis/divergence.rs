@@ -1,0 +1,142 @@
+//! Finds the first revision at which two members disagree.
+//!
+//! ```text
+//!              later compaction          lower current revision
+//!  ------------------|--------------------------|------------------
+//!   the resulting     every row must be equal     one member is
+//!   keys must match                               merely ahead
+//! ```
+//!
+//! Healthy members can hold different rows up to the later compaction, because one of them may
+//! not have applied or finished it.
+
+use std::ops::RangeInclusive;
+
+use serde::Serialize;
+
+use super::diff::scan_changes;
+use super::{Change, Rows, Side};
+use crate::analysis::{Scope, json};
+use crate::bolt::Page;
+use crate::inspect::HistoryError;
+use crate::inspect::keyspace::history::Row;
+
+#[derive(Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "status", rename_all = "snake_case")]
+pub(crate) enum Divergence {
+    /// The histories match through this revision, the last one that both sides have.
+    Consistent { revision: i64 },
+    Diverged {
+        revision: i64,
+        /// False if compaction may have removed an earlier difference.
+        exact: bool,
+        #[serde(flatten, serialize_with = "json::key")]
+        key: Vec<u8>,
+    },
+    /// One side has compacted all revisions of the other.
+    Unknown,
+}
+
+/// A revision at which the sides differ, and a key that shows it.
+type Difference = Option<(i64, Vec<u8>)>;
+
+pub(super) fn divergence(sides: [Side<'_>; 2], scope: &Scope) -> Result<Divergence, HistoryError> {
+    let [a, b] = sides;
+    let compacted = a.rows.compact_revision().max(b.rows.compact_revision());
+    let last = a.revision.min(b.revision);
+    if compacted > last {
+        return Ok(Divergence::Unknown);
+    }
+    let mut cursors = sides.map(|side| Cursor::new(side.rows));
+    // Equal rows imply equal keys, and comparing rows needs no index.
+    if first_unequal_row(&mut cursors, scope, 0..=compacted)?.is_some()
+        && let Some((revision, key)) = first_unequal_key(sides, scope, compacted)?
+    {
+        return Ok(Divergence::Diverged { revision, exact: false, key });
+    }
+    Ok(match first_unequal_row(&mut cursors, scope, compacted.saturating_add(1)..=last)? {
+        Some((revision, key)) => Divergence::Diverged { revision, exact: true, key },
+        None => Divergence::Consistent { revision: last },
+    })
+}
+
+fn first_unequal_row(
+    [a, b]: &mut [Cursor<'_>; 2],
+    scope: &Scope,
+    revisions: RangeInclusive<i64>,
+) -> Result<Difference, HistoryError> {
+    let in_range = |row: &Row<'_>| row.row.revision.main <= *revisions.end();
+    let skipped = |row: &Row<'_>| {
+        let key = row.kv.key;
+        row.row.revision.main < *revisions.start() || key.is_empty() || !scope.contains(key)
+    };
+    loop {
+        match [a.peek()?.filter(in_range), b.peek()?.filter(in_range)] {
+            [Some(row), _] if skipped(&row) => a.element += 1,
+            [_, Some(row)] if skipped(&row) => b.element += 1,
+            [Some(one), Some(other)] if (one.row, one.kv) == (other.row, other.kv) => {
+                a.element += 1;
+                b.element += 1;
+            }
+            rows => {
+                let first = rows.into_iter().flatten().min_by_key(|row| row.row);
+                return Ok(first.map(|row| (row.row.revision.main, row.kv.key.to_vec())));
+            }
+        }
+    }
+}
+
+/// Compares the keys at `revision`, and returns the earliest revision known to differ.
+fn first_unequal_key(
+    sides: [Side<'_>; 2],
+    scope: &Scope,
+    revision: i64,
+) -> Result<Difference, HistoryError> {
+    let sides = sides.map(|side| Side { revision, ..side });
+    let written = |side: usize, id| sides[side].rows.read(id, |row| row.row.revision.main);
+    let mut first: Difference = None;
+    scan_changes(sides, scope, true, &|_, _| {}, |key, change| {
+        let differs_at = match change {
+            Change { a: Some(a), b: Some(b) } => written(0, a)?.max(written(1, b)?),
+            // One side may have deleted the key at any compacted revision.
+            _ => revision,
+        };
+        if first.as_ref().is_none_or(|(earliest, _)| differs_at < *earliest) {
+            first = Some((differs_at, key.to_vec()));
+        }
+        Ok(())
+    })?;
+    Ok(first)
+}
+
+/// Reads rows oldest first.
+struct Cursor<'r> {
+    rows: &'r Rows<'r>,
+    next_part: usize,
+    /// The unread pages of the current part. The last one is being read.
+    pages: Vec<Page<'r>>,
+    element: usize,
+}
+
+impl<'r> Cursor<'r> {
+    fn new(rows: &'r Rows<'r>) -> Self {
+        Self { rows, next_part: 0, pages: Vec::new(), element: 0 }
+    }
+
+    fn peek(&mut self) -> Result<Option<Row<'_>>, HistoryError> {
+        let history = &self.rows.history;
+        while self.pages.last().is_none_or(|page| self.element >= page.count()) {
+            self.element = 0;
+            if self.pages.pop().is_none() {
+                let leaves = history.leaves.as_ref().filter(|leaves| self.next_part < leaves.len());
+                let Some(leaves) = leaves else { break };
+                leaves.pages_back::<HistoryError>(self.next_part, |page| {
+                    self.pages.push(page.clone());
+                    Ok(())
+                })?;
+                self.next_part += 1;
+            }
+        }
+        self.pages.last().map(|page| history.row(page, self.element)).transpose()
+    }
+}

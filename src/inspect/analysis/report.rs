@@ -1,0 +1,82 @@
+//! Collects the facts for the HTML report. It reads no values into the result.
+
+use super::{Rows, Top, top};
+use crate::analysis::{
+    Group, Grouping, KeyMap, OnProgress, Query, Ranking, Scope, TreeNode, Usage, prefix_tree,
+};
+use crate::inspect::HistoryError;
+use crate::kubernetes::ObjectKey;
+use crate::pb::etcdserverpb::AlarmMember;
+use crate::schema::{Bucket, Member, Row};
+
+// These limits keep the report's size independent of the database's.
+const TABLE_ROWS: usize = 100;
+const TREE_DEPTH: usize = 6;
+const TREE_PREFIXES: usize = 3000;
+const TREE_KEYS: usize = 1500;
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct LeaseUsage {
+    pub(crate) id: i64,
+    pub(crate) ttl: i64,
+    pub(crate) keys: u64,
+}
+
+/// A part is empty or incomplete if damage prevented reading it.
+#[derive(Debug, Default)]
+pub(crate) struct Overview {
+    pub(crate) top: Option<Top>,
+    pub(crate) tree: Vec<TreeNode>,
+    pub(crate) resources: Vec<Group<Usage>>,
+    pub(crate) namespaces: Vec<Group<Usage>>,
+    pub(crate) members: Vec<Member>,
+    pub(crate) alarms: Vec<AlarmMember>,
+    /// The leases with the most keys.
+    pub(crate) leases: Vec<LeaseUsage>,
+    pub(crate) lease_count: usize,
+    pub(crate) errors: Vec<HistoryError>,
+}
+
+pub(crate) fn overview(rows: &Rows<'_>, delimiter: u8, progress: OnProgress<'_>) -> Overview {
+    let grouping = Grouping::Prefix { skip: 0, depth: TREE_DEPTH, delimiter };
+    let query = Query { scope: Scope::Prefix(Vec::new()), grouping, limit: TREE_KEYS };
+    let mut overview = match top(rows, &query, progress) {
+        Ok(top) => summarize(top, delimiter),
+        Err(error) => Overview { errors: vec![error], ..Overview::default() },
+    };
+    let mut leases = Ranking::new(TABLE_ROWS);
+    for bucket in [Bucket::Members, Bucket::Alarm, Bucket::Lease] {
+        let scanned = rows.scan_bucket(bucket, |row| match row {
+            Row::Member(_, member) => overview.members.push(member),
+            Row::Alarm(alarm) => overview.alarms.push(alarm),
+            Row::Lease(lease) => {
+                let keys = overview.top.as_ref().and_then(|top| top.keys_by_lease.get(&lease.id));
+                let keys = keys.copied().unwrap_or(0);
+                leases.offer(keys, || LeaseUsage { id: lease.id, ttl: lease.ttl, keys });
+                overview.lease_count += 1;
+            }
+            _ => {}
+        });
+        overview.errors.extend(scanned.err());
+    }
+    Overview { leases: leases.finish().collect(), ..overview }
+}
+
+fn summarize(mut top: Top, delimiter: u8) -> Overview {
+    let prefixes = std::mem::take(&mut top.usage.all_groups);
+    // A prefix that ends before the object's name still has its resource and namespace.
+    let [resources, namespaces] = [Grouping::Resource, Grouping::Namespace].map(|grouping| {
+        let mut groups = KeyMap::<Usage>::default();
+        for (prefix, usage) in prefixes.iter() {
+            if delimiter == b'/' && ObjectKey::parse(prefix).is_some() {
+                *groups.entry(&grouping.group_of(prefix)) += *usage;
+            }
+        }
+        Group::rank(&groups.into_list(), TABLE_ROWS, Usage::bytes)
+    });
+    let keys = top.heaviest.iter().map(|key| (&key.key[..], key.usage));
+    let tree = prefix_tree(prefixes, keys, delimiter, TREE_PREFIXES);
+    top.usage.largest.truncate(TABLE_ROWS);
+    top.most_rewritten.truncate(TABLE_ROWS);
+    Overview { top: Some(top), tree, resources, namespaces, ..Overview::default() }
+}

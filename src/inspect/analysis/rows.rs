@@ -1,0 +1,133 @@
+//! Scans the `key` bucket and reads single rows again.
+
+use std::num::NonZeroU64;
+
+use bytes::Bytes;
+
+use crate::analysis::OnProgress;
+use crate::bolt::Page;
+use crate::inspect::keyspace::history::{History, Place, Row};
+use crate::inspect::{Database, HistoryError};
+use crate::mvcc::Bounds;
+use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
+use crate::schema::{self, Bucket};
+
+/// The location of a row in its database.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct RowId(NonZeroU64);
+
+impl RowId {
+    pub(super) fn of(row: &Row<'_>) -> Self {
+        Self(NonZeroU64::MIN.saturating_add(row.place.packed()))
+    }
+}
+
+/// The stored revisions of one database.
+#[derive(Debug)]
+pub(crate) struct Rows<'i> {
+    pub(super) history: History<'i>,
+    bounds: Bounds,
+}
+
+impl<'i> Rows<'i> {
+    pub(crate) fn open(database: &Database<'i>) -> Result<Self, HistoryError> {
+        let history = History::open(database.tx())?;
+        Ok(Self { bounds: history.bounds()?, history })
+    }
+
+    pub(crate) fn revision(&self) -> i64 {
+        self.bounds.current
+    }
+
+    /// Returns 0 if the database was never compacted.
+    pub(crate) fn compact_revision(&self) -> i64 {
+        self.bounds.compact.max(0)
+    }
+
+    /// Checks that a revision can be read. 0 means the current revision.
+    pub(crate) fn resolve(&self, revision: i64) -> Result<i64, HistoryError> {
+        Ok(self.bounds.read_at(revision)?)
+    }
+
+    pub(crate) fn pair(&self, id: RowId) -> Result<KeyValue, HistoryError> {
+        self.read(id, to_pair)
+    }
+
+    /// Returns a row as the event that a watch would deliver.
+    pub(crate) fn event(&self, id: RowId) -> Result<Event, HistoryError> {
+        self.read(id, |row| {
+            let kind = if row.row.tombstone { EventType::Delete } else { EventType::Put };
+            Event { r#type: kind.into(), kv: Some(to_pair(row)), prev_kv: None }
+        })
+    }
+
+    pub(super) fn read<T>(
+        &self,
+        id: RowId,
+        read: impl FnOnce(&Row<'_>) -> T,
+    ) -> Result<T, HistoryError> {
+        self.history.at(Place::unpacked(id.0.get() - 1), read)
+    }
+
+    /// Visits every row, newest first.
+    pub(super) fn scan(
+        &self,
+        progress: OnProgress<'_>,
+        mut visit: impl FnMut(&Row<'_>) -> Result<(), HistoryError>,
+    ) -> Result<(), HistoryError> {
+        let mut newer = None;
+        let mut visit_page = |page: &Page<'_>| {
+            // Touching each row first lets the CPU overlap their cache misses.
+            let first_byte = |element| page.leaf(element).ok()?.value.first().copied();
+            std::hint::black_box((0..page.count()).filter_map(first_byte).fold(0, |a, b| a ^ b));
+            for element in (0..page.count()).rev() {
+                let row = self.history.row(page, element)?;
+                if newer.replace(row.row).is_some_and(|newer| newer <= row.row) {
+                    // The forward walk fails with the location of the misplaced row.
+                    self.history.each(|_| Ok(()))?;
+                }
+                visit(&row)?;
+            }
+            Ok::<_, HistoryError>(())
+        };
+        let Some(leaves) = &self.history.leaves else { return Ok(()) };
+        for (part, done) in (0..leaves.len()).rev().zip(1..) {
+            leaves.pages_back(part, &mut visit_page)?;
+            progress(done, leaves.len() as u64);
+        }
+        Ok(())
+    }
+
+    /// Visits the decoded rows of another bucket.
+    pub(super) fn scan_bucket(
+        &self,
+        name: Bucket,
+        mut visit: impl FnMut(schema::Row<'_>),
+    ) -> Result<(), HistoryError> {
+        let (tx, name) = (&self.history.tx, name.name().as_bytes());
+        let Some(bucket) = tx.bucket(name)? else { return Ok(()) };
+        let parts = bucket.parts()?;
+        parts.each(0..parts.len(), |entry| {
+            schema::decode(name, entry.key, entry.value).map(&mut visit).map_err(|source| {
+                HistoryError::Mark { file: tx.reader().image().path().to_owned(), source }
+            })
+        })
+    }
+}
+
+/// Returns whether a row is a put. `snapshot restore --bump-revision` adds a row without a key.
+pub(super) fn is_put(row: &Row<'_>) -> bool {
+    !row.row.tombstone && !row.kv.key.is_empty()
+}
+
+fn to_pair(row: &Row<'_>) -> KeyValue {
+    KeyValue {
+        key: Bytes::copy_from_slice(row.kv.key),
+        create_revision: row.kv.create,
+        // A tombstone stores only its key.
+        mod_revision: row.row.revision.main,
+        version: row.kv.version,
+        value: Bytes::copy_from_slice(row.kv.value),
+        lease: row.kv.lease,
+    }
+}

@@ -1,0 +1,120 @@
+//! Finds live keys, deleted keys, and the revisions of one key.
+
+use super::key_table::KeyTable;
+use super::rows::is_put;
+use super::{RowId, Rows};
+use crate::analysis::{KeyList, OnProgress};
+use crate::inspect::keyspace::history::Row;
+use crate::inspect::{GetRequest, HistoryError, Order, SortBy};
+
+/// Returns the rows of a key, oldest first.
+pub(crate) fn key_history(
+    rows: &Rows<'_>,
+    key: &[u8],
+    progress: OnProgress<'_>,
+) -> Result<Vec<RowId>, HistoryError> {
+    let mut found = Vec::new();
+    rows.scan(progress, |row| {
+        if row.kv.key == key {
+            found.push(RowId::of(row));
+        }
+        Ok(())
+    })?;
+    found.reverse();
+    Ok(found)
+}
+
+/// Visits the newest row of each wanted key that exists at `revision`.
+pub(super) fn scan_live<'r>(
+    rows: &'r Rows<'r>,
+    wanted: impl Fn(&[u8]) -> bool,
+    revision: i64,
+    progress: OnProgress<'_>,
+    mut visit: impl FnMut(&Row<'_>) -> Result<(), HistoryError>,
+) -> Result<(), HistoryError> {
+    let mut seen = KeyTable::<()>::new(rows);
+    rows.scan(progress, |row| {
+        let selected = row.row.revision.main <= revision && wanted(row.kv.key);
+        if selected && seen.entry(row)?.1 && is_put(row) { visit(row) } else { Ok(()) }
+    })
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct DeletedKey {
+    pub(crate) last_value: RowId,
+    pub(crate) deleted_revision: i64,
+}
+
+#[derive(Debug)]
+pub(crate) struct DeletedKeys {
+    pub(crate) keys: Vec<DeletedKey>,
+    /// The number of keys before revision filters and the limit are applied.
+    pub(crate) count: usize,
+    /// Whether the limit left keys out.
+    pub(crate) more: bool,
+    /// The number of other deleted keys, whose last value was compacted.
+    pub(crate) compacted: u64,
+}
+
+/// Returns the wanted keys whose newest row at `revision` is a tombstone, in key order.
+pub(super) fn find_deleted(
+    rows: &Rows<'_>,
+    wanted: impl Fn(&[u8]) -> bool,
+    revision: i64,
+    progress: OnProgress<'_>,
+) -> Result<DeletedKeys, HistoryError> {
+    // The revision of a tombstone whose last value has not been found yet, or 0.
+    let mut pending = KeyTable::<i64>::new(rows);
+    let (mut found, mut tombstones) = (KeyList::default(), 0);
+    rows.scan(progress, |row| {
+        if row.row.revision.main > revision || row.kv.key.is_empty() || !wanted(row.kv.key) {
+            return Ok(());
+        }
+        let (tombstone, newest) = pending.entry(row)?;
+        if newest && row.row.tombstone {
+            *tombstone = row.row.revision.main;
+            tombstones += 1;
+        } else if *tombstone != 0 && is_put(row) {
+            let deleted_revision = std::mem::take(tombstone);
+            found.push(row.kv.key, DeletedKey { last_value: RowId::of(row), deleted_revision });
+        }
+        Ok(())
+    })?;
+    drop(pending);
+    found.sort();
+    let keys: Vec<_> = found.iter().map(|(_, key)| *key).collect();
+    let count = keys.len();
+    Ok(DeletedKeys { keys, count, more: false, compacted: tombstones - count as u64 })
+}
+
+/// Answers a request with deleted keys. Its filters and sort order apply to their last values.
+pub(crate) fn deleted(
+    rows: &Rows<'_>,
+    request: &GetRequest,
+    progress: OnProgress<'_>,
+) -> Result<DeletedKeys, HistoryError> {
+    let revision = rows.resolve(request.revision)?;
+    let all = find_deleted(rows, |key| request.keys.contain(key), revision, progress)?;
+    let mut sorted = Vec::new();
+    for (key, position) in all.keys.iter().zip(0..) {
+        rows.read(key.last_value, |Row { kv, .. }| {
+            if request.created.contains(kv.create) && request.modified.contains(kv.modified) {
+                let rank: (i64, Box<[u8]>) = match request.sort_by {
+                    SortBy::Key => (position, [].into()),
+                    SortBy::Version => (kv.version, [].into()),
+                    SortBy::Create => (kv.create, [].into()),
+                    SortBy::Modified => (kv.modified, [].into()),
+                    SortBy::Value => (0, kv.value.into()),
+                };
+                sorted.push((rank, *key));
+            }
+        })?;
+    }
+    sorted.sort_by(
+        |(a, _), (b, _)| if request.order == Order::Descending { b.cmp(a) } else { a.cmp(b) },
+    );
+    let limit =
+        usize::try_from(request.limit).ok().filter(|limit| *limit > 0).unwrap_or(usize::MAX);
+    let more = sorted.len() > limit;
+    Ok(DeletedKeys { keys: sorted.iter().take(limit).map(|(_, key)| *key).collect(), more, ..all })
+}
