@@ -4,6 +4,8 @@ use hyper::header::{self, HOST, HeaderValue, ORIGIN};
 use hyper::{HeaderMap, Response, StatusCode};
 
 use super::http::error;
+use crate::client::Code;
+use crate::server::error::Refused;
 use crate::server::grpc::Body;
 
 fn allows_all(list: &[String]) -> bool {
@@ -16,6 +18,25 @@ pub(super) fn allowed_origin(origins: &[String], headers: &HeaderMap) -> Option<
         return Some(HeaderValue::from_static("*"));
     }
     headers.get(ORIGIN).filter(|origin| origins.iter().any(|listed| listed == *origin)).cloned()
+}
+
+/// Enforces `--cors` for a WebSocket handshake, because browsers do not.
+///
+/// Clients other than browsers send no origin, or the server's own address.
+pub(super) fn check_websocket_origin(
+    origins: &[String],
+    headers: &HeaderMap,
+) -> Result<(), Refused> {
+    let Some(origin) = headers.get(ORIGIN) else { return Ok(()) };
+    let origin = String::from_utf8_lossy(origin.as_bytes());
+    let is_own_host = |(_, host): (&str, &str)| headers.get(HOST).is_some_and(|own| own == host);
+    if origin.split_once("://").is_some_and(is_own_host)
+        || allowed_origin(origins, headers).is_some()
+    {
+        return Ok(());
+    }
+    let text = format!("origin {origin} is not allowed; add it to --cors");
+    Err(Refused::with(Code::PermissionDenied, text))
 }
 
 pub(super) fn add_cors_headers(headers: &mut HeaderMap, origin: HeaderValue) {

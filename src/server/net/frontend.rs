@@ -1,16 +1,20 @@
 //! Takes a connection from the TLS handshake to its close, and routes its HTTP requests.
 
+use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
 use hyper::body::Incoming;
-use hyper::{Method, Request, Response, Version};
+use hyper::{Method, Request, Response, StatusCode, Version};
+use tokio::io::AsyncWriteExt as _;
 
-use super::access;
 use super::context::Local;
 use super::listener::Door;
 use super::socket::Stream;
 use super::tls::Security;
+use super::{access, http};
+use crate::server::error::Refused;
+use crate::server::gateway::{self, websocket};
 use crate::server::grpc::transport::call::Peer;
 use crate::server::grpc::transport::connection::{ConnectionError, serve_connection};
 use crate::server::grpc::transport::router::Answer;
@@ -21,6 +25,9 @@ use crate::server::grpc::{Body, Served};
 /// Closing a socket with unread input resets it. A client that is still sending a rejected body
 /// would then never see the error.
 const LINGER: Duration = Duration::from_secs(2);
+
+/// etcd's response when a client certificate names a user that the gateway would not act as.
+const COMMON_NAME_IGNORED: &str = "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
 /// The services behind one listener.
 pub(super) struct Frontend {
@@ -34,6 +41,8 @@ pub(super) struct Frontend {
 struct Connection {
     frontend: Frontend,
     peer: Peer,
+    /// Set by a WebSocket handshake, which is the last HTTP request on its connection.
+    upgrade: Cell<Option<Box<websocket::Session>>>,
 }
 
 impl Frontend {
@@ -44,13 +53,19 @@ impl Frontend {
             negotiated = self.security.negotiate(stream.into_io()?, address) => negotiated?,
             () = served.stop.begun() => return Ok(()),
         };
-        let connection = Rc::new(Connection { frontend: self, peer });
+        let connection = Rc::new(Connection { frontend: self, peer, upgrade: Cell::new(None) });
         let http = |request| Box::pin(Rc::clone(&connection).respond(request)) as Answer;
         let finished = serve_connection(&served, stream, &connection.peer, &http).await?;
         let Some(mut stream) = finished else { return Ok(()) };
-        let mut sink = tokio::io::sink();
+        if let Some(session) = connection.upgrade.take() {
+            Box::pin(session.run(&mut *stream)).await;
+        }
+        let drain = async {
+            stream.shutdown().await?;
+            tokio::io::copy(&mut stream, &mut tokio::io::sink()).await
+        };
         tokio::select! {
-            _ = tokio::time::timeout(LINGER, tokio::io::copy(&mut stream, &mut sink)) => {}
+            _ = tokio::time::timeout(LINGER, drain) => {}
             () = served.stop.begun() => {}
         }
         Ok(())
@@ -85,10 +100,41 @@ impl Connection {
     }
 
     async fn route(&self, request: Request<Incoming>) -> Response<Body> {
-        let Frontend { served, .. } = &self.frontend;
+        let Frontend { served, gateway, .. } = &self.frontend;
         if request.method() == Method::OPTIONS {
             return Response::new(Body::plain(""));
         }
-        served.table.plain(&served.state, request).await
+        let redirect = match request.uri().path() {
+            "/v3" if gateway.is_some() => http::redirect(&request, "/v3/"),
+            _ => http::redirect_unclean_path(&request),
+        };
+        match (redirect, gateway) {
+            (Some(redirect), _) => redirect,
+            (None, Some(grpc)) if gateway::routes::is_gateway_path(request.uri().path()) => {
+                let response = self.call_gateway(grpc, request).await;
+                response.unwrap_or_else(|error| gateway::http::error_response(&error))
+            }
+            (None, _) => served.table.plain(&served.state, request).await,
+        }
+    }
+
+    async fn call_gateway(
+        &self,
+        grpc: &Rc<Served<Local>>,
+        request: Request<Incoming>,
+    ) -> Result<Response<Body>, Refused> {
+        if self.peer.common_name.is_some()
+            && self.frontend.security.client_cert_auth()
+            && grpc.state.node.auth_enabled()
+        {
+            return Ok(http::error(StatusCode::BAD_REQUEST, COMMON_NAME_IGNORED));
+        }
+        if !websocket::is_upgrade(request.headers()) {
+            return gateway::http::respond(grpc, self.peer.address, request).await;
+        }
+        access::check_websocket_origin(&grpc.state.rules.cors, request.headers())?;
+        let (session, response) = websocket::Session::accept(grpc, self.peer.address, request)?;
+        self.upgrade.set(Some(Box::new(session)));
+        Ok(response)
     }
 }

@@ -76,9 +76,6 @@ fn clean_path(path: &str) -> Option<String> {
 /// Handles a request on a client listener.
 pub(crate) async fn answer(local: Rc<Local>, request: Request<Incoming>) -> Response<Body> {
     let path = request.uri().path();
-    if let Some(elsewhere) = redirect_unclean_path(&request) {
-        return elsewhere;
-    }
     let query = Query::parse(request.uri().query().unwrap_or_default());
     if path == "/metrics" {
         // As etcd: by any method.

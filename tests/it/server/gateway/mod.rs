@@ -1,1 +1,6 @@
-//! Tests of `server::gateway`.
+//! Tests of the JSON gateway.
+
+mod bad_input;
+mod calls;
+pub(crate) mod http_client;
+mod websocket;
