@@ -1,8 +1,19 @@
 //! The Lock and Election services.
+//!
+//! Both keep a queue of ordinary keys named `NAME/LEASE`. The key with the lowest create revision
+//! holds the lock or leads the election. etcd's client libraries use the same layout, so their
+//! locks and these exclude each other.
+
+mod election;
+mod kv_client;
+mod lock;
+mod queue;
+mod watcher;
 
 use crate::server::grpc::Table;
 use crate::server::net::context::Local;
 
+/// Adds the methods of both services.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
-    table
+    election::methods(lock::methods(table))
 }
