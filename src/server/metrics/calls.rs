@@ -1,4 +1,4 @@
-//! The calls of one runtime.
+//! RPC counters, kept per runtime.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -61,6 +61,9 @@ methods! {
         "RoleList" "RoleDelete" "RoleGrantPermission" "RoleRevokePermission";
     Unary "grpc.health.v1.Health" "Check" "List";
     ServerStream "grpc.health.v1.Health" "Watch";
+    Unary "v3lockpb.Lock" "Lock" "Unlock";
+    Unary "v3electionpb.Election" "Campaign" "Proclaim" "Leader" "Resign";
+    ServerStream "v3electionpb.Election" "Observe";
 }
 
 /// Methods whose requests etcd times, and what it calls them there.

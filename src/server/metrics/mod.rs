@@ -1,11 +1,7 @@
-//! What is counted while a server runs, and `/metrics`, which shows it in etcd's names.
+//! Server metrics, exposed under etcd's names.
 //!
-//! ```text
-//!   Calls     one a runtime: calls, their codes, bytes           written by that runtime alone
-//!   Counters  one a server: log, database, operations            written by the thread that does it
-//!        \--- render: all of them, and what is known anyway (sizes, revisions), when it is asked for
-//! ```
-//! Nothing here takes a lock while a request passes: a count of one thread is a load and a store.
+//! Each runtime writes its own [`Calls`]. Server-wide counts are in `Counters`. Recording takes no
+//! lock, and the totals are computed when `/metrics` is requested.
 
 mod applies;
 mod calls;

@@ -1,4 +1,4 @@
-//! What the system says of this process: Linux's `/proc`, and nothing where there is none.
+//! Process metrics from `/proc`. Systems without it report none.
 
 use std::fs;
 

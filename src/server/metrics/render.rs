@@ -1,7 +1,7 @@
-//! `/metrics`: Prometheus' text form.
+//! Renders `/metrics` and `/debug/vars`.
 //!
-//! Names, kinds, labels and classes are etcd's (server facts 16): those that dashboards use, and what
-//! else is counted here. A name of etcd's that is not here is one that nothing is counted for.
+//! Metric names, types, labels and buckets match etcd's, so existing dashboards work. Metrics
+//! that this server does not measure are omitted.
 
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -12,7 +12,6 @@ use super::process::Process;
 use super::text::{SECOND, Text};
 use crate::client::Code;
 use crate::pb::etcdserverpb::AlarmType;
-use crate::schema::Bucket;
 use crate::server::net::http::VERSION;
 use crate::store::Durations;
 
@@ -20,9 +19,9 @@ use crate::store::Durations;
 pub(in super::super) const CONTENT_TYPE: &str =
     "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
-/// The word of a code in gRPC's metrics.
-fn word(code: usize) -> &'static str {
-    const WORDS: [&str; CODES] = [
+/// Returns the `grpc_code` label of a status code.
+fn code_label(code: usize) -> &'static str {
+    const LABELS: [&str; CODES] = [
         "OK",
         "Canceled",
         "Unknown",
@@ -42,7 +41,7 @@ fn word(code: usize) -> &'static str {
         "Unauthenticated",
     ];
     const { assert!(Code::Unauthenticated as usize == CODES - 1) };
-    WORDS[code]
+    LABELS[code]
 }
 
 /// All that is known of a server now.
@@ -63,65 +62,82 @@ fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
     let leads = u64::from(facts.leader == ids.member);
     if let Some(version) = &facts.cluster_version {
         let version = format!("{}.{}", version.major, version.minor);
-        let help = "Version of the cluster; 1 for the one that it has.";
+        let help = "Cluster version, given in the label. The value is always 1.";
         text.named("etcd_cluster_version", help, "cluster_version", &version);
     }
-    let help = "Version that clients are told; 1 for the one that it is.";
+    let help = "etcd version reported to clients, given in the label. The value is always 1.";
     text.named("etcd_server_version", help, "server_version", VERSION);
     // Not etcd's: what really runs.
     let help = "Version of ekd.";
     text.named("ekd_version", help, "version", env!("CARGO_PKG_VERSION"));
     let own = format!("{:x}", ids.member);
-    text.named("etcd_server_id", "Id of this member.", "server_id", &own);
+    text.named(
+        "etcd_server_id",
+        "This member's ID in hexadecimal, given in the label.",
+        "server_id",
+        &own,
+    );
     let known = "etcd_network_known_peers";
-    text.head(known, "gauge", "Members of the cluster, this one among them.");
+    text.head(known, "gauge", "One series per cluster member, including this one.");
     for member in node.members() {
         let remote = format!("{:x}", member.id);
         text.sample(known, &[("Local", &own), ("Remote", &remote)], 1);
     }
     text.gauge(
         "etcd_server_has_leader",
-        "Whether a leader is known.",
+        "1 if the cluster has a leader, otherwise 0.",
         u64::from(facts.leader != 0),
     );
-    text.gauge("etcd_server_is_leader", "Whether this member leads.", leads);
+    text.gauge("etcd_server_is_leader", "1 if this member is the leader, otherwise 0.", leads);
     text.gauge(
         "etcd_server_is_learner",
-        "Whether this member is a learner.",
+        "1 if this member is a learner, otherwise 0.",
         u64::from(facts.is_learner),
     );
     // It has led since its start, and lost that if it does not.
     let changes = 2 - leads;
-    text.counter("etcd_server_leader_changes_seen_total", "Changes of the leader.", changes);
+    text.counter("etcd_server_leader_changes_seen_total", "Leader changes since startup.", changes);
     text.gauge(
         "etcd_server_proposals_committed_total",
-        "Entries of the log that are committed.",
+        "Index of the last committed WAL entry.",
         facts.raft_index,
     );
     text.gauge(
         "etcd_server_proposals_applied_total",
-        "Entries of the log that are applied.",
+        "Index of the last applied WAL entry.",
         facts.applied_index,
     );
-    text.gauge("etcd_server_proposals_pending", "Proposals on their way.", facts.proposals_pending);
+    text.gauge(
+        "etcd_server_proposals_pending",
+        "Writes waiting to be committed.",
+        facts.proposals_pending,
+    );
     let failed = counters.failed.load(Ordering::Relaxed);
-    text.counter("etcd_server_proposals_failed_total", "Proposals that came to nothing.", failed);
+    text.counter(
+        "etcd_server_proposals_failed_total",
+        "Writes that timed out or were interrupted by shutdown.",
+        failed,
+    );
     let quota = facts.quota.map_or(-1, |quota| i64::try_from(quota).unwrap_or(i64::MAX));
-    text.gauge("etcd_server_quota_backend_bytes", "Size at which writes are refused.", quota);
+    text.gauge(
+        "etcd_server_quota_backend_bytes",
+        "Database size in bytes at which writes are rejected.",
+        quota,
+    );
     // These cannot happen with one member: there is nobody to send a heartbeat or a snapshot to, a
     // read waits for nobody, and a learner has nowhere to catch up from.
     for (name, help) in [
-        ("etcd_server_learner_promote_successes", "Learners that became voters."),
-        ("etcd_server_heartbeat_send_failures_total", "Heartbeats that could not be sent in time."),
-        ("etcd_server_slow_read_indexes_total", "Reads that waited long for their index."),
-        ("etcd_server_read_indexes_failed_total", "Reads that got no index."),
+        ("etcd_server_learner_promote_successes", "Learners promoted to voters. Always 0."),
+        ("etcd_server_heartbeat_send_failures_total", "Late Raft heartbeats. Always 0."),
+        ("etcd_server_slow_read_indexes_total", "Slow Raft read index requests. Always 0."),
+        ("etcd_server_read_indexes_failed_total", "Failed Raft read index requests. Always 0."),
     ] {
         text.counter(name, help, 0);
     }
-    let help = "Whether a snapshot of another member is being applied.";
+    let help = "Snapshots from other members being applied. Always 0.";
     text.gauge("etcd_server_snapshot_apply_in_progress_total", help, 0);
     let name = "etcd_server_feature_enabled";
-    text.head(name, "gauge", "Whether a feature gate is open.");
+    text.head(name, "gauge", "1 if the feature gate is enabled, otherwise 0.");
     for (feature, open) in node.features() {
         let labels = [("name", feature.name), ("stage", feature.stage)];
         text.sample(name, &labels, u64::from(*open));
@@ -129,24 +145,24 @@ fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
     let [well, ill] = &counters.health;
     text.counter(
         "etcd_server_health_success",
-        "Times that /health said yes.",
+        "Requests to /health that reported a healthy server.",
         well.load(Ordering::Relaxed),
     );
     text.counter(
         "etcd_server_health_failures",
-        "Times that /health said no.",
+        "Requests to /health that reported an unhealthy server.",
         ill.load(Ordering::Relaxed),
     );
     let name = "etcd_server_request_duration_seconds";
-    text.head(name, "histogram", "How long requests took, by kind.");
+    text.head(name, "histogram", "Time to handle a request, by request type.");
     let kinds = super::calls::REQUESTS.map(|(_, kind)| kind);
     text.by_success(name, ("type", kinds), &sums.requests, &[]);
     let name = "etcd_server_range_duration_seconds";
-    text.head(name, "histogram", "How long ranges took to read.");
+    text.head(name, "histogram", "Time to read a key range.");
     text.successes(name, &[], &sums.ranges, &[]);
     let name = "etcd_debugging_server_alarms";
     if !facts.alarms.is_empty() {
-        text.head(name, "gauge", "Alarms that are raised.");
+        text.head(name, "gauge", "One series per active alarm.");
     }
     for alarm in &facts.alarms {
         let kind = AlarmType::try_from(alarm.alarm);
@@ -155,7 +171,7 @@ fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
         text.sample(name, &[("server_id", &member), ("alarm_type", &kind)], 1);
     }
     let name = "etcd_server_client_requests_total";
-    text.head(name, "counter", "Calls, by the version that their client says it speaks.");
+    text.head(name, "counter", "RPCs received, by the API version that the client reports.");
     for (version, counts) in &sums.versions {
         for (kind, count) in ["unary", "stream"].iter().zip(counts) {
             if *count > 0 {
@@ -169,127 +185,155 @@ fn keys(text: &mut Text, node: &Node, sums: &Sums) {
     let (view, operations) = (node.view(), &node.counters().operations);
     let called = |method| super::calls::place(method).map_or(0, |place| sums.methods[place].0);
     let ranges = called("/etcdserverpb.KV/Range") + called("/etcdserverpb.KV/RangeStream");
-    text.counter("etcd_mvcc_put_total", "Puts.", operations.puts.get());
-    text.counter("etcd_mvcc_delete_total", "Deletions.", operations.deletes.get());
-    text.counter("etcd_mvcc_range_total", "Ranges.", ranges + operations.ranges.get());
-    let help = "Transactions of more than one operation.";
+    text.counter("etcd_mvcc_put_total", "Put operations applied.", operations.puts.get());
+    text.counter("etcd_mvcc_delete_total", "Delete operations applied.", operations.deletes.get());
+    text.counter("etcd_mvcc_range_total", "Range reads served.", ranges + operations.ranges.get());
+    let help = "Transactions that ran more than one operation.";
     text.counter("etcd_mvcc_txn_total", help, operations.txns.get());
     text.gauge(
         "etcd_debugging_mvcc_total_put_size_in_bytes",
-        "Keys and values that were put.",
+        "Bytes of keys and values written by puts.",
         operations.put_bytes.get(),
     );
-    text.gauge("etcd_debugging_mvcc_keys_total", "Keys that are there.", view.keys().0);
-    text.gauge("etcd_debugging_mvcc_current_revision", "The revision.", view.revision());
-    let help = "The revision that was last compacted at.";
+    text.gauge("etcd_debugging_mvcc_keys_total", "Keys in the store.", view.keys().0);
+    text.gauge(
+        "etcd_debugging_mvcc_current_revision",
+        "Latest revision of the key space.",
+        view.revision(),
+    );
+    let help = "Revision up to which history is compacted.";
     text.gauge("etcd_debugging_mvcc_compact_revision", help, view.compacted());
     let [streams, watchers, slow, events, pending] = sums.watched;
-    let help = "Streams with watchers on them.";
+    let help = "Open watch streams.";
     text.gauge("etcd_debugging_mvcc_watch_stream_total", help, streams);
-    text.gauge("etcd_debugging_mvcc_watcher_total", "Watchers.", watchers);
-    let help = "Watchers that are behind.";
+    text.gauge("etcd_debugging_mvcc_watcher_total", "Active watchers.", watchers);
+    let help = "Watchers that are catching up on past events.";
     text.gauge("etcd_debugging_mvcc_slow_watcher_total", help, slow);
-    text.counter("etcd_debugging_mvcc_events_total", "Events sent.", events);
-    let help = "Events that wait to be sent.";
+    text.counter("etcd_debugging_mvcc_events_total", "Watch events sent to clients.", events);
+    let help = "Watch events queued for clients.";
     text.gauge("etcd_debugging_mvcc_pending_events_total", help, pending);
-    text.counter("etcd_debugging_lease_granted_total", "Leases.", operations.granted.get());
-    let help = "Leases that were revoked, or ran out.";
+    text.counter("etcd_debugging_lease_granted_total", "Leases granted.", operations.granted.get());
+    let help = "Leases revoked, including expired leases.";
     text.counter("etcd_debugging_lease_revoked_total", help, operations.revoked.get());
     let (counters, renewed) = (node.counters(), node.lessor().renewed());
-    text.counter("etcd_debugging_lease_renewed_total", "Leases renewed.", renewed);
-    let help = "TTLs that leases were granted with, in seconds.";
+    text.counter("etcd_debugging_lease_renewed_total", "Lease renewals.", renewed);
+    let help = "TTL of each granted lease, in seconds.";
     text.histogram("etcd_debugging_lease_ttl_total", help, &counters.lease_ttls);
     let expired = counters.expired.load(Ordering::Relaxed);
-    text.counter("etcd_debugging_server_lease_expired_total", "Leases that ran out.", expired);
+    text.counter("etcd_debugging_server_lease_expired_total", "Leases that expired.", expired);
     let applies = &counters.applies;
-    let help = "Batches of entries that took long to apply.";
+    let help = "Batches of WAL entries that were slow to apply.";
     text.counter("etcd_server_slow_apply_total", help, applies.slow.get());
     let name = "etcd_server_apply_duration_seconds";
-    text.head(name, "histogram", "How long entries took to apply: as long as their batch.");
+    text.head(name, "histogram", "Time to apply the batch that contained each entry.");
     let version = [("version", "v3")];
     text.by_success(name, ("op", super::applies::OPERATIONS), &applies.took, &version);
     let compactions = node.store().compactions();
-    let help = "Rows that compactions have deleted.";
+    let help = "Key revisions removed by compaction.";
     text.counter("etcd_debugging_mvcc_db_compaction_keys_total", help, compactions.keys());
-    let help = "When the last compaction ended, in unix seconds; 0 if there was none yet.";
+    let help = "Unix time at which the last compaction finished, or 0 if none has.";
     text.gauge("etcd_debugging_mvcc_db_compaction_last", help, compactions.last());
     for (name, help, durations) in [
         (
             "index_compaction_pause",
-            "Finding the rows that a compaction deletes.",
+            "Time to find the revisions that a compaction removes.",
             &compactions.found,
         ),
-        ("db_compaction_pause", "Deleting a batch of rows.", &compactions.pauses),
-        ("db_compaction_total", "Deleting all rows of a compaction.", &compactions.totals),
+        ("db_compaction_pause", "Time to remove one batch of revisions.", &compactions.pauses),
+        (
+            "db_compaction_total",
+            "Time to remove all revisions of a compaction.",
+            &compactions.totals,
+        ),
     ] {
         let name = format!("etcd_debugging_mvcc_{name}_duration_milliseconds");
         text.in_milliseconds(&name, help, durations);
     }
-    // Not asked of by anybody else: what stands in the file.
-    let auth = view.base().tx().bucket(Bucket::Auth.name().as_bytes()).ok().flatten();
-    let stored = auth.and_then(|auth| auth.get(b"authRevision").ok().flatten());
-    let stored = stored.and_then(|stored| Some(u64::from_be_bytes((*stored).try_into().ok()?)));
-    let help = "The revision of users and roles.";
-    text.gauge("etcd_debugging_auth_revision", help, stored.unwrap_or(1));
+    let help = "Auth revision, which increases when users or roles change.";
+    text.gauge("etcd_debugging_auth_revision", help, node.auth_revision());
 }
 
 fn disk(text: &mut Text, node: &Node) {
     let (facts, counters) = (node.facts(), node.counters());
-    text.gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes of the database.", facts.db_size);
+    text.gauge(
+        "etcd_mvcc_db_total_size_in_bytes",
+        "Size of the database in bytes, including free pages.",
+        facts.db_size,
+    );
     text.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
-        "Bytes of the database that hold something.",
+        "Size of the database in bytes, excluding free pages.",
         facts.db_size_in_use,
     );
-    let help = "Snapshots of the database that are open.";
+    let help = "Database read transactions in progress.";
     text.gauge("etcd_mvcc_db_open_read_transactions", help, node.view().base().open());
     text.histogram(
         "etcd_disk_wal_write_duration_seconds",
-        "Writing a batch of entries.",
+        "Time to write a batch to the WAL.",
         &counters.log_writes,
     );
     text.histogram(
         "etcd_disk_wal_fsync_duration_seconds",
-        "Syncing a batch of entries.",
+        "Time to fsync the WAL.",
         &counters.log_syncs,
     );
     let defragmenting = counters.defragmenting.load(Ordering::Relaxed).min(1);
-    let help = "Whether the database is being defragmented.";
+    let help = "1 during defragmentation, otherwise 0.";
     text.gauge("etcd_disk_defrag_inflight", help, defragmenting);
     for (name, help, durations) in [
-        ("etcd_snap_fsync", "Syncing a .snap file.", &counters.snap_syncs),
-        ("etcd_debugging_snap_save_marshalling", "Its bytes.", &counters.snap_encodings),
-        ("etcd_debugging_snap_save_total", "All of a .snap file.", &counters.snap_saves),
+        ("etcd_snap_fsync", "Time to fsync a .snap file.", &counters.snap_syncs),
+        (
+            "etcd_debugging_snap_save_marshalling",
+            "Time to encode a .snap file.",
+            &counters.snap_encodings,
+        ),
+        (
+            "etcd_debugging_snap_save_total",
+            "Time to encode, write and fsync a .snap file.",
+            &counters.snap_saves,
+        ),
         // Databases that another member sent: there is none.
-        ("etcd_snap_db_fsync", "Syncing a received database.", &Durations::new(SECOND / 1000, 14)),
-        ("etcd_snap_db_save_total", "All of it.", &Durations::new(SECOND / 10, 10)),
+        (
+            "etcd_snap_db_fsync",
+            "Time to fsync a database from another member. Always empty.",
+            &Durations::new(SECOND / 1000, 14),
+        ),
+        (
+            "etcd_snap_db_save_total",
+            "Time to save a database from another member. Always empty.",
+            &Durations::new(SECOND / 10, 10),
+        ),
     ] {
         text.histogram(&format!("{name}_duration_seconds"), help, durations);
     }
     text.gauge(
         "etcd_disk_wal_write_bytes_total",
-        "Bytes of entries written.",
+        "Bytes appended to the WAL.",
         counters.log_bytes.get(),
     );
     text.histogram(
         "etcd_disk_backend_commit_duration_seconds",
-        "Commits of the database.",
+        "Time to commit a database transaction.",
         node.store().commit_durations(),
     );
     text.histogram(
         "etcd_disk_backend_snapshot_duration_seconds",
-        "Snapshots that clients took.",
+        "Time to send a snapshot to a client.",
         &counters.snapshots,
     );
     text.histogram(
         "etcd_disk_backend_defrag_duration_seconds",
-        "Defragmentations.",
+        "Time to defragment the database.",
         &counters.defragmentations,
     );
-    text.histogram("etcd_mvcc_hash_duration_seconds", "Hashes of the database.", &counters.hashes);
+    text.histogram(
+        "etcd_mvcc_hash_duration_seconds",
+        "Time to hash the database.",
+        &counters.hashes,
+    );
     text.histogram(
         "etcd_mvcc_hash_rev_duration_seconds",
-        "Hashes of the keys at a revision.",
+        "Time to hash the keys up to a revision.",
         &counters.revision_hashes,
     );
 }
@@ -299,9 +343,9 @@ type Show<'s> = dyn Fn(&mut Text, usize, [(&'static str, &'static str); 3]) + 's
 
 fn methods(text: &mut Text, sums: &Sums) {
     let received = "etcd_network_client_grpc_received_bytes_total";
-    text.counter(received, "Bytes of messages from clients.", sums.received);
+    text.counter(received, "Bytes of gRPC request messages.", sums.received);
     let sent = "etcd_network_client_grpc_sent_bytes_total";
-    text.counter(sent, "Bytes of messages to clients.", sums.sent);
+    text.counter(sent, "Bytes of gRPC reply messages.", sums.sent);
     let each = |text: &mut Text, name: &str, kind: &str, help: &str, show: &Show<'_>| {
         text.head(name, kind, help);
         for (place, (path, kind)) in METHODS.iter().enumerate() {
@@ -312,24 +356,24 @@ fn methods(text: &mut Text, sums: &Sums) {
         }
     };
     let name = "grpc_server_started_total";
-    each(text, name, "counter", "Calls begun.", &|text, place, labels| {
+    each(text, name, "counter", "RPCs started, by method.", &|text, place, labels| {
         text.sample(name, &labels, sums.methods[place].0);
     });
     let name = "grpc_server_handled_total";
-    each(
-        text,
-        name,
-        "counter",
-        "Calls ended, by their code.",
-        &|text, place, [method, service, kind]| {
-            for (code, count) in sums.methods[place].1.iter().enumerate() {
-                let labels = [("grpc_code", word(code)), method, service, kind];
-                text.sample(name, &labels, count);
-            }
-        },
-    );
+    each(text, name, "counter", "RPCs finished, by method and status code.", &|text,
+                                                                               place,
+                                                                               [
+        method,
+        service,
+        kind,
+    ]| {
+        for (code, count) in sums.methods[place].1.iter().enumerate() {
+            let labels = [("grpc_code", code_label(code)), method, service, kind];
+            text.sample(name, &labels, count);
+        }
+    });
     let name = "grpc_server_msg_received_total";
-    each(text, name, "counter", "Messages from clients.", &|text, place, labels| {
+    each(text, name, "counter", "Request messages received, by method.", &|text, place, labels| {
         // Those of a stream of requests are not counted.
         if METHODS[place].1 != Kind::Bidi {
             text.sample(name, &labels, sums.methods[place].2);
@@ -340,7 +384,7 @@ fn methods(text: &mut Text, sums: &Sums) {
         text,
         name,
         "counter",
-        "Messages to clients; of a stream once it has ended.",
+        "Reply messages sent, by method. A stream is counted when it ends.",
         &|text, place, labels| {
             text.sample(name, &labels, sums.methods[place].3);
         },
@@ -348,7 +392,7 @@ fn methods(text: &mut Text, sums: &Sums) {
     let Some(took) = &sums.took else { return };
     let name = "grpc_server_handling_seconds";
     let [bucket, sum, count] = ["bucket", "sum", "count"].map(|part| format!("{name}_{part}"));
-    let help = "How long calls took, a stream from its beginning to its end.";
+    let help = "Time from the start of an RPC to its end, by method.";
     each(text, name, "histogram", help, &|text, place, labels| {
         let (classes, nanoseconds) = &took[place];
         let bounds = BOUNDS.map(|bound| Duration::from_millis(bound).as_secs_f64().to_string());
@@ -366,23 +410,23 @@ fn methods(text: &mut Text, sums: &Sums) {
 
 fn process(text: &mut Text) {
     let Some(process) = Process::now() else { return };
-    text.head("process_cpu_seconds_total", "counter", "CPU time, of user and system.");
+    text.head("process_cpu_seconds_total", "counter", "CPU seconds used in user and kernel mode.");
     text.sample("process_cpu_seconds_total", &[], process.cpu_seconds);
-    let help = "Memory in RAM, in bytes.";
+    let help = "Bytes of process memory in RAM.";
     text.gauge("process_resident_memory_bytes", help, process.resident);
-    let help = "Address space, in bytes.";
+    let help = "Bytes of mapped address space.";
     text.gauge("process_virtual_memory_bytes", help, process.virtual_memory);
     for (name, value) in
         [("process_open_fds", process.open_files), ("os_fd_used", process.open_files)]
     {
-        text.gauge(name, "Files that are open.", value);
+        text.gauge(name, "File descriptors in use.", value);
     }
     for (name, value) in
         [("process_max_fds", process.max_files), ("os_fd_limit", process.max_files)]
     {
-        text.gauge(name, "Files that may be open.", value);
+        text.gauge(name, "Limit on file descriptors.", value);
     }
-    let help = "When it was started, in unix seconds.";
+    let help = "Unix time at which the process started.";
     text.gauge("process_start_time_seconds", help, process.started);
 }
 

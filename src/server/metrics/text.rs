@@ -1,4 +1,4 @@
-//! The text form of Prometheus: heads, samples, histograms.
+//! Writes the Prometheus text format.
 
 use std::fmt::{Display, Write as _};
 use std::time::Duration;
