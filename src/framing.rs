@@ -1,10 +1,11 @@
-//! What gRPC and HTTP put around messages and texts, for the client and the server alike.
+//! gRPC message framing and percent decoding.
+//!
+//! The DATA frames of a gRPC stream carry any number of messages in this layout:
 //!
 //! ```text
-//!  +-------------------+----------------+---------+
-//!  | 0 plain, 1 zipped | length, u32 BE | message |   any number of these in the DATA of a stream
-//!  +-------------------+----------------+---------+
-//!  percent-encoded text: any byte as %XX
+//!  +-----------------------+----------------+---------+
+//!  | 0 plain, 1 compressed | length, u32 BE | message |
+//!  +-----------------------+----------------+---------+
 //! ```
 
 use bytes::{Buf as _, Bytes, BytesMut};

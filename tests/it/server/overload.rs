@@ -1,13 +1,12 @@
-//! A server under attack, and a client that knows nothing of it.
+//! Misbehaving clients must not disturb a well-behaved one or exhaust the server's memory.
 //!
-//! ```text
-//!  attackers   connections that say nothing, that say it slowly, that open and reset, that flood,
-//!              that never read, that send noise, too much, too deep
-//!  bystander   puts and reads all the while, on a connection of its own: no error
-//!  server      a process: lives, and its memory stays bounded
+//! `cargo test` runs each scenario at a small scale. For the full scale, run:
+//!
+//! ```sh
+//! ETCDKIT_HOSTILE=1 cargo test --profile quick --test it server::overload -- --nocapture
 //! ```
-//! `cargo test` takes a small number of each. All of it, and beside a real etcd:
-//! ETCDKIT_HOSTILE=1 [ETCDKIT_HOSTILE_SERVER=<an etcd>] cargo test --profile quick --test it hostile_wire -- --nocapture
+//!
+//! Set `ETCDKIT_HOSTILE_SERVER` to an etcd binary to measure etcd instead.
 
 use std::io::{Read as _, Write as _};
 use std::net::{Shutdown, SocketAddr, TcpStream};
@@ -22,7 +21,9 @@ use bytes::BufMut as _;
 use etcdkit::client::{Client, Config};
 use etcdkit::disk::simulator::Random;
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
-use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest, WatchRequest};
+use etcdkit::pb::etcdserverpb::{
+    LeaseKeepAliveRequest, PutRequest, RangeRequest, WatchCreateRequest, WatchRequest,
+};
 use etcdkit::pb::write::varint;
 
 use crate::cli::ekd::within;
@@ -93,6 +94,32 @@ impl Wire {
         self.0.write_all(bytes).is_ok()
     }
 
+    /// Returns the type, flags, stream and payload of the next frame.
+    fn read_frame(&mut self) -> std::io::Result<(u8, u8, u32, Vec<u8>)> {
+        self.0.set_read_timeout(Some(Duration::from_secs(60)))?;
+        let mut header = [0; 9];
+        self.0.read_exact(&mut header)?;
+        let [a, b, c, kind, flags, stream @ ..] = header;
+        let mut payload = vec![0; u32::from_be_bytes([0, a, b, c]) as usize];
+        self.0.read_exact(&mut payload)?;
+        Ok((kind, flags, u32::from_be_bytes(stream), payload))
+    }
+
+    /// Closes the sending side and waits until the server has read everything.
+    fn finish(mut self) {
+        let _ = self.0.shutdown(Shutdown::Write);
+        while self.read_frame().is_ok() {}
+    }
+
+    /// Waits until the server responds on `stream` or closes the connection.
+    fn wait_for_response(&mut self, stream: u32) {
+        while let Ok((kind, _, id, _)) = self.read_frame() {
+            if id == stream && matches!(kind, HEADERS | RST_STREAM) {
+                break;
+            }
+        }
+    }
+
     /// Takes what has come, without waiting for more.
     fn drain(&mut self) {
         self.0.set_nonblocking(true).unwrap();
@@ -156,6 +183,7 @@ impl Drop for Target {
 /// Puts and reads until it is told to stop.
 struct Bystander {
     over: Arc<AtomicBool>,
+    rounds: std::sync::mpsc::Receiver<()>,
     run: JoinHandle<Vec<(Instant, Duration)>>,
 }
 
@@ -163,6 +191,7 @@ impl Bystander {
     fn start(client: Client) -> Self {
         let over = Arc::new(AtomicBool::new(false));
         let until = Arc::clone(&over);
+        let (round_done, rounds) = std::sync::mpsc::channel();
         let run = std::thread::spawn(move || {
             let runtime =
                 tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
@@ -181,12 +210,20 @@ impl Bystander {
                     let reply = client.range(range).await.expect("a read of the bystander");
                     assert_eq!(reply.kvs[0].value, value.as_bytes());
                     took.push((begun, begun.elapsed()));
+                    round_done.send(()).unwrap();
+                    // Paces the load.
                     tokio::time::sleep(Duration::from_millis(2)).await;
                 }
                 took
             })
         });
-        Self { over, run }
+        Self { over, rounds, run }
+    }
+
+    /// Waits for five more rounds of a put and a read.
+    fn wait_for_progress(&self) {
+        self.rounds.try_iter().for_each(drop);
+        assert_eq!(self.rounds.iter().take(5).count(), 5, "the bystander failed");
     }
 
     fn end(self) -> Vec<(Instant, Duration)> {
@@ -399,11 +436,9 @@ fn bodies(to: SocketAddr, scale: &Scale) -> Held {
             let path = format!("/etcdserverpb.{method}");
             wire.send(&frame(HEADERS, END_HEADERS, stream, &call(&path)));
             wire.send(&frame(DATA, END_STREAM, stream, &raw(0, &body)));
-            wire.drain();
         }
-        std::thread::sleep(Duration::from_millis(10));
-        wire.drain();
-        let _ = wire.0.shutdown(Shutdown::Both);
+        wire.wait_for_response(2 * METHODS.len() as u32 - 1);
+        wire.finish();
     }
     Held::new()
 }
@@ -416,7 +451,6 @@ fn unary(wire: &mut Wire, stream: u32, path: &str, extra: &[(&str, &str)], body:
         if !wire.send(&frame(DATA, 0, stream, part)) {
             return;
         }
-        wire.drain();
     }
     wire.send(&frame(DATA, END_STREAM, stream, &[]));
 }
@@ -435,8 +469,7 @@ fn too_much(to: SocketAddr, scale: &Scale) -> Held {
         unary(&mut wire, 3, "/etcdserverpb.KV/Put", &[], &[0, 0xff, 0xff, 0xff, 0xff, 1, 2, 3]);
         let gzip = [("grpc-encoding", "gzip")];
         unary(&mut wire, 5, "/etcdserverpb.KV/Put", &gzip, &raw(1, &zipped));
-        std::thread::sleep(Duration::from_millis(20));
-        wire.drain();
+        wire.wait_for_response(5);
     }
     Held::new()
 }
@@ -455,8 +488,7 @@ fn too_deep(to: SocketAddr, scale: &Scale) -> Held {
         }
         let mut wire = Wire::open(to);
         unary(&mut wire, 1, "/etcdserverpb.KV/Txn", &[], &raw(0, &body));
-        std::thread::sleep(Duration::from_millis(20));
-        wire.drain();
+        wire.wait_for_response(1);
     }
     Held::new()
 }
@@ -490,6 +522,7 @@ fn deaf(to: SocketAddr, scale: &Scale) -> Held {
         };
         let stream = 2 * u32::try_from(at).unwrap() + 1;
         unary(&mut writer, stream, "/etcdserverpb.KV/Put", &[], &framed(&put));
+        writer.drain();
     }
     // Until the last one is answered.
     let begun = Instant::now();
@@ -537,13 +570,13 @@ fn a_server_lives_and_a_bystander_sees_nothing() {
         }
     });
     let bystander = Bystander::start(target.client());
-    std::thread::sleep(Duration::from_millis(200));
+    bystander.wait_for_progress();
     let mut held = Vec::new();
     let mut parts = Vec::new();
     for (name, attack) in ATTACKS {
         let begun = Instant::now();
         held.push(attack(target.address, &scale));
-        std::thread::sleep(Duration::from_millis(100));
+        bystander.wait_for_progress();
         parts.push((name, begun, Instant::now(), target.memory("VmHWM:")));
     }
     let took = bystander.end();
@@ -566,4 +599,35 @@ fn a_server_lives_and_a_bystander_sees_nothing() {
     let peak = target.memory("VmHWM:") >> 10;
     assert!(server.is_some() || peak < 400, "{peak} MiB");
     assert!(!took.is_empty());
+}
+
+#[test]
+fn burst_of_lease_renewals_is_answered() {
+    const RENEWALS: usize = 60_000;
+    const ACK: u8 = 1;
+    let server = crate::server::kv::Server::start();
+    let mut wire = Wire::open(server.address);
+    wire.0.set_write_timeout(Some(Duration::from_secs(60))).unwrap();
+    while wire.read_frame().unwrap().0 != WINDOW_UPDATE {}
+    // The reply window opens last, so most renewals queue up unread.
+    let window = (1_u32 << 30).to_be_bytes();
+    let frames = [
+        frame(SETTINGS, ACK, 0, &[]),
+        frame(HEADERS, END_HEADERS, 1, &call("/etcdserverpb.Lease/LeaseKeepAlive")),
+        frame(DATA, 0, 1, &framed(&LeaseKeepAliveRequest { id: 1 })).repeat(RENEWALS),
+        frame(DATA, END_STREAM, 1, &[]),
+        frame(WINDOW_UPDATE, 0, 0, &window),
+        frame(WINDOW_UPDATE, 0, 1, &window),
+    ];
+    assert!(wire.send(&frames.concat()));
+    let (mut replies, mut count) = (etcdkit::framing::Frames::default(), 0);
+    loop {
+        match wire.read_frame().expect("the connection stays open") {
+            (DATA, _, _, payload) => replies.push(payload.into()),
+            (HEADERS, flags, ..) if flags & END_STREAM != 0 => break,
+            _ => {}
+        }
+        count += std::iter::from_fn(|| replies.take()).count();
+    }
+    assert_eq!(count, RENEWALS);
 }

@@ -564,14 +564,13 @@ fn a_recorded_beginning_is_answered() {
         8386458f60a924882d9dcb6571af9b8b1aed4f418c6134d6c7960a9248ba0e4ebf5f8b1d75d0620d263d4c4d65647a8a9a\
         cac8b4c7602bb2f2e040027465864d833505b11f40899acac8b24d494f6a7f8669f7c2e34d5b408d25062d495875996ee5\
         b1063d5f03332e35 00000b000100000001 00000000060a0161120162";
-    let digits: Vec<_> = recorded.chars().filter_map(|digit| digit.to_digit(16)).collect();
-    let recorded: Vec<_> = digits.chunks(2).map(|pair| (pair[0] << 4 | pair[1]) as u8).collect();
+    let recorded = hex::decode(recorded.replace(' ', "")).unwrap();
     let server = crate::server::kv::Server::start();
     let mut client = OldClient::connect(server.address);
-    // In pieces, as a network may hand them over.
+    // Send each piece in its own packet.
+    client.stream.set_nodelay(true).unwrap();
     for piece in recorded.chunks(7) {
         client.stream.write_all(piece).unwrap();
-        std::thread::sleep(Duration::from_millis(1));
     }
     assert_eq!(client.reply(1), 2);
 }

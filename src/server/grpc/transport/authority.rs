@@ -226,8 +226,7 @@ mod tests {
         0000050001000000010000000000 0000080600000000000 2041010090e0707";
 
     fn unhex(text: &str) -> Vec<u8> {
-        let digits: Vec<_> = text.chars().filter_map(|digit| digit.to_digit(16)).collect();
-        digits.chunks(2).map(|pair| u8::try_from(pair[0] << 4 | pair[1]).unwrap()).collect()
+        hex::decode(text.replace(' ', "")).unwrap()
     }
 
     /// All that goes on of bytes that come in pieces, then what is held; and whether the next is looked at.

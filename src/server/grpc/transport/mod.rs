@@ -6,6 +6,7 @@ pub(crate) mod call;
 pub(crate) mod coalesce;
 pub(crate) mod connection;
 pub(crate) mod frame;
+pub(crate) mod fuzz;
 pub(crate) mod hooks;
 pub(crate) mod rewind;
 pub(crate) mod router;
