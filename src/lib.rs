@@ -27,6 +27,7 @@ pub mod inspect;
 mod kubernetes;
 pub mod maintain;
 pub mod mvcc;
+mod parallel;
 pub mod pb;
 mod recovery;
 pub mod schema;

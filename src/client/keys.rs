@@ -15,14 +15,7 @@ use crate::pb::etcdserverpb::RangeRequest;
 /// assert_eq!(prefix_end(b""), "\0");
 /// ```
 pub fn prefix_end(prefix: &[u8]) -> Bytes {
-    let mut end = prefix.to_vec();
-    while let Some(last) = end.pop() {
-        if let Some(next) = last.checked_add(1) {
-            end.push(next);
-            return end.into();
-        }
-    }
-    Bytes::from_static(b"\0")
+    crate::mvcc::range_order::prefix_end(prefix).map_or(Bytes::from_static(b"\0"), Bytes::from)
 }
 
 /// Returns the smallest key that is greater than `key`.

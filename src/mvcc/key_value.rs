@@ -6,6 +6,8 @@
 //! Every whole-file command decodes each row, so this borrows and allocates nothing. A tombstone
 //! has field 1 alone; the row that `snapshot restore --bump-revision` adds has no field at all.
 
+use crate::pb::write;
+
 use crate::disk::Fields;
 
 /// A version of a key, borrowed from the row it was stored in.
@@ -163,14 +165,14 @@ impl<'a> KeyValue<'a> {
         let bytes = |out: &mut Vec<u8>, tag: u8, bytes: &[u8]| {
             if !bytes.is_empty() {
                 out.push(tag);
-                put_varint(out, bytes.len() as u64);
+                write::varint(out, bytes.len() as u64);
                 out.extend_from_slice(bytes);
             }
         };
         let number = |out: &mut Vec<u8>, tag: u8, number: i64| {
             if number != 0 {
                 out.push(tag);
-                put_varint(out, number.cast_unsigned());
+                write::varint(out, number.cast_unsigned());
             }
         };
         bytes(out, 0x0a, self.key);
@@ -180,14 +182,6 @@ impl<'a> KeyValue<'a> {
         bytes(out, 0x2a, self.value);
         number(out, 0x30, self.lease);
     }
-}
-
-fn put_varint(out: &mut Vec<u8>, mut value: u64) {
-    while value >= 0x80 {
-        out.push(value.to_le_bytes()[0] | 0x80);
-        value >>= 7;
-    }
-    out.push(value.to_le_bytes()[0]);
 }
 
 #[cfg(test)]

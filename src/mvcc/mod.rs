@@ -14,6 +14,7 @@ mod index;
 mod key_set;
 mod key_value;
 mod newest;
+pub(crate) mod range_order;
 mod revision;
 #[cfg(test)]
 mod weak_hasher;

@@ -29,7 +29,7 @@ impl RowId {
     }
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Link {
     main: i64,
     before_main: i64,
@@ -52,6 +52,13 @@ fn unpack(main: i64, sub: u32) -> RowId {
 }
 
 impl Link {
+    /// Links `row` to the previous row of its key and that row's link.
+    pub(super) fn new(row: RowId, before: Option<(RowId, u64)>) -> Self {
+        let (before_main, before_sub, before_link) =
+            before.map_or((NOTHING, 0, Entry::NO_LINK), |(row, link)| (row.main, pack(row), link));
+        Self { main: row.main, sub: pack(row), before_main, before_sub, before_link }
+    }
+
     pub(super) fn row(&self) -> RowId {
         unpack(self.main, self.sub)
     }
@@ -83,6 +90,17 @@ pub(super) struct History {
 }
 
 impl History {
+    /// Creates `len` blank links. The caller must [`set`](Self::set) each one.
+    pub(super) fn with_len(len: usize) -> Self {
+        let chunk = |start| vec![Link::default(); CHUNK.min(len - start)];
+        Self { chunks: (0..len).step_by(CHUNK).map(chunk).collect(), first: 0 }
+    }
+
+    pub(super) fn set(&mut self, position: u64, link: Link) {
+        let at = (position - self.first) as usize;
+        self.chunks[at / CHUNK][at % CHUNK] = link;
+    }
+
     /// Notes that `before`, if any, is the row before `row`; the link.
     pub(super) fn push(&mut self, row: RowId, before: Option<(RowId, u64)>) -> u64 {
         if self.chunks.back().is_none_or(|chunk| chunk.len() == CHUNK) {
@@ -93,15 +111,7 @@ impl History {
             }));
         }
         let position = self.end();
-        let (before, before_link) =
-            before.map_or((None, Entry::NO_LINK), |(before, link)| (Some(before), link));
-        self.chunks.back_mut().expect("pushed above").push(Link {
-            main: row.main,
-            before_main: before.map_or(NOTHING, |before| before.main),
-            before_link,
-            sub: pack(row),
-            before_sub: before.map_or(0, pack),
-        });
+        self.chunks.back_mut().expect("pushed above").push(Link::new(row, before));
         position
     }
 

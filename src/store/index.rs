@@ -14,8 +14,12 @@
 //! A key is here as long as any row of it is: a deleted one as the tombstone that is its newest
 //! row. Older rows of a key are in the history (`history`), found through [`Entry::link`].
 
+mod bulk;
+
 use std::ops::ControlFlow;
 use std::sync::Arc;
+
+pub(super) use bulk::SortedLeaves;
 
 /// The newest row of a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

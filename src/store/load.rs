@@ -1,12 +1,12 @@
-//! From the file to a live key space: every row of bucket `key` passes once, in revision order.
+//! Builds the in-memory key space of a database file.
+
+mod build;
+mod scan;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, RwLock, mpsc};
-use std::thread;
+use std::sync::{Arc, Mutex, RwLock};
 
 use super::committer::Committer;
-use super::history::{History, RowId};
-use super::index::{Entry, Index};
 use super::leases::Leases;
 use super::pace::Pace;
 use super::rows::Rows;
@@ -14,7 +14,7 @@ use super::view::{Known, View};
 use super::writer::Writer;
 use super::{Error, Shared};
 use crate::bolt::{Db, Options, Tx};
-use crate::mvcc::{KeyValue, Revision, RowKey};
+use crate::mvcc::Revision;
 use crate::schema::{self, Bucket, Row};
 
 /// A key space, ready to be changed.
@@ -24,7 +24,7 @@ pub struct Loaded {
     pub committer: Committer,
     /// What bucket `meta` says.
     pub meta: schema::Meta,
-    /// What was passed over, as etcd does: keys on leases that are not there.
+    /// Problems that etcd also tolerates: keys attached to a missing lease.
     pub warnings: Vec<String>,
 }
 
@@ -36,9 +36,17 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
     let base = Arc::new(db.snapshot()?);
     let tx = base.tx();
     let meta = read_meta(tx)?;
-    let mut loading = Loading::default();
-    loading.leases(tx)?;
-    let last = loading.rows(tx)?;
+    let mut leases = Leases::default();
+    each_row(tx, Bucket::Lease, |row| {
+        if let Row::Lease(lease) = row {
+            leases.grant(lease.id, lease.ttl, lease.remaining_ttl);
+        }
+    })?;
+    let stripes = match tx.bucket(Bucket::Key.name().as_bytes())? {
+        Some(bucket) => scan::scan(&bucket)?,
+        None => Vec::new(),
+    };
+    let last = stripes.iter().rev().find_map(|stripe| stripe.last_revision);
     base.forget();
     let bounds = meta.bounds(last);
     if bounds.current > Revision::LAST {
@@ -46,7 +54,15 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         let reason = format!("expected a revision of at most {}", Revision::LAST);
         return Err(Error::Row { row, reason });
     }
-    let Loading { index, history, leases, warnings } = loading;
+    let build::KeySpace { index, history, leased } = build::build(stripes);
+    let mut warnings = Vec::new();
+    for (key, lease) in leased {
+        if !leases.attach(&key, lease) {
+            let key = key.escape_ascii();
+            warnings
+                .push(format!("key {key} is attached to lease {lease:016x}, which does not exist"));
+        }
+    }
     let history = Arc::new(RwLock::new(history));
     let rows = Arc::new(Rows::default());
     let view = View {
@@ -143,140 +159,4 @@ pub(super) fn decode<'a>(
 
 fn schema_error(tx: Tx<'_>, source: schema::Undecodable) -> Error {
     Error::Schema { file: tx.reader().image().path().to_owned(), source }
-}
-
-#[derive(Default)]
-struct Loading {
-    index: Index,
-    history: History,
-    leases: Leases,
-    warnings: Vec<String>,
-}
-
-impl Loading {
-    fn leases(&mut self, tx: Tx<'_>) -> Result<(), Error> {
-        each(tx, Bucket::Lease, |key, value| {
-            if let Row::Lease(lease) = decode(tx, Bucket::Lease, key, value)? {
-                self.leases.grant(lease.id, lease.ttl, lease.remaining_ttl);
-            }
-            Ok(())
-        })
-    }
-
-    /// The main revision of the last row.
-    ///
-    /// Finding the place of a key in the index takes longer than reading its row, and neither waits
-    /// for the other: two threads.
-    fn rows(&mut self, tx: Tx<'_>) -> Result<Option<i64>, Error> {
-        let (mut last, mut hung) = (None, BTreeMap::new());
-        let mut take = |batch: Batch| {
-            let mut start = 0;
-            for Found { row, created, version, lease, end } in batch.rows {
-                let key = &batch.keys[start..end];
-                start = end;
-                self.add(row, key, created, version);
-                if lease != 0 {
-                    hung.insert(Box::<[u8]>::from(key), lease);
-                } else if !hung.is_empty() {
-                    hung.remove(key);
-                }
-                last = Some(row.main);
-            }
-        };
-        thread::scope(|scope| {
-            let (full, batches) = mpsc::sync_channel(2);
-            let read = move || read_rows(tx, |batch| drop(full.send(batch)));
-            match thread::Builder::new().spawn_scoped(scope, read) {
-                Ok(reader) => {
-                    batches.into_iter().for_each(take);
-                    reader.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-                }
-                // Where no thread can be had, one after the other.
-                Err(_) => read_rows(tx, &mut take),
-            }
-        })?;
-        for (key, lease) in hung {
-            if !self.leases.attach(&key, lease) {
-                let key = key.escape_ascii();
-                self.warnings
-                    .push(format!("key {key} is on lease {lease:016x}, which is not there"));
-            }
-        }
-        Ok(last)
-    }
-
-    fn add(&mut self, row: RowId, key: &[u8], created: i64, version: i64) {
-        let history = &mut self.history;
-        self.index.update(key, |before| {
-            let link = match before {
-                None if !row.tombstone => Entry::NO_LINK,
-                before => history.push(row, before.map(|e| (RowId::of(&e), e.link))),
-            };
-            let (created, version) = match (row.tombstone, before) {
-                (false, _) => (created, version),
-                (true, Some(before)) => (before.created, before.version + 1),
-                // As etcd since 3.4.36 and 3.5.18: a tombstone that compaction left alone stays.
-                (true, None) => (0, 1),
-            };
-            let RowId { main, sub, tombstone } = row;
-            Some(Entry { modified: main, sub, tombstone, created, version, link })
-        });
-    }
-}
-
-/// What the index keeps of a row.
-struct Found {
-    row: RowId,
-    created: i64,
-    version: i64,
-    lease: i64,
-    /// Where its key ends among those of its batch.
-    end: usize,
-}
-
-/// Rows that follow each other, and their keys, one behind the other.
-#[derive(Default)]
-struct Batch {
-    rows: Vec<Found>,
-    keys: Vec<u8>,
-}
-
-/// Rows of a batch, and bytes of keys from which on it is full.
-const BATCH: usize = 512;
-const BATCH_BYTES: usize = 64 << 10;
-
-/// Shows every row of bucket `key`, in batches.
-fn read_rows(tx: Tx<'_>, mut full: impl FnMut(Batch)) -> Result<(), Error> {
-    let file = || tx.reader().image().path().to_owned();
-    let mut batch = Batch::default();
-    each(tx, Bucket::Key, |key, value| {
-        let row = RowKey::decode(key).map_err(|source| Error::RowKey {
-            file: file(),
-            key: key.to_vec(),
-            source,
-        })?;
-        let wrong = |reason: String| Error::Row { row: row.revision, reason };
-        let record = KeyValue::decode(value).map_err(|error| wrong(error.to_string()))?;
-        if record.version > Revision::LAST {
-            return Err(wrong(format!(
-                "expected a version of at most {}, found {}",
-                Revision::LAST,
-                record.version
-            )));
-        }
-        let sub = u32::try_from(row.revision.sub)
-            .ok()
-            .filter(|sub| *sub < 1 << 31)
-            .ok_or_else(|| wrong("expected a sub revision below 2^31".to_owned()))?;
-        let row = RowId { main: row.revision.main, sub, tombstone: row.tombstone };
-        batch.keys.extend_from_slice(record.key);
-        let (created, version, lease) = (record.create, record.version, record.lease);
-        batch.rows.push(Found { row, created, version, lease, end: batch.keys.len() });
-        if batch.rows.len() >= BATCH || batch.keys.len() >= BATCH_BYTES {
-            full(std::mem::take(&mut batch));
-        }
-        Ok(())
-    })?;
-    full(batch);
-    Ok(())
 }

@@ -2,12 +2,11 @@
 //! checksums take them.
 
 use std::ops::Range;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
 use crate::bolt::{self, Bucket, Fault, Page, Parts, Pgid, Root, Tx};
 use crate::disk::Corrupt;
 use crate::mvcc::Checksum;
+pub(crate) use crate::parallel::{in_ranges, ranges};
 
 /// The leaf pages of one bucket, each readable by itself.
 #[derive(Debug)]
@@ -264,70 +263,6 @@ impl Run {
     }
 }
 
-/// Cuts `0..length` into ranges for several threads: enough that none waits long for another.
-pub(crate) fn ranges(length: usize) -> Vec<Range<usize>> {
-    const PIECES: usize = 64;
-    let step = length.div_ceil(PIECES).max(1);
-    (0..length).step_by(step).map(|start| start..length.min(start + step)).collect()
-}
-
-/// Runs `work` on ranges that make up `0..length`; the answers in order.
-pub(crate) fn in_ranges<T: Send, E: Send>(
-    length: usize,
-    work: impl Fn(Range<usize>) -> Result<T, E> + Sync,
-) -> Result<Vec<T>, E> {
-    let pieces = ranges(length);
-    side_by_side(pieces.len(), |number| work(pieces[number].clone())).into_iter().collect()
-}
-
-/// Runs `work` for 0 up to `count` on the cores there are, and on this thread alone where no other can
-/// be had; answers in order. Lower numbers start first.
 pub(crate) fn side_by_side<T: Send>(count: usize, work: impl Fn(usize) -> T + Sync) -> Vec<T> {
-    const MOST: usize = 4;
-    let cores = thread::available_parallelism().map_or(1, usize::from);
-    let next = AtomicUsize::new(0);
-    let run = || {
-        let mut done = Vec::new();
-        loop {
-            let number = next.fetch_add(1, Ordering::Relaxed);
-            if number >= count {
-                return done;
-            }
-            done.push((number, work(number)));
-        }
-    };
-    let mut done = thread::scope(|scope| {
-        let spawn = |_| thread::Builder::new().spawn_scoped(scope, run).ok();
-        let others: Vec<_> = (1..cores.min(MOST).min(count)).map_while(spawn).collect();
-        let mut done = run();
-        for other in others {
-            match other.join() {
-                Ok(more) => done.extend(more),
-                Err(panic) => std::panic::resume_unwind(panic),
-            }
-        }
-        done
-    });
-    done.sort_unstable_by_key(|(number, _)| *number);
-    done.into_iter().map(|(_, answer)| answer).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ranges_cover_all_once() {
-        for length in [0, 1, 2, 63, 64, 65, 1000] {
-            let ranges = ranges(length);
-            let all: Vec<usize> = ranges.into_iter().flatten().collect();
-            assert_eq!(all, (0..length).collect::<Vec<_>>());
-        }
-    }
-
-    #[test]
-    fn answers_come_in_order() {
-        assert_eq!(side_by_side(100, |number| number * 2), (0..200).step_by(2).collect::<Vec<_>>());
-        assert!(side_by_side(0, |number| number).is_empty());
-    }
+    crate::parallel::map(0..count, work)
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// The floors, ground first. A `crate::` path that leads up or sideways fails.
 const FLOORS: [&[&str]; 6] = [
-    &["disk", "pb", "calendar", "framing", "tls"],
+    &["disk", "pb", "calendar", "framing", "parallel", "tls"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client"],

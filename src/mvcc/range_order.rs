@@ -1,0 +1,39 @@
+//! etcd's rules for bounding, filtering and ordering a range, for the server and offline readers.
+
+use std::cmp::Ordering;
+
+/// Returns the first key after all keys with this prefix, or `None` if no such key exists.
+pub(crate) fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
+    let last = prefix.iter().rposition(|byte| *byte < 0xff)?;
+    let mut end = prefix[..=last].to_vec();
+    end[last] += 1;
+    Some(end)
+}
+
+/// Returns whether a revision passes a filter. Both bounds are inclusive, and 0 means unbounded.
+pub(crate) fn within(revision: i64, min: i64, max: i64) -> bool {
+    (min == 0 || revision >= min) && (max == 0 || revision <= max)
+}
+
+/// Returns how many keys to examine for a request with this limit.
+///
+/// Without a filter or an explicit order, etcd reads one key past the limit and sorts only those.
+pub(crate) fn scan_limit(limit: i64, ordered_or_filtered: bool) -> u64 {
+    if limit > 0 && !ordered_or_filtered { limit.cast_unsigned() + 1 } else { u64::MAX }
+}
+
+/// Sorts results that are in key order and applies the limit. Returns whether it removed any.
+///
+/// Ties stay in ascending key order in both directions. A limit below 1 means no limit.
+pub(crate) fn sort_and_limit<T>(
+    results: &mut Vec<T>,
+    descending: bool,
+    limit: i64,
+    mut compare: impl FnMut(&T, &T) -> Ordering,
+) -> bool {
+    results.sort_by(|a, b| if descending { compare(b, a) } else { compare(a, b) });
+    let limit = usize::try_from(limit).ok().filter(|limit| *limit > 0).unwrap_or(usize::MAX);
+    let more = results.len() > limit;
+    results.truncate(limit);
+    more
+}

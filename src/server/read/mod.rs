@@ -1,0 +1,15 @@
+//! The read path.
+//!
+//! Reads run on a view and never enter the WAL: with one voter, applied state is linearizable.
+//! A stored record is already an encoded `KeyValue`, so it is copied straight into the reply.
+
+pub(crate) mod prefetch;
+mod range;
+mod scan;
+mod sink;
+mod stream;
+mod txn;
+
+pub use range::{Page, encoded, is_page, range};
+pub use stream::Pieces;
+pub use txn::txn;

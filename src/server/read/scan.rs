@@ -1,0 +1,341 @@
+//! Scans a range in slices, so that a long range does not block other requests.
+//!
+//! The steps run in etcd's order: count, walk the index, filter, sort, limit, emit.
+
+use std::ops::ControlFlow;
+
+use super::sink::{Shape, Sink};
+use crate::mvcc::range_order::{self, within};
+use crate::mvcc::{NotKeyValue, Revision};
+use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
+use crate::store::{Answer, Counting, End, Error, Found, KeyRange, View, Walked};
+
+/// How much of a range is read before others get their turn.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Slice {
+    pub(super) rows: usize,
+    bytes: usize,
+}
+
+/// Keys that are read together: at most, and the first time.
+const BATCH: usize = 256;
+const FIRST_BATCH: usize = 16;
+
+pub(super) const SLICE: Slice = Slice { rows: 1000, bytes: 256 << 10 };
+
+fn unreadable(row: Revision, error: &NotKeyValue) -> Error {
+    Error::Row { row, reason: error.to_string() }
+}
+
+/// What keys are sorted by.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    Key,
+    Number(i64),
+    Value(Box<[u8]>),
+}
+
+#[derive(Debug, PartialEq, Eq)]
+enum Stage {
+    /// At an older revision: what changed since is looked at.
+    Count,
+    Walk,
+    /// Of what was sorted, this one is shown next.
+    Emit(usize),
+    Done,
+}
+
+/// A range being read, slice by slice, from one view or from several at the same revision.
+#[derive(Debug)]
+pub(super) struct Scan<'q> {
+    request: &'q RangeRequest,
+    pub(super) at: i64,
+    /// None where nothing is counted.
+    count: Option<Counting>,
+    /// Keys to show at most.
+    limit: u64,
+    /// Keys to look at at most: as etcd, a limit cuts the walk where nothing is filtered or sorted
+    /// but by keys or by default.
+    scan_limit: u64,
+    scanned: u64,
+    filters: bool,
+    /// What the walk collects, if it does not show at once; `true`: the other way round.
+    sort: Option<(SortTarget, bool)>,
+    shape: Shape,
+    ranked: Vec<(Rank, Revision, Box<[u8]>)>,
+    pub(super) emitted: u64,
+    pub(super) more: bool,
+    /// How many keys are read together next: fewer where values are large.
+    batch: usize,
+    stage: Stage,
+    /// Where the walk goes on.
+    next: Vec<u8>,
+    /// The last key that was shown, if that is asked for.
+    pub(super) last: Option<Vec<u8>>,
+}
+
+/// Whether revisions leave keys out.
+pub(super) fn has_filters(request: &RangeRequest) -> bool {
+    let bounds = [
+        request.min_mod_revision,
+        request.max_mod_revision,
+        request.min_create_revision,
+        request.max_create_revision,
+    ];
+    bounds != [0; 4]
+}
+
+impl<'q> Scan<'q> {
+    /// Begins to read `view`.
+    ///
+    /// # Errors
+    /// The revision is compacted, or not there yet.
+    pub(super) fn begin(view: &View, request: &'q RangeRequest) -> Result<Self, Error> {
+        Self::new(view, request, true)
+    }
+
+    fn new(view: &View, request: &'q RangeRequest, counts: bool) -> Result<Self, Error> {
+        let at = view.at(request.revision)?;
+        let range = KeyRange::new(&request.key, &request.range_end);
+        let count = counts.then(|| Counting::begin(view, range, at));
+        let limit =
+            u64::try_from(request.limit).ok().filter(|limit| *limit > 0).unwrap_or(u64::MAX);
+        let target = SortTarget::try_from(request.sort_target).unwrap_or(SortTarget::Key);
+        let order = SortOrder::try_from(request.sort_order).unwrap_or(SortOrder::None);
+        let filters = has_filters(request);
+        let descends = order == SortOrder::Descend;
+        let default =
+            order == SortOrder::None || (order == SortOrder::Ascend && target == SortTarget::Key);
+        let sort = (target != SortTarget::Key || descends).then_some((target, descends));
+        let scan_limit = range_order::scan_limit(request.limit, !default || filters);
+        let shape = match (request.keys_only, target) {
+            (false, _) => Shape::Whole,
+            (true, SortTarget::Value) => Shape::Emptied,
+            (true, _) => Shape::Key,
+        };
+        let stage = if counts { Stage::Count } else { Stage::Walk };
+        Ok(Self {
+            request,
+            at,
+            count,
+            limit,
+            scan_limit,
+            scanned: 0,
+            filters,
+            sort,
+            shape,
+            ranked: Vec::new(),
+            emitted: 0,
+            more: false,
+            batch: FIRST_BATCH,
+            stage,
+            next: request.key.to_vec(),
+            last: None,
+        })
+    }
+
+    /// The same of a piece: nothing is counted, and the last key is kept.
+    pub(super) fn begin_piece(view: &View, request: &'q RangeRequest) -> Result<Self, Error> {
+        Ok(Self { last: Some(Vec::new()), ..Self::new(view, request, false)? })
+    }
+
+    /// Reads on, for about a slice. Whether all is read.
+    pub(super) fn step(
+        &mut self,
+        view: &View,
+        sink: &mut impl Sink,
+        slice: Slice,
+    ) -> Result<bool, Error> {
+        if self.stage == Stage::Count {
+            let range = KeyRange::new(&self.request.key, &self.request.range_end);
+            let counted = self.count.as_mut().map_or(Ok(true), |count| count.step(view, range))?;
+            if !counted {
+                return Ok(false);
+            }
+            self.stage = if self.request.count_only { Stage::Done } else { Stage::Walk };
+        }
+        match self.stage {
+            Stage::Count | Stage::Done => {}
+            Stage::Walk => self.walk(view, sink, slice)?,
+            Stage::Emit(from) => self.emit_sorted(view, sink, from, slice)?,
+        }
+        Ok(self.stage == Stage::Done)
+    }
+
+    /// Reads all that is left, letting others run between slices.
+    pub(super) async fn finish(&mut self, view: &View, sink: &mut impl Sink) -> Result<(), Error> {
+        while !self.step(view, sink, SLICE)? {
+            tokio::task::yield_now().await;
+        }
+        Ok(())
+    }
+
+    fn walk(&mut self, view: &View, sink: &mut impl Sink, slice: Slice) -> Result<(), Error> {
+        let start = std::mem::take(&mut self.next);
+        let end = KeyRange::new(&self.request.key, &self.request.range_end).end;
+        let (mut rows, mut bytes) = (0, 0);
+        let at = self.at;
+        let mut batch = Vec::new();
+        let ended = view.walk(KeyRange { start: &start, end }, at, |found| {
+            rows += 1;
+            if self.scanned < self.scan_limit && !self.more {
+                self.scanned += 1;
+                if self.passes_filters(&found)? {
+                    bytes += self.take(found, &mut batch)?;
+                }
+            }
+            let idle = self.scanned >= self.scan_limit || self.more;
+            let full = rows >= slice.rows || bytes >= slice.bytes || batch.len() >= self.batch;
+            if idle || full {
+                self.resume_after(found.key);
+                return Ok(ControlFlow::Break(()));
+            }
+            Ok(ControlFlow::Continue(()))
+        })?;
+        if !self.emit_batch(view, &batch, sink, slice.bytes)? {
+            return Ok(());
+        }
+        let idle = self.scanned >= self.scan_limit || self.more;
+        match ended {
+            Walked::Paused(key) if !idle => self.next = key,
+            // One key is not walked on behind.
+            Walked::Broken if end != End::One && !idle => {}
+            _ => {
+                self.next.clear();
+                self.finish_walk();
+            }
+        }
+        Ok(())
+    }
+
+    /// Shows keys until that makes so many bytes; whether all of them. If not, the walk goes on behind
+    /// the last one that was shown.
+    fn emit_batch(
+        &mut self,
+        view: &View,
+        batch: &[Found<'_>],
+        sink: &mut impl Sink,
+        max: usize,
+    ) -> Result<bool, Error> {
+        let (mut emitted, mut bytes) = (0_usize, 0);
+        view.encoded_each(batch, |found, record| {
+            let added = sink.record(record, self.shape);
+            bytes += added.map_err(|error| unreadable(found.modified, &error))?;
+            emitted += 1;
+            Ok(if bytes < max { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+        })?;
+        let Some(last) = emitted.checked_sub(1).map(|last| batch[last].key) else {
+            return Ok(true);
+        };
+        if self.emitted == 0 && !self.filters {
+            let remaining = self.counted().min(self.limit).saturating_sub(emitted as u64);
+            // Each record also has a tag and a length.
+            sink.expect((remaining as usize).saturating_mul(bytes / emitted + 8));
+        }
+        self.emitted += emitted as u64;
+        if let Some(kept) = &mut self.last {
+            kept.clear();
+            kept.extend_from_slice(last);
+        }
+        if emitted == batch.len() {
+            self.batch = (self.batch * 2).min(BATCH);
+            return Ok(true);
+        }
+        self.batch = emitted;
+        // Without filters what was looked at and is not shown will be looked at again.
+        (self.scanned, self.more) = (self.emitted, false);
+        self.resume_after(last);
+        Ok(false)
+    }
+
+    fn resume_after(&mut self, key: &[u8]) {
+        self.next.clear();
+        self.next.extend_from_slice(key);
+        self.next.push(0);
+    }
+
+    /// Whether a key passes the filters.
+    fn passes_filters(&self, found: &Found<'_>) -> Result<bool, Error> {
+        if !self.filters {
+            return Ok(true);
+        }
+        let request = self.request;
+        if !within(found.modified.main, request.min_mod_revision, request.max_mod_revision) {
+            return Ok(false);
+        }
+        if request.min_create_revision == 0 && request.max_create_revision == 0 {
+            return Ok(true);
+        }
+        found.record(|record| {
+            within(record.create, request.min_create_revision, request.max_create_revision)
+        })
+    }
+
+    /// Puts a key among those to be shown, or keeps its rank: how many bytes that was.
+    fn take<'v>(&mut self, found: Found<'v>, batch: &mut Vec<Found<'v>>) -> Result<usize, Error> {
+        let Some((target, _)) = self.sort else {
+            if self.emitted + batch.len() as u64 >= self.limit {
+                self.more = true;
+            } else {
+                batch.push(found);
+            }
+            return Ok(0);
+        };
+        let rank = match target {
+            SortTarget::Key => Rank::Key,
+            SortTarget::Mod => Rank::Number(found.modified.main),
+            SortTarget::Version => Rank::Number(found.record(|record| record.version)?),
+            SortTarget::Create => Rank::Number(found.record(|record| record.create)?),
+            SortTarget::Value => Rank::Value(found.record(|record| record.value.into())?),
+        };
+        let bytes = if let Rank::Value(value) = &rank { value.len() } else { 0 };
+        self.ranked.push((rank, found.modified, found.key.into()));
+        Ok(bytes + found.key.len())
+    }
+
+    /// All keys are looked at.
+    fn finish_walk(&mut self) {
+        let Some((target, descends)) = self.sort else {
+            self.stage = Stage::Done;
+            return;
+        };
+        self.more =
+            range_order::sort_and_limit(&mut self.ranked, descends, self.request.limit, |a, b| {
+                if target == SortTarget::Key { a.2.cmp(&b.2) } else { a.0.cmp(&b.0) }
+            });
+        self.stage = Stage::Emit(0);
+    }
+
+    fn emit_sorted(
+        &mut self,
+        view: &View,
+        sink: &mut impl Sink,
+        from: usize,
+        slice: Slice,
+    ) -> Result<(), Error> {
+        let (mut at, mut bytes) = (from, 0);
+        while let Some((_, row, key)) = self.ranked.get(at) {
+            if at - from >= slice.rows || bytes >= slice.bytes {
+                self.stage = Stage::Emit(at);
+                return Ok(());
+            }
+            let shape = self.shape;
+            let emitted = view.get(key, self.at, |record| sink.record(record, shape))?;
+            let emitted = emitted.transpose().map_err(|error| unreadable(*row, &error))?;
+            bytes += emitted.unwrap_or(0);
+            self.emitted += 1;
+            at += 1;
+        }
+        self.stage = Stage::Done;
+        Ok(())
+    }
+
+    pub(super) fn answer(&self) -> Answer {
+        Answer { count: self.counted(), more: self.more }
+    }
+
+    pub(super) fn counted(&self) -> u64 {
+        self.count.as_ref().map_or(0, Counting::count)
+    }
+}

@@ -1,0 +1,79 @@
+//! Destinations for the records of a range: an encoded reply, or decoded messages.
+
+use bytes::BufMut as _;
+use prost::encoding::{WireType, encode_key, encode_varint};
+
+use crate::mvcc::{KeyValue, NotKeyValue};
+use crate::pb::mvccpb;
+use crate::server::grpc::Encoded;
+
+/// Where the keys of a range go, one after the other.
+pub(super) trait Sink {
+    /// Takes an encoded `KeyValue`: how many bytes that made.
+    fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue>;
+
+    /// Announces that about `bytes` more will follow.
+    fn expect(&mut self, _bytes: usize) {}
+}
+
+/// What of a record is shown.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Shape {
+    Whole,
+    /// Without its value.
+    Emptied,
+    /// Without value and lease, as etcd 3.7 answers `keys_only` from its index.
+    Key,
+}
+
+impl Shape {
+    fn of<'r>(self, record: KeyValue<'r>) -> KeyValue<'r> {
+        match self {
+            Self::Whole => record,
+            Self::Emptied => KeyValue { value: b"", ..record },
+            Self::Key => KeyValue { value: b"", lease: 0, ..record },
+        }
+    }
+}
+
+/// `RangeResponse.kvs`, encoded.
+impl Sink for Encoded {
+    /// Reserving once avoids copying a large reply each time its buffer doubles.
+    fn expect(&mut self, bytes: usize) {
+        const MAX_RESERVATION: usize = 8 << 20;
+        self.fields().reserve(bytes.min(MAX_RESERVATION));
+    }
+
+    fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue> {
+        let changed;
+        let record = if shape == Shape::Whole {
+            record
+        } else {
+            let mut out = Vec::with_capacity(record.len());
+            shape.of(KeyValue::decode(record)?).encode(&mut out);
+            changed = out;
+            &changed
+        };
+        let out = self.fields();
+        out.reserve(record.len() + 8);
+        encode_key(2, WireType::LengthDelimited, out);
+        encode_varint(record.len() as u64, out);
+        out.put_slice(record);
+        Ok(record.len())
+    }
+}
+
+impl Sink for Vec<mvccpb::KeyValue> {
+    fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue> {
+        let own = shape.of(KeyValue::decode(record)?);
+        self.push(mvccpb::KeyValue {
+            key: own.key.to_vec().into(),
+            create_revision: own.create,
+            mod_revision: own.modified,
+            version: own.version,
+            value: own.value.to_vec().into(),
+            lease: own.lease,
+        });
+        Ok(record.len())
+    }
+}

@@ -1,0 +1,175 @@
+//! Replies to RangeStream requests, in pieces of adaptive size.
+
+use std::collections::VecDeque;
+
+use bytes::BufMut as _;
+use prost::encoding::{WireType, encode_key, encode_varint, message};
+
+use super::range::{INITIAL_CAPACITY, encode_totals, encoded};
+use super::scan::Scan;
+use super::sink::{Shape, Sink};
+use crate::mvcc::NotKeyValue;
+use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
+use crate::server::grpc::Encoded;
+use crate::store::{Answer, Error, View};
+
+/// A range that is answered in pieces, each from whatever view is given for it. A sorted one is
+/// read as a whole and cut: a piece of it does not tell where the next one begins.
+#[derive(Debug)]
+pub struct Pieces {
+    request: RangeRequest,
+    /// Of the newest change when it began.
+    header: ResponseHeader,
+    size: PieceSize,
+    left: u64,
+    sent: u64,
+    cut: Option<VecDeque<Encoded>>,
+    done: bool,
+}
+
+/// How large pieces are, as etcd's.
+#[derive(Debug, Clone, Copy)]
+struct PieceSize {
+    /// Keys of the next piece.
+    keys: u64,
+    /// Bytes that a piece is to have about.
+    target: usize,
+}
+
+impl PieceSize {
+    /// Keys of the first piece.
+    const FIRST: u64 = 10;
+
+    /// A piece came to so many bytes.
+    fn adapt(&mut self, bytes: usize) {
+        if bytes < self.target / 2 {
+            self.keys = self.keys.saturating_mul(2);
+        } else if bytes > self.target.saturating_mul(2) {
+            self.keys = (self.keys / 2).max(1);
+        }
+    }
+}
+
+/// Takes keys in the order in which they are shown, and cuts them into pieces.
+#[derive(Debug)]
+struct Splitter {
+    pieces: VecDeque<Encoded>,
+    now: Encoded,
+    keys: u64,
+    size: PieceSize,
+}
+
+impl Sink for Splitter {
+    fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue> {
+        if self.keys == self.size.keys {
+            self.size.adapt(self.now.len());
+            self.keys = 0;
+            let full = std::mem::replace(&mut self.now, Encoded::with_capacity(INITIAL_CAPACITY));
+            self.pieces.push_back(full);
+        }
+        self.keys += 1;
+        self.now.record(record, shape)
+    }
+}
+
+impl Pieces {
+    /// `header` is of the newest change in `view`, `target` is `--max-request-bytes`.
+    ///
+    /// # Errors
+    /// The revision is compacted, or not there yet.
+    pub fn begin(
+        view: &View,
+        mut request: RangeRequest,
+        header: ResponseHeader,
+        target: usize,
+    ) -> Result<Self, Error> {
+        // Every piece reads the revision that the first one reads.
+        request.revision = view.at(request.revision)?;
+        let left = u64::try_from(request.limit).ok().filter(|limit| *limit > 0);
+        // As etcd: an order is allowed where it is none.
+        request.sort_order = 0;
+        let left = left.unwrap_or(u64::MAX);
+        // As etcd: below zero there is no limit, not even of a piece.
+        let keys = if request.limit < 0 { u64::MAX } else { PieceSize::FIRST };
+        let size = PieceSize { keys, target };
+        Ok(Self { request, header, size, left, sent: 0, cut: None, done: false })
+    }
+
+    /// The next `RangeStreamResponse`; none after the last.
+    ///
+    /// # Errors
+    /// The revision has been compacted meanwhile; the key space cannot be read.
+    pub async fn next(&mut self, view: &View) -> Result<Option<Encoded>, Error> {
+        if self.done {
+            return Ok(None);
+        }
+        if self.request.count_only {
+            self.done = true;
+            return Ok(Some(stream_response(&encoded(view, &self.request, &self.header).await?)));
+        }
+        if self.request.sort_target != 0 {
+            if self.cut.is_none() {
+                self.cut = Some(self.cut(view).await?);
+            }
+            let piece = self.cut.as_mut().and_then(VecDeque::pop_front);
+            self.done = self.cut.as_ref().is_none_or(VecDeque::is_empty);
+            return Ok(piece.map(|piece| stream_response(&piece)));
+        }
+        let keys = self.size.keys.min(self.left);
+        self.request.limit = i64::try_from(keys).unwrap_or(i64::MAX);
+        let mut scan = Scan::begin_piece(view, &self.request)?;
+        let mut kvs = Encoded::with_capacity(INITIAL_CAPACITY);
+        scan.finish(view, &mut kvs).await?;
+        let Scan { more, emitted, last, .. } = scan;
+        self.sent += emitted;
+        self.left -= emitted;
+        let mut inner = Encoded::with_capacity(kvs.len() + 64);
+        self.done = !more || self.left == 0;
+        if self.done {
+            message::encode(1, &self.header, inner.fields());
+        }
+        inner.fields().put_slice(kvs.message());
+        if let Some(last) = last {
+            let mut next = last;
+            next.push(0);
+            self.request.key = next.into();
+        }
+        if self.done {
+            let rest = if more { self.count_rest(view).await? } else { 0 };
+            encode_totals(&mut inner, Answer { count: self.sent + rest, more });
+        }
+        self.size.adapt(inner.len());
+        Ok(Some(stream_response(&inner)))
+    }
+
+    /// All pieces of a sorted range.
+    async fn cut(&self, view: &View) -> Result<VecDeque<Encoded>, Error> {
+        let now = Encoded::with_capacity(INITIAL_CAPACITY);
+        let mut cut = Splitter { pieces: VecDeque::new(), now, keys: 0, size: self.size };
+        let mut scan = Scan::begin(view, &self.request)?;
+        scan.finish(view, &mut cut).await?;
+        let mut last = Encoded::with_capacity(cut.now.len() + 64);
+        message::encode(1, &self.header, last.fields());
+        last.fields().put_slice(cut.now.message());
+        encode_totals(&mut last, scan.answer());
+        cut.pieces.push_back(last);
+        Ok(cut.pieces)
+    }
+
+    /// Keys behind the last one that was sent.
+    async fn count_rest(&self, view: &View) -> Result<u64, Error> {
+        let request = RangeRequest { count_only: true, limit: 0, ..self.request.clone() };
+        let mut scan = Scan::begin(view, &request)?;
+        scan.finish(view, &mut Vec::new()).await?;
+        Ok(scan.counted())
+    }
+}
+
+/// `RangeStreamResponse.range_response`.
+fn stream_response(inner: &Encoded) -> Encoded {
+    let mut out = Encoded::with_capacity(inner.len() + 8);
+    encode_key(1, WireType::LengthDelimited, out.fields());
+    encode_varint(inner.len() as u64, out.fields());
+    out.fields().put_slice(inner.message());
+    out
+}

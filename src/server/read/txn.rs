@@ -1,0 +1,58 @@
+//! Read-only transactions.
+
+use super::range::range_yielding;
+use super::scan::SLICE;
+use crate::mvcc::OutOfRange;
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::response_op::Response;
+use crate::pb::etcdserverpb::{Compare, ResponseHeader, ResponseOp, TxnRequest, TxnResponse};
+use crate::store::{Comparing, Error, View};
+
+/// Whether a comparison holds; of many keys, letting others run between slices.
+async fn holds(view: &View, compare: &Compare) -> Result<bool, Error> {
+    let mut comparing = Comparing::begin(compare);
+    loop {
+        if let Some(holds) = comparing.step(view, SLICE.rows)? {
+            return Ok(holds);
+        }
+        tokio::task::yield_now().await;
+    }
+}
+
+/// Runs a transaction that only reads. Its own header is left to be made.
+///
+/// # Errors
+/// A revision asked for is compacted or not there yet; the key space cannot be read.
+pub async fn txn(view: &View, request: &TxnRequest) -> Result<TxnResponse, Error> {
+    let mut succeeded = true;
+    for compare in &request.compare {
+        succeeded = holds(view, compare).await?;
+        if !succeeded {
+            break;
+        }
+    }
+    let taken = if succeeded { &request.success } else { &request.failure };
+    let ranges = || {
+        taken.iter().filter_map(|op| match &op.request {
+            Some(Request::RequestRange(range)) => Some(range),
+            _ => None,
+        })
+    };
+    // As etcd: all are checked before the first is answered.
+    for range in ranges() {
+        view.at(range.revision)?;
+        // As etcd: in a transaction a revision below zero is one, and compacted once any is.
+        if range.revision < 0 && view.compacted() > range.revision {
+            return Err(OutOfRange::Compacted.into());
+        }
+    }
+    let mut responses = Vec::with_capacity(taken.len());
+    for range in ranges() {
+        let mut answer = range_yielding(view, range).await?;
+        // As etcd: of an operation's header only the revision is filled in.
+        let revision = view.revision();
+        answer.header = Some(ResponseHeader { revision, ..ResponseHeader::default() });
+        responses.push(ResponseOp { response: Some(Response::ResponseRange(answer)) });
+    }
+    Ok(TxnResponse { header: None, succeeded, responses })
+}

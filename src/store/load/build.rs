@@ -1,0 +1,205 @@
+//! The second step of a load: sorts each partition, and builds the index and the history.
+//!
+//! A link is a position in the history, which is unknown until all partitions are sorted. Until
+//! then a link holds its row's ordinal in the file, which has the same order.
+
+use super::scan::{Record, Stripe, head};
+use crate::parallel;
+use crate::store::history::{History, Link, RowId};
+use crate::store::index::{Entry, Index, SortedLeaves};
+
+/// The in-memory form of the `key` bucket.
+pub(super) struct KeySpace {
+    pub(super) index: Index,
+    pub(super) history: History,
+    /// Each key that has a lease, with the lease's ID.
+    pub(super) leased: Vec<(Box<[u8]>, i64)>,
+}
+
+/// Packed records from one stripe, and the ordinal of the stripe's first row.
+type Run = (Vec<u8>, u64);
+
+pub(super) fn build(stripes: Vec<Stripe>) -> KeySpace {
+    let mut partitions: Vec<Vec<Run>> = Vec::new();
+    let mut rows = 0;
+    for stripe in stripes {
+        partitions.resize_with(stripe.partitions.len(), Vec::new);
+        for (runs, packed) in partitions.iter_mut().zip(stripe.partitions) {
+            runs.push((packed, rows));
+        }
+        rows += stripe.rows;
+    }
+    let partitions = parallel::map(partitions, |runs| Partition::build(&runs));
+
+    let linked = partitions.iter().flat_map(|partition| &partition.links);
+    let positions = Positions::new(rows, linked.map(|(ordinal, _)| *ordinal));
+    let relink = |ordinal| positions.get(ordinal);
+    let mut history = History::with_len(positions.len);
+    let (mut leaves, mut leased) = (Vec::new(), Vec::new());
+    for partition in partitions {
+        for (ordinal, link) in partition.links {
+            let before = link.before().map(|(row, ordinal)| (row, relink(ordinal)));
+            history.set(relink(ordinal), Link::new(link.row(), before));
+        }
+        leaves.push(partition.leaves);
+        leased.extend(partition.leased);
+    }
+    KeySpace { index: Index::from_sorted(leaves, relink), history, leased }
+}
+
+#[derive(Default)]
+struct Partition {
+    leaves: SortedLeaves,
+    links: Vec<(u64, Link)>,
+    leased: Vec<(Box<[u8]>, i64)>,
+}
+
+impl Partition {
+    fn build(runs: &[Run]) -> Self {
+        let mut partition = Self::default();
+        let mut records = sorted(runs).peekable();
+        let mut previous = None;
+        while let Some(record) = records.next() {
+            let entry = next_entry(previous.take(), &record, |before| {
+                partition.links.push((record.ordinal, Link::new(record.row, before)));
+                record.ordinal
+            });
+            if records.peek().is_some_and(|next| next.key == record.key) {
+                previous = Some(entry);
+                continue;
+            }
+            partition.leaves.push(record.key, &entry);
+            if record.lease != 0 {
+                partition.leased.push((record.key.into(), record.lease));
+            }
+        }
+        partition
+    }
+}
+
+/// Returns the records ordered by key and then by revision, with their ordinals in the file.
+fn sorted(runs: &[Run]) -> impl Iterator<Item = Record<'_>> {
+    let key_of = |mut packed| Record::unpack_key(&mut packed);
+    let mut order = Vec::new();
+    let mut common_prefix = None;
+    for (packed, first_ordinal) in runs {
+        let mut rest = packed.as_slice();
+        while !rest.is_empty() {
+            order.push((0, rest, *first_ordinal));
+            let key = Record::unpack(&mut rest).key;
+            let prefix = common_prefix.get_or_insert(key);
+            *prefix = &key[..prefix.iter().zip(key).take_while(|(a, b)| a == b).count()];
+        }
+    }
+    let skip = common_prefix.map_or(0, <[u8]>::len);
+    for (rank, packed, _) in &mut order {
+        *rank = head(&key_of(*packed)[skip..]);
+    }
+    // Both sorts are stable, which keeps each key's rows in revision order.
+    order.sort_by_key(|item| item.0);
+    for ties in order.chunk_by_mut(|a, b| a.0 == b.0) {
+        ties.sort_by_key(|item| key_of(item.1));
+    }
+    order.into_iter().map(|(_, mut packed, first_ordinal)| {
+        let record = Record::unpack(&mut packed);
+        Record { ordinal: first_ordinal + record.ordinal, ..record }
+    })
+}
+
+/// Returns a key's entry after `record`. Calls `add_link` if the history needs the row.
+fn next_entry(
+    previous: Option<Entry>,
+    record: &Record<'_>,
+    add_link: impl FnOnce(Option<(RowId, u64)>) -> u64,
+) -> Entry {
+    let RowId { main, sub, tombstone } = record.row;
+    let link = match previous {
+        None if !tombstone => Entry::NO_LINK,
+        _ => add_link(previous.map(|entry| (RowId::of(&entry), entry.link))),
+    };
+    let (created, version) = match (tombstone, previous) {
+        (false, _) => (record.created, record.version),
+        (true, Some(previous)) => (previous.created, previous.version + 1),
+        // Since 3.4.36 and 3.5.18, etcd keeps a tombstone at the compacted revision.
+        (true, None) => (0, 1),
+    };
+    Entry { modified: main, sub, tombstone, created, version, link }
+}
+
+/// Maps the ordinal of a linked row to its position in the history.
+struct Positions {
+    /// For every 64 rows: a bit per linked row, and the number of earlier linked rows.
+    blocks: Vec<(u64, u64)>,
+    len: usize,
+}
+
+impl Positions {
+    fn new(rows: u64, linked: impl Iterator<Item = u64>) -> Self {
+        let mut blocks = vec![(0_u64, 0); rows.div_ceil(64) as usize];
+        linked.for_each(|ordinal| blocks[(ordinal / 64) as usize].0 |= 1 << (ordinal % 64));
+        let mut len = 0;
+        for (bits, earlier) in &mut blocks {
+            *earlier = len as u64;
+            len += bits.count_ones() as usize;
+        }
+        Self { blocks, len }
+    }
+
+    fn get(&self, ordinal: u64) -> u64 {
+        if ordinal == Entry::NO_LINK {
+            return ordinal;
+        }
+        let (bits, earlier) = self.blocks[(ordinal / 64) as usize];
+        earlier + u64::from((bits & ((1 << (ordinal % 64)) - 1)).count_ones())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::super::scan::Boundaries;
+    use super::*;
+
+    #[test]
+    fn bulk_build_equals_row_by_row_insertion() {
+        for (seed, rows) in [(1, 0), (2, 1), (3, 70), (4, 20_000)] {
+            let mut random = fastrand::Rng::with_seed(seed);
+            let key = |random: &mut fastrand::Rng| {
+                let mut key = vec![b'/'; [0, 3, 20, 20, 20, 200][random.usize(..6)]];
+                key.extend((0..random.u8(..7)).map(|_| random.u8(..4)));
+                key
+            };
+            let boundaries = Boundaries::from_sample((0..64).map(|_| key(&mut random)).collect());
+            let (mut entries, mut history) = (BTreeMap::new(), History::default());
+            let mut stripes = Vec::new();
+            for main in 0..rows {
+                if main % 777 == 0 {
+                    stripes.push(Stripe::new(&boundaries));
+                }
+                let (key, lease) = (key(&mut random), random.i64(-1..2));
+                let row = RowId { main, sub: random.u32(..1 << 31), tombstone: main % 5 == 0 };
+                let record =
+                    Record { key: &key, ordinal: 0, row, created: main, version: 7, lease };
+                stripes.last_mut().unwrap().push(&boundaries, record);
+                let previous = entries.get(&key).map(|(entry, _)| *entry);
+                let entry = next_entry(previous, &record, |before| history.push(row, before));
+                entries.insert(key, (entry, lease));
+            }
+
+            let built = build(stripes);
+            assert_eq!(built.index.len(), entries.len() as u64);
+            let (mut alive, mut leased) = (0, Vec::new());
+            for (key, (entry, lease)) in entries {
+                assert_eq!(built.index.get(&key), Some(entry));
+                assert_eq!(built.index.count(b"", Some(&key)), alive);
+                alive += u64::from(!entry.tombstone);
+                leased.extend((lease != 0).then(|| (key.into(), lease)));
+            }
+            assert_eq!((built.index.alive(), built.leased), (alive, leased));
+            for position in 0..=rows.cast_unsigned() {
+                assert_eq!(built.history.get(position), history.get(position));
+            }
+        }
+    }
+}

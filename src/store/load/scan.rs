@@ -1,0 +1,165 @@
+//! The first step of a load: reads the `key` bucket in parallel and partitions its rows by key.
+//!
+//! The file is ordered by revision and the index by key. Inserting rows one at a time would miss
+//! the CPU cache on every row, so the load sorts cache-sized partitions instead.
+
+use std::ops::Range;
+
+use prost::encoding::decode_varint;
+
+use crate::bolt::{self, Parts, Tx};
+use crate::mvcc::{KeyValue, Revision, RowKey};
+use crate::parallel;
+use crate::pb::write::varint;
+use crate::store::Error;
+use crate::store::history::RowId;
+
+const LEAVES_PER_PARTITION: usize = 1024;
+const MAX_PARTITIONS: usize = 256;
+const SAMPLES_PER_PARTITION: usize = 8;
+
+/// The part of a row that the index needs.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Record<'a> {
+    pub(super) key: &'a [u8],
+    /// The row's number within its [`Stripe`].
+    pub(super) ordinal: u64,
+    pub(super) row: RowId,
+    pub(super) created: i64,
+    pub(super) version: i64,
+    pub(super) lease: i64,
+}
+
+impl<'a> Record<'a> {
+    /// Appends the record as varints, which keeps the peak memory of a start low.
+    fn pack(&self, out: &mut Vec<u8>) {
+        varint(out, self.key.len() as u64);
+        out.extend_from_slice(self.key);
+        varint(out, self.ordinal);
+        varint(out, u64::from(self.row.sub) << 1 | u64::from(self.row.tombstone));
+        for number in [self.row.main, self.created, self.version, self.lease] {
+            varint(out, number.cast_unsigned());
+        }
+    }
+
+    /// Removes the key of the first record from `packed`.
+    pub(super) fn unpack_key(packed: &mut &'a [u8]) -> &'a [u8] {
+        let length = number(packed) as usize;
+        packed.split_off(..length).expect("`pack` wrote the key")
+    }
+
+    /// Removes the first record from `packed`.
+    pub(super) fn unpack(packed: &mut &'a [u8]) -> Self {
+        let (key, ordinal, sub) = (Self::unpack_key(packed), number(packed), number(packed));
+        let [main, created, version, lease] = [(); 4].map(|()| number(packed).cast_signed());
+        let row = RowId { main, sub: (sub >> 1) as u32, tombstone: sub & 1 == 1 };
+        Self { key, ordinal, row, created, version, lease }
+    }
+}
+
+fn number(packed: &mut &[u8]) -> u64 {
+    decode_varint(packed).expect("`pack` wrote a varint")
+}
+
+/// Returns the first eight bytes of a key. If two heads differ, the keys compare as the heads do.
+pub(super) fn head(key: &[u8]) -> u64 {
+    u64::from_be_bytes(key.first_chunk().copied().unwrap_or_else(|| {
+        let mut padded = [0; 8];
+        padded[..key.len()].copy_from_slice(key);
+        padded
+    }))
+}
+
+/// The rows of consecutive leaf pages.
+#[derive(Debug)]
+pub(super) struct Stripe {
+    /// The packed records of each partition, in revision order.
+    pub(super) partitions: Vec<Vec<u8>>,
+    pub(super) rows: u64,
+    pub(super) last_revision: Option<i64>,
+}
+
+impl Stripe {
+    pub(super) fn new(boundaries: &Boundaries) -> Self {
+        let partitions = vec![Vec::new(); boundaries.0.len() + 1];
+        Self { partitions, rows: 0, last_revision: None }
+    }
+
+    pub(super) fn push(&mut self, boundaries: &Boundaries, record: Record<'_>) {
+        let out = &mut self.partitions[boundaries.partition_of(record.key)];
+        Record { ordinal: self.rows, ..record }.pack(out);
+        self.rows += 1;
+        self.last_revision = Some(record.row.main);
+    }
+}
+
+/// The first key of every partition but the first, with its [`head`].
+#[derive(Debug)]
+pub(super) struct Boundaries(Vec<(u64, Vec<u8>)>);
+
+impl Boundaries {
+    pub(super) fn from_sample(mut sample: Vec<Vec<u8>>) -> Self {
+        sample.sort_unstable();
+        let keys = sample.into_iter().step_by(SAMPLES_PER_PARTITION).skip(1);
+        Self(keys.map(|key| (head(&key), key)).collect())
+    }
+
+    fn partition_of(&self, key: &[u8]) -> usize {
+        let own = head(key);
+        self.0.partition_point(
+            |(head, first)| if *head == own { **first <= *key } else { *head < own },
+        )
+    }
+}
+
+/// Reads every row of the `key` bucket. The stripes are in revision order.
+pub(super) fn scan(bucket: &bolt::Bucket<'_>) -> Result<Vec<Stripe>, Error> {
+    // Each `Parts` allows one pass over the file, so the sample needs its own.
+    let boundaries = Boundaries::from_sample(sample(&bucket.parts()?));
+    let leaves = bucket.parts()?;
+    let read = |range: Range<usize>| {
+        let mut stripe = Stripe::new(&boundaries);
+        for leaf in range {
+            let mut cursor = leaves.cursor(leaf);
+            cursor.first()?;
+            while let Some(entry) = cursor.entry()? {
+                stripe.push(&boundaries, decode(bucket.tx(), entry.key, entry.value)?);
+                cursor.forward()?;
+            }
+        }
+        Ok(stripe)
+    };
+    parallel::in_ranges(leaves.len(), read)
+}
+
+/// Returns keys from evenly spaced leaves. It skips damage, which the full scan reports.
+fn sample(leaves: &Parts<'_>) -> Vec<Vec<u8>> {
+    let count = (leaves.len() / LEAVES_PER_PARTITION).min(MAX_PARTITIONS) * SAMPLES_PER_PARTITION;
+    let first_key = |at: usize| {
+        let mut cursor = leaves.cursor(leaves.len() / count * at);
+        cursor.first().ok()?;
+        Some(KeyValue::decode(cursor.entry().ok()??.value).ok()?.key.to_vec())
+    };
+    (0..count).filter_map(first_key).collect()
+}
+
+fn decode<'a>(tx: &Tx<'_>, key: &[u8], value: &'a [u8]) -> Result<Record<'a>, Error> {
+    let row = RowKey::decode(key).map_err(|source| Error::RowKey {
+        file: tx.reader().image().path().to_owned(),
+        key: key.to_vec(),
+        source,
+    })?;
+    let invalid = |reason: String| Error::Row { row: row.revision, reason };
+    let KeyValue { key, create, version, lease, .. } =
+        KeyValue::decode(value).map_err(|error| invalid(error.to_string()))?;
+    if version > Revision::LAST {
+        let max = Revision::LAST;
+        return Err(invalid(format!("expected a version of at most {max}, found {version}")));
+    }
+    let sub = u32::try_from(row.revision.sub)
+        .ok()
+        .filter(|sub| *sub < 1 << 31)
+        .ok_or_else(|| invalid("expected a sub revision below 2^31".to_owned()))?;
+    let row = RowId { main: row.revision.main, sub, tombstone: row.tombstone };
+    Ok(Record { key, ordinal: 0, row, created: create, version, lease })
+}
