@@ -1,4 +1,4 @@
-# Short forms, for those who have just. CI runs .ci/run and needs none of this.
+# Optional shortcuts. CI runs .ci/run.
 
 check: fmt lint test
 
