@@ -1,0 +1,100 @@
+"""Starts servers and commands, and measures them. Linux only."""
+
+from __future__ import annotations
+
+import os
+import socket
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from http.client import HTTPConnection
+from pathlib import Path
+
+# An inherited ETCDCTL_ENDPOINTS or ETCD_DATA_DIR must not redirect a benchmark.
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
+TIMEOUT = 1800
+
+
+def output(*argv: object, keep: bool = True) -> str:
+    """Runs a command and returns its stdout. Exits if the command fails."""
+    stdout = subprocess.PIPE if keep else subprocess.DEVNULL
+    done = subprocess.run(list(map(str, argv)), stdout=stdout, stderr=subprocess.PIPE, env=ENVIRONMENT)
+    if done.returncode:
+        raise SystemExit(f"{' '.join(done.args)} failed:\n{done.stderr.decode(errors='replace')[-2000:]}")
+    return done.stdout.decode() if keep else ""
+
+
+def seconds(*argv: object) -> float:
+    """Returns the wall time of a command."""
+    start = time.perf_counter()
+    output(*argv, keep=False)
+    return time.perf_counter() - start
+
+
+def free_ports() -> list[int]:
+    with socket.socket() as client, socket.socket() as peer, socket.socket() as metrics:
+        for each in (client, peer, metrics):
+            each.bind(("127.0.0.1", 0))
+        return [each.getsockname()[1] for each in (client, peer, metrics)]
+
+
+def is_ready(port: int) -> bool:
+    connection = HTTPConnection("127.0.0.1", port, timeout=TIMEOUT)
+    try:
+        connection.request("GET", "/health")
+        return connection.getresponse().status == 200
+    except OSError:
+        return False
+    finally:
+        connection.close()
+
+
+@dataclass
+class Server:
+    pid: int
+    port: int
+    startup_seconds: float
+    client_flags: list[str]
+
+    def cpu_seconds(self) -> float:
+        fields = Path(f"/proc/{self.pid}/stat").read_text().rsplit(")", 1)[1].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+    def anonymous_mib(self) -> float:
+        return int(Path(f"/proc/{self.pid}/status").read_text().split("RssAnon:")[1].split()[0]) / 1024
+
+
+@contextmanager
+def serve(binary: Path, data: Path, certificate: Path | None = None) -> Iterator[Server]:
+    """Runs a server on loopback. With a certificate it serves TLS, using the .key file next to it."""
+    port, peer_port, metrics_port = free_ports()
+    url = f"{'https' if certificate else 'http'}://127.0.0.1:{port}"
+    peer = f"http://127.0.0.1:{peer_port}"
+    client_flags = [f"--endpoints={url}"]
+    flags = [
+        f"--data-dir={data}",
+        f"--listen-client-urls={url}",
+        f"--advertise-client-urls={url}",
+        f"--listen-peer-urls={peer}",
+        f"--initial-advertise-peer-urls={peer}",
+        f"--initial-cluster=default={peer}",
+        f"--listen-metrics-urls=http://127.0.0.1:{metrics_port}",
+        f"--quota-backend-bytes={8 << 30}",
+        "--log-level=fatal",
+        "--bcrypt-cost=4",  # Keeps the logins of the load generator out of the cost per request.
+    ]
+    if certificate:
+        flags += [f"--cert-file={certificate}", f"--key-file={certificate.with_suffix('.key')}"]
+        client_flags.append(f"--cacert={certificate}")
+    start = time.perf_counter()
+    with subprocess.Popen([str(binary), *flags], stdout=subprocess.DEVNULL, env=ENVIRONMENT) as process:
+        try:
+            while not is_ready(metrics_port):
+                if process.poll() is not None or time.perf_counter() - start > TIMEOUT:
+                    raise SystemExit(f"{binary} did not start")
+                time.sleep(0.005)
+            yield Server(process.pid, port, time.perf_counter() - start, client_flags)
+        finally:
+            process.terminate()
