@@ -1,76 +1,28 @@
-//! A long listing pinned at a revision while writers go on, as Kubernetes lists: `ekd` beside a real
-//! etcd 3.7.1, in turn. It measures and asserts no time:
+//! Benchmarks a paged listing at an old revision under concurrent writes, on `ekd` and etcd 3.7.1.
 //!
 //! ```text
 //!  ETCDKIT_LIVE=.. cargo test --profile quick --test it -- --ignored --nocapture listing_beside_writers
 //!  ETCDKIT_KEYS=100000  ETCDKIT_PAGE=500  ETCDKIT_ROUNDS=3
 //! ```
-//! Keys of 256 B; after the revision that is read a tenth of them is written again, and 500 puts a
-//! second go on. What the writers alone cost the server is measured first and taken off its CPU.
+//! A tenth of the keys change after the listed revision, and 500 puts a second continue. The CPU
+//! cost of the writers is measured first and subtracted.
 
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use etcdkit::client::{Client, Config};
+use etcdkit::client::Client;
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest, RequestOp, TxnRequest};
 
-use crate::live::client::free_ports;
 use crate::support::etcd;
+use crate::support::process::Server;
 
 const WRITERS: u64 = 5;
 /// Of each writer: between two of its puts.
 const PAUSE: Duration = Duration::from_millis(10);
-
-struct Server {
-    child: Child,
-    endpoint: String,
-    _folder: tempfile::TempDir,
-}
-
-impl Server {
-    fn start(binary: &Path) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let ports = free_ports(2);
-        let [client, peer] = [0, 1].map(|at| format!("http://127.0.0.1:{}", ports[at]));
-        let child = Command::new(binary)
-            .args(["--name", "m0", "--log-level", "error", "--data-dir"])
-            .arg(folder.path().join("data"))
-            .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
-            .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
-            .args(["--initial-cluster", &format!("m0={peer}")])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()
-            .unwrap();
-        Self { child, endpoint: format!("127.0.0.1:{}", ports[0]), _folder: folder }
-    }
-
-    fn client(&self) -> Client {
-        let endpoints = vec![self.endpoint.clone()];
-        let client = Client::new(Config { endpoints, ..Config::default() }).unwrap();
-        client.wait_for_ready(true).within(Duration::from_secs(600))
-    }
-
-    /// Seconds of CPU so far.
-    fn cpu(&self) -> f64 {
-        let text = std::fs::read_to_string(format!("/proc/{}/stat", self.child.id())).unwrap();
-        let fields: Vec<&str> = text.rsplit(") ").next().unwrap().split(' ').collect();
-        let ticks = |at: usize| fields[at].parse::<f64>().unwrap();
-        (ticks(11) + ticks(12)) / 100.0
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
 
 fn put(number: u64, value: u8) -> PutRequest {
     // Neighbours in the order of keys were not written one after the other.
@@ -122,8 +74,9 @@ async fn list(client: &Client, revision: i64, limit: i64) -> (usize, usize) {
 
 /// Wall clock of a listing, and what it cost the server, in seconds.
 async fn measure(binary: &Path, keys: u64, limit: i64) -> (f64, f64) {
-    let server = Server::start(binary);
-    let client = server.client();
+    let scratch = tempfile::tempdir().unwrap();
+    let server = Server::start(binary, &scratch.path().join("data"), &["--log-level=error"]);
+    let client = server.client().within(Duration::from_secs(600));
     load(&client, 0..keys, b'a').await;
     let newest = client.range(RangeRequest { key: "none".into(), ..RangeRequest::default() });
     let revision = newest.await.unwrap().header.unwrap().revision;
@@ -159,8 +112,8 @@ async fn measure(binary: &Path, keys: u64, limit: i64) -> (f64, f64) {
 }
 
 #[tokio::test]
-#[ignore = "measures beside a real etcd, a minute"]
-#[expect(clippy::print_stderr, reason = "a measurement is told")]
+#[ignore = "a benchmark; needs etcd 3.7.1 in ETCDKIT_LIVE"]
+#[expect(clippy::print_stderr, reason = "prints its results")]
 async fn manual_listing_beside_writers() {
     let etcd = etcd::binary("3.7.1", "etcd");
     let ekd = Path::new(env!("CARGO_BIN_EXE_ekd"));

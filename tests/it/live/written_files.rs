@@ -1,12 +1,10 @@
 //! Real etcd opens what we wrote: `ETCDKIT_LIVE=<folder with a folder of binaries per version>`.
 
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
 use std::sync::Arc;
-use std::time::Duration;
 
 use etcdkit::bolt::Bulk;
-use etcdkit::client::{Client, Config};
 use etcdkit::disk::{OnDisk, Open, Storage};
 use etcdkit::pb::etcdserverpb::{
     CompactionRequest, DeleteRangeRequest, HashKvRequest, InternalRaftRequest, LeaseGrantRequest,
@@ -21,8 +19,8 @@ use etcdkit::wal::{
 };
 use prost::Message;
 
-use crate::live::client::free_ports;
 use crate::support::etcd;
+use crate::support::process::Server;
 
 const VERSIONS: [(&str, Release); 4] = [
     ("3.4", Release::V3_4),
@@ -32,79 +30,6 @@ const VERSIONS: [(&str, Release); 4] = [
 ];
 
 const ID: u64 = 0x1234;
-
-/// A real server on a directory; killed when it goes.
-struct Server {
-    child: Child,
-    endpoint: String,
-    log: std::path::PathBuf,
-}
-
-impl Server {
-    fn start(binary: &Path, folder: &Path, extra: &[&str]) -> Self {
-        let ports = free_ports(2);
-        let client = format!("http://127.0.0.1:{}", ports[0]);
-        let peer = format!("http://127.0.0.1:{}", ports[1]);
-        let log = folder.with_extension("log");
-        let child = Command::new(binary)
-            .args(["--name", "m0", "--data-dir"])
-            .arg(folder)
-            .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
-            .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
-            .args(["--initial-cluster", &format!("m0={peer}")])
-            .args(extra)
-            .stdout(Stdio::null())
-            .stderr(std::fs::File::create(&log).unwrap())
-            .spawn()
-            .unwrap();
-        Self { child, endpoint: format!("127.0.0.1:{}", ports[0]), log }
-    }
-
-    fn client(&self) -> Client {
-        let endpoints = vec![self.endpoint.clone()];
-        Client::new(Config { endpoints, ..Config::default() })
-            .unwrap()
-            .wait_for_ready(true)
-            .within(Duration::from_secs(30))
-    }
-
-    /// Writes a key, which it can only once it leads.
-    async fn put(&mut self, key: &str, value: &str) {
-        let client = self.client();
-        for _ in 0..200 {
-            if let Some(status) = self.child.try_wait().unwrap() {
-                panic!("{status}: {}", std::fs::read_to_string(&self.log).unwrap());
-            }
-            let (key, value) = (key.to_owned().into(), value.to_owned().into());
-            let put = PutRequest { key, value, ..Default::default() };
-            let once = client.put(put);
-            if let Ok(Ok(_)) = tokio::time::timeout(Duration::from_secs(5), once).await {
-                return;
-            }
-            tokio::time::sleep(Duration::from_millis(100)).await;
-        }
-        panic!("never ready: {}", std::fs::read_to_string(&self.log).unwrap());
-    }
-
-    async fn get(&self, key: &str) -> Option<Vec<u8>> {
-        let range = RangeRequest { key: key.to_owned().into(), ..Default::default() };
-        let reply = self.client().range(range).await.unwrap();
-        reply.kvs.first().map(|row| row.value.to_vec())
-    }
-
-    fn stop(mut self) {
-        let pid = rustix::process::Pid::from_child(&self.child);
-        rustix::process::kill_process(pid, rustix::process::Signal::TERM).unwrap();
-        self.child.wait().unwrap();
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
-}
 
 fn member_json() -> String {
     format!("{{\"id\":{ID},\"peerURLs\":[\"http://127.0.0.1:2380\"],\"name\":\"m0\"}}")

@@ -1,10 +1,10 @@
-//! The shape of the house: floors, page heads, and the lists that have to agree.
+//! Enforces the layering rules of docs/ARCHITECTURE.md.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The floors, ground first. A `crate::` path that leads up or sideways fails.
-const FLOORS: [&[&str]; 6] = [
+/// The layers, lowest first. A module may use only lower layers.
+const LAYERS: [&[&str]; 6] = [
     &["disk", "pb", "calendar", "framing", "parallel", "tls"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes"],
     &["schema", "data_dir", "input", "analysis"],
@@ -13,8 +13,8 @@ const FLOORS: [&[&str]; 6] = [
     &["cmd"],
 ];
 
-/// Cmd sees only these: the facts, the client, the server, and the messages.
-const CMD_SEES: [&str; 13] = [
+/// The modules that `cmd` may use. The file formats are not among them.
+const CMD_MAY_USE: [&str; 13] = [
     "cmd",
     "inspect",
     "maintain",
@@ -30,19 +30,19 @@ const CMD_SEES: [&str; 13] = [
     "recovery",
 ];
 
-fn floor(module: &str) -> Option<usize> {
-    FLOORS.iter().position(|names| names.contains(&module))
+fn layer(module: &str) -> Option<usize> {
+    LAYERS.iter().position(|names| names.contains(&module))
 }
 
-fn sources(folder: &str) -> Vec<(PathBuf, String)> {
+fn sources(directory: &str) -> Vec<(PathBuf, String)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut files = Vec::new();
-    let mut folders = vec![root.join(folder)];
-    while let Some(folder) = folders.pop() {
-        for entry in fs::read_dir(folder).unwrap() {
+    let mut directories = vec![root.join(directory)];
+    while let Some(directory) = directories.pop() {
+        for entry in fs::read_dir(directory).unwrap() {
             let path = entry.unwrap().path();
             if path.is_dir() {
-                folders.push(path);
+                directories.push(path);
             } else if path.extension().is_some_and(|end| end == "rs") {
                 let text = fs::read_to_string(&path).unwrap();
                 files.push((path.strip_prefix(root).unwrap().to_owned(), text));
@@ -59,7 +59,7 @@ fn module_of(path: &Path) -> String {
     part.trim_end_matches(".rs").to_owned()
 }
 
-/// Names that stand behind `crate::` in the code of a file; braces are opened.
+/// Returns each module named after `crate::`, with its line number.
 fn crate_paths(text: &str) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     for (number, line) in text.lines().enumerate() {
@@ -81,18 +81,18 @@ fn crate_paths(text: &str) -> Vec<(usize, String)> {
 }
 
 #[test]
-fn a_module_uses_only_the_floors_below() {
+fn a_module_uses_only_the_layers_below() {
     let mut wrong = Vec::new();
     for (path, text) in sources("src") {
         let module = module_of(&path);
-        let Some(here) = floor(&module) else {
-            assert!(matches!(module.as_str(), "lib" | "bin"), "{module} stands on no floor");
+        let Some(here) = layer(&module) else {
+            assert!(matches!(module.as_str(), "lib" | "bin"), "{module} is in no layer");
             continue;
         };
         for (line, used) in crate_paths(&text) {
             let allowed = used == module
-                || floor(&used).is_some_and(|there| there < here)
-                    && (module != "cmd" || CMD_SEES.contains(&used.as_str()));
+                || layer(&used).is_some_and(|there| there < here)
+                    && (module != "cmd" || CMD_MAY_USE.contains(&used.as_str()));
             if !allowed {
                 wrong.push(format!("{}:{line}: {module} uses {used}", path.display()));
             }
@@ -102,19 +102,19 @@ fn a_module_uses_only_the_floors_below() {
 }
 
 #[test]
-fn the_test_of_floors_sees_a_path_that_leads_up() {
+fn crate_paths_finds_imports_and_inline_paths() {
     let text = "use crate::{cmd, disk};\nfn f() { crate::server::run() } // crate::comment";
     let names: Vec<_> = crate_paths(text).into_iter().map(|(_, name)| name).collect();
     assert_eq!(names, ["cmd", "disk", "server"]);
 }
 
 #[test]
-fn every_file_opens_with_what_it_is() {
-    for folder in ["src", "tests", "benches"] {
-        if !Path::new(env!("CARGO_MANIFEST_DIR")).join(folder).exists() {
+fn every_file_has_a_module_comment() {
+    for directory in ["src", "tests", "benches"] {
+        if !Path::new(env!("CARGO_MANIFEST_DIR")).join(directory).exists() {
             continue;
         }
-        for (path, text) in sources(folder) {
+        for (path, text) in sources(directory) {
             assert!(text.starts_with("//! "), "{}: no module documentation", path.display());
         }
     }
@@ -122,14 +122,14 @@ fn every_file_opens_with_what_it_is() {
 
 /// The reading halves never name the writing halves, so an inspector cannot write.
 #[test]
-fn the_reading_halves_do_without_the_writing_ones() {
+fn readers_do_not_import_writers() {
     const WRITING: [(&str, &[&str]); 3] = [
         ("src/bolt", &["db", "node", "alloc", "commit", "bulk"]),
         ("src/wal", &["encode", "open", "prepare", "repair", "writer"]),
         ("src/snap", &["v2", "write"]),
     ];
-    for (folder, writing) in WRITING {
-        for (path, text) in sources(folder) {
+    for (directory, writing) in WRITING {
+        for (path, text) in sources(directory) {
             let file = path.file_stem().unwrap().to_string_lossy().into_owned();
             if file == "mod" || writing.contains(&file.as_str()) {
                 continue;
@@ -144,7 +144,7 @@ fn the_reading_halves_do_without_the_writing_ones() {
 
 /// Below `cmd`: no printing, no environment, no clap. `cmd/config.rs` alone reads the environment.
 #[test]
-fn only_cmd_talks_and_only_config_reads_the_environment() {
+fn only_cmd_uses_clap_and_only_config_reads_the_environment() {
     for (path, text) in sources("src") {
         let module = module_of(&path);
         if module == "bin" || path.ends_with("cmd/config.rs") {

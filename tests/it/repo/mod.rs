@@ -1,5 +1,7 @@
 //! Tests of the repository: layering, documentation and generated files.
 
-pub(crate) mod formats;
-pub(crate) mod generated;
-pub(crate) mod layers;
+mod formats;
+mod generated;
+mod guides;
+mod layers;
+mod released;

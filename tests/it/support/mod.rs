@@ -7,6 +7,8 @@ pub(crate) mod faulty_fs;
 pub(crate) mod fixtures;
 pub(crate) mod fuzz_targets;
 pub(crate) mod linearizability;
+pub(crate) mod process;
 pub(crate) mod proxy;
 pub(crate) mod random_requests;
+pub(crate) mod shell;
 pub(crate) mod wire;

@@ -1,0 +1,73 @@
+//! Runs the commands in the README and the guides, and checks the manual's links.
+//!
+//! Each page runs in one shell, in an empty directory, against a new server. `tests/docs/PAGE.sh`
+//! runs first if it exists. Every `$ ` line of a `console` block must exit with 0, or with N if it
+//! ends in `# exit N`. Blocks marked `sh` are not run.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::support::shell::bash;
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+fn pages(directory: &str) -> Vec<PathBuf> {
+    let paths = fs::read_dir(root().join(directory)).unwrap().map(|entry| entry.unwrap().path());
+    paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
+}
+
+fn commands(page: &str) -> Vec<String> {
+    let blocks = page.split("```").filter_map(|block| block.strip_prefix("console\n"));
+    let joined = blocks.collect::<String>().replace("\\\n", "");
+    joined.lines().filter_map(|line| line.trim_start().strip_prefix("$ ")).map(Into::into).collect()
+}
+
+fn run_page(page: &Path) {
+    let name = page.file_stem().unwrap().display();
+    let setup =
+        fs::read_to_string(root().join(format!("tests/docs/{name}.sh"))).unwrap_or_default();
+    let mut script = format!("set -e\n{setup}\nset +e\n");
+    let commands = commands(&fs::read_to_string(page).unwrap());
+    assert!(!commands.is_empty(), "{name} has no commands");
+    for command in commands {
+        let code = command.rsplit_once("# exit ").map_or("0", |(_, code)| code);
+        let quoted = command.replace('\'', r"'\''");
+        script += &format!(
+            "{command}\n[ $? = {code} ] || {{ echo '{name}: failed: {quoted}'; exit 1; }}\n"
+        );
+    }
+    let scratch = tempfile::tempdir().unwrap();
+    fs::write(scratch.path().join("page.sh"), script).unwrap();
+    // Output goes through a file, so that a server left running by a failed page cannot hold the pipe.
+    let run =
+        "mkdir work; cd work; ekd run -- bash ../page.sh >../log 2>&1 || { cat ../log; exit 1; }";
+    bash(scratch.path(), run);
+}
+
+#[test]
+fn readme_commands_run() {
+    run_page(&root().join("README.md"));
+}
+
+#[test]
+fn guide_commands_run() {
+    let guides = pages("docs/guides");
+    assert!(!guides.is_empty());
+    guides.iter().for_each(|guide| run_page(guide));
+}
+
+#[test]
+fn relative_links_resolve() {
+    let mut broken = Vec::new();
+    for page in ["", "docs", "docs/guides", "docs/formats"].into_iter().flat_map(pages) {
+        for link in fs::read_to_string(&page).unwrap().split("](").skip(1) {
+            let target = link.split([')', '#']).next().unwrap();
+            if !target.contains("://") && !page.parent().unwrap().join(target).exists() {
+                broken.push(format!("{}: {target}", page.display()));
+            }
+        }
+    }
+    assert!(broken.is_empty(), "{broken:#?}");
+}
