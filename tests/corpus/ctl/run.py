@@ -26,6 +26,7 @@ import time
 
 import play
 import scenario as scenarios
+from outline import outline
 
 LOG_LINE = '! {"level":"'
 
@@ -80,7 +81,10 @@ def main():
         started = time.monotonic()
         base = slots.get()
         try:
-            stage = lambda ctl: play.Stage(one, ctl, options.server, work / one.name, work / "certificates", base).play()
+            def stage(ctl):
+                played = play.Stage(one, ctl, options.server, work / one.name, work / "certificates", base).play()
+                return [(heading, outline(lines)) for heading, lines in played]
+
             first = stage(options.ctl)
             return first, stage(options.ctl2) if options.ctl2 else None, time.monotonic() - started
         finally:
