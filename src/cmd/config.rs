@@ -1,10 +1,8 @@
-//! What the user keeps around: environment variables, contexts, files of requests.
+//! Reads environment variables and user files.
 //!
-//! This file alone reads them; the rest of `cmd` is handed what it found. The rules are those of
-//! etcd's `pkg/flags`: `<PREFIX>_<FLAG>` sets a flag that was not given and that the command inherits.
+//! As in etcd, `<PREFIX>_<FLAG>` sets an inherited flag that is not on the command line.
 
 pub(super) mod contexts;
-pub(super) mod password;
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
@@ -13,7 +11,7 @@ use super::compat::cobra::Inherited;
 
 /// A variable that did not simply set a flag. The text holds name and value as they are.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Oddity {
+pub(super) enum VariableIssue {
     /// The flag was given on the command line too; the name of the variable.
     Shadowed { variable: String, flag: String },
     /// Its value is no good for the flag; with the reason.
@@ -24,7 +22,7 @@ pub(super) enum Oddity {
 
 /// Sets the flags of `inherited` from the environment. What is odd comes back in the order in which
 /// the environment has it, except that bad values come first.
-pub(super) fn apply(prefix: &str, inherited: &mut Inherited, known: &[&str]) -> Vec<Oddity> {
+pub(super) fn apply(prefix: &str, inherited: &mut Inherited, known: &[&str]) -> Vec<VariableIssue> {
     apply_from(prefix, inherited, known, std::env::vars_os())
 }
 
@@ -33,7 +31,7 @@ fn apply_from(
     inherited: &mut Inherited,
     known: &[&str],
     environment: impl Iterator<Item = (OsString, OsString)>,
-) -> Vec<Oddity> {
+) -> Vec<VariableIssue> {
     let start = format!("{prefix}_");
     let ours: Vec<(OsString, OsString)> =
         environment.filter(|(name, _)| name.as_bytes().starts_with(start.as_bytes())).collect();
@@ -41,32 +39,31 @@ fn apply_from(
         .names()
         .map(|flag| (flag.to_owned(), start.clone() + &flag.to_uppercase().replace('-', "_")))
         .collect();
-    let mut oddities = Vec::new();
+    let mut issues = Vec::new();
     let given: Vec<bool> = flags.iter().map(|(flag, _)| inherited.is_given(flag)).collect();
     for ((flag, variable), given) in flags.iter().zip(&given) {
         let value = ours.iter().find(|(name, _)| name == OsStr::new(variable));
         if let Some((_, value)) = value.filter(|(_, value)| !given && !value.is_empty())
             && let Err(reason) = inherited.set(flag, value.as_bytes())
         {
-            oddities.push(Oddity::Unreadable { variable: variable.clone(), reason });
+            issues.push(VariableIssue::Unreadable { variable: variable.clone(), reason });
         }
     }
     for (name, value) in &ours {
         let flag = flags.iter().zip(&given).find(|((_, variable), _)| name == OsStr::new(variable));
         match flag {
-            Some(((flag, variable), true)) => {
-                oddities.push(Oddity::Shadowed { variable: variable.clone(), flag: flag.clone() })
-            }
+            Some(((flag, variable), true)) => issues
+                .push(VariableIssue::Shadowed { variable: variable.clone(), flag: flag.clone() }),
             Some(_) if !value.is_empty() => {}
             _ if known.iter().any(|known| name == OsStr::new(known)) && !value.is_empty() => {}
-            _ => oddities.push(Oddity::Unrecognized(format!(
+            _ => issues.push(VariableIssue::Unrecognized(format!(
                 "{}={}",
                 name.to_string_lossy(),
                 value.to_string_lossy()
             ))),
         }
     }
-    oddities
+    issues
 }
 
 /// Whether a variable exists, be it empty.
@@ -92,17 +89,20 @@ pub(super) fn file(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
 /// Reads YAML (or json, which is YAML too). The error says where it is wrong.
 pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
     // What the library says to programmers, in words for who wrote the file.
-    const WORDS: [(&str, &str); 4] = [
+    const REWORDINGS: [(&str, &str); 4] = [
         (
             "multiple YAML documents detected; use from_str_multiple or from_str_multiple_with_options",
-            "there is more than one document in it",
+            "expected one YAML document, found several",
         ),
         (", set DuplicateKeyPolicy in Options if acceptable", ""),
-        ("invalid i64", "not a whole number of 64 bits"),
-        ("expected end of mapping after enum variant value", "more than one kind in one element"),
+        ("invalid i64", "expected a 64-bit integer"),
+        (
+            "expected end of mapping after enum variant value",
+            "each list item must hold exactly one request",
+        ),
     ];
     serde_saphyr::from_str(text).map_err(|error| {
-        WORDS.iter().fold(error.to_string(), |text, (theirs, ours)| text.replace(theirs, ours))
+        REWORDINGS.iter().fold(error.to_string(), |text, (theirs, ours)| text.replace(theirs, ours))
     })
 }
 
@@ -110,20 +110,20 @@ pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Stri
 pub(super) fn text_of(file: &OsStr) -> Result<String, String> {
     use std::io::Read;
     /// More than any server takes in one request.
-    const MOST: u64 = 64 << 20;
+    const MAX_SIZE: u64 = 64 << 20;
     let named = |error: std::io::Error| format!("{}: {error}", file.to_string_lossy());
-    let mut text = String::new();
+    let mut bytes = Vec::new();
     let read = if file == "-" {
-        std::io::stdin().lock().take(MOST + 1).read_to_string(&mut text)
+        std::io::stdin().lock().take(MAX_SIZE + 1).read_to_end(&mut bytes)
     } else {
         let file = std::fs::File::open(file).map_err(named)?;
-        file.take(MOST + 1).read_to_string(&mut text)
+        file.take(MAX_SIZE + 1).read_to_end(&mut bytes)
     };
     match read.map_err(named)? {
-        length if length as u64 > MOST => {
-            Err(format!("{}: larger than 64 MiB", file.to_string_lossy()))
+        length if length as u64 > MAX_SIZE => {
+            Err(format!("{}: the file exceeds the limit of 64 MiB", file.to_string_lossy()))
         }
-        _ => Ok(text),
+        _ => decode_text(&bytes).map_err(named),
     }
 }
 
@@ -135,4 +135,18 @@ pub(super) fn readable(path: &std::path::Path) -> std::io::Result<()> {
 /// Removes a leading UTF-8 byte order mark.
 pub(super) fn strip_bom(bytes: &[u8]) -> &[u8] {
     bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes)
+}
+
+/// Decodes a text file: UTF-8 with or without a byte order mark, or UTF-16 with one.
+pub(super) fn decode_text(bytes: &[u8]) -> std::io::Result<String> {
+    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
+        let (pairs, []) = bytes.as_chunks::<2>() else { return None };
+        char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<String, _>>().ok()
+    };
+    let text = match bytes {
+        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
+        _ => String::from_utf8(strip_bom(bytes).to_vec()).ok(),
+    };
+    text.ok_or_else(|| std::io::Error::other("the text is not valid UTF-8"))
 }

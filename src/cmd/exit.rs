@@ -2,24 +2,23 @@
 
 use std::process::ExitCode;
 
-/// How a command ended. The numbers are etcd's (`pkg/cobrautl`), and ours where it has none.
+/// The result of a command. The codes match those of etcd's tools.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Exit {
     Success,
     /// A runtime error, or bad arguments that the parser found.
     Error,
-    /// `verify` cannot tell; a Go flag error.
+    /// `verify` could not reach a verdict, or a Go-style flag was invalid.
     CannotTell,
-    /// No client could be made; also what etcd leaves where its tool crashes.
+    /// Connecting or logging in failed. Also used where etcd's tool panics.
     BadConnection,
-    /// What came through stdin is no good.
+    /// The input on stdin was invalid.
     InvalidInput,
     /// A format or an option that the command does not have.
     Unsupported,
     Interrupted,
     Io,
-    /// What was asked for did not hold: a condition of `put` and `del`, a lock that another has.
-    /// Ours alone.
+    /// The condition of `put` or `del` was false, or a lock was taken. etcd has no such code.
     Conflict,
     /// Bad arguments that the command itself found.
     BadArgs,

@@ -1,7 +1,6 @@
-//! Go's spelling of flag values: numbers, booleans, durations and comma lists.
+//! Parses flag values in Go's syntax: numbers, booleans, durations and comma-separated lists.
 //!
-//! Both voices accept these, and both answer a bad one in Go's words, so that a script that greps
-//! for them goes on working. Values come as the bytes of the argument: Go does not ask for UTF-8.
+//! Errors use Go's text, because scripts match on it. Values are bytes and need not be UTF-8.
 
 use crate::cmd::quote;
 

@@ -1,4 +1,4 @@
-//! The head of a line that Go's `log` package prints.
+//! The timestamp that starts each line of Go's `log` package.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

@@ -1,20 +1,19 @@
-//! The one switch for what we do differently on purpose: the name that a binary is called by.
+//! Selects native or compatibility mode from the program name.
 
 use std::ffi::OsStr;
 use std::path::Path;
 
-/// Whose words a tool speaks. Decided once, from the name it was called by, and passed down.
-/// Results on stdout are the same under both.
+/// The mode of a tool, selected by the name under which it was started.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Voice {
-    /// Called by our own name: usage, errors, waiting and prompts are ours.
+    /// Native mode: etcdkit's help, errors, timeouts and extra commands.
     Ours,
-    /// Called by the original's name (a link): they are the original's too.
+    /// Compatibility mode: the tool behaves like its etcd counterpart.
     Original,
 }
 
 impl Voice {
-    /// By the last part of `argv0`: an `etcd...` or `bbolt` name is the original's.
+    /// Selects compatibility mode if the file name is `bbolt` or starts with `etcd`.
     pub fn of(argv0: &OsStr) -> Self {
         let name = Path::new(argv0).file_name().unwrap_or(argv0).to_string_lossy();
         if name.starts_with("etcd") || name == "bbolt" { Self::Original } else { Self::Ours }

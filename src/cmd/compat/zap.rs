@@ -1,4 +1,4 @@
-//! Pieces of a log line as zap writes them, for the server's log and for the lines of etcd's client.
+//! Formats timestamps and strings as the zap logger does.
 
 use std::fmt::Write as _;
 use std::time::{SystemTime, UNIX_EPOCH};

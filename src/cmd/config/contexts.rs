@@ -1,17 +1,16 @@
-//! Contexts: clusters by name, in one file of the user's.
+//! Stores named connection settings in the user's configuration file.
 //!
 //! ```yaml
 //! current: prod
 //! contexts:
 //!   prod:
-//!     endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379"]
-//!     cacert: "/etc/etcd/ca.crt"
-//!     user: "root"
-//!     password-file: "/run/secrets/etcd"
+//!     endpoints: ["https://10.0.0.1:2379"]
+//!     user: root
+//!     password-file: /run/secrets/etcd
 //! ```
-//! Each key is the global flag of that name; a password is named by file or command, and stands in
-//! the file only if the user asked for that. Flags and variables go before, but never lead a
-//! context's password to another cluster: see [`apply`].
+//!
+//! Each key is the flag of the same name. Flags and variables take precedence, but they must not
+//! send a context's password to another cluster; see [`apply`].
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -23,37 +22,38 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 
 use crate::cmd::compat::cobra::Inherited;
+use crate::cmd::output::yaml;
 
-/// A file larger than this was not written for us.
-const MOST: u64 = 1 << 20;
+/// The size limit of the configuration file.
+const MAX_FILE_SIZE: u64 = 1 << 20;
 
-/// Why contexts cannot be had.
+/// An error from reading, writing or applying a context.
 #[derive(Debug, thiserror::Error)]
-pub(in super::super) enum ContextError {
-    #[error("there is no place for a configuration: neither XDG_CONFIG_HOME nor HOME is set")]
-    NoPlace,
+pub(crate) enum ContextError {
+    #[error("cannot locate the configuration file\nhint: set HOME or XDG_CONFIG_HOME")]
+    NoConfigDir,
     #[error("{}: {source}", file.display())]
     File { file: PathBuf, source: io::Error },
     #[error("{}: {reason}", file.display())]
     Unreadable { file: PathBuf, reason: String },
     #[error(
-        "{}: another ekctl{} is changing the contexts and does not come to an end",
+        "{}: locked by another ekctl{}\nhint: retry when it has finished",
         file.display(), numbered(.holder)
     )]
     Locked { file: PathBuf, holder: String },
     #[error("there is no context {name:?} in {}{}", file.display(), known(.names))]
     NoSuch { name: String, file: PathBuf, names: Vec<String> },
-    #[error("context {context:?}: {flag}: {reason}")]
+    #[error("context {context:?}: invalid {flag}: {reason}")]
     BadValue { context: String, flag: String, reason: String },
     #[error(
-        "--context {context} and --{flag} name different clusters\nhint: leave one out; of the context's \
-         own endpoints, --endpoints may name some"
+        "--context {context} and --{flag} name different clusters\nhint: remove one flag, or list only the context's endpoints in --endpoints"
     )]
-    Elsewhere { context: String, flag: &'static str },
-    #[error("context {context:?}: the password: {reason}")]
+    ClusterConflict { context: String, flag: &'static str },
+    #[error("context {context:?}: cannot read the password: {reason}")]
     Password { context: String, reason: String },
 }
 
@@ -63,67 +63,77 @@ fn numbered(holder: &str) -> String {
 
 fn known(names: &[String]) -> String {
     match names {
-        [] => ": it has none".to_owned(),
-        names => format!(": it has {}", names.join(", ")),
+        [] => "\nhint: create it with `ekctl context add`".to_owned(),
+        names => format!("\nhint: the saved contexts are {}", names.join(", ")),
     }
 }
 
 /// All contexts of a user.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(in super::super) struct Contexts {
+pub(crate) struct Contexts {
     /// The one that counts if none is named.
     #[serde(default)]
-    pub(in super::super) current: Option<String>,
+    pub(crate) current: Option<String>,
     #[serde(default)]
-    pub(in super::super) contexts: BTreeMap<String, ClusterContext>,
+    pub(crate) contexts: BTreeMap<String, ClusterContext>,
 }
 
 /// How to reach one cluster.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
-pub(in super::super) struct ClusterContext {
-    pub(in super::super) endpoints: Vec<String>,
-    pub(in super::super) cacert: Option<String>,
-    pub(in super::super) cert: Option<String>,
-    pub(in super::super) key: Option<String>,
-    pub(in super::super) insecure_transport: Option<bool>,
-    pub(in super::super) insecure_skip_tls_verify: Option<bool>,
-    pub(in super::super) discovery_srv: Option<String>,
-    pub(in super::super) user: Option<String>,
+pub(crate) struct ClusterContext {
+    pub(crate) endpoints: Vec<String>,
+    pub(crate) cacert: Option<String>,
+    pub(crate) cert: Option<String>,
+    pub(crate) key: Option<String>,
+    pub(crate) insecure_transport: Option<bool>,
+    pub(crate) insecure_skip_tls_verify: Option<bool>,
+    pub(crate) discovery_srv: Option<String>,
+    pub(crate) discovery_srv_name: Option<String>,
+    pub(crate) insecure_discovery: Option<bool>,
+    pub(crate) dial_timeout: Option<String>,
+    pub(crate) command_timeout: Option<String>,
+    pub(crate) keepalive_time: Option<String>,
+    pub(crate) keepalive_timeout: Option<String>,
+    pub(crate) max_request_bytes: Option<i64>,
+    pub(crate) max_recv_bytes: Option<i64>,
+    pub(crate) wait_for_ready: Option<bool>,
+    pub(crate) auth_jwt_token: Option<String>,
+    pub(crate) user: Option<String>,
     /// A file whose first line is the password.
-    pub(in super::super) password_file: Option<String>,
+    pub(crate) password_file: Option<String>,
     /// A command, run by a shell, whose first line is the password.
-    pub(in super::super) password_command: Option<String>,
+    pub(crate) password_command: Option<String>,
     /// The password itself.
-    pub(in super::super) password: Option<String>,
+    pub(crate) password: Option<String>,
 }
 
 /// Where the file is: `$XDG_CONFIG_HOME/ekctl/config.yaml`, or under `~/.config`.
-pub(in super::super) fn place() -> Result<PathBuf, ContextError> {
+pub(crate) fn config_path() -> Result<PathBuf, ContextError> {
     let folder = match (super::variable("XDG_CONFIG_HOME"), super::variable("HOME")) {
         (Some(folder), _) if Path::new(&folder).is_absolute() => PathBuf::from(folder),
         (_, Some(home)) => PathBuf::from(home).join(".config"),
-        _ => return Err(ContextError::NoPlace),
+        _ => return Err(ContextError::NoConfigDir),
     };
     Ok(folder.join("ekctl/config.yaml"))
 }
 
 impl Contexts {
     /// Reads the file; one that is not there has no contexts.
-    pub(in super::super) fn read(file: &Path) -> Result<Self, ContextError> {
+    pub(crate) fn read(file: &Path) -> Result<Self, ContextError> {
         let failed = |source| ContextError::File { file: file.to_owned(), source };
         let unreadable = |reason| ContextError::Unreadable { file: file.to_owned(), reason };
         match fs::metadata(file) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Self::default()),
             Err(error) => return Err(failed(error)),
             Ok(meta) if !meta.is_file() => return Err(unreadable("not a regular file".to_owned())),
-            Ok(meta) if meta.len() > MOST => {
-                return Err(unreadable("larger than 1 MiB".to_owned()));
+            Ok(meta) if meta.len() > MAX_FILE_SIZE => {
+                return Err(unreadable("the file exceeds the limit of 1 MiB".to_owned()));
             }
             Ok(_) => {}
         }
-        let text = fs::read_to_string(file).map_err(failed)?;
+        let text = fs::read(file).and_then(|bytes| super::decode_text(&bytes)).map_err(failed)?;
         Self::parse(&text).map_err(unreadable)
     }
 
@@ -134,9 +144,8 @@ impl Contexts {
         super::yaml(text)
     }
 
-    /// Reads the file, changes what it has and writes it anew, in one step. Whoever else does the same
-    /// meanwhile waits.
-    pub(in super::super) fn change<E: From<ContextError>>(
+    /// Reads, modifies and rewrites the file while holding its lock.
+    pub(crate) fn change<E: From<ContextError>>(
         file: &Path,
         change: impl FnOnce(&mut Self) -> Result<(), E>,
     ) -> Result<Self, E> {
@@ -147,50 +156,34 @@ impl Contexts {
         Ok(all)
     }
 
-    /// It may hold a password and is the user's alone.
+    /// Replaces the file atomically. Its mode is 0600, because it may hold a password.
     fn write(&self, file: &Path) -> Result<(), ContextError> {
         // A link stays one: it leads to where the user keeps such files.
-        let file = &behind_links(file);
-        let mut part = file.as_os_str().to_owned();
-        part.push(format!(".{}.part", std::process::id()));
-        let part = Path::new(&part);
-        let write = || {
-            let mut options = OpenOptions::new();
-            let mut out = options.write(true).create(true).truncate(true).mode(0o600).open(part)?;
-            out.write_all(self.text().as_bytes())?;
-            out.sync_all()?;
-            fs::rename(part, file)
+        let file = &resolve_symlinks(file);
+        let write = || -> io::Result<()> {
+            let mut temporary =
+                tempfile::NamedTempFile::new_in(file.parent().unwrap_or(Path::new(".")))?;
+            temporary.write_all(self.to_yaml()?.as_bytes())?;
+            temporary.as_file().sync_all()?;
+            temporary.persist(file)?;
+            Ok(())
         };
-        write().map_err(|source| {
-            // What is not the file is of no use.
-            let _ = fs::remove_file(part);
-            ContextError::File { file: file.to_owned(), source }
-        })
+        write().map_err(|source| ContextError::File { file: file.to_owned(), source })
     }
 
-    /// The file's text. Strings are quoted as in json, which YAML takes as they are.
-    pub(in super::super) fn text(&self) -> String {
-        let mut text = String::new();
+    fn to_yaml(&self) -> io::Result<String> {
+        let mut document = Map::new();
         if let Some(current) = &self.current {
-            text.push_str(&format!("current: {}\n", quoted(current)));
+            document.insert("current".to_owned(), current.as_str().into());
         }
-        if self.contexts.is_empty() {
-            return text + "contexts: {}\n";
-        }
-        text.push_str("contexts:\n");
-        for (name, context) in &self.contexts {
-            let rows = context.rows();
-            let nothing = if rows.is_empty() { " {}" } else { "" };
-            text.push_str(&format!("  {}:{nothing}\n", quoted(name)));
-            for (key, value) in rows {
-                text.push_str(&format!("    {key}: {value}\n"));
-            }
-        }
-        text
+        let contexts =
+            self.contexts.iter().map(|(name, context)| (name.clone(), context.settings()));
+        document.insert("contexts".to_owned(), contexts.collect());
+        yaml::to_compact_string(&document)
     }
 
-    /// The context that counts: the one named, or the current one; none if there is neither.
-    pub(in super::super) fn chosen<'a>(
+    /// Returns the named context, or else the current one.
+    pub(crate) fn chosen<'a>(
         &'a self,
         name: Option<&'a str>,
         file: &Path,
@@ -207,11 +200,10 @@ impl Contexts {
     }
 }
 
-/// How long another's change is waited for; one takes milliseconds.
-const PATIENCE: Duration = Duration::from_secs(3);
+/// How long to wait for another process to finish its change.
+const LOCK_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Keeps others from changing the file while it is held. The lock is on a file beside it, which names
-/// the process: the file itself is another one after each change.
+/// Takes the lock. It is on a separate file, because each change replaces the main file.
 fn locked(file: &Path) -> Result<File, ContextError> {
     const PAUSE: Duration = Duration::from_millis(20);
     let path = file.with_extension("yaml.lock");
@@ -222,7 +214,7 @@ fn locked(file: &Path) -> Result<File, ContextError> {
     let mut options = OpenOptions::new();
     options.read(true).write(true).create(true).truncate(false).mode(0o600);
     let mut lock = options.open(&path).map_err(failed)?;
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + LOCK_TIMEOUT;
     loop {
         match lock.try_lock() {
             Err(TryLockError::WouldBlock) if Instant::now() < end => std::thread::sleep(PAUSE),
@@ -239,12 +231,12 @@ fn locked(file: &Path) -> Result<File, ContextError> {
     Ok(lock)
 }
 
-/// Where a path leads to, be it there or not.
-fn behind_links(file: &Path) -> PathBuf {
+/// Follows symlinks to their target, which need not exist.
+fn resolve_symlinks(file: &Path) -> PathBuf {
     /// As the kernel's.
-    const MOST: usize = 40;
+    const MAX_LINKS: usize = 40;
     let mut at = file.to_owned();
-    for _ in 0..MOST {
+    for _ in 0..MAX_LINKS {
         match fs::read_link(&at) {
             Ok(target) => at = at.parent().unwrap_or(Path::new("")).join(target),
             Err(_) => break,
@@ -253,68 +245,41 @@ fn behind_links(file: &Path) -> PathBuf {
     at
 }
 
-fn quoted(text: &str) -> String {
-    serde_json::Value::from(text).to_string()
-}
-
 impl ClusterContext {
-    /// Keys and values as the file has them; what is not set is left out.
-    pub(in super::super) fn rows(&self) -> Vec<(&'static str, String)> {
-        let list: Vec<String> = self.endpoints.iter().map(|each| quoted(each)).collect();
-        let text = |value: &Option<String>| value.as_deref().map(quoted);
-        let flag = |value: Option<bool>| value.map(|value| value.to_string());
-        [
-            ("endpoints", (!list.is_empty()).then(|| format!("[{}]", list.join(", ")))),
-            ("cacert", text(&self.cacert)),
-            ("cert", text(&self.cert)),
-            ("key", text(&self.key)),
-            ("insecure-transport", flag(self.insecure_transport)),
-            ("insecure-skip-tls-verify", flag(self.insecure_skip_tls_verify)),
-            ("discovery-srv", text(&self.discovery_srv)),
-            ("user", text(&self.user)),
-            ("password-file", text(&self.password_file)),
-            ("password-command", text(&self.password_command)),
-            ("password", text(&self.password)),
-        ]
-        .into_iter()
-        .filter_map(|(key, value)| value.map(|value| (key, value)))
-        .collect()
+    /// Returns the settings that have a value, by flag name.
+    pub(crate) fn settings(&self) -> Map<String, Value> {
+        let Ok(Value::Object(mut settings)) = serde_json::to_value(self) else {
+            unreachable!("a struct serializes to an object")
+        };
+        settings
+            .retain(|_, value| !value.is_null() && !value.as_array().is_some_and(Vec::is_empty));
+        settings
     }
 
-    /// Sets the flags that neither the line nor the environment has. The user comes with the
-    /// password or not at all.
+    /// Sets the flags that are still unset. Credentials apply together or not at all.
     fn apply(&self, name: &str, inherited: &mut Inherited) -> Result<(), ContextError> {
-        let mut set = |flag: &str, value: Option<String>| match value {
-            Some(value) if !inherited.is_given(flag) => {
-                inherited.set(flag, value.as_bytes()).map_err(|reason| ContextError::BadValue {
-                    context: name.to_owned(),
-                    flag: flag.to_owned(),
-                    reason,
-                })
-            }
-            _ => Ok(()),
-        };
-        let flag = |value: Option<bool>| value.map(|value| value.to_string());
-        let endpoints: Vec<String> = self.endpoints.iter().map(|each| csv(each)).collect();
-        set("endpoints", (!endpoints.is_empty()).then(|| endpoints.join(",")))?;
-        set("cacert", self.cacert.clone())?;
-        set("cert", self.cert.clone())?;
-        set("key", self.key.clone())?;
-        set("insecure-transport", flag(self.insecure_transport))?;
-        set("insecure-skip-tls-verify", flag(self.insecure_skip_tls_verify))?;
-        set("discovery-srv", self.discovery_srv.clone())?;
+        let mut settings = self.settings();
+        settings.retain(|flag, _| !flag.starts_with("password"));
         if inherited.is_given("user") || inherited.is_given("auth-jwt-token") {
-            return Ok(());
+            settings.retain(|flag, _| flag != "user" && flag != "auth-jwt-token");
+        } else if self.user.is_some()
+            && !inherited.is_given("password")
+            && let Some(password) = self.password(name)?
+        {
+            settings.insert("password".to_owned(), password.into());
         }
-        let Some(user) = &self.user else { return Ok(()) };
-        let password = if inherited.is_given("password") { None } else { self.password(name)? };
-        for (flag, value) in [("user", Some(user)), ("password", password.as_ref())] {
-            let Some(value) = value else { continue };
-            inherited.set(flag, value.as_bytes()).map_err(|reason| ContextError::BadValue {
-                context: name.to_owned(),
-                flag: flag.to_owned(),
-                reason,
-            })?;
+        settings.retain(|flag, _| !inherited.is_given(flag));
+        for (flag, value) in settings {
+            let text = match value {
+                Value::String(text) => text,
+                Value::Array(items) => {
+                    items.iter().filter_map(Value::as_str).map(csv).collect::<Vec<_>>().join(",")
+                }
+                other => other.to_string(),
+            };
+            if let Err(reason) = inherited.set(&flag, text.as_bytes()) {
+                return Err(ContextError::BadValue { context: name.to_owned(), flag, reason });
+            }
         }
         Ok(())
     }
@@ -338,9 +303,9 @@ impl ClusterContext {
         } else {
             return Ok(self.password.clone());
         };
-        let text = String::from_utf8(bytes).map_err(|_| failed("it is not UTF-8".to_owned()))?;
+        let text = super::decode_text(&bytes).map_err(|error| failed(error.to_string()))?;
         match text.lines().next() {
-            None | Some("") => Err(failed("it is empty".to_owned())),
+            None | Some("") => Err(failed("the first line is empty".to_owned())),
             Some(password) => Ok(Some(password.to_owned())),
         }
     }
@@ -356,7 +321,7 @@ fn csv(item: &str) -> String {
 }
 
 /// The flags that say which cluster is meant.
-const WHERE: [&str; 2] = ["endpoints", "discovery-srv"];
+const CLUSTER_FLAGS: [&str; 2] = ["endpoints", "discovery-srv"];
 
 /// The texts that a flag was given.
 fn values(flags: &Inherited, flag: &str) -> Vec<String> {
@@ -373,19 +338,19 @@ fn values(flags: &Inherited, flag: &str) -> Vec<String> {
 /// - The current one, or one named by a variable, does not count when flag or variable says where.
 ///
 /// What is passed over, the flag or the context, comes back as a note.
-pub(in super::super) fn apply(
+pub(crate) fn apply(
     inherited: &mut Inherited,
     line: &Inherited,
 ) -> Result<Vec<String>, ContextError> {
     let name_in = |flags| values(flags, "context").pop().filter(|name| !name.is_empty());
     let (typed, named) = (name_in(line), name_in(inherited));
     if typed.is_none()
-        && let Some(flag) = WHERE.iter().find(|flag| inherited.is_given(flag))
+        && let Some(flag) = CLUSTER_FLAGS.iter().find(|flag| inherited.is_given(flag))
     {
-        let passed_over = |name| format!("--{flag} is given, context {name} is not used");
+        let passed_over = |name| format!("--{flag} overrides context {name}");
         return Ok(named.map(passed_over).into_iter().collect());
     }
-    let file = match place() {
+    let file = match config_path() {
         Ok(file) => file,
         // Whoever has no home has no contexts, unless one is asked for.
         Err(_) if named.is_none() => return Ok(Vec::new()),
@@ -397,18 +362,27 @@ pub(in super::super) fn apply(
     };
     let mut notes = Vec::new();
     let leads = !context.endpoints.is_empty() || context.discovery_srv.is_some();
-    for flag in WHERE {
+    for flag in CLUSTER_FLAGS {
         if !leads || !inherited.is_given(flag) {
             continue;
         }
         if !line.is_given(flag) {
             inherited.given.retain(|given| given.name != flag);
-            notes.push(format!("context {name} is used, the variable of --{flag} is not"));
+            notes.push(format!("context {name} overrides the environment variable for --{flag}"));
         } else if flag != "endpoints"
             || !values(line, flag).iter().all(|each| context.endpoints.contains(each))
         {
-            return Err(ContextError::Elsewhere { context: name.to_owned(), flag });
+            return Err(ContextError::ClusterConflict { context: name.to_owned(), flag });
         }
+    }
+    let service = "discovery-srv-name";
+    if typed.is_some()
+        && context.discovery_srv_name.is_some()
+        && inherited.is_given(service)
+        && !line.is_given(service)
+    {
+        inherited.given.retain(|given| given.name != service);
+        notes.push(format!("context {name} overrides the environment variable for --{service}"));
     }
     context.apply(name, inherited)?;
     Ok(notes)
@@ -502,7 +476,7 @@ mod tests {
         assert_eq!(all.chosen(None, file).unwrap().unwrap().0, "prod: #1");
         assert_eq!(
             all.chosen(Some("prd"), file).unwrap_err().to_string(),
-            "there is no context \"prd\" in /c: it has dev, prod: #1"
+            "there is no context \"prd\" in /c\nhint: the saved contexts are dev, prod: #1"
         );
         assert!(Contexts::default().chosen(None, file).unwrap().is_none());
     }

@@ -1,4 +1,4 @@
-//! What commands have in common: arguments as text, and a client for a given kind of answer.
+//! Helpers that commands share: argument checks, ordered lease IDs and shutdown signals.
 
 use std::ffi::{OsStr, OsString};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -7,43 +7,42 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::Instant;
 
 use super::failure::Failure;
-use super::session::{Context, Session, Setup, complain};
-use crate::client::{self, Client, Session as Lease};
-use crate::cmd::output::Show;
+use super::session::{Session, complain};
+use crate::client::{self, Session as Lease};
+use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 
 /// An argument that protobuf carries as text: a user, a role, a version.
-pub(super) fn text(arg: &OsStr) -> Result<String, Failure> {
+pub(crate) fn text(arg: &OsStr) -> Result<String, Failure> {
     // As Go's encoder says it.
     const INVALID: &str = "rpc error: code = Internal desc = grpc: error while marshaling: \
                            string field contains invalid UTF-8";
     OsString::from(arg).into_string().map_err(|_| Failure::error(INVALID))
 }
 
-impl Context {
-    /// A client, for a command that shows a `T`. In our voice a format that a `T` does not have is
-    /// refused here, before anything takes effect.
-    pub(super) fn connect_for<T: Show>(&mut self) -> Result<Session, Failure> {
-        let setup = self.configure()?;
-        setup.can_show::<T>()?;
-        setup.connect(&setup.globals.endpoints)
+/// In native mode, warns about arguments that etcdctl would ignore silently.
+pub(crate) fn warn_ignored(arguments: &[OsString], voice: Voice) {
+    if voice == Voice::Ours && !arguments.is_empty() {
+        complain(&format!("warning: {}\n", ignored_message(arguments)));
     }
 }
 
-impl Setup {
-    /// One more client, for those that need more than one connection to an endpoint.
-    pub(super) fn client(&self, endpoints: &[String]) -> Result<Client, Failure> {
-        Client::new(self.client_config(endpoints)?).map_err(|error| self.unmade(&error))
-    }
+/// Describes arguments that are ignored.
+pub(crate) fn ignored_message(arguments: &[OsString]) -> String {
+    let list: Vec<_> = arguments.iter().map(|arg| quoted(arg.as_encoded_bytes())).collect();
+    format!(
+        "ignoring extra arguments: {}\nhint: quote an argument that contains spaces",
+        list.join(" ")
+    )
 }
 
 /// Seconds that a contender's lease lasts if nothing is said: clientv3's default.
-pub(super) const TTL: i64 = 60;
+pub(crate) const TTL: i64 = 60;
 
 /// A lease whose id is larger than those made before: contenders for a lock are named after theirs,
 /// and a list of them by key is in the order of their coming, as it is with ids that a server chose.
-pub(super) async fn lease_in_order(
+pub(crate) async fn lease_in_order(
     ttl: i64,
     by: Option<Instant>,
     session: &Session,
@@ -70,9 +69,11 @@ pub(super) async fn lease_in_order(
 }
 
 /// Of a lease that could not be revoked; one that is not there needs no word.
-pub(super) fn left_to_expire(error: &client::Error) {
+pub(crate) fn left_to_expire(error: &client::Error) {
     if !error.is_text("requested lease not found") {
-        complain(&format!("note: the lease is left to expire: {error}\n"));
+        complain(&format!(
+            "note: could not revoke the lease, so it will expire on its own: {error}\n"
+        ));
     }
 }
 
@@ -86,14 +87,14 @@ fn id_in_order(since: Duration, random: u64) -> i64 {
 }
 
 /// SIGINT and SIGTERM, for commands that give something back before they end.
-pub(super) struct Stop {
+pub(crate) struct Stop {
     interrupt: Signal,
     terminate: Signal,
 }
 
 impl Stop {
     /// From here on the signals do not end the process.
-    pub(super) fn listen() -> Result<Self, Failure> {
+    pub(crate) fn listen() -> Result<Self, Failure> {
         let listen = |kind| {
             signal(kind)
                 .map_err(|error| Failure::error(format!("cannot listen for signals: {error}")))
@@ -104,7 +105,7 @@ impl Stop {
     }
 
     /// Until either comes.
-    pub(super) async fn wanted(&mut self) {
+    pub(crate) async fn wanted(&mut self) {
         tokio::select! {
             _ = self.interrupt.recv() => {}
             _ = self.terminate.recv() => {}
@@ -112,7 +113,7 @@ impl Stop {
     }
 
     /// Gives something back; one more signal ends that at once.
-    pub(super) async fn giving_back<T>(
+    pub(crate) async fn giving_back<T>(
         &mut self,
         work: impl Future<Output = T>,
     ) -> Result<T, Failure> {

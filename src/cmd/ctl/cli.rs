@@ -1,105 +1,21 @@
-//! The commands and flags of `ekctl`, and the layout of etcdctl's help.
+//! The root commands of `ekctl`, with their help and examples.
 
 use std::ffi::OsString;
 
 use clap::Args as _;
 
 use super::commands::{
-    alarm, auth, bench, check, compaction, context, defrag, del, downgrade, elect, endpoint, get,
-    history, lease, lock, make_mirror, member, move_leader, put, role, snapshot, tree, txn, user,
-    watch,
+    alarm, auth, bench, check, compaction, context, defrag, del, doctor, downgrade, elect,
+    endpoint, get, history, lease, lock, make_mirror, member, move_leader, put, role, snapshot,
+    tree, txn, user, watch,
 };
 use super::globals::Globals;
 use super::parse::txn_file;
 use crate::cmd::compat::cobra::{BEYOND, Here, Style, Tree, commands};
 
-const PUT_LONG: &str = "
-Puts the given key into the store.
+const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
 
-When <value> begins with '-', <value> is interpreted as a flag.
-Insert '--' for workaround:
-
-$ put <key> -- <value>
-$ put -- <key> <value>
-
-If <value> isn't given as a command line argument and '--ignore-value' is not specified,
-this command tries to read the value from standard input.
-
-If <lease> isn't given as a command line argument and '--ignore-lease' is not specified,
-this command tries to read the value from standard input.
-
-For example,
-$ cat file | put <key>
-will store the content of the file to <key>.";
-
-const TXN_LONG: &str = "\
-Txn reads multiple etcd requests from standard input and applies them as a single atomic transaction.
-
-A transaction consists of three components:
-1) a list of conditions,
-2) a list of requests to apply if all the conditions are true,
-3) a list of requests to apply if any condition is false.
-
-Example interactive stdin usage:
-
----
-etcdctl txn -i
-# compares:
-mod(\"key1\") > \"0\"
-
-# success requests (get, put, delete):
-put key1 \"overwrote-key1\"
-
-# failure requests (get, put, delete):
-put key1 \"created-key1\"
-put key2 \"some extra key\"
----
-
-Refer to https://github.com/etcd-io/etcd/blob/main/etcdctl/README.md#txn-options.";
-
-const COMPLETION_LONG: &str = "\
-To load completions:
-
-Bash:
-
-  $ source <(etcdctl completion bash)
-
-  # To load completions for each session, execute once:
-  # Linux:
-  $ etcdctl completion bash > /etc/bash_completion.d/etcdctl
-  # macOS:
-  $ etcdctl completion bash > /usr/local/etc/bash_completion.d/etcdctl
-
-Zsh:
-
-  # If shell completion is not already enabled in your environment,
-  # you will need to enable it.  You can execute the following once:
-
-  $ echo \"autoload -U compinit; compinit\" >> ~/.zshrc
-
-  # To load completions for each session, execute once:
-  $ etcdctl completion zsh > \"${fpath[1]}/_etcdctl\"
-
-  # You will need to start a new shell for this setup to take effect.
-
-fish:
-
-  $ etcdctl completion fish | source
-
-  # To load completions for each session, execute once:
-  $ etcdctl completion fish > ~/.config/fish/completions/etcdctl.fish
-
-PowerShell:
-
-  PS> etcdctl completion powershell | Out-String | Invoke-Expression
-
-  # To load completions for every new session, run:
-  PS> etcdctl completion powershell > etcdctl.ps1
-  # and source this file from your PowerShell profile.";
-
-const ABOUT: &str = "A simple command line client for etcd3.";
-
-/// Everything that `ekctl` can be asked.
+/// The command line of `ekctl`.
 #[derive(Debug, clap::Parser)]
 #[command(name = "etcdctl", about = ABOUT)]
 pub struct Ctl {
@@ -110,101 +26,172 @@ pub struct Ctl {
 }
 
 commands! {
-    /// In the order in which etcdctl registers them: suggestions come in it.
+    /// The commands in etcdctl's order, which is also the order of suggestions.
     #[derive(Debug)]
     pub enum Command {
-        /// Gets the key or a range of keys
+        /// Read a key or a range of keys
         "get" Get(get::GetArgs)
-            .override_usage("get [options] <key> [range_end]");
-        /// Puts the given key into the store
+            .override_usage("get [options] <key> [range_end]")
+            .after_long_help(concat!(
+                "  ekctl get /app/port\n",
+                "  ekctl get /app/ --prefix --keys-only\n",
+                "  ekctl get /registry/pods/ --prefix -w k8s-yaml",
+            ));
+        /// Write a key
         "put" Put(put::PutArgs)
-            .override_usage("put [options] <key> <value> (<value> can also be given from stdin)")
-            .long_about(PUT_LONG);
-        /// Removes the specified key or range of keys [key, range_end)
+            .override_usage("put [options] <key> [value]")
+            .long_about(concat!(
+                "Write a key\n\n",
+                "Without a value argument, the value is all of stdin.\n",
+                "If the key or value starts with a dash, put -- before it.",
+            ))
+            .after_long_help(concat!(
+                "  ekctl put /app/port 8080\n",
+                "  ekctl put /app/config < config.json\n",
+                "  ekctl put /app/owner web-1 --if-absent",
+            ));
+        /// Delete a key or a range of keys
         "del" Del(del::DelArgs)
-            .override_usage("del [options] <key> [range_end]");
-        /// Txn processes all the requests in one transaction
+            .override_usage("del [options] <key> [range_end]")
+            .after_long_help(concat!(
+                "  ekctl del /app/port\n",
+                "  ekctl del /app/ --prefix --dry-run",
+            ));
+        /// Compare keys, then run requests atomically
         "txn" Txn(txn::TxnArgs)
             .override_usage("txn [options]")
-            // Only our help has what follows it in the short form.
+            .long_about(concat!(
+                "Compare keys, then run requests atomically\n\n",
+                "The transaction is read from stdin. It has three sections, each ended by a blank line:\n",
+                "the comparisons, the requests to run if all are true, and the requests to run otherwise.\n",
+                "A comparison tests value, version, create, mod or lease with =, !=, < or >.\n",
+                "A request is a get, put or del command line.",
+            ))
             .after_help(txn_file::EXAMPLE)
-            .long_about(TXN_LONG);
-        /// Compacts the event history in etcd
+            .after_long_help(concat!(
+                "  printf 'version(\"owner\") = \"0\"\\n\\nput owner me\\n\\nget owner\\n' | ekctl txn\n",
+                "  ekctl txn --file claim.yaml",
+            ));
+        /// Discard the history before a revision
         "compaction" Compaction(compaction::CompactionArgs)
-            .override_usage("compaction [options] <revision>");
-        /// Alarm related commands. Use `etcdctl alarm --help` to see subcommands
-        "alarm" Alarm(alarm::Alarm)
-            .long_about("Alarm related commands");
-        /// Defragments the storage of the etcd members with given endpoints
+            .override_usage("compaction [options] <revision>")
+            .long_about(concat!(
+                "Discard the history before a revision\n\n",
+                "Compaction frees space inside the database file. Run defrag afterwards to shrink the file.",
+            ))
+            .after_long_help("  ekctl compaction 1200 --physical");
+        /// List or clear alarms
+        "alarm" Alarm(alarm::Alarm);
+        /// Release free space in members' database files
         "defrag" Defrag(defrag::DefragArgs)
-            .override_usage("defrag");
-        /// Endpoint related commands. Use `etcdctl endpoint --help` to see subcommands
-        "endpoint" Endpoint(endpoint::Endpoint)
-            .long_about("Endpoint related commands");
-        /// Transfers leadership to another etcd cluster member.
+            .override_usage("defrag")
+            .after_long_help("  ekctl defrag --cluster --command-timeout 5m");
+        /// Show the health, status or hash of each endpoint
+        "endpoint" Endpoint(endpoint::Endpoint);
+        /// Make another member the leader
         "move-leader" MoveLeader(move_leader::MoveLeaderArgs)
-            .override_usage("move-leader <transferee-member-id>");
-        /// Watches events stream on keys or prefixes
+            .override_usage("move-leader <member-id>")
+            .long_about(concat!(
+                "Make another member the leader\n\n",
+                "The endpoints must include the current leader.",
+            ))
+            .after_long_help(
+                "  ekctl move-leader 8211f1d0f64f3269 --endpoints etcd-1:2379,etcd-2:2379,etcd-3:2379"
+            );
+        /// Print changes to keys as they happen
         "watch" Watch(watch::WatchArgs)
-            .override_usage("watch [options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]");
-        /// Prints the version of etcdctl
+            .override_usage("watch [options] [key] [range_end] [-- command...]")
+            .long_about(concat!(
+                "Print changes to keys as they happen\n\n",
+                "A command after -- runs once per event. It receives ETCD_WATCH_KEY, ETCD_WATCH_VALUE,\n",
+                "ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION in its environment.",
+            ))
+            .after_long_help(concat!(
+                "  ekctl watch /app/ --prefix\n",
+                "  ekctl watch /app/config -- ./reload.sh",
+            ));
+        /// Show the client and API versions
         "version" Version(Ignored)
-            .override_usage("version");
-        /// Lease related commands. Use `etcdctl lease --help` to see subcommands
-        "lease" Lease(lease::Lease)
-            .long_about("Lease related commands");
-        /// Membership related commands. Use `etcdctl member --help` to see subcommands
-        "member" Member(member::Member)
-            .long_about("Membership related commands");
-        /// Manages etcd node snapshots
+            .override_usage("version")
+            .after_long_help("  ekctl version");
+        /// Manage leases, which make keys expire
+        "lease" Lease(lease::Lease);
+        /// List or change the members of the cluster
+        "member" Member(member::Member);
+        /// Back up a member's database
         "snapshot" Snapshot(snapshot::Snapshot)
             .after_long_help(snapshot::EXAMPLES);
-        /// Makes a mirror at the destination etcd cluster
+        /// Copy keys to another cluster and keep them in sync
         "make-mirror" MakeMirror(make_mirror::MirrorArgs)
-            .override_usage("make-mirror [options] <destination>");
-        /// Acquires a named lock
+            .override_usage("make-mirror [options] <destination>")
+            .after_long_help("  ekctl make-mirror standby:2379 --prefix /app/");
+        /// Hold a lock until interrupted, or while a command runs
         "lock" Lock(lock::LockArgs)
-            .override_usage("lock <lockname> [exec-command arg1 arg2 ...]")
-            .after_help("`lock ls [prefix]` lists who holds which lock, and who waits; `lock -- ls` takes one that is called ls.");
-        /// Observes and participates in leader election
+            .override_usage("lock [options] <name> [command...]")
+            .long_about(concat!(
+                "Hold a lock until interrupted, or while a command runs\n\n",
+                "The command receives ETCD_LOCK_KEY and ETCD_LOCK_REV in its environment.",
+            ))
+            .after_help(
+                "`lock ls [prefix]` lists holders and waiters. `lock -- ls` takes a lock named ls."
+            )
+            .after_long_help(concat!(
+                "  ekctl lock deploy --wait 30s -- ./deploy.sh\n",
+                "  ekctl lock ls",
+            ));
+        /// Campaign in an election, or follow its leader
         "elect" Elect(elect::ElectArgs)
-            .override_usage("elect <election-name> [proposal]");
-        /// Enable or disable authentication. Use `etcdctl auth --help` to see subcommands
-        "auth" Auth(auth::Auth)
-            .long_about("Enable or disable authentication");
-        /// User related commands. Use `etcdctl user --help` to see subcommands
-        "user" User(user::User)
-            .long_about("User related commands");
-        /// Role related commands. Use `etcdctl role --help` to see subcommands
-        "role" Role(role::Role)
-            .long_about("Role related commands");
-        /// commands for checking properties of the etcd cluster. Use `etcdctl check --help` to see subcommands
-        "check" Check(check::Check)
-            .long_about("commands for checking properties of the etcd cluster");
-        /// Generate completion script
+            .override_usage("elect [options] <election> [proposal]")
+            .after_long_help(concat!(
+                "  ekctl elect scheduler web-1\n",
+                "  ekctl elect scheduler --listen",
+            ));
+        /// Turn authentication on or off
+        "auth" Auth(auth::Auth);
+        /// Manage users and their roles
+        "user" User(user::User);
+        /// Manage roles and their permissions
+        "role" Role(role::Role);
+        /// Test whether a cluster can handle a workload
+        "check" Check(check::Check);
+        /// Print a shell completion script
         "completion" Completion(Ignored)
-            .override_usage("completion [bash|zsh|fish|powershell]")
-            .long_about(COMPLETION_LONG);
-        /// Downgrade related commands. Use `etcdctl downgrade --help` to see subcommands
-        "downgrade" Downgrade(downgrade::Downgrade)
-            .long_about("Downgrade related commands");
-        /// Measure a cluster under load
+            .override_usage("completion <bash|zsh|fish|powershell>")
+            .long_about(concat!(
+                "Print a shell completion script\n\n",
+                "Load the script from the startup file of your shell. zsh must run compinit first.",
+            ))
+            .after_long_help(concat!(
+                "  source <(ekctl completion bash)\n",
+                "  ekctl completion zsh > \"${fpath[1]}/_ekctl\"\n",
+                "  ekctl completion fish > ~/.config/fish/completions/ekctl.fish\n",
+                "  ekctl completion powershell >> $PROFILE",
+            ));
+        /// Prepare the cluster for the previous minor version
+        "downgrade" Downgrade(downgrade::Downgrade);
+        /// Measure throughput and latency under load
         "bench" Bench(bench::Bench)
             .next_help_heading(BEYOND);
-        /// Show keys as folders
+        /// Show keys as a directory tree
         "tree" Tree(tree::TreeArgs)
             .next_help_heading(BEYOND)
-            .override_usage("tree [options] [prefix]");
-        /// Show what a key was at every revision that compaction has left, oldest first
+            .override_usage("tree [options] [prefix]")
+            .after_long_help("  ekctl tree /registry/ --depth 2 --count");
+        /// Show every retained revision of a key
         "history" History(history::HistoryArgs)
             .next_help_heading(BEYOND)
-            .override_usage("history [options] <key>");
-        /// Name clusters, and choose between them
+            .override_usage("history [options] <key>")
+            .after_long_help("  ekctl history /app/config --diff");
+        /// Check the health of a cluster and suggest fixes
+        "doctor" Doctor(doctor::DoctorArgs)
+            .next_help_heading(BEYOND);
+        /// Save connection settings and switch between clusters
         "context" Context(context::ClusterContexts)
             .next_help_heading(BEYOND);
-        /// Show the global command-line flags
+        /// List the flags that every command accepts
         "options" Options(Ignored)
-            .override_usage("options");
+            .override_usage("options")
+            .after_long_help("  ekctl options");
     }
 }
 
@@ -222,33 +209,71 @@ impl Tree for Ctl {
     }
 }
 
-/// Arguments that are allowed and mean nothing, as etcdctl has it.
+/// The arguments of a command that has no flags.
 #[derive(Debug, clap::Args)]
 pub struct Ignored {
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
-/// What `-w` takes by our name.
+/// The values of `-w` in native mode.
 const FORMATS: &[&str] =
     &["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw"];
+const AUTH_FORMATS: &[&str] = &["fields", "json", "protobuf", "simple", "ndjson", "yaml"];
+const REPORT_FORMATS: &[&str] = &["json", "simple", "ndjson", "yaml"];
 
 /// How etcdctl 3.7 lays out its help.
 pub const STYLE: Style = Style {
     name: "etcdctl",
     our_name: "ekctl",
     groups: &[
-        ("Key-value commands", &["compaction", "del", "get", "lease", "put", "txn", "watch"]),
         (
-            "Cluster maintenance commands",
-            &["alarm", "defrag", "downgrade", "endpoint", "member", "move-leader", "snapshot"],
+            "Keys",
+            &[
+                "get",
+                "put",
+                "del",
+                "txn",
+                "watch",
+                "lease",
+                "compaction",
+                "tree",
+                "history",
+                "top",
+                "export",
+                "import",
+            ],
         ),
-        ("Concurrency commands", &["elect", "lock"]),
-        ("Authentication commands", &["auth", "role", "user"]),
-        ("Utility commands", &["check", "completion", "help", "make-mirror", "options", "version"]),
+        (
+            "Cluster",
+            &[
+                "doctor",
+                "endpoint",
+                "member",
+                "alarm",
+                "snapshot",
+                "defrag",
+                "move-leader",
+                "downgrade",
+            ],
+        ),
+        ("Coordination", &["lock", "elect"]),
+        ("Access control", &["auth", "user", "role"]),
+        (
+            "Tools",
+            &[
+                "context",
+                "make-mirror",
+                "check",
+                "bench",
+                "completion",
+                "options",
+                "version",
+                "help",
+            ],
+        ),
     ],
-    help_footer: "Use \"etcdctl options\" for a list of global command-line options \
-                  (applies to all commands).\n",
+    help_footer: "Run \"etcdctl options\" to list the flags that every command accepts.\n",
     help_has_description: true,
     hides_globals: true,
     root_has_help: true,
@@ -265,7 +290,34 @@ pub const STYLE: Style = Style {
         ("perf", "load", &["small", "medium", "large", "xLarge"]),
         ("completion", "", &["bash", "zsh", "fish", "powershell"]),
     ],
-    here: &[("", "write-out", Here::Formats(FORMATS))],
+    here: &[
+        ("", "write-out", Here::Formats(FORMATS)),
+        (
+            "get",
+            "write-out",
+            Here::Formats(&[
+                "fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw",
+                "k8s-json", "k8s-yaml",
+            ]),
+        ),
+        (
+            "watch",
+            "write-out",
+            Here::Formats(&[
+                "fields", "json", "protobuf", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml",
+            ]),
+        ),
+        (
+            "history",
+            "write-out",
+            Here::Formats(&["json", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"]),
+        ),
+        ("user get", "write-out", Here::Formats(AUTH_FORMATS)),
+        ("role get", "write-out", Here::Formats(AUTH_FORMATS)),
+        ("bench watch", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("doctor", "write-out", Here::Formats(&["json", "simple", "table", "ndjson", "yaml"])),
+        ("tree", "write-out", Here::Formats(REPORT_FORMATS)),
+    ],
 };
 
 #[cfg(test)]

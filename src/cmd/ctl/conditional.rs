@@ -33,12 +33,12 @@ impl Condition {
         match (revision, absent, value) {
             (None, false, None) => Ok(None),
             (Some(revision), false, None) if revision < 0 => {
-                Err(Failure::args(format!("--if-rev {revision}: revisions are 0 and above")))
+                Err(Failure::args(format!("--if-rev {revision}: a revision cannot be negative")))
             }
             (Some(revision), false, None) => Ok(Some(Self::Revision(revision))),
             (None, true, None) => Ok(Some(Self::Absent)),
             (None, false, Some(value)) => Ok(Some(Self::Value(value))),
-            _ => Err(Failure::args("--if-rev, --if-absent and --if-value exclude each other")),
+            _ => Err(Failure::args("--if-rev, --if-absent and --if-value cannot be used together")),
         }
     }
 
@@ -61,7 +61,7 @@ impl Condition {
         match self {
             Self::Revision(0) | Self::Absent => "absent".to_owned(),
             Self::Revision(revision) => format!("at revision {revision}"),
-            Self::Value(value) => format!("of value {}", quoted(value)),
+            Self::Value(value) => format!("equal to {}", quoted(value)),
         }
     }
 }
@@ -117,8 +117,8 @@ mod tests {
         assert_eq!(of(None, false, None), Ok(None));
         assert_eq!(of(Some(0), false, None), Ok(Some(Condition::Revision(0))));
         assert_eq!(of(None, true, None), Ok(Some(Condition::Absent)));
-        assert!(of(Some(1), true, None).unwrap_err().contains("exclude"));
-        assert!(of(None, true, Some("v")).unwrap_err().contains("exclude"));
+        assert!(of(Some(1), true, None).unwrap_err().contains("cannot be used together"));
+        assert!(of(None, true, Some("v")).unwrap_err().contains("cannot be used together"));
         assert!(of(Some(-1), false, None).unwrap_err().contains("--if-rev -1"));
     }
 
@@ -144,7 +144,7 @@ mod tests {
         );
         assert_eq!(
             conflict(b"k\n", &Condition::Value("v".into()), &reply(Vec::new())),
-            "conflict: \"k\\n\" is not of value \"v\": it is absent"
+            "conflict: \"k\\n\" is not equal to \"v\": it is absent"
         );
     }
 }

@@ -1,4 +1,4 @@
-//! Running the user's command: what it inherits, and how Go words its end.
+//! Runs the user's command for `lock` and `watch`, and describes its exit as Go does.
 
 use std::ffi::OsString;
 use std::os::unix::process::ExitStatusExt;

@@ -1,4 +1,4 @@
-//! How a command fails: an exit code, and what is said on stderr.
+//! Command errors: the exit code, the message and a hint.
 
 use std::io;
 
@@ -6,33 +6,42 @@ use super::super::output::ShowError;
 use super::super::{Exit, Voice};
 use crate::client::{self, Cause, Code, Outcome};
 
-/// The end of a command that did not go well.
+/// A failed command.
 #[derive(Debug)]
 pub(crate) enum Failure {
     /// `Error: <text>`.
     Said { exit: Exit, text: String },
-    /// All is said already.
+    /// The command has already reported the problem.
     Quiet(Exit),
-    /// Stdout takes no more.
+    /// Writing to stdout failed.
     Stdout(io::Error),
 }
 
 impl Failure {
     /// A mistake in the arguments, found by the command itself.
-    pub(super) fn args(text: impl Into<String>) -> Self {
+    pub(crate) fn args(text: impl Into<String>) -> Self {
         Self::with(Exit::BadArgs, text)
     }
 
-    pub(super) fn error(text: impl Into<String>) -> Self {
+    pub(crate) fn error(text: impl Into<String>) -> Self {
         Self::with(Exit::Error, text)
     }
 
-    pub(super) fn with(exit: Exit, text: impl Into<String>) -> Self {
+    /// Reports an unknown value of `--write-out`.
+    pub(crate) fn unknown_format(voice: Voice) -> Self {
+        let hint = match voice {
+            Voice::Original => "",
+            Voice::Ours => "\nhint: the command's --help lists the values of --write-out",
+        };
+        Self::with(Exit::Unsupported, format!("unsupported output format{hint}"))
+    }
+
+    pub(crate) fn with(exit: Exit, text: impl Into<String>) -> Self {
         Self::Said { exit, text: text.into() }
     }
 
     /// What it says, for a line of the command's own.
-    pub(super) fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         match self {
             Self::Said { text, .. } => text.clone(),
             Self::Quiet(_) => String::new(),
@@ -41,7 +50,7 @@ impl Failure {
     }
 
     /// The same failure with another exit code.
-    pub(super) fn exiting(self, exit: Exit) -> Self {
+    pub(crate) fn exiting(self, exit: Exit) -> Self {
         match self {
             Self::Said { text, .. } => Self::Said { exit, text },
             other => other,
@@ -49,7 +58,7 @@ impl Failure {
     }
 
     /// The same failure with words around its text.
-    pub(super) fn saying(self, words: impl FnOnce(String) -> String) -> Self {
+    pub(crate) fn saying(self, words: impl FnOnce(String) -> String) -> Self {
         match self {
             Self::Said { exit, text } => Self::Said { exit, text: words(text) },
             other => other,
@@ -72,8 +81,8 @@ impl From<ShowError> for Failure {
     }
 }
 
-/// What to say of a call that failed.
-pub(super) fn words(error: &client::Error, voice: Voice) -> String {
+/// Returns the message for a client error, with a hint in native mode.
+pub(crate) fn words(error: &client::Error, voice: Voice) -> String {
     match voice {
         Voice::Original => error.upstream_text(),
         Voice::Ours => match hint(error) {
@@ -83,8 +92,8 @@ pub(super) fn words(error: &client::Error, voice: Voice) -> String {
     }
 }
 
-/// A sentence with the words of a failure in parentheses; the hint among them has its own line below.
-pub(super) fn bracketed(sentence: &str, text: &str) -> String {
+/// Formats `sentence (text)`, and keeps any hint in `text` on its own line.
+pub(crate) fn bracketed(sentence: &str, text: &str) -> String {
     match text.split_once(HINT) {
         Some((what, hint)) => format!("{sentence} ({what}){HINT}{hint}"),
         None => format!("{sentence} ({text})"),
@@ -94,51 +103,53 @@ pub(super) fn bracketed(sentence: &str, text: &str) -> String {
 /// Between what went wrong and what may help.
 const HINT: &str = "\nhint: ";
 
-/// Of a member that has none.
-pub(super) const NO_LEADER: &str =
-    "fewer than half of the members can reach each other: `endpoint status --cluster` shows which";
+/// The hint for a member without a leader.
+pub(crate) const NO_LEADER: &str = "a majority of members must be connected; run `ekctl endpoint status` on each to find those that are down";
 
-/// Which release has a call that a server does not know.
-fn since(text: &str) -> Option<&'static str> {
+/// Names the etcd release that added an unimplemented method.
+fn version_hint(text: &str) -> Option<&'static str> {
     const CALLS: [(&str, &str); 4] = [
-        ("RangeStream", "etcd has this call since 3.7; the server is older, or a proxy"),
-        ("AuthStatus", "etcd has this call since 3.5; the server is older, or a proxy"),
-        ("Downgrade", "etcd has this call since 3.5; the server is older, or a proxy"),
-        ("MemberPromote", "etcd has this call since 3.4; the server is older, or a proxy"),
+        ("RangeStream", "this needs etcd 3.7 or later; upgrade the server, or bypass any proxy"),
+        ("AuthStatus", "this needs etcd 3.5 or later; upgrade the server, or bypass any proxy"),
+        ("Downgrade", "this needs etcd 3.5 or later; upgrade the server, or bypass any proxy"),
+        ("MemberPromote", "this needs etcd 3.4 or later; upgrade the server, or bypass any proxy"),
     ];
-    CALLS.iter().find(|(name, _)| text.contains(name)).map(|(_, since)| *since)
+    CALLS.iter().find(|(name, _)| text.contains(name)).map(|(_, version_hint)| *version_hint)
 }
 
-/// The next step, where there is one that nearly always helps.
+/// Returns the usual fix for an error, if there is one.
 fn hint(error: &client::Error) -> Option<&'static str> {
     let text = error.status().map(|status| status.message.as_str()).unwrap_or_default();
     match text {
         "etcdserver: user name is empty" => {
-            return Some("authentication is on: give --user NAME, or a client certificate");
+            return Some("authentication is enabled; pass --user NAME or a client certificate");
         }
         "etcdserver: mvcc: database space exceeded" => {
             return Some(
-                "it may have been applied all the same; make room with `compaction` and `defrag`, then \
-                 lift the alarm with `alarm disarm`",
+                "the write may still have been applied; free space with `compaction` and `defrag`, then run `alarm disarm`",
             );
         }
         "etcdserver: rpc not supported for learner" => {
             return Some(
-                "this member does not vote yet: it answers `get --consistency=s` and `endpoint status`; \
-                 ask another, or promote it with `member promote`",
+                "a learner serves only `get --consistency=s` and `endpoint status`; use another endpoint, or run `member promote`",
             );
+        }
+        "etcdserver: root user does not exist" => {
+            return Some("create it with `ekctl user add root`");
         }
         "etcdserver: no leader" => return Some(NO_LEADER),
         "etcdserver: mvcc: required revision has been compacted" => {
-            return Some("`endpoint status` shows the present revision");
+            return Some(
+                "use a newer revision; `ekctl endpoint status -w fields` shows the current one",
+            );
         }
         _ => {}
     }
     if error.status().is_some_and(|status| status.code == Code::Unimplemented) {
-        return since(text);
+        return version_hint(text);
     }
     if error.outcome() == Outcome::Unknown {
-        return Some("it may have been applied: read it back before you repeat it");
+        return Some("it may have been applied; check the result before you retry");
     }
     let failures = error.failures();
     let leaderless = |cause: &Cause| match cause {
@@ -150,18 +161,22 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         return Some(NO_LEADER);
     }
     failures.iter().find_map(|failure| match &failure.cause {
-        Cause::SpeaksTls => Some("call it as https://..., with --cacert if its CA is your own"),
-        Cause::SpeaksPlaintext => Some("call it as http://..."),
-        Cause::UnknownAuthority => Some("give the CA that signed it with --cacert FILE"),
-        Cause::WrongName { .. } => Some("call it by a name that its certificate has"),
+        Cause::SpeaksTls => {
+            Some("use an https:// endpoint, and --cacert if the server has a private CA")
+        }
+        Cause::SpeaksPlaintext => Some("use an http:// endpoint"),
+        Cause::UnknownAuthority => Some("pass the server's CA certificate with --cacert FILE"),
+        Cause::WrongName { .. } => Some("use one of the certificate's names in --endpoints"),
         Cause::ClientCertificate(text) if text.contains("asked for one") => {
-            Some("give a client certificate with --cert and --key")
+            Some("pass a client certificate with --cert and --key")
         }
         Cause::ClientCertificate(_) => {
-            Some("give one with --cert and --key that the server's --trusted-ca-file has signed")
+            Some("--cert must be signed by a CA in the server's --trusted-ca-file")
         }
         Cause::BadAddress(_) => Some("endpoints look like 127.0.0.1:2379 or https://host:2379"),
-        Cause::Refused => Some("nothing listens there: is etcd running, and is the port right?"),
+        Cause::Refused => {
+            Some("check that etcd is running and that --endpoints has the right port")
+        }
         _ => None,
     })
 }

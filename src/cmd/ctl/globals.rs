@@ -5,14 +5,14 @@ use std::ffi::OsString;
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::GoDuration;
 
-/// How to reach the cluster, as whom, and how to print.
+/// Connection, authentication and output flags.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Globals {
-    /// gRPC endpoints
+    /// Comma-separated client addresses
     #[arg(long, global = true, value_name = "strings", default_value = "127.0.0.1:2379")]
     pub endpoints: Vec<String>,
-    /// enable client-side debug logging
-    #[arg(long, global = true)]
+    /// Print the value of each global flag to stderr
+    #[arg(long, global = true, hide_short_help = true)]
     pub debug: bool,
     #[arg(
         long,
@@ -20,38 +20,63 @@ pub struct Globals {
         global = true,
         value_name = "string",
         default_value = "simple",
-        help = "set the output format (fields, json, protobuf, simple, table)",
-        long_help = "set the output format (fields, json, protobuf, simple, table; beyond etcd: ndjson, yaml, raw)"
+        help = "Output format (fields, json, protobuf, simple, table)",
+        long_help = "Output format (fields, json, protobuf, simple, table, ndjson, yaml, raw); not every command has every format"
     )]
     pub write_out: String,
-    /// print byte strings as hex encoded strings
-    #[arg(long, global = true)]
+    /// Print keys, values and IDs in hexadecimal
+    #[arg(long, global = true, hide_short_help = true)]
     pub hex: bool,
-    /// dial timeout for client connections
-    #[arg(long, global = true, value_name = "duration", default_value = "2s")]
+    /// Time limit for connecting and logging in
+    #[arg(
+        long,
+        global = true,
+        value_name = "duration",
+        default_value = "2s",
+        hide_short_help = true
+    )]
     pub dial_timeout: GoDuration,
-    /// timeout for short running command (excluding dial timeout)
-    #[arg(long, global = true, value_name = "duration", default_value = "5s")]
+    /// Time limit for a request
+    #[arg(
+        long,
+        global = true,
+        value_name = "duration",
+        default_value = "5s",
+        hide_short_help = true
+    )]
     pub command_timeout: GoDuration,
-    /// keepalive time for client connections
-    #[arg(long, global = true, value_name = "duration", default_value = "2s")]
+    /// Idle time before the client pings the server
+    #[arg(
+        long,
+        global = true,
+        value_name = "duration",
+        default_value = "2s",
+        hide_short_help = true
+    )]
     pub keepalive_time: GoDuration,
-    /// keepalive timeout for client connections
-    #[arg(long, global = true, value_name = "duration", default_value = "6s")]
+    /// Time to wait for a ping reply before reconnecting
+    #[arg(
+        long,
+        global = true,
+        value_name = "duration",
+        default_value = "6s",
+        hide_short_help = true
+    )]
     pub keepalive_timeout: GoDuration,
+    /// Largest request to send; 0 means 2 MiB
     #[arg(
         long,
         global = true,
         value_name = "int",
         default_value = "0",
         allow_hyphen_values = true,
-        help = "client-side request send limit in bytes (if 0, it defaults to 2.0 MiB (2 * 1024 * 1024).)"
+        hide_short_help = true
     )]
     pub max_request_bytes: i64,
-    /// client-side response receive limit in bytes (if 0, it defaults to "math.MaxInt32")
-    #[arg(long, global = true, value_name = "int", default_value = "0")]
+    /// Largest response to accept; 0 means 2 GiB
+    #[arg(long, global = true, value_name = "int", default_value = "0", hide_short_help = true)]
     pub max_recv_bytes: i64,
-    /// disable transport security for client connections
+    /// Allow plaintext for endpoints without a scheme
     #[arg(
         long,
         global = true,
@@ -59,10 +84,11 @@ pub struct Globals {
         num_args = 0..=1,
         default_value = "true",
         default_missing_value = "true",
-        action = clap::ArgAction::Set
+        action = clap::ArgAction::Set,
+        hide_short_help = true
     )]
     pub insecure_transport: bool,
-    /// accept insecure SRV records describing cluster endpoints
+    /// Allow plaintext endpoints from SRV records
     #[arg(
         long,
         global = true,
@@ -70,68 +96,74 @@ pub struct Globals {
         num_args = 0..=1,
         default_value = "true",
         default_missing_value = "true",
-        action = clap::ArgAction::Set
+        action = clap::ArgAction::Set,
+        hide_short_help = true
     )]
     pub insecure_discovery: bool,
-    /// skip server certificate verification (CAUTION: this option should be enabled only for testing purposes)
-    #[arg(long, global = true)]
+    /// Trust any server certificate (unsafe)
+    #[arg(long, global = true, hide_short_help = true)]
     pub insecure_skip_tls_verify: bool,
-    /// identify secure client using this TLS certificate file
-    #[arg(long, global = true, value_name = "string")]
+    /// Client certificate file (PEM)
+    #[arg(long, global = true, value_name = "string", hide_short_help = true)]
     pub cert: Option<OsString>,
-    /// identify secure client using this TLS key file
-    #[arg(long, global = true, value_name = "string")]
+    /// Private key file for --cert (PEM)
+    #[arg(long, global = true, value_name = "string", hide_short_help = true)]
     pub key: Option<OsString>,
-    /// verify certificates of TLS-enabled secure servers using this CA bundle
-    #[arg(long, global = true, value_name = "string")]
+    /// File of CA certificates to trust (PEM)
+    #[arg(long, global = true, value_name = "string", hide_short_help = true)]
     pub cacert: Option<OsString>,
-    /// JWT token used for authentication (if this option is used, --user and --password should not be set)
+    /// Authenticate with this JWT instead of a password
     #[arg(
         long,
         global = true,
         value_name = "string",
         default_value = "",
-        hide_default_value = true
+        hide_default_value = true,
+        hide_short_help = true
     )]
     pub auth_jwt_token: String,
-    /// username[:password] for authentication (prompt if password is not supplied)
+    /// Log in as NAME or NAME:PASSWORD; prompts for a missing password
     #[arg(
         long,
         global = true,
         value_name = "string",
         default_value = "",
-        hide_default_value = true
+        hide_default_value = true,
+        hide_short_help = true
     )]
     pub user: String,
-    /// password for authentication (if this option is used, --user option shouldn't include password)
+    /// Password for --user, which is then taken as a plain name
     #[arg(
         long,
         global = true,
         value_name = "string",
         default_value = "",
-        hide_default_value = true
+        hide_default_value = true,
+        hide_short_help = true
     )]
     pub password: String,
-    /// domain name to query for SRV records describing cluster endpoints
+    /// Find the endpoints in the SRV records of this domain
     #[arg(
         long,
         short = 'd',
         global = true,
         value_name = "string",
         default_value = "",
-        hide_default_value = true
+        hide_default_value = true,
+        hide_short_help = true
     )]
     pub discovery_srv: String,
-    /// service name to query when using DNS discovery
+    /// SRV service suffix that selects one cluster in the domain
     #[arg(
         long,
         global = true,
         value_name = "string",
         default_value = "",
-        hide_default_value = true
+        hide_default_value = true,
+        hide_short_help = true
     )]
     pub discovery_srv_name: String,
-    /// Use the endpoints, certificates and user of this context (see `context`)
+    /// Use the connection settings saved under this name
     #[arg(
         long,
         global = true,
@@ -141,8 +173,8 @@ pub struct Globals {
         help_heading = BEYOND
     )]
     pub context: String,
-    /// Wait for an endpoint instead of failing as soon as none can be reached
-    #[arg(long, global = true, help_heading = BEYOND)]
+    /// Retry unreachable endpoints until --command-timeout
+    #[arg(long, global = true, help_heading = BEYOND, hide_short_help = true)]
     pub wait_for_ready: bool,
 }
 

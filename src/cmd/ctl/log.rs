@@ -1,6 +1,6 @@
-//! The lines that etcd's client logs to stderr, as zap writes them: scripts see them, and some look.
+//! Writes to stderr, including the JSON log lines of compatibility mode.
 //!
-//! Only the original's voice has them. Their `caller` is the place in etcd 3.7.1 that logs the line.
+//! The `caller` of a log line is its source location in etcd 3.7.1.
 
 use std::io::{self, Write};
 use std::time::SystemTime;
@@ -13,17 +13,17 @@ use crate::cmd::compat::zap;
 /// One line: `level`, `ts`, `logger` if it has a name, `caller`, `msg`, the fields, `stacktrace` for
 /// what is an error or worse.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct LogLine<'a> {
-    pub(super) level: &'a str,
-    pub(super) logger: &'a str,
-    pub(super) caller: &'a str,
-    pub(super) msg: &'a str,
-    pub(super) fields: &'a [(&'a str, Field<'a>)],
+pub(crate) struct LogLine<'a> {
+    pub(crate) level: &'a str,
+    pub(crate) logger: &'a str,
+    pub(crate) caller: &'a str,
+    pub(crate) msg: &'a str,
+    pub(crate) fields: &'a [(&'a str, Field<'a>)],
 }
 
 /// A field's value.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Field<'a> {
+pub(crate) enum Field<'a> {
     Text(&'a str),
     Number(u64),
 }
@@ -50,15 +50,15 @@ fn client_level() -> Option<usize> {
 
 /// Whether a client that was given no logger logs its warnings. What else it logs at a level of `debug`,
 /// and grpc-go with it, is not stood in for.
-pub(super) fn client_warns() -> bool {
+pub(crate) fn client_warns() -> bool {
     client_level().unwrap_or(1) <= 2
 }
 
 /// Says that the variable names no level: when the program starts, and whenever a client is made.
-pub(super) fn check_client_level() {
+pub(crate) fn check_client_level() {
     if client_level().is_none() {
         let date = log_date(SystemTime::now());
-        super::session::complain(&format!(
+        complain(&format!(
             "{date} Invalid value for environment variable '{CLIENT_LEVEL}'. Using default level: 'info'\n"
         ));
     }
@@ -66,7 +66,7 @@ pub(super) fn check_client_level() {
 
 impl LogLine<'_> {
     /// Writes the line to stderr. That nobody can be told of a failure.
-    pub(super) fn write(&self) {
+    pub(crate) fn write(&self) {
         let mut line = Vec::new();
         self.encode(SystemTime::now(), &mut line).expect("writing to memory");
         let _ = io::stderr().write_all(&line);
@@ -97,6 +97,11 @@ impl LogLine<'_> {
         line.push(b'\n');
         Ok(())
     }
+}
+
+/// Writes to stderr. A failure is ignored, because there is nowhere left to report it.
+pub(crate) fn complain(text: &str) {
+    let _ = io::stderr().write_all(text.as_bytes());
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Answers about the cluster: alarms, leadership, downgrade.
+//! Prints alarm, leadership and downgrade responses.
 
 use std::io::{self, Write};
 

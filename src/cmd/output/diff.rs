@@ -31,7 +31,7 @@ pub(crate) fn write(before: &[u8], after: &[u8], out: &mut dyn Write) -> io::Res
     let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());
     let lines = compare(&old, &new);
     if lines.iter().all(|line| matches!(line, Line::Same(_))) {
-        return writeln!(out, " (the ends of its lines changed)");
+        return writeln!(out, " (only line endings changed)");
     }
     let near = |at: usize| {
         let from = at.saturating_sub(CONTEXT_LINES);
@@ -94,7 +94,7 @@ mod tests {
         assert_eq!(diff(b"a\nb\nc", b"a\nx\nc"), " a\n-b\n+x\n c\n");
         assert_eq!(diff(b"", b"a"), "+a\n");
         assert_eq!(diff(b"a", b"a"), " (the same value)\n");
-        assert_eq!(diff(b"a\n", b"a"), " (the ends of its lines changed)\n");
+        assert_eq!(diff(b"a\n", b"a"), " (only line endings changed)\n");
         assert_eq!(diff(b"\xff\x00", b"abc"), "-(2 bytes)\n+(3 bytes)\n");
         let long = (0..20).map(|n| format!("{n}\n")).collect::<String>();
         let changed = long.replace("10\n", "ten\n");

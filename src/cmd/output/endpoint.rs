@@ -1,4 +1,4 @@
-//! Answers about endpoints: a list each, one entry an endpoint.
+//! Prints the health, status and hash of endpoints.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! `"Name" : value`, one a line.
+//! The `fields` format: one `"Name" : value` per line.
 
 use std::io::{self, Write};
 

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use super::base64;
+use crate::pb::base64;
 use crate::pb::etcdserverpb::ResponseHeader;
 
 /// An object being written. Its methods leave out what is zero or empty, as protobuf's tags say;

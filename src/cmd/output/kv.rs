@@ -1,4 +1,4 @@
-//! Key-value answers: get, put, del, txn, watch.
+//! Prints the responses of `get`, `put`, `del`, `txn` and `watch`.
 
 use std::io::{self, Write};
 

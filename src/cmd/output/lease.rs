@@ -1,4 +1,4 @@
-//! Answers about leases. Go's client has structs of its own for them: json follows those.
+//! Prints lease responses. Their JSON follows clientv3's structs, not the protobuf messages.
 
 use std::io::{self, Write};
 

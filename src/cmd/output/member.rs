@@ -1,4 +1,4 @@
-//! Answers about members.
+//! Prints membership responses.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! Answers about users, roles and whether they count.
+//! Prints users, roles and the authentication status.
 
 use std::io::{self, Write};
 
@@ -103,15 +103,7 @@ fn write_range(permission: &Permission, out: &mut dyn Write) -> io::Result<()> {
 
 /// The first key behind every key that begins with `prefix`; `\0`, no end, if there is none.
 pub fn prefix_end(prefix: &[u8]) -> Vec<u8> {
-    let kept = prefix.iter().rposition(|byte| *byte < 0xff);
-    match kept {
-        None => vec![0],
-        Some(last) => {
-            let mut end = prefix[..=last].to_vec();
-            end[last] += 1;
-            end
-        }
-    }
+    crate::client::prefix_end(prefix).to_vec()
 }
 
 impl Show for RoleView<'_> {

@@ -1,13 +1,7 @@
-//! Our own formats: `ndjson` for programs that read lines, `yaml` for people.
+//! Derives the `ndjson` and `yaml` formats from a response's JSON.
 //!
-//! Made from an answer's json, so that every answer has them. What is different:
-//!
-//! ```text
-//!  {"kvs":[{"key":"Zm9v","lease":7587..}]}     etcd's json
-//!  {"key":"foo","lease":"694d5765fc71500b"}    ndjson: a line for each item of the list
-//! ```
-//! Keys and values are text where they are UTF-8, and base64 in a member `*_b64` where they are not.
-//! 64-bit ids are hex strings: most readers of json would round them. Names are snake_case.
+//! Keys and values are text if they are UTF-8, and otherwise base64 in a `*_b64` field. 64-bit IDs
+//! are hex strings, because most JSON parsers would round them. Field names are snake_case.
 
 use std::io::{self, Write};
 
@@ -113,7 +107,7 @@ fn snake(name: &str) -> String {
 }
 
 fn text_or_base64(name: &str, base64: String) -> (String, String) {
-    match super::base64::decode(&base64).map(String::from_utf8) {
+    match super::decode_base64(&base64).map(String::from_utf8) {
         Some(Ok(text)) => (name.to_owned(), text),
         _ => (format!("{name}_b64"), base64),
     }
@@ -124,7 +118,7 @@ fn all_text_or_base64(name: &str, items: Vec<Value>) -> (String, Value) {
     let decoded: Option<Vec<Value>> = items
         .iter()
         .map(|item| {
-            let bytes = super::base64::decode(item.as_str()?)?;
+            let bytes = super::decode_base64(item.as_str()?)?;
             String::from_utf8(bytes).ok().map(Value::from)
         })
         .collect();

@@ -1,5 +1,4 @@
-//! A range as it comes, page by page: the same bytes as if it had come at once, and the memory of
-//! one page.
+//! Prints a range page by page, with the same bytes as a single response.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,4 @@
-//! Stdout as commands see it: locked once, buffered.
+//! Locked, buffered stdout.
 
 use std::io::{self, BufWriter, IsTerminal, Write};
 

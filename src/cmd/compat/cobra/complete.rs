@@ -1,7 +1,7 @@
-//! The answer to a shell that completes a line: `__complete`, whose protocol is cobra's.
+//! Implements `__complete`, cobra's shell completion protocol.
 //!
-//! One candidate a line, a tab before its description; then `:N`, which says what the shell may do
-//! when there is none (0: names of files, 4: nothing, 16: names of folders).
+//! Each line has a candidate, a tab and a description. The last line, `:N`, selects the fallback:
+//! 0 for file names, 4 for none and 16 for directories.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
@@ -10,7 +10,8 @@ use clap::Command;
 
 use super::pflag::{Flag, Kind, Parsed};
 use super::usage::flag_usages;
-use super::{Exit, Grammar, Here, Said, Voice};
+use super::{Grammar, Here, Said};
+use crate::cmd::{Exit, Voice};
 
 /// What the shell does without candidates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -163,7 +164,7 @@ impl<'c> Grammar<'c> {
     /// The known values of a flag of the command, or of its arguments if `flag` is empty.
     pub(super) fn values(&self, path: &[&'c Command], flag: &str) -> &'c [&'static str] {
         let here = |name: &str| self.style.here(name, flag);
-        let here = here(path[path.len() - 1].get_name()).or_else(|| here(""));
+        let here = here(&self.our_path(path)).or_else(|| here(""));
         if let (Voice::Ours, Some(Here::Formats(names))) = (self.voice, here) {
             return names;
         }

@@ -1,7 +1,4 @@
-//! Commands whose flags are made only when they are the one that was called.
-//!
-//! A tool of thirty commands has hundreds of flags, and a call needs those of one command. What the
-//! others show of themselves (name, description, place in the help) is enough to find that one.
+//! Builds a command's flags only when that command is called, which shortens startup.
 
 use clap::{Command, CommandFactory, FromArgMatches};
 

@@ -1,4 +1,4 @@
-//! Which command a line means: by exact name, by a prefix that fits one command alone, or none.
+//! Finds the command that a line names, in full or by a unique prefix.
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
@@ -73,10 +73,16 @@ impl<'c> Grammar<'c> {
         if self.style.whole_names {
             return None;
         }
-        let mut fitting =
-            self.children(command).filter(|each| each.get_name().as_bytes().starts_with(name));
-        match (fitting.next(), fitting.next()) {
-            (Some(only), None) => Some(only),
+        let mut matches: Vec<_> = self
+            .children(command)
+            .filter(|each| each.get_name().as_bytes().starts_with(name))
+            .collect();
+        // An abbreviation that works in etcd's tool keeps its meaning when we add commands.
+        if matches.len() > 1 {
+            matches.retain(|each| each.get_next_help_heading() != Some(BEYOND));
+        }
+        match matches[..] {
+            [only] => Some(only),
             _ => None,
         }
     }
@@ -89,7 +95,7 @@ impl<'c> Grammar<'c> {
             .children(self.root)
             .filter(|each| each.get_name() != "help" && !each.is_hide_set())
             .map(Command::get_name)
-            .filter(|each| distance(&typed, each) <= 2 || each.starts_with(&typed))
+            .filter(|each| strsim::levenshtein(&typed, each) <= 2 || each.starts_with(&typed))
             .collect();
         if !near.is_empty() {
             text.push_str("\n\nDid you mean this?\n");
@@ -154,35 +160,5 @@ fn remove_name(words: &mut Vec<OsString>, name: &OsStr, flags: &Flags<'_>) {
             return;
         }
         at += 1;
-    }
-}
-
-/// Levenshtein's distance in bytes.
-fn distance(a: &str, b: &str) -> usize {
-    let (a, b) = (a.as_bytes(), b.as_bytes());
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, x) in a.iter().enumerate() {
-        let mut corner = row[0];
-        row[0] = i + 1;
-        for (j, y) in b.iter().enumerate() {
-            let above = row[j + 1];
-            row[j + 1] = if x == y { corner } else { 1 + corner.min(above).min(row[j]) };
-            corner = above;
-        }
-    }
-    row[b.len()]
-}
-
-#[cfg(test)]
-mod tests {
-    use super::distance;
-
-    #[test]
-    fn distance_counts_edits() {
-        for (a, b, edits) in
-            [("gett", "get", 1), ("set", "user", 2), ("", "del", 3), ("e", "get", 2)]
-        {
-            assert_eq!(distance(a, b), edits, "{a} {b}");
-        }
     }
 }

@@ -1,9 +1,10 @@
-//! Usage and help as cobra lays them out.
+//! Help pages in compatibility mode, in cobra's layout.
 
 use clap::Command;
 
+use super::Grammar;
 use super::pflag::{Flag, Flags, Kind};
-use super::{Grammar, Voice};
+use crate::cmd::Voice;
 use crate::cmd::compat::go_flags::quoted;
 
 /// Names are padded to this at least.
@@ -54,9 +55,6 @@ impl<'c> Grammar<'c> {
         } else {
             text.push_str(&format!("\n  {name} [command]"));
         }
-        if let Some(examples) = command.get_after_long_help() {
-            text.push_str(&format!("\n\nExamples:\n{examples}"));
-        }
         if has_children {
             self.list_children(command, path.len() == 1, &mut text);
         }
@@ -71,7 +69,7 @@ impl<'c> Grammar<'c> {
         }
         if has_children {
             text.push_str(&format!(
-                "\n\nUse \"{name} [command] --help\" for more information about a command."
+                "\n\nRun \"{name} [command] --help\" for the details of a command."
             ));
         }
         text.push('\n');
@@ -94,8 +92,15 @@ impl<'c> Grammar<'c> {
             return;
         }
         for (title, names) in self.style.groups {
-            text.push_str(&format!("\n\n{title}"));
-            text.extend(children.iter().filter(|each| names.contains(&each.get_name())).map(line));
+            let members = children.extract_if(.., |each| names.contains(&each.get_name()));
+            let lines: String = members.map(|each| line(&each)).collect();
+            if !lines.is_empty() {
+                text.push_str(&format!("\n\n{title}{lines}"));
+            }
+        }
+        if !children.is_empty() {
+            text.push_str("\n\nOther commands");
+            text.extend(children.iter().map(line));
         }
     }
 

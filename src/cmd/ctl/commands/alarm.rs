@@ -16,11 +16,13 @@ pub struct Alarm {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum AlarmCommand {
-    /// Disarms all alarms
+    /// Clear every active alarm
     #[command(override_usage = "disarm")]
+    #[command(after_long_help = "  ekctl alarm disarm")]
     Disarm(AlarmArgs),
-    /// Lists all alarms
+    /// Show the active alarms
     #[command(override_usage = "list")]
+    #[command(after_long_help = "  ekctl alarm list")]
     List(AlarmArgs),
 }
 

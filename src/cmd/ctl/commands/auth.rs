@@ -16,14 +16,17 @@ pub struct Auth {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum AuthCommand {
-    /// Returns authentication status
+    /// Show whether authentication is on
     #[command(override_usage = "status")]
+    #[command(after_long_help = "  ekctl auth status")]
     Status(AuthArgs),
-    /// Enables authentication
+    /// Require clients to log in; the root user must exist
     #[command(override_usage = "enable")]
+    #[command(after_long_help = "  ekctl auth enable")]
     Enable(AuthArgs),
-    /// Disables authentication
+    /// Give every client full access without logging in
     #[command(override_usage = "disable")]
+    #[command(after_long_help = "  ekctl auth disable --user root")]
     Disable(AuthArgs),
 }
 
@@ -50,11 +53,10 @@ fn no_args(args: &AuthArgs, name: &str) -> Result<(), Failure> {
 
 fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
     no_args(args, "status")?;
-    let by = context.deadline();
     let setup = context.configure()?;
     setup.can_show::<AuthStatusResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(by);
+    let client = session.by(context.deadline());
     let answer = session.block_on(session.call("Auth/AuthStatus", client.auth_status()))?;
     context.show(&session.look, &answer)
 }
@@ -62,9 +64,8 @@ fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
 /// As etcd: a missing role `root` is made and granted to the user `root`, and the call repeated.
 fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
     no_args(args, "enable")?;
-    let by = context.deadline();
     let session = context.connect()?;
-    let client = session.by(by);
+    let client = session.by(context.deadline());
     session.block_on(async {
         loop {
             let enabled = client.auth_enable().await;
@@ -90,9 +91,8 @@ fn lacks_root_role(error: &client::Error) -> bool {
 
 fn disable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
     no_args(args, "disable")?;
-    let by = context.deadline();
     let session = context.connect()?;
-    let client = session.by(by);
+    let client = session.by(context.deadline());
     session.block_on(session.call("Auth/AuthDisable", client.auth_disable()))?;
     Ok(context.out.write_all(b"Authentication Disabled\n")?)
 }

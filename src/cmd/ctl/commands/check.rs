@@ -1,4 +1,4 @@
-//! `check`: can this cluster carry a load, and can this disk.
+//! `check`: tests a cluster or disk against a workload.
 
 mod datascale;
 mod disk;
@@ -10,14 +10,11 @@ use std::time::Duration;
 
 use crate::client::Client;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::load::Samples;
+use crate::cmd::ctl::load::{Samples, raise_open_file_limit};
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::quote::quote;
 use crate::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, RangeRequest};
-
-const DATASCALE_LONG: &str = "\
-If no endpoint is provided, localhost will be used. If multiple endpoints are provided, first endpoint will be used.";
 
 #[derive(Debug, clap::Args)]
 pub struct Check {
@@ -27,35 +24,33 @@ pub struct Check {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum CheckCommand {
-    /// Check the performance of the etcd cluster
+    /// Write keys for 60 seconds and grade throughput and latency
     #[command(override_usage = "perf [options]")]
+    #[command(after_long_help = "  ekctl check perf --load m")]
     Perf(PerfArgs),
-    #[command(override_usage = "datascale [options]", long_about = DATASCALE_LONG, about = "Check the memory usage of holding data for different workloads on a given server endpoint.")]
+    /// Write many keys and report the memory growth of the first endpoint
+    #[command(override_usage = "datascale [options]")]
+    #[command(after_long_help = "  ekctl check datascale --load s --auto-compact")]
     Datascale(DatascaleArgs),
-    /// Measure whether a disk is fast enough for etcd's log
-    #[command(next_help_heading = crate::cmd::compat::cobra::BEYOND, override_usage = "disk --dir <folder>")]
+    /// Test whether a local disk syncs fast enough for the WAL
+    #[command(next_help_heading = crate::cmd::compat::cobra::BEYOND, override_usage = "disk --dir <directory>")]
+    #[command(after_long_help = "  ekctl check disk --dir /var/lib/etcd")]
     Disk(disk::DiskArgs),
 }
 
 #[derive(Debug, clap::Args)]
 pub struct PerfArgs {
-    #[arg(
-        long,
-        value_name = "string",
-        default_value = "s",
-        help = "The performance check's workload model. Accepted workloads: s(small), m(medium), l(large), xl(xLarge). Different workload models use different configurations in terms of number of clients and expected throughput."
-    )]
+    /// Writes per second: s (150), m (1,000), l (8,000) or xl (15,000)
+    #[arg(long, value_name = "string", default_value = "s")]
     pub load: String,
-    #[arg(
-        long,
-        value_name = "string",
-        default_value = "/etcdctl-check-perf/",
-        help = "The prefix for writing the performance check's keys."
-    )]
+    /// Unused prefix for the test keys
+    #[arg(long, value_name = "string", default_value = "/etcdctl-check-perf/")]
     pub prefix: OsString,
-    #[arg(long, help = "Compact storage with last revision after test is finished.")]
+    /// Afterwards, discard the history of all keys in the cluster
+    #[arg(long)]
     pub auto_compact: bool,
-    #[arg(long, help = "Defragment storage after test is finished.")]
+    /// Afterwards, defragment each endpoint
+    #[arg(long)]
     pub auto_defrag: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -63,19 +58,17 @@ pub struct PerfArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct DatascaleArgs {
-    /// The datascale check's workload model. Accepted workloads: s(small), m(medium), l(large), xl(xLarge)
+    /// Keys to write: s (10,000), m (100,000), l (1 million) or xl (3 million)
     #[arg(long, value_name = "string", default_value = "s")]
     pub load: String,
-    #[arg(
-        long,
-        value_name = "string",
-        default_value = "/etcdctl-check-datascale/",
-        help = "The prefix for writing the datascale check's keys."
-    )]
+    /// Unused prefix for the test keys
+    #[arg(long, value_name = "string", default_value = "/etcdctl-check-datascale/")]
     pub prefix: OsString,
-    #[arg(long, help = "Compact storage with last revision after test is finished.")]
+    /// Afterwards, discard the history of all keys in the cluster
+    #[arg(long)]
     pub auto_compact: bool,
-    #[arg(long, help = "Defragment storage after test is finished.")]
+    /// Afterwards, defragment each endpoint
+    #[arg(long)]
     pub auto_defrag: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -109,6 +102,7 @@ fn model(name: &str) -> Result<usize, Failure> {
 fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>), Failure> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
+    raise_open_file_limit(count * setup.globals.endpoints.len());
     let mut clients = vec![session.client.clone()];
     while clients.len() < count {
         clients.push(setup.client(&setup.globals.endpoints)?);

@@ -1,4 +1,4 @@
-//! `compaction`: forget what is older than a revision.
+//! `compaction`: discards the history before a revision.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -11,7 +11,7 @@ use crate::pb::etcdserverpb::CompactionRequest;
 
 #[derive(Debug, clap::Args)]
 pub struct CompactionArgs {
-    /// 'true' to wait for compaction to physically remove all old revisions
+    /// Return only after the old revisions are deleted from the database
     #[arg(long)]
     pub physical: bool,
     #[arg(hide = true)]

@@ -1,7 +1,4 @@
-//! `completion`: scripts that let a shell ask the tool itself.
-//!
-//! Each hands the words typed so far to `__complete`, and offers what it answers; so they know every
-//! command, flag and value that the tool knows, and never grow old.
+//! `completion`: prints a shell script that gets its candidates from `__complete`.
 
 use std::ffi::OsString;
 use std::io::{self, Write};

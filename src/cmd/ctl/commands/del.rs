@@ -1,4 +1,4 @@
-//! `del`: one key, a range, a prefix.
+//! `del`: deletes a key, range or prefix.
 
 use std::ffi::OsString;
 use std::io::{IsTerminal, Write};
@@ -20,25 +20,25 @@ use crate::pb::etcdserverpb::{DeleteRangeRequest, DeleteRangeResponse, RangeRequ
 
 #[derive(Debug, clap::Args)]
 pub struct DelArgs {
-    /// delete keys with matching prefix
+    /// Delete every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,
-    /// return deleted key-value pairs
+    /// Also print the deleted keys and values
     #[arg(long)]
     pub prev_kv: bool,
-    /// delete keys that are greater than or equal to the given key using byte compare
+    /// Delete from the given key to the end of the key space
     #[arg(long)]
     pub from_key: bool,
-    /// delete range of keys
+    /// Confirm that two arguments mean a range, which excludes range_end
     #[arg(long)]
     pub range: bool,
-    /// Show the keys that would be deleted, and delete none
+    /// List the matching keys without deleting them
     #[arg(long, help_heading = BEYOND)]
     pub dry_run: bool,
-    /// Do not ask before more than one key is deleted
+    /// Skip the confirmation prompt
     #[arg(long, short = 'y', help_heading = BEYOND)]
     pub yes: bool,
-    /// Delete only if the key's modification revision is this; exit code 7 if not
+    /// Delete only if the key has this mod revision; else exit 7
     #[arg(long, value_name = "int", help_heading = BEYOND)]
     pub if_rev: Option<i64>,
     #[arg(hide = true)]
@@ -51,7 +51,7 @@ const GRACE: Duration = Duration::from_secs(2);
 impl DelArgs {
     /// The request. Two keys without `--range` are pointed out, with time to interrupt: as etcdctl.
     pub(crate) fn request(&self) -> Result<DeleteRangeRequest, Failure> {
-        let request = self.request_at_once()?;
+        let request = self.request_without_delay()?;
         if let [key, end] = &self.args[..]
             && !self.range
         {
@@ -65,7 +65,7 @@ impl DelArgs {
         Ok(request)
     }
 
-    fn request_at_once(&self) -> Result<DeleteRangeRequest, Failure> {
+    pub(crate) fn request_without_delay(&self) -> Result<DeleteRangeRequest, Failure> {
         if self.args.is_empty() || self.args.len() > 2 {
             return Err(Failure::args(
                 "del command needs one argument as key and an optional argument as range_end",
@@ -83,7 +83,7 @@ impl DelArgs {
 
 pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
     if context.voice == Voice::Ours {
-        return ours(args, context);
+        return run_native(args, context);
     }
     let request = args.request()?;
     // The grace is not taken off the time for the call.
@@ -97,16 +97,16 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> 
 }
 
 /// Asks a person before more than one key goes, and nobody else.
-fn ours(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
-    let request = args.request_at_once()?;
+fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
+    let request = args.request_without_delay()?;
     let condition = Condition::of(args.if_rev, false, None)?;
     if condition.is_some() && !request.range_end.is_empty() {
-        return Err(Failure::args("--if-rev is about one key"));
+        return Err(Failure::args("--if-rev applies to a single key, not a range"));
     }
     let setup = context.configure()?;
     if args.dry_run {
         if setup.look.format != Format::Simple || setup.look.hex {
-            let text = "--dry-run prints the keys, a line each, and has no other form";
+            let text = "--dry-run prints the keys as plain lines; remove -w and --hex";
             return Err(Failure::with(Exit::Unsupported, text));
         }
     } else {
@@ -121,7 +121,7 @@ fn ours(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
     if !request.range_end.is_empty() && !args.yes && is_person {
         let count = RangeRequest { count_only: true, ..range_to_go(&request) };
         let count = session.block_on(session.call("KV/Range", client.range(count)))?.count;
-        if count > 1 && !agrees(&format!("Delete {count} keys? [y/N] "))? {
+        if count > 1 && !confirm(&format!("Delete {count} keys? [y/N] "))? {
             return Err(Failure::with(Exit::Interrupted, "nothing was deleted"));
         }
     }
@@ -155,7 +155,7 @@ async fn dry_run(
     context: &mut Context,
 ) -> Result<(), Failure> {
     let keys = RangeRequest { keys_only: true, ..range_to_go(request) };
-    let mut pages = client.pages(keys, None).expect("it is by ascending keys");
+    let mut pages = client.pages(keys, None).expect("the range is in ascending key order");
     let mut count: usize = 0;
     while let Some(page) = session.call("KV/Range", pages.next()).await? {
         for pair in &page.kvs {
@@ -171,11 +171,11 @@ async fn dry_run(
 }
 
 /// Whether the person at the terminal says yes.
-fn agrees(question: &str) -> Result<bool, Failure> {
+fn confirm(question: &str) -> Result<bool, Failure> {
     complain(question);
     let mut answer = String::new();
     std::io::stdin()
         .read_line(&mut answer)
-        .map_err(|error| Failure::error(format!("no answer: {error}")))?;
+        .map_err(|error| Failure::error(format!("cannot read the confirmation: {error}")))?;
     Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
 }

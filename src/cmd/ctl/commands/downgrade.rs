@@ -17,14 +17,17 @@ pub struct Downgrade {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum DowngradeCommand {
-    /// Validate downgrade capability before starting downgrade
+    /// Check whether the cluster can move to a version
     #[command(override_usage = "validate <TARGET_VERSION>")]
+    #[command(after_long_help = "  ekctl downgrade validate 3.6")]
     Validate(DowngradeArgs),
-    /// Start a downgrade action to cluster
+    /// Lower the cluster version, so that members can run the older release
     #[command(override_usage = "enable <TARGET_VERSION>")]
+    #[command(after_long_help = "  ekctl downgrade enable 3.6")]
     Enable(DowngradeArgs),
-    /// Cancel the ongoing downgrade action to cluster
+    /// Abandon a downgrade that is in progress
     #[command(override_usage = "cancel")]
+    #[command(after_long_help = "  ekctl downgrade cancel")]
     Cancel(DowngradeArgs),
 }
 
@@ -41,11 +44,10 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
         // As etcd: whatever stands behind `cancel` is ignored.
         DowngradeCommand::Cancel(_) => ("cancel", DowngradeAction::Cancel, String::new()),
     };
-    let by = context.deadline();
     let setup = context.configure()?;
     setup.can_show::<Note<'_, DowngradeResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(by);
+    let client = session.by(context.deadline());
     let request = DowngradeRequest { action: action as i32, version };
     let answer = client.downgrade(request);
     let answer = session.block_on(session.call("Maintenance/Downgrade", answer))?;

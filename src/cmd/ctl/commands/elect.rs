@@ -1,4 +1,4 @@
-//! `elect`: stand for leader, or listen who is.
+//! `elect`: campaigns in an election or observes it.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -13,7 +13,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
 pub struct ElectArgs {
-    /// observation mode
+    /// Print each new leader instead of campaigning
     #[arg(long, short = 'l')]
     pub listen: bool,
     #[arg(hide = true)]
@@ -110,7 +110,7 @@ async fn lead(
         }
         gone = lease.gone() => Err(match session.voice {
             Voice::Original => Failure::error("elect: session expired"),
-            Voice::Ours => Failure::error(format!("leadership is lost: {gone}")),
+            Voice::Ours => Failure::error(format!("lost leadership: {gone}")),
         }),
     }
 }

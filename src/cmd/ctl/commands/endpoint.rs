@@ -16,30 +16,30 @@ use crate::cmd::output::endpoint::{self as output, Hashes, Health, Healths, Stat
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::{AlarmResponse, AlarmType, HashKvRequest, RangeRequest};
 
-/// What `status` says of itself at length.
-const STATUS_LONG: &str = "\
-When --write-out is set to simple, this command prints out comma-separated status lists for each endpoint.
-The items in the lists are endpoint, ID, version, db size, is leader, is learner, raft term, raft index, raft applied index, errors.";
-
 #[derive(Debug, clap::Args)]
 pub struct Endpoint {
     #[command(subcommand)]
     pub command: EndpointCommand,
-    /// use all endpoints from the cluster member list
+    /// Query every member, not only --endpoints
     #[arg(long, global = true)]
     pub cluster: bool,
 }
 
 #[derive(Debug, clap::Subcommand)]
 pub enum EndpointCommand {
-    /// Checks the healthiness of endpoints specified in `--endpoints` flag
+    /// Test that each endpoint can reach a quorum and has no alarms
     #[command(override_usage = "health")]
+    #[command(after_long_help = "  ekctl endpoint health --cluster")]
     Health(HealthArgs),
-    /// Prints out the status of endpoints specified in `--endpoints` flag
-    #[command(override_usage = "status", long_about = STATUS_LONG)]
+    /// Show the version, database size and Raft state of each endpoint
+    ///
+    /// The default format has one line per endpoint. Use -w table to see the column names.
+    #[command(override_usage = "status")]
+    #[command(after_long_help = "  ekctl endpoint status --cluster -w table")]
     Status(StatusArgs),
-    /// Prints the KV history hash for each endpoint in --endpoints
+    /// Hash the key history on each endpoint, to compare members
     #[command(override_usage = "hashkv")]
+    #[command(after_long_help = "  ekctl endpoint hashkv --cluster --rev 1200")]
     Hashkv(HashkvArgs),
 }
 
@@ -57,7 +57,7 @@ pub struct StatusArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct HashkvArgs {
-    /// maximum revision to hash (default: latest revision)
+    /// Hash up to this revision instead of the current one
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub rev: i64,
     #[arg(hide = true)]

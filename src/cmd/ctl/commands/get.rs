@@ -1,10 +1,11 @@
-//! `get`: one key, a range, a prefix.
+//! `get`: reads a key, range or prefix.
 
 pub(crate) mod paged;
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt;
 
+use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::session::{Context, Session, complain};
@@ -18,57 +19,59 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
 pub struct GetArgs {
-    /// Linearizable(l) or Serializable(s)
+    /// l reads through the leader; s reads locally and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
-    /// Order of results; ASCEND or DESCEND (ASCEND by default)
+    /// Sort direction: ASCEND (default) or DESCEND
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub order: String,
-    /// Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION
+    /// Field to sort on: KEY, VALUE, VERSION, CREATE or MODIFY
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub sort_by: String,
-    /// Maximum number of results
+    /// Return at most this many keys
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub limit: i64,
-    /// Get keys with matching prefix
+    /// Read every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,
-    /// Get keys that are greater than or equal to the given key using byte compare
+    /// Read from the given key to the end of the key space
     #[arg(long)]
     pub from_key: bool,
-    /// Specify the kv revision
+    /// Read as of this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub rev: i64,
-    /// Get only the keys
+    /// Omit the values
     #[arg(long)]
     pub keys_only: bool,
-    /// Get only the count
+    /// Print the number of matching keys
     #[arg(long)]
     pub count_only: bool,
-    /// Only write values when using the "simple" output format
+    /// Omit the keys (simple format only)
     #[arg(long)]
     pub print_value_only: bool,
-    /// Minimum create revision
+    /// Skip keys created before this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub min_create_rev: i64,
-    /// Maximum create revision
+    /// Skip keys created after this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub max_create_rev: i64,
-    /// Minimum modification revision
+    /// Skip keys last modified before this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub min_mod_rev: i64,
-    /// Maximum modification revision
+    /// Skip keys last modified after this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub max_mod_rev: i64,
-    /// Use the RangeStream RPC
+    /// Receive the range as one stream (etcd 3.7 or later)
     #[arg(long)]
     pub stream: bool,
-    /// Keys to read at a time; chosen by their size if 0
+    /// Keys per request; 0 adapts to their size
     #[arg(long, value_name = "uint", default_value = "0", help_heading = BEYOND)]
     pub page_size: u64,
-    /// Read all in one answer instead of in pages
+    /// Read the whole range in one request
     #[arg(long, help_heading = BEYOND)]
     pub no_paging: bool,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -99,7 +102,7 @@ pub(crate) fn range_of(
     })
 }
 
-/// `--prefix` and `--from-key` exclude each other.
+/// `--prefix` and `--from-key` cannot be used together.
 pub(crate) fn exclude(prefix: bool, from_key: bool) -> Result<(), Failure> {
     if prefix && from_key {
         return Err(Failure::args(
@@ -202,7 +205,7 @@ impl GetArgs {
             match voice {
                 Voice::Ours if has => {}
                 Voice::Ours => {
-                    return Err(Failure::args("--count-only has no table and no raw form"));
+                    return Err(Failure::args("--count-only cannot be used with -w table or raw"));
                 }
                 Voice::Original => {
                     return Err(Failure::args("--count-only is only for `--write-out=fields`"));
@@ -210,13 +213,15 @@ impl GetArgs {
             }
         }
         if hex && matches!(format, Format::Grid | Format::Ndjson | Format::Yaml | Format::Raw) {
-            return Err(Failure::args("--hex is only for simple, fields and json"));
+            return Err(Failure::args("--hex requires -w simple, fields or json"));
         }
         if self.print_value_only && format != Format::Simple {
             return Err(Failure::args("print-value-only is only for `--write-out=simple`"));
         }
         if self.keys_only && format == Format::Raw {
-            return Err(Failure::args("--keys-only has no raw form, which is values alone"));
+            return Err(Failure::args(
+                "--keys-only cannot be used with -w raw, which prints only values",
+            ));
         }
         Ok(())
     }
@@ -235,6 +240,12 @@ impl GetArgs {
             let header = response.header.as_ref();
             return Ok(write_count(response.count, header, &session.look, &mut context.out)?);
         }
+        if let Some(printer) = &context.kubernetes {
+            return Ok(response
+                .kvs
+                .iter()
+                .try_for_each(|pair| printer.write_pair(pair, &mut context.out))?);
+        }
         let look = self.look(session.look);
         context.show(&look, response)
     }
@@ -242,7 +253,14 @@ impl GetArgs {
 
 pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
     let request = args.request()?;
+    context.allow_kubernetes_formats();
     let setup = context.configure()?;
+    context.select_kubernetes_printer(&args.kubernetes, &setup)?;
+    if context.kubernetes.is_some() && (args.keys_only || args.count_only) {
+        return Err(Failure::args(
+            "--keys-only and --count-only cannot be used with -w k8s-json or k8s-yaml",
+        ));
+    }
     setup.can_show::<RangeResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     if session.voice == Voice::Ours {
@@ -254,7 +272,7 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
             match session.block_on(streamed) {
                 Ok(response) => return args.show(&response, &session, context),
                 Err(error) if error.code() == Code::Unimplemented => complain(
-                    "note: the server has no streams, which came with etcd 3.7: read without one\n",
+                    "note: --stream needs etcd 3.7 or later; using ordinary requests instead\n",
                 ),
                 Err(error) => {
                     let error = session.block_on(session.explained(error));

@@ -1,4 +1,4 @@
-//! `lease`: grant, revoke, look at and keep leases.
+//! `lease`: grants, revokes, inspects and renews leases.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -25,20 +25,25 @@ pub struct Lease {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum LeaseCommand {
-    /// Creates leases
+    /// Create a lease that expires after ttl seconds
     #[command(override_usage = "grant <ttl>")]
+    #[command(after_long_help = "  ekctl lease grant 60")]
     Grant(LeaseArgs),
-    /// Revokes leases
+    /// End a lease and delete its keys
     #[command(override_usage = "revoke <leaseID>")]
+    #[command(after_long_help = "  ekctl lease revoke 694d5765fc71500b")]
     Revoke(LeaseArgs),
-    /// Get lease information
+    /// Show how long a lease has left
     #[command(override_usage = "timetolive <leaseID> [options]")]
+    #[command(after_long_help = "  ekctl lease timetolive 694d5765fc71500b --keys")]
     Timetolive(TimetoliveArgs),
-    /// List all active leases
+    /// Print the ID of every lease
     #[command(override_usage = "list")]
+    #[command(after_long_help = "  ekctl lease list")]
     List(LeaseArgs),
-    /// Keeps leases alive (renew)
+    /// Renew a lease until interrupted
     #[command(override_usage = "keep-alive [options] <leaseID>")]
+    #[command(after_long_help = "  ekctl lease keep-alive 694d5765fc71500b")]
     KeepAlive(KeepAliveArgs),
 }
 
@@ -50,7 +55,7 @@ pub struct LeaseArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct TimetoliveArgs {
-    /// Get keys attached to this lease
+    /// Also list the keys that use the lease
     #[arg(long)]
     pub keys: bool,
     #[arg(hide = true)]
@@ -59,7 +64,7 @@ pub struct TimetoliveArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct KeepAliveArgs {
-    /// Resets the keep-alive time to its original value and cobrautl.Exits immediately
+    /// Renew the lease once and exit
     #[arg(long)]
     pub once: bool,
     #[arg(hide = true)]

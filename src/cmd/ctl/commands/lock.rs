@@ -20,17 +20,17 @@ use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
-const EARLY: Duration = Duration::from_millis(10);
+const DEADLINE_SLACK: Duration = Duration::from_millis(10);
 
 /// How long beyond `--wait` it may take to leave the queue, and to ask who holds the lock.
-const PARTING: Duration = Duration::from_secs(1);
+const CLEANUP_GRACE: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 pub struct LockArgs {
-    /// timeout for session
+    /// Seconds until the lock is released if this process dies
     #[arg(long, value_name = "int", default_value = "10")]
     pub ttl: i64,
-    /// Give up if the lock is not held within this time (exit code 7); with 0s only a free one is taken
+    /// Exit 7 if the lock is still taken after this long; 0s tries once
     #[arg(long, value_name = "duration", help_heading = BEYOND)]
     pub wait: Option<GoDuration>,
     #[arg(hide = true)]
@@ -49,7 +49,7 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Failure>
         return list::run(command, context);
     }
     if args.wait.is_some_and(|wait| wait.0 < 0) {
-        return Err(Failure::args("--wait must not be below 0"));
+        return Err(Failure::args("--wait cannot be negative"));
     }
     let setup = context.configure()?;
     if command.is_empty() {
@@ -80,7 +80,7 @@ async fn hold(
     let lease = lease_in_order(ttl, by, session).await.map_err(|failure| match by {
         // Nobody has been found to hold it: that is another exit code. A server that counts down as
         // we do may be a moment early.
-        Some(by) if by <= Instant::now() + EARLY => failure
+        Some(by) if by <= Instant::now() + DEADLINE_SLACK => failure
             .saying(|text| format!("not locked within {}: {text}", args.wait.unwrap_or_default())),
         _ => failure,
     })?;
@@ -96,7 +96,7 @@ async fn hold(
         // A wait that is over is over here as well: the lease expires by itself.
         let closed = match by.filter(|by| *by <= Instant::now()) {
             Some(by) if result.is_err() => {
-                timeout_at(by + PARTING, close).await.unwrap_or(Ok(Ok(())))
+                timeout_at(by + CLEANUP_GRACE, close).await.unwrap_or(Ok(Ok(())))
             }
             _ => close.await,
         };
@@ -129,7 +129,7 @@ async fn with_lease(
                 _ => mutex.lock().await,
             }
         } => match locked {
-            Err(RecipeError::Locked) => return Err(not_in_time(args, Instant::now(), session).await),
+            Err(RecipeError::Locked) => return Err(timeout_failure(args, Instant::now(), session).await),
             locked => locked.map_err(|error| unlocked(&error, session))?,
         },
         () = stop.wanted() => {
@@ -138,10 +138,10 @@ async fn with_lease(
             return Err(Failure::error("context canceled"));
         }
         by = limit(by) => {
-            if let Ok(left) = timeout_at(by + PARTING, stop.giving_back(mutex.unlock())).await {
+            if let Ok(left) = timeout_at(by + CLEANUP_GRACE, stop.giving_back(mutex.unlock())).await {
                 let _ = left?;
             }
-            return Err(not_in_time(args, by, session).await);
+            return Err(timeout_failure(args, by, session).await);
         }
     };
     let key = mutex.key().clone();
@@ -175,7 +175,7 @@ async fn with_lease(
         () = stop.wanted() => stop.giving_back(unlock(&mut mutex, session)).await?,
         gone = lease.gone() => Err(match session.voice {
             Voice::Original => Failure::error("session expired"),
-            Voice::Ours => Failure::error(format!("the lock is lost: {gone}")),
+            Voice::Ours => Failure::error(format!("lost the lock: {gone}")),
         }),
     }
 }
@@ -192,7 +192,7 @@ async fn run_watching(
         biased;
         ended = &mut running => return ended,
         gone = lease.gone(), if session.voice == Voice::Ours => {
-            complain(&format!("warning: the lock is lost while the command runs: {gone}\n"));
+            complain(&format!("warning: lost the lock, but the command is still running: {gone}\n"));
         }
     }
     running.await
@@ -219,9 +219,9 @@ fn unlocked(error: &RecipeError, session: &Session) -> Failure {
 }
 
 /// Who has it instead; where nobody can tell, it is no conflict.
-async fn not_in_time(args: &LockArgs, over: Instant, session: &Session) -> Failure {
+async fn timeout_failure(args: &LockArgs, over: Instant, session: &Session) -> Failure {
     let text = format!("not locked within {}", args.wait.unwrap_or_default());
-    match list::holder(args.args[0].as_bytes(), &session.by((over + PARTING).into())).await {
+    match list::holder(args.args[0].as_bytes(), &session.by((over + CLEANUP_GRACE).into())).await {
         Ok(Some(lease)) => {
             Failure::with(Exit::Conflict, format!("{text}: held by lease {lease:x}"))
         }

@@ -1,4 +1,4 @@
-//! `member`: who belongs to the cluster.
+//! `member`: lists and changes cluster members.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -6,6 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::time::{Duration, Instant};
 
 use super::get::serializable;
+use crate::cmd::Voice;
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
 use crate::cmd::ctl::failure::Failure;
@@ -19,14 +20,6 @@ use crate::pb::etcdserverpb::{
     MemberUpdateRequest, MemberUpdateResponse,
 };
 
-const LIST_LONG: &str = "\
-When --write-out is set to simple, this command prints out comma-separated member lists for each endpoint.
-The items in the lists are ID, Status, Name, Peer Addrs, Client Addrs, Is Learner.";
-
-const PROMOTE_LONG: &str = "\
-Promotes a non-voting learner member to a voting one in the cluster.
-";
-
 #[derive(Debug, clap::Args)]
 pub struct Member {
     #[command(subcommand)]
@@ -35,34 +28,41 @@ pub struct Member {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum MemberCommand {
-    /// Adds a member into the cluster
+    /// Register a new member and print the settings to start it with
     #[command(override_usage = "add <memberName> [options]")]
+    #[command(
+        after_long_help = "  ekctl member add etcd-4 --peer-urls https://etcd-4:2380 --learner"
+    )]
     Add(AddArgs),
-    /// Removes a member from the cluster
+    /// Take a member out of the cluster permanently
     #[command(override_usage = "remove <memberID>")]
+    #[command(after_long_help = "  ekctl member remove 8211f1d0f64f3269")]
     Remove(MemberArgs),
-    /// Updates a member in the cluster
+    /// Change the peer URLs of a member
     #[command(override_usage = "update <memberID> [options]")]
+    #[command(
+        after_long_help = "  ekctl member update 8211f1d0f64f3269 --peer-urls https://etcd-5:2380"
+    )]
     Update(UpdateArgs),
-    /// Lists all members in the cluster
-    #[command(override_usage = "list", long_about = LIST_LONG)]
+    /// Show the members and their URLs
+    ///
+    /// Each line has the ID, status, name, peer URLs, client URLs and whether the member is a
+    /// learner.
+    #[command(override_usage = "list")]
+    #[command(after_long_help = "  ekctl member list -w table")]
     List(ListArgs),
-    /// Promotes a non-voting member in the cluster
-    #[command(override_usage = "promote <memberID>", long_about = PROMOTE_LONG)]
+    /// Turn a learner into a voting member
+    #[command(override_usage = "promote <memberID>")]
+    #[command(after_long_help = "  ekctl member promote 8211f1d0f64f3269 --wait 2m")]
     Promote(PromoteArgs),
 }
 
 #[derive(Debug, clap::Args)]
 pub struct AddArgs {
-    #[arg(
-        long,
-        value_name = "string",
-        default_value = "",
-        hide_default_value = true,
-        help = "comma separated peer URLs for the new member."
-    )]
+    /// URLs at which other members reach this one, separated by commas
+    #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub peer_urls: String,
-    /// indicates if the new member is raft learner
+    /// Join without a vote until promoted
     #[arg(long)]
     pub learner: bool,
     #[arg(hide = true)]
@@ -77,7 +77,7 @@ pub struct MemberArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct PromoteArgs {
-    /// Try again for this long while the member is not in sync with the leader
+    /// Retry for this long while the learner catches up
     #[arg(long, value_name = "duration", help_heading = BEYOND)]
     pub wait: Option<GoDuration>,
     #[arg(hide = true)]
@@ -86,13 +86,8 @@ pub struct PromoteArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct UpdateArgs {
-    #[arg(
-        long,
-        value_name = "string",
-        default_value = "",
-        hide_default_value = true,
-        help = "comma separated peer URLs for the updated member."
-    )]
+    /// URLs at which other members reach this one, separated by commas
+    #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub peer_urls: String,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
@@ -100,7 +95,7 @@ pub struct UpdateArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct ListArgs {
-    /// Linearizable(l) or Serializable(s)
+    /// l reads through the leader; s reads locally and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
     #[arg(hide = true)]
@@ -207,8 +202,9 @@ fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 fn list(args: &ListArgs, context: &mut Context) -> Result<(), Failure> {
-    // As etcdctl: the complaint names the value of another command's flag, which is `l`.
-    let linearizable = !serializable(&args.consistency, "l")?;
+    // etcdctl's error names the value of another command's flag, which is always `l`.
+    let shown = if context.voice == Voice::Ours { &args.consistency } else { "l" };
+    let linearizable = !serializable(&args.consistency, shown)?;
     let setup = context.configure()?;
     setup.can_show::<MemberListResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
@@ -222,7 +218,7 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Failure> {
 fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Failure> {
     let id = id_of(&args.args)?;
     if args.wait.is_some_and(|wait| wait.0 < 0) {
-        return Err(Failure::args("--wait must not be below 0"));
+        return Err(Failure::args("--wait cannot be negative"));
     }
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberPromoteResponse>>()?;

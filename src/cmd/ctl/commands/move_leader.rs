@@ -95,7 +95,7 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> 
         }
         true => Failure::args(format!("no leader endpoint given at [{list}]")),
         false => Failure::error(format!(
-            "no endpoint that answers is the leader ({})",
+            "none of the reachable endpoints is the leader ({})",
             failures.join("; ")
         )),
     })

@@ -1,4 +1,4 @@
-//! `put`: one key, its value an argument or stdin.
+//! `put`: writes a key.
 
 use std::ffi::OsString;
 use std::io::{self, Read};
@@ -15,25 +15,25 @@ use crate::pb::etcdserverpb::{PutRequest, PutResponse};
 
 #[derive(Debug, clap::Args)]
 pub struct PutArgs {
-    /// lease ID (in hexadecimal) to attach to the key
+    /// Delete the key when this lease (hex ID) ends
     #[arg(long, value_name = "string", default_value = "0")]
     pub lease: String,
-    /// return the previous key-value pair before modification
+    /// Also print the key and value that were replaced
     #[arg(long)]
     pub prev_kv: bool,
-    /// updates the key using its current value
+    /// Keep the existing value
     #[arg(long)]
     pub ignore_value: bool,
-    /// updates the key using its current lease
+    /// Keep the existing lease
     #[arg(long)]
     pub ignore_lease: bool,
-    /// Put only if the key's modification revision is this (0: only if it is absent); exit code 7 if not
+    /// Write only if the key has this mod revision (0: absent); else exit 7
     #[arg(long, value_name = "int", help_heading = BEYOND)]
     pub if_rev: Option<i64>,
-    /// Put only if there is no such key; exit code 7 if there is
+    /// Write only if the key does not exist; else exit 7
     #[arg(long, help_heading = BEYOND)]
     pub if_absent: bool,
-    /// Put only if this is the key's value; exit code 7 if it is not
+    /// Write only if the key has this value; else exit 7
     #[arg(long, value_name = "string", help_heading = BEYOND)]
     pub if_value: Option<OsString>,
     #[arg(hide = true)]

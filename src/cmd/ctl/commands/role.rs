@@ -1,9 +1,9 @@
-//! `role`: which keys a role may read and write.
+//! `role`: manages roles and permissions.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::cmd::ctl::args::text;
+use crate::cmd::ctl::args::{text, warn_ignored};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::Note;
@@ -25,25 +25,31 @@ pub struct Role {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum RoleCommand {
-    /// Adds a new role
+    /// Create a role with no permissions
     #[command(override_usage = "add <role name>")]
+    #[command(after_long_help = "  ekctl role add app")]
     Add(RoleArgs),
-    /// Deletes a role
+    /// Delete a role and remove it from its users
     #[command(override_usage = "delete <role name>")]
+    #[command(after_long_help = "  ekctl role delete app")]
     Delete(RoleArgs),
-    /// Gets detailed information of a role
+    /// Show the permissions of a role
     #[command(override_usage = "get <role name>")]
+    #[command(after_long_help = "  ekctl role get app")]
     Get(RoleArgs),
-    /// Lists all roles
+    /// Print the role names
     #[command(override_usage = "list")]
+    #[command(after_long_help = "  ekctl role list")]
     List(RoleArgs),
-    /// Grants a key to a role
+    /// Give a role read, write or readwrite access to keys
     #[command(
         override_usage = "grant-permission [options] <role name> <permission type> <key> [endkey]"
     )]
+    #[command(after_long_help = "  ekctl role grant-permission app readwrite /app/ --prefix")]
     GrantPermission(GrantArgs),
-    /// Revokes a key from a role
+    /// Remove a role's access to keys
     #[command(override_usage = "revoke-permission <role name> <key> [endkey]")]
+    #[command(after_long_help = "  ekctl role revoke-permission app /app/ --prefix")]
     RevokePermission(RevokeArgs),
 }
 
@@ -55,10 +61,10 @@ pub struct RoleArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct GrantArgs {
-    /// grant a prefix permission
+    /// Apply to every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,
-    /// grant a permission of keys that are greater than or equal to the given key using byte compare
+    /// Apply from the given key to the end of the key space
     #[arg(long)]
     pub from_key: bool,
     #[arg(hide = true)]
@@ -67,10 +73,10 @@ pub struct GrantArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct RevokeArgs {
-    /// revoke a prefix permission
+    /// Apply to every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,
-    /// revoke a permission of keys that are greater than or equal to the given key using byte compare
+    /// Apply from the given key to the end of the key space
     #[arg(long)]
     pub from_key: bool,
     #[arg(hide = true)]
@@ -156,6 +162,9 @@ fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Failure> {
         _ => return Err(Failure::args(format!("invalid permission type: {kind_text}"))),
     };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
+    if keys[0].is_empty() {
+        warn_ignored(keys.get(1..2).unwrap_or_default(), context.voice);
+    }
     let role = text(role)?;
     let session = context.connect_for::<Note<'_, AuthRoleGrantPermissionResponse>>()?;
     let client = session.patient();
@@ -178,6 +187,9 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Failure> {
     let [role, keys @ ..] = &args.args[..] else { return Err(revoke_arity()) };
     let Some(typed) = keys.first() else { return Err(revoke_arity()) };
     let (key, range_end) = range(keys, args.prefix, args.from_key)?;
+    if keys[0].is_empty() {
+        warn_ignored(keys.get(1..2).unwrap_or_default(), context.voice);
+    }
     let role = text(role)?;
     let session = context.connect_for::<Note<'_, AuthRoleRevokePermissionResponse, Vec<u8>>>()?;
     let client = session.patient();

@@ -1,4 +1,4 @@
-//! `tree`: keys as folders, with what is below each.
+//! `tree`: shows keys as a directory tree.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -14,16 +14,16 @@ use crate::pb::etcdserverpb::RangeRequest;
 
 #[derive(Debug, clap::Args)]
 pub struct TreeArgs {
-    /// Show this many levels; what is deeper is counted (0 is no limit)
+    /// Number of levels to show; 0 means all
     #[arg(long, value_name = "uint", default_value = "0")]
     pub depth: u64,
-    /// Show how many keys are at and under each name
+    /// Show the number of keys under each entry
     #[arg(long)]
     pub count: bool,
-    /// What divides the names of a key
+    /// Separator between the levels of a key
     #[arg(long, value_name = "string", default_value = "/")]
     pub delimiter: OsString,
-    /// Specify the kv revision
+    /// Read as of this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub rev: i64,
     #[arg(hide = true)]
@@ -32,7 +32,7 @@ pub struct TreeArgs {
 
 /// Levels that are shown at most: a key of delimiters alone must not use up the stack, on which what is
 /// shown is walked. What is deeper is counted.
-const DEEPEST: usize = 250;
+const MAX_DEPTH: usize = 250;
 
 /// A name, and what begins with it.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -56,7 +56,7 @@ pub(crate) fn run(args: &TreeArgs, context: &mut Context) -> Result<(), Failure>
     let prefix = match &args.args[..] {
         [] => b"".to_vec(),
         [prefix] => prefix.as_bytes().to_vec(),
-        _ => return Err(Failure::args("tree takes one prefix at most")),
+        _ => return Err(Failure::args("tree takes at most one prefix")),
     };
     if args.delimiter.is_empty() {
         return Err(Failure::args("--delimiter must not be empty"));
@@ -74,7 +74,7 @@ pub(crate) fn run(args: &TreeArgs, context: &mut Context) -> Result<(), Failure>
             keys_only: true,
             ..Default::default()
         };
-        let mut pages = client.pages(request, None).expect("it is by ascending keys");
+        let mut pages = client.pages(request, None).expect("the range is in ascending key order");
         let mut root = Node::default();
         while let Some(page) = session.call("KV/Range", pages.next()).await? {
             for pair in page.kvs {
@@ -94,7 +94,7 @@ impl Node {
     /// Adds a key by what is left of it, down to `depth` more levels.
     fn add(&mut self, rest: &[u8], delimiter: &[u8], depth: usize) {
         let (mut node, mut rest) = (self, rest);
-        for _ in 0..depth.min(DEEPEST) {
+        for _ in 0..depth.min(MAX_DEPTH) {
             node.keys += 1;
             if rest.is_empty() {
                 node.is_key = true;

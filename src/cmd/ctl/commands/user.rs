@@ -1,4 +1,4 @@
-//! `user`: who may log in, with which roles.
+//! `user`: manages users and their roles.
 
 use std::ffi::OsString;
 use std::io::{self, Read, Write};
@@ -6,9 +6,10 @@ use std::io::{self, Read, Write};
 use super::role;
 use crate::cmd::ctl::args::text;
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, complain};
 use crate::cmd::output::Note;
 use crate::cmd::output::permission::UserView;
+use crate::cmd::{Voice, password};
 use crate::pb::authpb::UserAddOptions;
 use crate::pb::etcdserverpb::{
     AuthUserAddRequest, AuthUserAddResponse, AuthUserChangePasswordRequest,
@@ -25,38 +26,47 @@ pub struct User {
 
 #[derive(Debug, clap::Subcommand)]
 pub enum UserCommand {
-    /// Adds a new user
+    /// Create a user
     #[command(override_usage = "add <user name or user:password> [options]")]
+    #[command(
+        after_long_help = "  ekctl user add web\n  ekctl user add web --interactive=false < password.txt"
+    )]
     Add(UserAddArgs),
-    /// Deletes a user
+    /// Remove a user account
     #[command(override_usage = "delete <user name>")]
+    #[command(after_long_help = "  ekctl user delete web")]
     Delete(UserArgs),
-    /// Gets detailed information of a user
+    /// Show the roles of a user
     #[command(override_usage = "get <user name> [options]")]
+    #[command(after_long_help = "  ekctl user get web --detail")]
     Get(UserGetArgs),
-    /// Lists all users
+    /// Print the user names
     #[command(override_usage = "list")]
+    #[command(after_long_help = "  ekctl user list")]
     List(UserArgs),
-    /// Changes password of user
+    /// Set a new password for a user
     #[command(override_usage = "passwd <user name> [options]")]
+    #[command(after_long_help = "  ekctl user passwd web")]
     Passwd(PasswdArgs),
-    /// Grants a role to a user
+    /// Assign a role to a user
     #[command(override_usage = "grant-role <user name> <role name>")]
+    #[command(after_long_help = "  ekctl user grant-role web app")]
     GrantRole(UserArgs),
-    /// Revokes a role from a user
+    /// Take a role away from a user
     #[command(override_usage = "revoke-role <user name> <role name>")]
+    #[command(after_long_help = "  ekctl user revoke-role web app")]
     RevokeRole(UserArgs),
 }
 
 #[derive(Debug, clap::Args)]
 pub struct UserAddArgs {
-    /// Read password from stdin instead of interactive terminal
+    /// Prompt twice for the password; if false, use the first word of stdin
     #[arg(long, value_name = "bool", num_args = 0..=1, default_value = "true", default_missing_value = "true", action = clap::ArgAction::Set)]
     pub interactive: bool,
-    /// Supply password from the command line flag
+    /// Use this password instead of prompting
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub new_user_password: String,
-    /// Create a user without password (CN based auth only)
+    /// Allow login only by client certificate
     #[arg(long)]
     pub no_password: bool,
     #[arg(hide = true)]
@@ -71,7 +81,7 @@ pub struct UserArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct UserGetArgs {
-    /// Show permissions of roles granted to the user
+    /// Include the permissions of each role
     #[arg(long)]
     pub detail: bool,
     #[arg(hide = true)]
@@ -80,7 +90,7 @@ pub struct UserGetArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct PasswdArgs {
-    /// If true, read password from stdin instead of interactive terminal
+    /// Prompt twice for the password; if false, use the first word of stdin
     #[arg(long, value_name = "bool", num_args = 0..=1, default_value = "true", default_missing_value = "true", action = clap::ArgAction::Set)]
     pub interactive: bool,
     #[arg(hide = true)]
@@ -121,7 +131,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Failure> {
         }
         (name.to_owned(), password.to_owned())
     } else {
-        let password = password(&given, args.interactive, context)?;
+        let password = read_password(&given, args.interactive, context)?;
         (given, password)
     };
     let session = context.connect_for::<Note<'_, AuthUserAddResponse>>()?;
@@ -139,10 +149,23 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 /// Asks twice on the terminal, or takes the first word of stdin.
-fn password(name: &str, interactive: bool, context: &mut Context) -> Result<String, Failure> {
+fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result<String, Failure> {
     if !interactive {
-        return first_word(&mut io::stdin().lock())
-            .map_err(|error| Failure::args(format!("failed to read the password: {error}")));
+        let unreadable =
+            |error: io::Error| Failure::args(format!("failed to read the password: {error}"));
+        if context.voice == Voice::Original {
+            return first_word(&mut password::unbuffered_stdin().map_err(unreadable)?)
+                .map_err(unreadable);
+        }
+        let line = password::ask("", &mut io::sink()).map_err(unreadable)?;
+        let word = first_word(&mut &line[..]).map_err(unreadable)?;
+        if word.len() < line.len() {
+            complain(
+                "warning: only the first word of stdin is used as the password\n\
+                 hint: omit --interactive=false to set a password that contains spaces\n",
+            );
+        }
+        return Ok(word);
     }
     let asked = context.ask(&format!("Password of {name}: ")).map_err(unasked)?;
     if asked.is_empty() {
@@ -222,7 +245,7 @@ fn list(args: &UserArgs, context: &mut Context) -> Result<(), Failure> {
 
 fn passwd(args: &PasswdArgs, context: &mut Context) -> Result<(), Failure> {
     let name = name(&args.args, "passwd")?;
-    let password = password(&name, args.interactive, context)?;
+    let password = read_password(&name, args.interactive, context)?;
     let session = context.connect_for::<Note<'_, AuthUserChangePasswordResponse>>()?;
     let client = session.patient();
     let request = AuthUserChangePasswordRequest { name, password, ..Default::default() };

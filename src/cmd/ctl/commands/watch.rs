@@ -11,14 +11,16 @@ use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::task::JoinSet;
 
 use crate::client::{Client, WatchError, Watcher};
+use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::compat::cobra::{self, BEYOND};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::config;
+use crate::cmd::ctl::args::warn_ignored;
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::failure::{Failure, bracketed, words};
 use crate::cmd::ctl::parse::split;
 use crate::cmd::ctl::parse::watch_args::{self, Named, Split};
-use crate::cmd::ctl::session::{Context, Session, ailing, complain};
+use crate::cmd::ctl::session::{Context, Session, complain, diagnose_no_leader};
 use crate::cmd::output::kv::event_name;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Exit, Voice};
@@ -27,30 +29,32 @@ use crate::pb::mvccpb::{Event, event::EventType};
 
 #[derive(Debug, clap::Args)]
 pub struct WatchArgs {
-    /// Interactive mode
+    /// Read watch and progress commands from stdin
     #[arg(long, short = 'i')]
     pub interactive: bool,
-    /// Watch on a prefix if prefix is set
+    /// Watch every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,
-    /// Revision to start watching
+    /// Replay changes from this revision onward
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     pub rev: i64,
-    /// get the previous key-value pair before the event happens
+    /// Also print the key and value from before each change
     #[arg(long)]
     pub prev_kv: bool,
-    /// get periodic watch progress notification from server
+    /// Print the current revision periodically while idle
     #[arg(long)]
     pub progress_notify: bool,
-    /// When history that was still to come is compacted away, go on with the keys as they are
+    /// If missed changes were compacted, print the current keys and continue
     #[arg(long, help_heading = BEYOND)]
     pub resync: bool,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 /// How often it is asked whether an event could come at all; the first time after `--command-timeout`.
-const MIND: Duration = Duration::from_secs(30);
+const LEADER_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 
 const KEY: &str = "ETCDCTL_WATCH_KEY";
 const RANGE_END: &str = "ETCDCTL_WATCH_RANGE_END";
@@ -62,23 +66,25 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         return Err(Failure::args(format!("{KEY} is empty but got {RANGE_END}={end}")));
     }
     if args.interactive {
-        return interactive(&named, context);
+        warn_ignored(&args.args, context.voice);
+        return interactive(args, &named, context);
     }
     // The name that we were called by cannot be a `watch` of the line.
     let argv: Vec<OsString> =
         std::iter::once(OsString::from("etcdctl")).chain(context.words.iter().cloned()).collect();
     let (keys, command) =
         watch_args::of_command(&argv, &args.args, &named).map_err(Failure::args)?;
-    let session = connect(context)?;
+    let session = connect(args, context)?;
+    let keys = args.keys(keys, &command, &named, session.voice);
     let request = args.request(&keys).map_err(Failure::args)?;
     let end = session.block_on(async {
-        let mut watches = Watches::new();
+        let mut watches = Watches::new(context.kubernetes.is_some());
         watches.start(&session.client, request, command, args.resync);
-        let mut minding = std::pin::pin!(mind(&session));
+        let mut monitor = std::pin::pin!(monitor_leader(&session));
         loop {
             let printed = tokio::select! {
                 printed = watches.print_next(&session, context) => printed?,
-                never = &mut minding => match never {},
+                never = &mut monitor => match never {},
             };
             if let Some(by_server) = printed {
                 return Ok::<_, Failure>(by_server);
@@ -91,13 +97,34 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
     Err(Failure::Quiet(Exit::Error))
 }
 
-fn connect(context: &mut Context) -> Result<Session, Failure> {
+fn connect(args: &WatchArgs, context: &mut Context) -> Result<Session, Failure> {
+    context.allow_kubernetes_formats();
     let setup = context.configure_knowing(&[KEY, RANGE_END])?;
+    context.select_kubernetes_printer(&args.kubernetes, &setup)?;
     setup.can_show::<WatchResponse>()?;
     setup.connect(&setup.globals.endpoints)
 }
 
 impl WatchArgs {
+    /// Returns the keys to watch. `compatible` is etcdctl's choice, which can include words of the
+    /// command. Native mode uses exactly the arguments before the command.
+    fn keys(
+        &self,
+        compatible: Vec<OsString>,
+        command: &[OsString],
+        named: &Named,
+        voice: Voice,
+    ) -> Vec<OsString> {
+        if voice == Voice::Original {
+            return compatible;
+        }
+        let keys = named.before(&self.args[..self.args.len().saturating_sub(command.len())]);
+        if keys.len() > 2 {
+            warn_ignored(&keys[1..], voice);
+        }
+        keys
+    }
+
     /// What is to be watched: of more than two keys the first counts, as in etcdctl.
     fn request(&self, keys: &[OsString]) -> Result<WatchCreateRequest, &'static str> {
         let mut key = keys.first().ok_or("bad number of arguments")?.clone().into_vec();
@@ -142,28 +169,37 @@ struct Watches {
     messages: mpsc::Receiver<Message>,
     /// Rung to ask for progress.
     progress: Arc<Notify>,
+    /// Kubernetes formats print a deleted object, which only the previous pair holds.
+    needs_prev_kv: bool,
 }
 
 impl Watches {
-    fn new() -> Self {
+    fn new(needs_prev_kv: bool) -> Self {
         let (sender, messages) = mpsc::channel(1);
-        Self { tasks: JoinSet::new(), sender, messages, progress: Arc::new(Notify::new()) }
+        Self {
+            tasks: JoinSet::new(),
+            sender,
+            messages,
+            progress: Arc::new(Notify::new()),
+            needs_prev_kv,
+        }
     }
 
     fn start(
         &mut self,
         client: &Client,
-        request: WatchCreateRequest,
+        mut request: WatchCreateRequest,
         command: Vec<OsString>,
         resync: bool,
     ) {
         let (client, sender) = (client.clone(), self.sender.clone());
+        request.prev_kv |= self.needs_prev_kv;
         let progress = self.progress.clone();
         self.tasks.spawn(async move {
             let mut watcher = match client.watch(request.clone()).await {
                 Ok(watcher) => watcher,
                 Err(error) => {
-                    tell(&sender, Err(error)).await;
+                    deliver(&sender, Err(error)).await;
                     return Ok(());
                 }
             };
@@ -172,10 +208,10 @@ impl Watches {
                     (resync, &response)
                 {
                     let gap = (*wanted, *compacted);
-                    match read_anew(&client, &request, gap, &sender, &command).await? {
+                    match resynchronize(&client, &request, gap, &sender, &command).await? {
                         Ok(again) => watcher = again,
                         Err(error) => {
-                            tell(&sender, Err(error)).await;
+                            deliver(&sender, Err(error)).await;
                             return Ok(());
                         }
                     }
@@ -183,7 +219,7 @@ impl Watches {
                 }
                 let events = response.as_ref().ok().filter(|_| !command.is_empty()).cloned();
                 let over = response.is_err();
-                tell(&sender, response).await;
+                deliver(&sender, response).await;
                 if over {
                     break;
                 }
@@ -226,33 +262,33 @@ impl Watches {
 
 /// Says on stderr, in our voice, when no endpoint with a leader answers: a watch is silent then, as it is
 /// where nothing happens.
-async fn mind(session: &Session) -> Infallible {
+async fn monitor_leader(session: &Session) -> Infallible {
     if session.voice == Voice::Original {
         return std::future::pending().await;
     }
     let (mut pause, mut said) = (session.timeout().max(Duration::from_millis(1)), false);
     loop {
         tokio::time::sleep(pause).await;
-        match ailing(&session.client, session.timeout()).await {
+        match diagnose_no_leader(&session.client, session.timeout()).await {
             Some(why) if !said => {
                 complain(&format!(
-                    "note: no member with a leader answers, the watch goes on trying ({why})\n"
+                    "note: no reachable member has a leader; the watch keeps retrying ({why})\n"
                 ));
                 said = true;
             }
             None if said => {
-                complain("note: a member with a leader answers again\n");
+                complain("note: a member with a leader is reachable again\n");
                 said = false;
             }
             _ => {}
         }
-        pause = pause.max(MIND);
+        pause = pause.max(LEADER_PROBE_INTERVAL);
     }
 }
 
 /// After a gap in history: says so, hands over every key as it is now, as if it had been put, and watches
 /// from there on. Keys that were deleted in the gap are not heard of.
-async fn read_anew(
+async fn resynchronize(
     client: &Client,
     request: &WatchCreateRequest,
     (wanted, compacted): (i64, i64),
@@ -260,8 +296,7 @@ async fn read_anew(
     command: &[OsString],
 ) -> Result<Result<Watcher, WatchError>, CommandFailed> {
     complain(&format!(
-        "note: revisions {wanted} to {} are compacted away: the keys follow as they are now; what was \
-         deleted meanwhile is not shown\n",
+        "note: revisions {wanted} to {} were compacted; printing the current keys, without the deletions in that gap\n",
         compacted - 1
     ));
     let range = RangeRequest {
@@ -269,7 +304,7 @@ async fn read_anew(
         range_end: request.range_end.clone(),
         ..RangeRequest::default()
     };
-    let mut pages = client.pages(range, None).expect("it is by ascending keys");
+    let mut pages = client.pages(range, None).expect("the range is in ascending key order");
     let mut revision = 0;
     loop {
         let page = match pages.next().await {
@@ -289,7 +324,7 @@ async fn read_anew(
         if response.events.is_empty() {
             continue;
         }
-        tell(sender, Ok(response.clone())).await;
+        deliver(sender, Ok(response.clone())).await;
         if !command.is_empty() {
             run_command(command, response).await?;
         }
@@ -299,7 +334,7 @@ async fn read_anew(
 }
 
 /// Hands a message over, and waits until it is printed.
-async fn tell(sender: &mpsc::Sender<Message>, response: Result<WatchResponse, WatchError>) {
+async fn deliver(sender: &mpsc::Sender<Message>, response: Result<WatchResponse, WatchError>) {
     let (printed, done) = oneshot::channel();
     if sender.send(Message { response, printed }).await.is_ok() {
         // No word means that the program ends.
@@ -330,7 +365,7 @@ fn print(
             context.out.flush()?;
             let why = reason(&error, session.voice);
             if let (WatchError::Failed(_), Voice::Ours) = (&error, session.voice) {
-                complain(&format!("Error: {}\n", bracketed("the watch has failed", &why)));
+                complain(&format!("Error: {}\n", bracketed("watch failed", &why)));
                 return Ok(());
             }
             complain(&format!("{}\n", bracketed("watch was canceled", &why)));
@@ -353,6 +388,15 @@ fn print(
         && !response.created
         && response.compact_revision == 0
         && revision != 0;
+    if let Some(printer) = &context.kubernetes {
+        if notice {
+            complain(&format!("progress notify: {revision}\n"));
+        }
+        return Ok(response
+            .events
+            .iter()
+            .try_for_each(|event| printer.write_event(event, &mut context.out))?);
+    }
     if notice {
         writeln!(context.out, "progress notify: {revision}")?;
     }
@@ -403,12 +447,12 @@ fn variables(revision: i64, event: &Event) -> [(&'static str, OsString); 4] {
 }
 
 /// Takes watches from stdin, a line each, until it ends.
-fn interactive(named: &Named, context: &mut Context) -> Result<(), Failure> {
-    let session = connect(context)?;
+fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result<(), Failure> {
+    let session = connect(args, context)?;
     let mut lines = lines()?;
     session.block_on(async {
-        let mut watches = Watches::new();
-        let mut minding = std::pin::pin!(mind(&session));
+        let mut watches = Watches::new(context.kubernetes.is_some());
+        let mut monitor = std::pin::pin!(monitor_leader(&session));
         loop {
             tokio::select! {
                 line = lines.recv() => {
@@ -416,10 +460,10 @@ fn interactive(named: &Named, context: &mut Context) -> Result<(), Failure> {
                         let text = "error reading watch request line: EOF";
                         return Err(Failure::with(Exit::InvalidInput, text));
                     };
-                    obey(&line, named, &session, &mut watches)?;
+                    run_line(config::strip_bom(&line), named, &session, &mut watches)?;
                 }
                 printed = watches.print_next(&session, context) => { printed?; }
-                never = &mut minding => match never {},
+                never = &mut monitor => match never {},
             }
         }
     })
@@ -443,12 +487,13 @@ fn lines() -> Result<mpsc::Receiver<Vec<u8>>, Failure> {
         }
     };
     let thread = std::thread::Builder::new().spawn(read);
-    thread.map_err(|error| Failure::error(format!("no thread to read stdin: {error}")))?;
+    thread
+        .map_err(|error| Failure::error(format!("cannot start a thread to read stdin: {error}")))?;
     Ok(lines)
 }
 
 /// Does what a line says, or says what is wrong with it.
-fn obey(
+fn run_line(
     line: &[u8],
     named: &Named,
     session: &Session,
@@ -463,7 +508,7 @@ fn obey(
         }
         Some(b"watch") => {
             let (args, (keys, command)) = typed(&words[1..], named).map_err(Failure::args)?;
-            match args.request(&keys) {
+            match args.request(&args.keys(keys, &command, named, session.voice)) {
                 Ok(request) => watches.start(&session.client, request, command, args.resync),
                 Err(error) => complain(&format!("Invalid command {shown} ({error})\n")),
             }

@@ -1,20 +1,17 @@
-//! What was measured: latencies in a histogram, errors by their text, a row a second.
+//! Records latencies, error counts and per-second totals.
 //!
-//! ```text
-//!  nanoseconds   0..128 one bucket each, then 128 buckets to every doubling
-//!                bucket = 128 * doublings + (value >> doublings)      off by 0.8 % at most
-//! ```
-//! Memory does not grow with the number of requests, so that a day of load can be measured.
+//! Memory use does not grow with the number of requests.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use hdrhistogram::Histogram;
+
 use crate::client::{self, Cause};
 use crate::cmd::Voice;
 
-/// Buckets to every doubling.
-const FINE: usize = 128;
-const FINE_BITS: u32 = 7;
+/// The precision of recorded latencies.
+const SIGNIFICANT_DIGITS: u8 = 3;
 
 /// Requests that ended in one second of the load.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
@@ -31,7 +28,7 @@ pub(in super::super) struct Second {
 pub(in super::super) struct Samples {
     began: Instant,
     ended: Instant,
-    buckets: Vec<u64>,
+    latencies: Histogram<u64>,
     pub(in super::super) requests: u64,
     sum: f64,
     squares: f64,
@@ -40,23 +37,6 @@ pub(in super::super) struct Samples {
     voice: Voice,
     pub(in super::super) errors: BTreeMap<String, u64>,
     pub(in super::super) seconds: Vec<Second>,
-}
-
-fn bucket(nanos: u64) -> usize {
-    let doublings = (u64::BITS - nanos.leading_zeros()).saturating_sub(FINE_BITS + 1);
-    #[expect(clippy::cast_possible_truncation, reason = "256 at most after the shift")]
-    let within = (nanos >> doublings) as usize;
-    FINE * doublings as usize + within
-}
-
-/// The largest value of a bucket.
-fn top(bucket: usize) -> u64 {
-    if bucket < 2 * FINE {
-        return bucket as u64;
-    }
-    let doublings = bucket / FINE - 1;
-    let within = (bucket - FINE * doublings) as u64;
-    ((within + 1) << doublings) - 1
 }
 
 #[expect(clippy::cast_precision_loss, reason = "a latency below 104 days is exact")]
@@ -72,7 +52,7 @@ fn text(error: &client::Error, voice: Voice) -> String {
         (client::Error::Deadline { failures, .. }, Voice::Ours) => {
             let known = failures.iter().filter(|each| !matches!(each.cause, Cause::Pending(_)));
             let causes: Vec<_> = known.map(|each| format!("; {each}")).collect();
-            format!("no answer in time{}", causes.concat())
+            format!("timed out{}", causes.concat())
         }
         (_, Voice::Ours) => error.to_string(),
     }
@@ -85,7 +65,8 @@ impl Samples {
         Self {
             began: now,
             ended: now,
-            buckets: Vec::new(),
+            latencies: Histogram::new_with_max(u64::MAX, SIGNIFICANT_DIGITS)
+                .expect("the bounds are valid"),
             requests: 0,
             sum: 0.0,
             squares: 0.0,
@@ -119,11 +100,7 @@ impl Samples {
     /// A request that took `latency` and ended at `ended`.
     pub(in super::super) fn add_latency(&mut self, latency: Duration, ended: Instant) {
         let nanos = u64::try_from(latency.as_nanos()).unwrap_or(u64::MAX);
-        let at = bucket(nanos);
-        if self.buckets.len() <= at {
-            self.buckets.resize(at + 1, 0);
-        }
-        self.buckets[at] += 1;
+        self.latencies.saturating_record(nanos);
         self.requests += 1;
         let took = seconds(nanos);
         self.sum += took;
@@ -188,17 +165,13 @@ impl Samples {
 
     /// What `percent` of all requests were not slower than.
     pub(in super::super) fn percentile(&self, percent: f64) -> f64 {
-        let wanted = self.count() * percent / 100.0;
-        let mut seen = 0.0;
-        for (at, &count) in self.buckets.iter().enumerate() {
-            #[expect(clippy::cast_precision_loss, reason = "exact up to 2^53 requests")]
-            let count = count as f64;
-            seen += count;
-            if count > 0.0 && seen >= wanted {
-                return seconds(top(at).clamp(self.fastest, self.slowest));
-            }
+        if self.requests == 0 {
+            return 0.0;
         }
-        self.slowest()
+        // Aim at the middle of the rank, so that rounding cannot select the next sample.
+        let rank = (self.count() * percent / 100.0).ceil().max(1.0);
+        let nanos = self.latencies.value_at_quantile((rank - 0.5) / self.count());
+        seconds(nanos.clamp(self.fastest, self.slowest))
     }
 
     /// Counts between bounds that grow evenly on a logarithmic scale: (not slower than, requests).
@@ -207,30 +180,20 @@ impl Samples {
             return Vec::new();
         }
         let (low, high) = (self.fastest().max(1e-9), self.slowest().max(1e-9));
-        let step = root(high / low, rows.cast_signed());
+        let step = (high / low).powf(1.0 / f64::from(rows));
         let mut counts: Vec<(f64, u64)> = (1..=rows)
             .map(|row| (if row == rows { high } else { low * step.powi(row.cast_signed()) }, 0))
             .collect();
         let mut row = 0;
-        for (at, &count) in self.buckets.iter().enumerate() {
-            let value = seconds(top(at).clamp(self.fastest, self.slowest));
-            while count > 0 && row + 1 < counts.len() && value > counts[row].0 {
+        for bucket in self.latencies.iter_recorded() {
+            let value = seconds(bucket.value_iterated_to().clamp(self.fastest, self.slowest));
+            while row + 1 < counts.len() && value > counts[row].0 {
                 row += 1;
             }
-            counts[row].1 += count;
+            counts[row].1 += bucket.count_at_value();
         }
         counts
     }
-}
-
-/// The `n`th root of a number that is not below 1, by halving. (`powf` would load libm for this.)
-fn root(of: f64, n: i32) -> f64 {
-    let (mut low, mut high) = (1.0, of.max(1.0));
-    for _ in 0..100 {
-        let middle = low + (high - low) / 2.0;
-        if middle.powi(n) > of { high = middle } else { low = middle }
-    }
-    low
 }
 
 #[cfg(test)]
@@ -248,14 +211,6 @@ mod tests {
     }
 
     proptest! {
-        /// A value lies in a bucket whose top is at most 1/128 above it.
-        #[test]
-        fn a_bucket_is_near_its_values(nanos in any::<u64>().prop_map(|bits| bits >> (bits % 60).max(1))) {
-            let top = top(bucket(nanos));
-            prop_assert!(top >= nanos);
-            prop_assert!(top - nanos <= nanos / 128, "{} for {}", top, nanos);
-        }
-
         /// Percentiles agree with a sorted list to the width of a bucket.
         #[test]
         fn percentiles_agree_with_sorting(mut all in prop::collection::vec(1u64..10_000_000, 1..300), percent in 1u32..=100) {
@@ -264,7 +219,7 @@ mod tests {
             let at = (all.len() * percent as usize).div_ceil(100) - 1;
             let exact = seconds(all[at]);
             let found = samples.percentile(f64::from(percent));
-            prop_assert!(found >= exact && found <= exact * 1.01, "{} for {}", found, exact);
+            prop_assert!(found >= exact && found <= exact * 1.001, "{} for {}", found, exact);
             let counted: u64 = samples.histogram(10).iter().map(|(_, count)| count).sum();
             prop_assert_eq!(counted, all.len() as u64);
         }
@@ -301,8 +256,8 @@ mod tests {
         let refused = client::Error::Unreachable(failures.clone());
         for (error, ours, original) in [
             (&refused, "h:1: connection refused", "context deadline exceeded"),
-            (&late(1), "no answer in time; h:1: connection refused", "context deadline exceeded"),
-            (&late(2), "no answer in time; h:1: connection refused", "context deadline exceeded"),
+            (&late(1), "timed out; h:1: connection refused", "context deadline exceeded"),
+            (&late(2), "timed out; h:1: connection refused", "context deadline exceeded"),
         ] {
             assert_eq!(text(error, Voice::Ours), ours);
             assert_eq!(text(error, Voice::Original), original);

@@ -1,4 +1,4 @@
-//! Whose turn it is: numbers the requests up to a total, and holds them to a rate.
+//! Hands out request numbers, up to a total and at a limited rate.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant};

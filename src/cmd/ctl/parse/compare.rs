@@ -1,7 +1,6 @@
-//! A comparison of a transaction: `mod("key") > "0"`.
+//! Parses a transaction comparison such as `mod("key") > "0"`.
 //!
-//! The grammar is that of Go's `Sscanf` with `%q) %s %q` behind the first parenthesis: spaces before
-//! the key, none behind it, one at least around the operator, whatever one likes at the end.
+//! The text after the first parenthesis follows Go's `Sscanf` with the format `%q) %s %q`.
 
 use super::split::unquote;
 use crate::cmd::compat::go_flags::{self, quoted};
@@ -12,14 +11,14 @@ use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion
 
 /// Why a line is no comparison.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Wrong {
+pub(crate) enum CompareError {
     /// In etcdctl's words.
     Line(String),
     /// An operator that etcdctl panics at.
     Operator { line: String, operator: String },
 }
 
-impl Wrong {
+impl CompareError {
     pub(crate) fn failure(self, voice: Voice) -> Failure {
         match (self, voice) {
             (Self::Line(text), _) => Failure::with(Exit::InvalidInput, text),
@@ -30,7 +29,7 @@ impl Wrong {
             (Self::Operator { line, operator }, Voice::Ours) => Failure::with(
                 Exit::InvalidInput,
                 format!(
-                    "malformed comparison: {line} (unknown operator {operator}; there are =, !=, > and <)"
+                    "malformed comparison: {line} (unknown operator {operator}; use =, !=, > or <)"
                 ),
             ),
         }
@@ -44,6 +43,8 @@ struct Scanned {
     operator: String,
     value: Vec<u8>,
     complete: bool,
+    /// The text after the value.
+    rest: Vec<u8>,
 }
 
 fn spaces(text: &[u8]) -> usize {
@@ -87,23 +88,41 @@ fn scan(text: &[u8]) -> Scanned {
     }
     scanned.operator = String::from_utf8_lossy(&text[..end]).into_owned();
     let text = &text[end..];
-    if let Some((value, _)) = quoted_string(&text[spaces(text)..]) {
+    if let Some((value, length)) = quoted_string(&text[spaces(text)..]) {
         scanned.value = value;
         scanned.complete = true;
+        scanned.rest = text[spaces(text) + length..].trim_ascii().to_vec();
     }
     scanned
 }
 
+/// Parses a comparison. Native mode rejects text after it, other than a `#` comment.
+pub(crate) fn parse_in(line: &[u8], voice: Voice) -> Result<Compare, Failure> {
+    const HINT: &str = "hint: write one comparison per line, such as value(\"key\") = \"text\", \
+                        and a blank line before the requests";
+    let parsed = parse(line).map_err(|wrong| wrong.failure(voice));
+    if voice == Voice::Original {
+        return parsed;
+    }
+    let compare = parsed.map_err(|failure| failure.saying(|text| format!("{text}\n{HINT}")))?;
+    let rest = scan(line.splitn(2, |byte| *byte == b'(').last().unwrap_or_default()).rest;
+    if rest.is_empty() || rest.starts_with(b"#") {
+        return Ok(compare);
+    }
+    let text = format!("unexpected text {} after the comparison\n{HINT}", quoted(&rest));
+    Err(Failure::with(Exit::InvalidInput, text))
+}
+
 /// The comparison that a line (trimmed) stands for.
-pub(crate) fn parse(line: &[u8]) -> Result<Compare, Wrong> {
+pub(crate) fn parse(line: &[u8]) -> Result<Compare, CompareError> {
     let shown = String::from_utf8_lossy(line).into_owned();
     let Some(paren) = line.iter().position(|byte| *byte == b'(') else {
-        return Err(Wrong::Line(format!("malformed comparison: {shown}")));
+        return Err(CompareError::Line(format!("malformed comparison: {shown}")));
     };
     let target = String::from_utf8_lossy(&line[..paren]).into_owned();
-    let Scanned { key, operator, value, complete } = scan(&line[paren + 1..]);
+    let Scanned { key, operator, value, complete, .. } = scan(&line[paren + 1..]);
     if !complete {
-        return Err(Wrong::Line(format!(
+        return Err(CompareError::Line(format!(
             "malformed comparison: {shown}; got {target}({}) {operator} {}",
             quoted(&key),
             quoted(&value)
@@ -111,7 +130,7 @@ pub(crate) fn parse(line: &[u8]) -> Result<Compare, Wrong> {
     }
     let number = |base| {
         go_flags::int(&value, base)
-            .map_err(|_| Wrong::Line(format!("invalid txn compare request: {shown}")))
+            .map_err(|_| CompareError::Line(format!("invalid txn compare request: {shown}")))
     };
     let (target, union) = match target.as_str() {
         "ver" | "version" => (CompareTarget::Version, TargetUnion::Version(number(10)?)),
@@ -121,7 +140,7 @@ pub(crate) fn parse(line: &[u8]) -> Result<Compare, Wrong> {
         // Unlike etcd: a lease can be compared, as etcd 3.8 has it; 3.7 panics.
         "lease" => (CompareTarget::Lease, TargetUnion::Lease(number(16)?)),
         _ => {
-            return Err(Wrong::Line(format!(
+            return Err(CompareError::Line(format!(
                 "malformed comparison: {shown} (unknown target {target})"
             )));
         }
@@ -131,7 +150,7 @@ pub(crate) fn parse(line: &[u8]) -> Result<Compare, Wrong> {
         "!=" => CompareResult::NotEqual,
         ">" => CompareResult::Greater,
         "<" => CompareResult::Less,
-        _ => return Err(Wrong::Operator { line: shown, operator }),
+        _ => return Err(CompareError::Operator { line: shown, operator }),
     };
     Ok(Compare {
         result: result as i32,
@@ -178,9 +197,9 @@ mod tests {
             ),
             (r#"ver("foo") = "a""#, r#"invalid txn compare request: ver("foo") = "a""#),
         ] {
-            assert_eq!(parse(line.as_bytes()), Err(Wrong::Line(text.to_owned())), "{line}");
+            assert_eq!(parse(line.as_bytes()), Err(CompareError::Line(text.to_owned())), "{line}");
         }
-        assert!(matches!(parse(br#"ver("k") == "1""#), Err(Wrong::Operator { .. })));
+        assert!(matches!(parse(br#"ver("k") == "1""#), Err(CompareError::Operator { .. })));
     }
 
     proptest! {

@@ -1,12 +1,7 @@
-//! The words of a line typed at `txn` or `watch -i`, and Go's quoted strings.
+//! Splits a line of `txn` or `watch -i` into arguments.
 //!
-//! ```text
-//!  put key "a \"b\"\n" 'as it is' bare"word
-//!  |   |   |           |          \\ up to the next space, quotes and all
-//!  |   |   |           \\ no escapes
-//!  |   |   \\ Go's escapes; a wrong one ends everything
-//! ```
-//! A quote that is never closed is skipped, as etcdctl's regular expression skips it.
+//! Double quotes use Go's escapes, and single quotes have none. An unquoted argument ends at the
+//! next space.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt;
@@ -63,6 +58,15 @@ fn last_char(bytes: &[u8]) -> Option<(char, usize)> {
 
 /// The words of a line.
 pub(crate) fn words(line: &[u8]) -> Result<Vec<OsString>, &'static str> {
+    split_line(line, false)
+}
+
+/// Like [`words`], but rejects an unclosed quote instead of skipping it.
+pub(crate) fn strict_words(line: &[u8]) -> Result<Vec<OsString>, &'static str> {
+    split_line(line, true)
+}
+
+fn split_line(line: &[u8], strict: bool) -> Result<Vec<OsString>, &'static str> {
     let mut words = Vec::new();
     let mut rest = line;
     while let Some((&first, behind)) = rest.split_first() {
@@ -73,6 +77,7 @@ pub(crate) fn words(line: &[u8]) -> Result<Vec<OsString>, &'static str> {
                     words.push(OsString::from_vec(text));
                     rest = &rest[end..];
                 }
+                None if strict => return Err("a quote is not closed"),
                 None => rest = behind,
             },
             b'\'' => match behind.iter().position(|byte| *byte == b'\'') {
@@ -80,6 +85,7 @@ pub(crate) fn words(line: &[u8]) -> Result<Vec<OsString>, &'static str> {
                     words.push(OsString::from_vec(behind[..end].to_vec()));
                     rest = &behind[end + 1..];
                 }
+                None if strict => return Err("a quote is not closed"),
                 None => rest = behind,
             },
             space if is_space(space) => rest = behind,

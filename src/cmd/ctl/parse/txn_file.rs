@@ -1,17 +1,4 @@
-//! A transaction in a file of YAML or json: `txn --file`.
-//!
-//! ```yaml
-//! compare:                       # all have to hold; op is "=" if it is left out
-//! - {key: lock, version: 0}
-//! - {key: count, op: ">", mod: 41}
-//! success:
-//! - put: {key: lock, value: mine, lease: 694d5765fc71500b}
-//! - get: {key: config/, prefix: true}
-//! failure:
-//! - delete: {key: stale/, prefix: true}
-//! - txn: {compare: [...], success: [...]}
-//! ```
-//! A key or value that is not text stands in base64 in a member `key_b64`, `value_b64`.
+//! Parses the YAML or JSON transaction of `txn --file`. [`EXAMPLE`] shows the format.
 
 use bytes::Bytes;
 use serde::Deserialize;
@@ -27,9 +14,9 @@ use crate::pb::etcdserverpb::{
 
 /// What help says of such files.
 pub(crate) const EXAMPLE: &str = "\
-A transaction for --file:
+Format of --file:
 
-  compare:                     # all have to hold; op is \"=\" if it is left out
+  compare:                     # all must be true; op defaults to \"=\"
   - {key: lock, version: 0}    # or create, mod, value, lease
   - {key: count, op: \">\", mod: 41}
   success:
@@ -39,10 +26,10 @@ A transaction for --file:
   - del: {key: stale/, prefix: true}
   - txn: {compare: [...], success: [...]}
 
-What is not text stands in base64 in key_b64, value_b64.";
+For binary data, use key_b64, value_b64 and range_end_b64 with base64 text.";
 
 /// Transactions within transactions; etcd itself sets no limit, a file of ours has one.
-const MOST_NESTED: usize = 16;
+const MAX_NESTING: usize = 16;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -124,7 +111,7 @@ struct Range {
 pub(crate) fn parse(text: &str) -> Result<TxnRequest, String> {
     let txn: Txn = crate::cmd::config::yaml(text)?;
     if txn.compare.is_empty() && txn.success.is_empty() && txn.failure.is_empty() {
-        return Err("there is no transaction in it".to_owned());
+        return Err("no transaction found; expected compare, success or failure".to_owned());
     }
     txn.request(0)
 }
@@ -136,7 +123,7 @@ fn bytes(
     base64: Option<String>,
 ) -> Result<Option<Bytes>, String> {
     match (text, base64) {
-        (Some(_), Some(_)) => Err(format!("{name} and {name}_b64 exclude each other")),
+        (Some(_), Some(_)) => Err(format!("{name} and {name}_b64 cannot be used together")),
         (Some(text), None) => Ok(Some(text.into())),
         (None, Some(base64)) => match decode_base64(&base64) {
             Some(bytes) => Ok(Some(bytes.into())),
@@ -153,7 +140,7 @@ fn key(text: Option<String>, base64: Option<String>) -> Result<Bytes, String> {
 /// Hex, as it stands in the file: digits that could be a number of YAML are hex all the same.
 fn lease(id: Option<String>) -> Result<i64, String> {
     let Some(text) = id else { return Ok(0) };
-    lease_id(text.as_bytes()).map_err(|_| format!("lease: {text:?} is not a lease's id in hex"))
+    lease_id(text.as_bytes()).map_err(|_| format!("lease: {text:?} is not a lease ID in hex"))
 }
 
 /// The two ends of a range as a file gives it. No key has no name: what begins with that is every key.
@@ -168,7 +155,7 @@ fn span(
         (None, true, false) => prefix_end(&key).into(),
         (None, false, true) => Bytes::from_static(b"\0"),
         (None, false, false) => Bytes::new(),
-        _ => return Err("range_end, prefix and from_key exclude each other".to_owned()),
+        _ => return Err("range_end, prefix and from_key cannot be used together".to_owned()),
     };
     let all = key.is_empty() && (prefix || from_key);
     Ok((if all { Bytes::from_static(b"\0") } else { key }, end))
@@ -176,8 +163,8 @@ fn span(
 
 impl Txn {
     fn request(self, depth: usize) -> Result<TxnRequest, String> {
-        if depth > MOST_NESTED {
-            return Err(format!("transactions are nested more than {MOST_NESTED} deep"));
+        if depth > MAX_NESTING {
+            return Err(format!("transactions are nested more than {MAX_NESTING} deep"));
         }
         let ops = |ops: Vec<Op>, name: &str| {
             let each = |(at, op): (usize, Op)| {
@@ -213,14 +200,16 @@ impl Comparison {
         .into_iter()
         .flatten();
         let (Some((target, union)), None) = (targets.next(), targets.next()) else {
-            return Err("one of version, create, mod, value and lease is needed".to_owned());
+            return Err("set exactly one of version, create, mod, value and lease".to_owned());
         };
         let result = match self.op.as_deref() {
             None | Some("=" | "==") => CompareResult::Equal,
             Some("!=") => CompareResult::NotEqual,
             Some(">") => CompareResult::Greater,
             Some("<") => CompareResult::Less,
-            Some(other) => return Err(format!("op: {other:?} is none of = != > <")),
+            Some(other) => {
+                return Err(format!("op: {other:?} is not an operator; use =, !=, > or <"));
+            }
         };
         Ok(Compare {
             result: result as i32,
@@ -251,7 +240,7 @@ impl Op {
             }
             Self::Get(range) => {
                 if range.prev_kv {
-                    return Err("get: prev_kv goes with put and delete".to_owned());
+                    return Err("get: prev_kv applies only to put and delete".to_owned());
                 }
                 let (limit, revision) = (range.limit, range.rev);
                 let (keys_only, count_only) = (range.keys_only, range.count_only);
@@ -269,7 +258,7 @@ impl Op {
             Self::Delete(range) => {
                 if range.limit != 0 || range.rev != 0 || range.keys_only || range.count_only {
                     return Err(
-                        "delete: limit, rev, keys_only and count_only go with get".to_owned()
+                        "delete: limit, rev, keys_only and count_only apply only to get".to_owned()
                     );
                 }
                 let prev_kv = range.prev_kv;
@@ -346,13 +335,16 @@ failure:
     #[test]
     fn what_is_wrong_is_said_with_its_place() {
         for (text, error) in [
-            ("compare:\n- {key: k}\n", "compare[0]: one of version"),
-            ("compare:\n- {key: k, version: 1, mod: 2}\n", "compare[0]: one of version"),
+            ("compare:\n- {key: k}\n", "compare[0]: set exactly one of version"),
+            (
+                "compare:\n- {key: k, version: 1, mod: 2}\n",
+                "compare[0]: set exactly one of version",
+            ),
             ("compare:\n- {key: k, op: '>=', version: 1}\n", "op: \">=\""),
             ("success:\n- put: {key: k}\n", "success[0]: put: a value"),
             ("success:\n- put: {value: v}\n", "a key is missing"),
-            ("success:\n- get: {key: a, range_end: b, prefix: true}\n", "exclude each other"),
-            ("success:\n- get: {key: a, key_b64: YQ==}\n", "exclude each other"),
+            ("success:\n- get: {key: a, range_end: b, prefix: true}\n", "cannot be used together"),
+            ("success:\n- get: {key: a, key_b64: YQ==}\n", "cannot be used together"),
             ("success:\n- get: {key_b64: '!'}\n", "not base64"),
             ("success:\n- put: {key: k, value: v, lease: zz}\n", "in hex"),
             ("success:\n- put: {key: k, value: v, lease: 0x12}\n", "\"0x12\" is not"),
@@ -361,9 +353,12 @@ failure:
             ("{}", "no transaction"),
             ("# nothing\n", "no transaction"),
             ("success:\n- frob: {}\n", "frob"),
-            ("success: []\n---\nfailure: []\n", "there is more than one document in it"),
-            ("compare:\n- {key: k, version: x}\n", "not a whole number"),
-            ("success:\n- get: {key: k}\n  del: {key: k}\n", "more than one kind in one element"),
+            ("success: []\n---\nfailure: []\n", "expected one YAML document, found several"),
+            ("compare:\n- {key: k, version: x}\n", "expected a 64-bit integer"),
+            (
+                "success:\n- get: {key: k}\n  del: {key: k}\n",
+                "each list item must hold exactly one request",
+            ),
             ("success:\n- put: {key: k, value: v, value: w}\n", "duplicate mapping key: value"),
             ("[", ""),
         ] {
@@ -376,7 +371,7 @@ failure:
     #[test]
     fn nesting_has_an_end() {
         let mut text = "{\"success\":[]}".to_owned();
-        for _ in 0..MOST_NESTED + 2 {
+        for _ in 0..MAX_NESTING + 2 {
             text = format!("{{\"success\":[{{\"txn\":{text}}}]}}");
         }
         assert!(parse(&text).is_err());

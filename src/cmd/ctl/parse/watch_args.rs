@@ -1,11 +1,7 @@
-//! Which words of a `watch` are keys, and which are the command to run for each event.
+//! Splits the arguments of `watch` into keys and a command, as etcdctl does.
 //!
-//! ```text
-//!  watch foo bar --rev 1 -- echo hello
-//!        keys                command: behind the first `--` of the words as they were typed
-//! ```
-//! As etcdctl, word for word: the parsed arguments are cut at the last one that equals the command's
-//! first word, so that `watch w -- echo echo` watches from `w` to `echo`.
+//! etcdctl splits at the last argument that equals the command's first word, so
+//! `watch w -- echo echo` watches the range from `w` to `echo`.
 
 use std::ffi::{OsStr, OsString};
 
@@ -25,7 +21,7 @@ pub(crate) struct Named {
 
 impl Named {
     /// The key and the end come before what the line has.
-    fn before(&self, args: &[OsString]) -> Vec<OsString> {
+    pub(crate) fn before(&self, args: &[OsString]) -> Vec<OsString> {
         let Some(key) = &self.key else { return args.to_vec() };
         let mut all = vec![key.clone()];
         all.extend(self.range_end.clone());

@@ -1,4 +1,4 @@
-//! What a call says when it cannot succeed, in both voices: a table of causes.
+//! Tests of the message and exit code for each cause of failure, in both modes.
 
 use std::os::unix::process::CommandExt;
 use std::path::Path;
@@ -42,7 +42,7 @@ async fn say(name: &'static str, line: &str, endpoint: &str, folder: &Path) -> (
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_cause_is_named_and_the_original_s_words_are_kept() {
+async fn each_cause_has_its_message_in_both_modes() {
     let folder = tempfile::tempdir().unwrap();
     let (ours, theirs) = (Authority::new(), Authority::new());
     write(folder.path(), "ca.crt", &ours.pem());
@@ -92,7 +92,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=EP",
             refused_at,
-            "Error: EP: connection refused\nhint: nothing listens there: is etcd running, and is the port right?",
+            "Error: EP: connection refused\nhint: check that etcd is running and that --endpoints has the right port",
             1,
             late,
             1,
@@ -100,7 +100,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "put k v --endpoints=EP",
             silent.endpoint(),
-            "Error: no answer within N ms: EP: accepts the connection and stays silent for N ms",
+            "Error: timed out after N ms: EP: accepted the connection but sent nothing for N ms",
             1,
             late,
             1,
@@ -108,7 +108,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=EP",
             silent.endpoint(),
-            "Error: no answer within N ms: EP: accepts the connection and stays silent for N ms",
+            "Error: timed out after N ms: EP: accepted the connection but sent nothing for N ms",
             1,
             late,
             1,
@@ -116,7 +116,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=EP",
             pending.endpoint(),
-            "Error: no answer within N ms: EP: has not answered within N ms",
+            "Error: timed out after N ms: EP: no response within N ms",
             1,
             late,
             1,
@@ -124,7 +124,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "put k v --endpoints=EP",
             pending.endpoint(),
-            "Error: no answer within N ms: EP: has not answered within N ms\nhint: it may have been applied: read it back before you repeat it",
+            "Error: timed out after N ms: EP: no response within N ms\nhint: it may have been applied; check the result before you retry",
             1,
             late,
             1,
@@ -132,7 +132,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=http://EP",
             secure.endpoint(),
-            "Error: http://EP: speaks TLS, and was called in plaintext\nhint: call it as https://..., with --cacert if its CA is your own",
+            "Error: http://EP: the server requires TLS, but the client used plaintext\nhint: use an https:// endpoint, and --cacert if the server has a private CA",
             1,
             late,
             1,
@@ -140,7 +140,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=https://EP --insecure-skip-tls-verify",
             plain.endpoint(),
-            "Error: https://EP: speaks plaintext, and was called with TLS\nhint: call it as http://...",
+            "Error: https://EP: the server uses plaintext, but the client used TLS\nhint: use an http:// endpoint",
             1,
             late,
             1,
@@ -148,7 +148,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=https://EP --cacert=DIR/ca.crt",
             named.endpoint(),
-            "Error: https://EP: its certificate is not for \"127.0.0.1\" but for etcd-0.example\nhint: call it by a name that its certificate has",
+            "Error: https://EP: the server certificate is valid for etcd-0.example, not \"127.0.0.1\"\nhint: use one of the certificate's names in --endpoints",
             1,
             late,
             1,
@@ -156,7 +156,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=https://EP --cacert=DIR/other.crt",
             secure.endpoint(),
-            "Error: https://EP: its certificate is signed by an authority that is not trusted here\nhint: give the CA that signed it with --cacert FILE",
+            "Error: https://EP: the server certificate is signed by an unknown authority\nhint: pass the server's CA certificate with --cacert FILE",
             1,
             late,
             1,
@@ -172,7 +172,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=https://EP --cacert=DIR/ca.crt",
             asking.endpoint(),
-            "Error: https://EP: refuses this client's certificate: it asked for one, and hung up\nhint: give a client certificate with --cert and --key",
+            "Error: https://EP: client certificate rejected: it asked for one, and hung up\nhint: pass a client certificate with --cert and --key",
             1,
             late,
             1,
@@ -188,7 +188,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "lease grant 5 --endpoints=https://EP --cacert=DIR/ca.crt",
             asking.endpoint(),
-            "Error: failed to grant lease (https://EP: refuses this client's certificate: it asked for one, and hung up)\nhint: give a client certificate with --cert and --key",
+            "Error: failed to grant lease (https://EP: client certificate rejected: it asked for one, and hung up)\nhint: pass a client certificate with --cert and --key",
             1,
             "Error: failed to grant lease (context deadline exceeded)",
             1,
@@ -196,7 +196,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "lease revoke 1 --endpoints=http://EP",
             secure.endpoint(),
-            "Error: failed to revoke lease (http://EP: speaks TLS, and was called in plaintext)\nhint: call it as https://..., with --cacert if its CA is your own",
+            "Error: failed to revoke lease (http://EP: the server requires TLS, but the client used plaintext)\nhint: use an https:// endpoint, and --cacert if the server has a private CA",
             1,
             "Error: failed to revoke lease (context deadline exceeded)",
             1,
@@ -212,7 +212,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "get k --endpoints=EP",
             learner.endpoint(),
-            "Error: EP: etcdserver: rpc not supported for learner\nhint: this member does not vote yet: it answers `get --consistency=s` and `endpoint status`; ask another, or promote it with `member promote`",
+            "Error: EP: etcdserver: rpc not supported for learner\nhint: a learner serves only `get --consistency=s` and `endpoint status`; use another endpoint, or run `member promote`",
             1,
             "Error: etcdserver: rpc not supported for learner",
             1,
@@ -220,7 +220,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "put k v --endpoints=EP",
             leaderless.endpoint(),
-            "Error: EP: etcdserver: no leader\nhint: fewer than half of the members can reach each other: `endpoint status --cluster` shows which",
+            "Error: EP: etcdserver: no leader\nhint: a majority of members must be connected; run `ekctl endpoint status` on each to find those that are down",
             1,
             "Error: etcdserver: no leader",
             1,
@@ -228,7 +228,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "put k v --endpoints=EP",
             full.endpoint(),
-            "Error: EP: etcdserver: mvcc: database space exceeded\nhint: it may have been applied all the same; make room with `compaction` and `defrag`, then lift the alarm with `alarm disarm`",
+            "Error: EP: etcdserver: mvcc: database space exceeded\nhint: the write may still have been applied; free space with `compaction` and `defrag`, then run `alarm disarm`",
             1,
             "Error: etcdserver: mvcc: database space exceeded",
             1,
@@ -244,7 +244,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
         (
             "put k v --endpoints=EP",
             nobody.endpoint(),
-            "Error: EP: etcdserver: user name is empty\nhint: authentication is on: give --user NAME, or a client certificate",
+            "Error: EP: etcdserver: user name is empty\nhint: authentication is enabled; pass --user NAME or a client certificate",
             1,
             "Error: etcdserver: user name is empty",
             1,
@@ -274,8 +274,7 @@ async fn every_cause_is_named_and_the_original_s_words_are_kept() {
     // Whether a server's last word of TLS arrives is a matter of chance; the next step is the same.
     let line = "get k --endpoints=https://EP --cacert=DIR/ca.crt --cert=DIR/stranger.crt --key=DIR/stranger.key";
     let (text, code) = say("ekctl", line, &asking.endpoint(), folder.path()).await;
-    let hint =
-        "hint: give one with --cert and --key that the server's --trusted-ca-file has signed";
-    assert!(text.starts_with("Error: https://EP: refuses this client's certificate: "), "{text}");
+    let hint = "hint: --cert must be signed by a CA in the server's --trusted-ca-file";
+    assert!(text.starts_with("Error: https://EP: client certificate rejected: "), "{text}");
     assert!(text.ends_with(hint) && !text.contains("asked for one") && code == 1, "{text}");
 }

@@ -1,4 +1,4 @@
-//! Every format of every kind of answer, as etcdctl 3.7.1 printed them.
+//! Compares each output format with the output of etcdctl 3.7.1.
 
 use etcdkit::cmd::output::endpoint::{Hash, Hashes, Health, Healths, Status, Statuses};
 use etcdkit::cmd::output::lease::{Revoked, TimeToLive};

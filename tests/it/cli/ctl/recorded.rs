@@ -14,7 +14,7 @@
 //! | a                                  stdout; ! is stderr, without log lines
 //! rc 0
 //! ```
-//! `RECORD=1 ETCDKIT_LIVE=... cargo test --test it replays` records them anew, through a proxy that
+//! `RECORD=1 ETCDKIT_LIVE=... cargo test --test it ctl::recorded` records them anew, through a proxy that
 //! writes down what passes.
 
 use std::collections::VecDeque;
@@ -163,18 +163,6 @@ fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/replays")
 }
 
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        write!(text, "{byte:02x}").unwrap();
-        text
-    })
-}
-
-fn unhex(text: &str) -> Vec<u8> {
-    let digits = text.as_bytes().chunks(2);
-    digits.map(|two| u8::from_str_radix(std::str::from_utf8(two).unwrap(), 16).unwrap()).collect()
-}
-
 /// Text as one line: what would break it, or is not text, is escaped.
 fn escaped(bytes: &[u8]) -> String {
     bytes.escape_ascii().to_string().replace("\\'", "'").replace("\\\"", "\"")
@@ -184,9 +172,9 @@ impl Step {
     fn write(&self, text: &mut String) {
         writeln!(text, "$ {}", self.words).unwrap();
         for call in &self.calls {
-            writeln!(text, "> {} {}", call.path, hex(&call.request)).unwrap();
+            writeln!(text, "> {} {}", call.path, hex::encode(&call.request)).unwrap();
             for answer in &call.answers {
-                writeln!(text, "< {}", hex(answer)).unwrap();
+                writeln!(text, "< {}", hex::encode(answer)).unwrap();
             }
             writeln!(text, "= {} {}", call.code, call.text).unwrap();
         }
@@ -210,10 +198,14 @@ fn read(text: &str) -> Vec<(Step, String, String)> {
         match mark {
             ">" => {
                 let (path, request) = rest.split_once(' ').unwrap();
-                let call = Call { path: path.into(), request: unhex(request), ..Call::default() };
+                let call = Call {
+                    path: path.into(),
+                    request: hex::decode(request).unwrap(),
+                    ..Call::default()
+                };
                 step.calls.push(call);
             }
-            "<" => step.calls.last_mut().unwrap().answers.push(unhex(rest)),
+            "<" => step.calls.last_mut().unwrap().answers.push(hex::decode(rest).unwrap()),
             "=" => {
                 let call = step.calls.last_mut().unwrap();
                 let (code, text) = rest.split_once(' ').unwrap_or((rest, ""));
@@ -275,7 +267,7 @@ async fn play(mut exchange: Exchange, calls: Arc<Mutex<VecDeque<Call>>>) {
         at.and_then(|at| calls.remove(at))
     };
     let Some(call) = found else {
-        let text = format!("etcdctl did not send {} {}", exchange.path, hex(&request));
+        let text = format!("etcdctl did not send {} {}", exchange.path, hex::encode(&request));
         return exchange.refuse(12, &text).await;
     };
     exchange.drain().await;
@@ -338,7 +330,8 @@ async fn record_all(binary: &Path) {
         let calls: Arc<Mutex<VecDeque<Call>>> = Arc::default();
         let seen = calls.clone();
         let proxy = Fake::start(move |exchange| record(exchange, real, seen.clone())).await;
-        let mut text = "# etcdctl 3.7.1 on etcd 3.7.1. See tests/it/replays.rs.\n\n".to_owned();
+        let mut text =
+            "# etcdctl 3.7.1 on etcd 3.7.1. See tests/it/cli/ctl/recorded.rs.\n\n".to_owned();
         for words in lines.lines().map(str::trim).filter(|words| !words.is_empty()) {
             let output = run(binary.with_file_name("etcdctl"), words, proxy.address).await;
             let (stdout, stderr, code) = said(&output, proxy.address);

@@ -1,4 +1,4 @@
-//! A password asked for on a terminal.
+//! Tests of the password prompt on a terminal.
 
 use std::fs::{File, OpenOptions};
 use std::io::Write;

@@ -1,4 +1,4 @@
-//! What `ekctl` says on a cluster without a leader, on one that is older, and of attempts that it repeats.
+//! Tests against members that have no leader, run an older version or force retries.
 
 use std::os::unix::process::CommandExt;
 use std::path::Path;
@@ -9,10 +9,10 @@ use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
 use tokio::sync::Semaphore;
 
-use super::commands::{call, call_in, header, ranged, said, unexpected};
+use super::harness::{call, call_in, header, ranged, said, unexpected};
 use crate::support::fake_server::{Exchange, Fake};
 
-const NO_LEADER: &str = "hint: fewer than half of the members can reach each other: `endpoint status --cluster` shows which\n";
+const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl endpoint status` on each to find those that are down\n";
 
 /// A call whose log lines count: its stderr whole, and the exit code.
 async fn logged(fake: &Fake, line: &str) -> (String, i32) {
@@ -97,7 +97,7 @@ fn refusal(reason: &str) -> WatchResponse {
 #[tokio::test(flavor = "multi_thread")]
 async fn without_a_leader_the_member_that_was_asked_says_so() {
     let fake = leaderless().await;
-    let told = format!("{}: has not answered within", fake.endpoint());
+    let told = format!("{}: no response within", fake.endpoint());
     for line in ["get k", "get k --stream", "get k --prefix", "user list", "history k", "put k v"] {
         let args: Vec<_> = line.split(' ').chain(["--command-timeout=200ms"]).collect();
         let got = call("ekctl", &fake, &args, "").await;
@@ -117,7 +117,7 @@ async fn without_a_leader_the_member_that_was_asked_says_so() {
     let fake = leaderless().await;
     let watch = call("ekctl", &fake, &["watch", "k", "--command-timeout=200ms"], "").await;
     let note = format!(
-        "note: no member with a leader answers, the watch goes on trying ({}: it has no leader)\n",
+        "note: no reachable member has a leader; the watch keeps retrying ({}: it has no leader)\n",
         fake.endpoint()
     );
     assert!(watch.stderr.starts_with(&note), "{watch:?}");
@@ -125,7 +125,7 @@ async fn without_a_leader_the_member_that_was_asked_says_so() {
     let args = ["bench", "put", "--total=1", "--command-timeout=200ms"];
     let bench = call("ekctl", &fake, &args, "").await;
     let note = format!(
-        "note: no request has gone well after 200ms ({}: it has no leader)\n",
+        "note: no request has succeeded after 200ms ({}: it has no leader)\n",
         fake.endpoint()
     );
     assert_eq!((bench.stderr, bench.code), (note, 0));
@@ -136,11 +136,11 @@ async fn a_lock_that_nobody_is_known_to_hold_is_no_conflict() {
     let fake = leaderless().await;
     let got = call("ekctl", &fake, &["lock", "a", "--wait=200ms"], "").await;
     assert_eq!((got.code, got.stdout.as_str()), (1, ""), "{got:?}");
-    assert!(got.stderr.starts_with("Error: not locked within 200ms: no answer within"), "{got:?}");
+    assert!(got.stderr.starts_with("Error: not locked within 200ms: timed out after"), "{got:?}");
     assert!(got.stderr.contains("it has no leader"), "{got:?}");
     assert_eq!(fake.count("Range"), 0, "nobody could say who holds it");
     // In the queue, and then the member loses its leader.
-    for (answers, code, part) in [(true, 7, "held by lease 5"), (false, 1, "no answer within")] {
+    for (answers, code, part) in [(true, 7, "held by lease 5"), (false, 1, "timed out after")] {
         let fake = Fake::start(move |mut exchange: Exchange| async move {
             match exchange.path.rsplit('/').next().unwrap() {
                 "LeaseGrant" => {
@@ -231,7 +231,7 @@ async fn the_leader_is_found_among_endpoints_of_which_some_are_dead() {
     for (list, text, code) in [
         (
             format!("{dead},{}", follower.endpoint()),
-            format!("no endpoint that answers is the leader ({dead}: connection refused)"),
+            format!("none of the reachable endpoints is the leader ({dead}: connection refused)"),
             1,
         ),
         (
@@ -255,14 +255,14 @@ async fn an_older_server_is_named_and_a_stream_done_without() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         let (service, method) = exchange.path[1..].split_once('/').unwrap();
         if method == "Range" {
-            let request: RangeRequest = exchange.message().await.unwrap();
+            let Some(request) = exchange.message::<RangeRequest>().await else { return };
             return exchange.answer(&ranged(&request, 3)).await;
         }
         let text = format!("unknown method {method} for service {service}");
         exchange.refuse(12, &text).await;
     })
     .await;
-    let note = "note: the server has no streams, which came with etcd 3.7: read without one\n";
+    let note = "note: --stream needs etcd 3.7 or later; using ordinary requests instead\n";
     let args = ["get", "k", "--prefix", "--keys-only", "--stream"];
     assert_eq!(
         call("ekctl", &fake, &args, "").await,
@@ -276,7 +276,7 @@ async fn an_older_server_is_named_and_a_stream_done_without() {
     for line in ["auth status", "downgrade validate 3.5"] {
         let args: Vec<_> = line.split(' ').collect();
         let got = call("ekctl", &fake, &args, "").await;
-        let hint = "hint: etcd has this call since 3.5; the server is older, or a proxy\n";
+        let hint = "hint: this needs etcd 3.5 or later; upgrade the server, or bypass any proxy\n";
         assert!(got.code == 1 && got.stderr.ends_with(hint), "{got:?}");
         assert!(!call("etcdctl", &fake, &args, "").await.stderr.contains("hint"));
     }
@@ -358,10 +358,10 @@ async fn forms_and_values_that_mean_nothing_are_refused_before_the_call() {
     let fake = Fake::start(unexpected).await;
     let home = tempfile::tempdir().unwrap();
     for (line, code, text) in [
-        ("get h --keys-only -w raw", 128, "--keys-only has no raw form"),
+        ("get h --keys-only -w raw", 128, "--keys-only cannot be used with -w raw"),
         ("del h --dry-run -w json", 4, "--dry-run prints the keys"),
-        ("member promote 1 --wait=-1s", 128, "--wait must not be below 0"),
-        ("context add x --endpoints=,", 128, "--endpoints names no endpoint"),
+        ("member promote 1 --wait=-1s", 128, "--wait cannot be negative"),
+        ("context add x --endpoints=,", 128, "--endpoints must name at least one endpoint"),
     ] {
         let args: Vec<_> = line.split(' ').collect();
         let got = call_in("ekctl", &fake, &args, "", Some(home.path())).await;

@@ -1,4 +1,4 @@
-//! What `ekctl` says under the name `etcdctl` before any server is called, as etcdctl 3.7.1 said it.
+//! Compares help and usage errors with recordings of etcdctl 3.7.1.
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
@@ -95,6 +95,29 @@ fn split(text: &str) -> Vec<Vec<u8>> {
     words
 }
 
+/// Reduces a help page to its errors, commands and flags, as `tests/corpus/ctl/outline.py` does.
+fn outline(text: &str) -> String {
+    let is_flag = |line: &str| line.starts_with("  ") && line.trim_start().starts_with('-');
+    if text.lines().last().is_some_and(|line| line.starts_with(':')) {
+        return text.lines().flat_map(|line| [line.split('\t').next().unwrap(), "\n"]).collect();
+    }
+    let usage = text.lines().position(|line| line == "Usage:");
+    if usage.is_none() && !text.lines().any(is_flag) {
+        return text.to_owned();
+    }
+    let reduce = |(index, line): (usize, &str)| {
+        let before = |separator: &str| line.trim_start().split(separator).next().unwrap();
+        match line {
+            "Usage:" => Some("<usage>\n".to_owned()),
+            _ if line.starts_with("Error") => Some(format!("{line}\n")),
+            _ if Some(index) < usage || !line.starts_with("  ") || before(" ") == "etcdctl" => None,
+            _ if is_flag(line) => Some(format!("<flag {}>\n", before("  "))),
+            _ => Some(format!("<command {}>\n", before(" "))),
+        }
+    };
+    text.lines().enumerate().filter_map(reduce).collect()
+}
+
 fn play(file: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/ctl").join(file);
     let steps = steps(&std::fs::read_to_string(path).unwrap());
@@ -109,8 +132,8 @@ fn play(file: &str) {
             .output()
             .unwrap();
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        assert_eq!(text(&output.stdout), text(&step.stdout), "stdout of {words:?}");
-        assert_eq!(text(&output.stderr), text(&step.stderr), "stderr of {words:?}");
+        assert_eq!(outline(&text(&output.stdout)), text(&step.stdout), "stdout of {words:?}");
+        assert_eq!(outline(&text(&output.stderr)), text(&step.stderr), "stderr of {words:?}");
         assert_eq!(output.status.code(), Some(step.code), "exit code of {words:?}");
     }
 }

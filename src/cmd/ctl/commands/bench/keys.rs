@@ -1,4 +1,4 @@
-//! Keys as etcd's benchmark makes them: a number in front, zeros behind, of a given size.
+//! Generates keys as etcd's benchmark does: a varint padded with zeros.
 
 use bytes::Bytes;
 
@@ -6,16 +6,9 @@ use crate::cmd::ctl::failure::Failure;
 
 /// `size` bytes that begin with `number` as Go's `binary.PutVarint` writes it.
 pub(crate) fn key(number: u64, size: usize) -> Bytes {
-    let mut key = vec![0; size];
-    let mut rest = number << 1;
-    for byte in &mut key {
-        let low = (rest & 0x7f) as u8;
-        rest >>= 7;
-        *byte = if rest == 0 { low } else { low | 0x80 };
-        if rest == 0 {
-            break;
-        }
-    }
+    let mut key = Vec::with_capacity(size);
+    prost::encoding::encode_varint(number << 1, &mut key);
+    key.resize(size, 0);
     key.into()
 }
 

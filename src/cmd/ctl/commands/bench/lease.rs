@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use super::{Bed, Shared, Turns, locally};
+use super::{Harness, Shared, Turns, locally};
 use crate::client::{Client, Code, Error, Gone, Outcome, Status};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
@@ -16,21 +16,21 @@ const TTL: i64 = 100;
 pub struct LeaseArgs {
     #[command(flatten)]
     pub shared: Shared,
-    /// Total number of lease keepalive requests
+    /// Requests to send
     #[arg(long, value_name = "uint", default_value = "10000")]
     pub total: u64,
-    /// Maximum keepalives per second (0 is no limit)
+    /// Limit in requests per second; 0 means none
     #[arg(long, value_name = "uint", default_value = "0")]
     pub rate: u64,
 }
 
 pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
-    let bed = Bed::make(&args.shared, context)?;
-    let session = &bed.session;
+    let harness = Harness::connect(&args.shared, context)?;
+    let session = &harness.session;
     session
         .block_on(locally(async {
             let mut leases = Vec::new();
-            for client in &bed.clients {
+            for client in &harness.clients {
                 let request = LeaseGrantRequest { ttl: TTL, id: 0 };
                 leases
                     .push(session.call("Lease/LeaseGrant", client.lease_grant(request)).await?.id);
@@ -44,7 +44,7 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure
                 kept.map(|_| ()).map_err(error_of)
             };
             let turns = Turns::new(args.total, args.rate);
-            let samples = bed.drive(turns, args.total, load).await;
+            let samples = harness.drive(turns, args.total, load).await;
             for id in leases {
                 let request = LeaseRevokeRequest { id };
                 session.call("Lease/LeaseRevoke", session.client.lease_revoke(request)).await?;
@@ -52,8 +52,8 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure
             Ok(samples)
         }))
         .and_then(|samples| {
-            let load = bed.load("lease-keepalive", samples);
-            bed.show(&args.shared, vec![load], context)
+            let load = harness.load("lease-keepalive", samples);
+            harness.show(&args.shared, vec![load], context)
         })
 }
 

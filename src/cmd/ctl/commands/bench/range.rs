@@ -5,7 +5,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use bytes::Bytes;
 
-use super::{Shared, simple};
+use super::{Shared, run_single};
 use crate::client::{self, Client};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
@@ -19,31 +19,31 @@ const PAGE: i64 = 10_000;
 pub struct RangeArgs {
     #[command(flatten)]
     pub shared: Shared,
-    /// Maximum range requests per second (0 is no limit)
+    /// Limit in requests per second; 0 means none
     #[arg(long, value_name = "uint", default_value = "0")]
     pub rate: u64,
-    /// Total number of range requests
+    /// Requests to send
     #[arg(long, value_name = "uint", default_value = "10000")]
     pub total: u64,
-    /// Linearizable(l) or Serializable(s)
+    /// l reads through the leader; s reads locally and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
-    /// Maximum number of results to return from range request (0 is no limit)
+    /// Most keys to return per read; 0 means all
     #[arg(long, value_name = "int", default_value = "0")]
     pub limit: i64,
-    /// Only returns the count of keys
+    /// Count the keys instead of reading them
     #[arg(long)]
     pub count_only: bool,
-    /// Only returns the keys
+    /// Omit the values
     #[arg(long)]
     pub keys_only: bool,
-    /// Use RangeStream instead of unary Range
+    /// Receive each range as a stream (etcd 3.7 or later)
     #[arg(long)]
     pub stream: bool,
-    /// Use paginated unary range with 10k-key pages
+    /// Read each range in pages of 10,000 keys
     #[arg(long)]
     pub paginate: bool,
-    /// Range over all keys with the given key as prefix
+    /// Read every key that starts with the given key
     #[arg(long)]
     pub prefix: bool,
     #[arg(hide = true)]
@@ -55,7 +55,7 @@ pub(super) fn serializable(consistency: &str) -> Result<bool, Failure> {
     match consistency {
         "l" => Ok(false),
         "s" => Ok(true),
-        other => Err(Failure::args(format!("unknown consistency {other:?}: it is l or s"))),
+        other => Err(Failure::args(format!("unknown consistency {other:?}; use l or s"))),
     }
 }
 
@@ -65,7 +65,7 @@ pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Failure
         return Err(Failure::args("bench range takes a key and an optional range end"));
     }
     if args.args.len() == 2 && args.prefix {
-        return Err(Failure::args("a range end and --prefix exclude each other"));
+        return Err(Failure::args("a range end and --prefix cannot be used together"));
     }
     if args.paginate && args.limit > 0 {
         return Err(Failure::args("--paginate and --limit are mutually exclusive"));
@@ -108,7 +108,7 @@ pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Failure
             client.range(request.clone()).await.map(|_| ())
         }
     };
-    simple("range", &args.shared, (args.total, args.rate), context, load)
+    run_single("range", &args.shared, (args.total, args.rate), context, load)
 }
 
 /// All pages of a range, at the revision of the first.

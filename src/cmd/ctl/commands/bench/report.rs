@@ -1,4 +1,4 @@
-//! What a load showed: for people with plots of text, for programs in json.
+//! Prints benchmark results as text with plots, or as JSON.
 
 use std::io::{self, Write};
 use std::time::Duration;

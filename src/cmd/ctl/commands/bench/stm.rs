@@ -8,7 +8,7 @@ use std::rc::Rc;
 use bytes::Bytes;
 
 use super::keys::{key, random};
-use super::{Bed, Shared, Turns, locally};
+use super::{Harness, Shared, Turns, locally};
 use crate::client::{Client, Error, Isolation, Mutex, RecipeError, Session, Stm, transact};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, complain};
@@ -25,28 +25,28 @@ const KEY_SIZE: usize = 16;
 pub struct StmArgs {
     #[command(flatten)]
     pub shared: Shared,
-    /// Read Committed (c), Repeatable Reads (r), Serializable (s), or Snapshot (ss)
+    /// Isolation level: c (read committed), r (repeatable read), s (serializable), ss (snapshot)
     #[arg(long, value_name = "string", default_value = "r")]
     pub isolation: String,
-    /// Total unique keys accessible by the benchmark
+    /// Number of distinct keys to choose from
     #[arg(long, value_name = "uint", default_value = "1")]
     pub keys: u64,
-    /// Number of keys to access per transaction
+    /// Keys that each transaction reads
     #[arg(long, value_name = "uint", default_value = "1")]
     pub keys_per_txn: u64,
-    /// Percentage of keys to overwrite per transaction
+    /// Share of those keys that it also writes, in percent
     #[arg(long, value_name = "uint", default_value = "50")]
     pub txn_wr_percent: u64,
-    /// Wrap STM transaction with a custom locking mechanism (stm, lock-client, lock-rpc)
+    /// Lock around each transaction: stm (none), lock-client or lock-rpc
     #[arg(long, value_name = "string", default_value = "stm")]
     pub stm_locker: String,
-    /// Value size of each STM put request
+    /// Bytes per value
     #[arg(long, value_name = "uint", default_value = "8")]
     pub val_size: u64,
-    /// Maximum STM transactions per second (0 is no limit)
+    /// Limit in requests per second; 0 means none
     #[arg(long, value_name = "uint", default_value = "0")]
     pub rate: u64,
-    /// Total number of completed STM transactions
+    /// Requests to send
     #[arg(long, value_name = "uint", default_value = "10000")]
     pub total: u64,
 }
@@ -83,23 +83,27 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> 
         "s" => Isolation::Serializable,
         "ss" => Isolation::SerializableSnapshot,
         other => {
-            return Err(Failure::args(format!("unknown isolation {other:?}: it is c, r, s or ss")));
+            return Err(Failure::args(format!("unknown isolation {other:?}; use c, r, s or ss")));
         }
     };
     let locker = match args.stm_locker.as_str() {
         "stm" => Locker::Nothing,
         "lock-client" => Locker::Client,
         "lock-rpc" => Locker::Server,
-        other => return Err(Failure::args(format!("unexpected stm locker {other:?}"))),
+        other => {
+            return Err(Failure::args(format!(
+                "unknown --stm-locker {other:?}; use stm, lock-client or lock-rpc"
+            )));
+        }
     };
-    let bed = Bed::make(&args.shared, context)?;
+    let harness = Harness::connect(&args.shared, context)?;
     let tries = Rc::new(Cell::new(0u64));
-    let samples = bed.session.block_on(locally(async {
+    let samples = harness.session.block_on(locally(async {
         let mut sessions = Vec::new();
         if locker != Locker::Nothing {
-            for client in &bed.clients {
+            for client in &harness.clients {
                 let session = Session::new(client, TTL);
-                sessions.push(bed.session.call("Lease/LeaseGrant", session).await?);
+                sessions.push(harness.session.call("Lease/LeaseGrant", session).await?);
             }
         }
         let free = Rc::new(RefCell::new(sessions));
@@ -127,18 +131,18 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> 
             pool.borrow_mut().extend(session);
             result
         };
-        let samples = bed.drive(Turns::new(args.total, args.rate), args.total, load).await;
+        let samples = harness.drive(Turns::new(args.total, args.rate), args.total, load).await;
         for session in free.take() {
-            bed.session.call("Lease/LeaseRevoke", session.close()).await?;
+            harness.session.call("Lease/LeaseRevoke", session.close()).await?;
         }
         Ok::<_, Failure>(samples)
     }))?;
     let done = samples.requests;
-    let load = bed.load("stm", samples);
-    bed.show(&args.shared, vec![load], context)?;
+    let load = harness.load("stm", samples);
+    harness.show(&args.shared, vec![load], context)?;
     let conflicts = tries.get().saturating_sub(done);
-    let text = format!("\nconflicts: {conflicts} tries were made again\n");
-    match bed.session.look.format {
+    let text = format!("\nconflicts: {conflicts} transactions were retried\n");
+    match harness.session.look.format {
         Format::Simple => context.out.write_all(text.as_bytes())?,
         _ => complain(&text),
     }

@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use super::keys::{check, key, random};
 use super::range::serializable;
-use super::{Bed, Samples, Shared, Turns, drive, locally, simple};
+use super::{Harness, Samples, Shared, Turns, drive, locally, run_single};
 use crate::client::Client;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
@@ -21,22 +21,22 @@ use crate::pb::etcdserverpb::{PutRequest, RangeRequest, RequestOp, TxnRequest};
 pub struct TxnPutArgs {
     #[command(flatten)]
     pub shared: Shared,
-    /// Key size of txn put
+    /// Bytes per key
     #[arg(long, value_name = "uint", default_value = "8")]
     pub key_size: u64,
-    /// Value size of txn put
+    /// Bytes per value
     #[arg(long, value_name = "uint", default_value = "8")]
     pub val_size: u64,
-    /// Number of puts per txn
+    /// Writes in each transaction
     #[arg(long, value_name = "uint", default_value = "1")]
     pub txn_ops: u64,
-    /// Maximum txns per second (0 is no limit)
+    /// Limit in requests per second; 0 means none
     #[arg(long, value_name = "uint", default_value = "0")]
     pub rate: u64,
-    /// Total number of txn requests
+    /// Requests to send
     #[arg(long, value_name = "uint", default_value = "10000")]
     pub total: u64,
-    /// Maximum possible keys
+    /// Number of distinct keys to choose from
     #[arg(long, value_name = "uint", default_value = "1")]
     pub key_space_size: u64,
 }
@@ -45,31 +45,31 @@ pub struct TxnPutArgs {
 pub struct TxnMixedArgs {
     #[command(flatten)]
     pub shared: Shared,
-    /// Key size of mixed txn
+    /// Bytes per key
     #[arg(long, value_name = "uint", default_value = "8")]
     pub key_size: u64,
-    /// Value size of mixed txn
+    /// Bytes per value
     #[arg(long, value_name = "uint", default_value = "8")]
     pub val_size: u64,
-    /// Maximum txns per second (0 is no limit)
+    /// Limit in requests per second; 0 means none
     #[arg(long, value_name = "uint", default_value = "0")]
     pub rate: u64,
-    /// Total number of txn requests
+    /// Requests to send
     #[arg(long, value_name = "uint", default_value = "10000")]
     pub total: u64,
-    /// Read operation range end key; all keys if it is not given
+    /// End of the range to read; defaults to the end of the key space
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     pub end_key: OsString,
-    /// Read operation range result limit
+    /// Most keys to return per read; 0 means all
     #[arg(long, value_name = "int", default_value = "1000")]
     pub limit: i64,
-    /// Maximum possible keys
+    /// Number of distinct keys to choose from
     #[arg(long, value_name = "uint", default_value = "1")]
     pub key_space_size: u64,
-    /// Linearizable(l) or Serializable(s)
+    /// l reads through the leader; s reads locally and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
-    /// Read/write ops ratio
+    /// Reads per write
     #[arg(long, value_name = "float", default_value = "1")]
     pub rw_ratio: String,
     /// A key, as etcd's usage line has it; that tool does not look at it either.
@@ -100,14 +100,19 @@ pub(super) fn run_put(args: &TxnPutArgs, context: &mut Context) -> Result<(), Fa
         });
         client.txn(then(puts)).await.map(|_| ())
     };
-    simple("txn-put", &args.shared, (args.total, args.rate), context, load)
+    run_single("txn-put", &args.shared, (args.total, args.rate), context, load)
 }
 
 pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<(), Failure> {
     let size = check(args.key_size, args.key_space_size)?;
     let ratio: f64 = match args.rw_ratio.parse() {
         Ok(ratio) if ratio >= 0.0 => ratio,
-        _ => return Err(Failure::args(format!("--rw-ratio {}: not a ratio", args.rw_ratio))),
+        _ => {
+            return Err(Failure::args(format!(
+                "--rw-ratio must be a non-negative number, found {:?}",
+                args.rw_ratio
+            )));
+        }
     };
     // An infinite ratio is reads alone.
     let reads = if ratio.is_finite() { ratio / (1.0 + ratio) } else { 1.0 };
@@ -124,7 +129,7 @@ pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<()
     };
     let value = random(args.val_size);
     let space = args.key_space_size;
-    let bed = Bed::make(&args.shared, context)?;
+    let harness = Harness::connect(&args.shared, context)?;
     let turns = Rc::new(Turns::new(args.total, args.rate));
     let read_samples = Rc::new(RefCell::new(Samples::begin()));
     let write_samples = Rc::new(RefCell::new(Samples::begin()));
@@ -144,14 +149,14 @@ pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<()
         samples.borrow_mut().add(began, Instant::now(), result.as_ref().err());
         result
     };
-    bed.session.block_on(locally(async {
-        let work = drive(&bed.clients, &turns, &both, load);
-        bed.watched(&turns, args.total, &both, work).await;
+    harness.session.block_on(locally(async {
+        let work = drive(&harness.clients, &turns, &both, load);
+        harness.supervise(&turns, args.total, &both, work).await;
     }));
     let taken = |samples: Rc<RefCell<Samples>>| samples.replace(Samples::begin());
     let loads = vec![
-        bed.load("txn-mixed read", taken(read_samples)),
-        bed.load("txn-mixed write", taken(write_samples)),
+        harness.load("txn-mixed read", taken(read_samples)),
+        harness.load("txn-mixed write", taken(write_samples)),
     ];
-    bed.show(&args.shared, loads, context)
+    harness.show(&args.shared, loads, context)
 }

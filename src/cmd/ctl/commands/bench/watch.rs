@@ -13,41 +13,41 @@ use bytes::{BufMut, Bytes, BytesMut};
 use tokio::task::JoinSet;
 
 use super::keys::{check, key, random};
-use super::{Bed, Samples, Shared, Turns, drive, locally};
+use super::{Harness, Samples, Shared, Turns, drive, locally};
 use crate::client::{Client, Error, WatchError, Watcher};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, complain};
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest};
 
 /// Events that have not come this long after the last one will not come.
-const PATIENCE: Duration = Duration::from_secs(30);
+const EVENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, clap::Args)]
 pub struct WatchArgs {
     #[command(flatten)]
     pub shared: Shared,
-    /// Total watch streams
+    /// Watch streams to open
     #[arg(long, value_name = "uint", default_value = "10")]
     pub streams: u64,
-    /// Total watchers per stream
+    /// Watches on each stream
     #[arg(long, value_name = "uint", default_value = "100")]
     pub watch_per_stream: u64,
-    /// Total number of keys to be watched
+    /// Keys to spread the watches over
     #[arg(long, value_name = "uint", default_value = "1")]
     pub watched_key_total: u64,
-    /// Number of keys to put per second
+    /// Limit in writes per second; 0 means none
     #[arg(long, value_name = "uint", default_value = "0")]
     pub put_rate: u64,
-    /// Number of put requests
+    /// Writes to send
     #[arg(long, value_name = "uint", default_value = "1000")]
     pub put_total: u64,
-    /// Key size of watch request
+    /// Bytes per key
     #[arg(long, value_name = "uint", default_value = "32")]
     pub key_size: u64,
-    /// Maximum possible keys
+    /// Number of distinct keys to choose from
     #[arg(long, value_name = "uint", default_value = "1")]
     pub key_space_size: u64,
-    /// Use sequential keys
+    /// Choose keys in order instead of at random
     #[arg(long)]
     pub sequential_keys: bool,
 }
@@ -56,25 +56,25 @@ pub struct WatchArgs {
 pub struct LatencyArgs {
     #[command(flatten)]
     pub shared: Shared,
-    /// Total watch streams
+    /// Watch streams to open
     #[arg(long, value_name = "uint", default_value = "10")]
     pub streams: u64,
-    /// Total watchers per stream
+    /// Watches on each stream
     #[arg(long, value_name = "uint", default_value = "10")]
     pub watchers_per_stream: u64,
-    /// PrevKV enabled on watch requests
+    /// Include the previous value in each event
     #[arg(long)]
     pub prevkv: bool,
-    /// Total number of put requests
+    /// Writes to send
     #[arg(long, value_name = "uint", default_value = "1000")]
     pub put_total: u64,
-    /// Number of keys to put per second
+    /// Limit in writes per second; 0 means none
     #[arg(long, value_name = "uint", default_value = "100")]
     pub put_rate: u64,
-    /// Key size of watch response
+    /// Bytes per key
     #[arg(long, value_name = "uint", default_value = "32")]
     pub key_size: u64,
-    /// Value size of watch response
+    /// Bytes per value
     #[arg(long, value_name = "uint", default_value = "32")]
     pub val_size: u64,
 }
@@ -154,16 +154,16 @@ impl Arrivals {
 
     /// Until `total` events have come, or none comes any more.
     async fn all(&self, total: u64) {
-        while self.came.get() < total && self.last.get().elapsed() < PATIENCE {
+        while self.came.get() < total && self.last.get().elapsed() < EVENT_TIMEOUT {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     }
 }
 
 /// The revision behind which watches begin: none has to ask for its own.
-async fn revision(bed: &Bed) -> Result<i64, Failure> {
+async fn revision(harness: &Harness) -> Result<i64, Failure> {
     let request = RangeRequest { key: "foo".into(), limit: 1, ..Default::default() };
-    let found = bed.session.call("KV/Range", bed.session.client.range(request)).await?;
+    let found = harness.session.call("KV/Range", harness.session.client.range(request)).await?;
     Ok(found.header.unwrap_or_default().revision)
 }
 
@@ -172,9 +172,9 @@ fn failed(error: &WatchError) -> Failure {
 }
 
 /// A handle for each stream, on the connections in turn.
-fn streams(bed: &Bed, count: u64) -> Vec<Client> {
+fn streams(harness: &Harness, count: u64) -> Vec<Client> {
     let count = u32::try_from(count).unwrap_or(u32::MAX);
-    let clients = bed.clients.iter().take(bed.connections).cycle();
+    let clients = harness.clients.iter().take(harness.connections).cycle();
     (0..count).zip(clients).map(|(number, client)| client.watch_stream(number)).collect()
 }
 
@@ -194,16 +194,16 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
     let size = check(args.key_size, args.key_space_size)?;
     if args.streams == 0 || args.watch_per_stream == 0 || args.watched_key_total == 0 {
         return Err(Failure::args(
-            "--streams, --watch-per-stream and --watched-key-total have to be above 0",
+            "--streams, --watch-per-stream and --watched-key-total must be at least 1",
         ));
     }
     let space = args.key_space_size;
     let number = |at| if args.sequential_keys { at % space } else { fastrand::u64(..space) };
     let keys: Rc<Vec<Bytes>> =
         Rc::new((0..args.watched_key_total).map(|at| key(number(at), size)).collect());
-    let bed = Bed::make(&args.shared, context)?;
-    let (made, arrivals) = bed.session.block_on(locally(async {
-        let start_revision = revision(&bed).await? + 1;
+    let harness = Harness::connect(&args.shared, context)?;
+    let (made, arrivals) = harness.session.block_on(locally(async {
+        let start_revision = revision(&harness).await? + 1;
         let per_stream = args.watch_per_stream;
         let watchers = Rc::new(RefCell::new(Vec::new()));
         let (into, watched) = (watchers.clone(), keys.clone());
@@ -219,8 +219,8 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
             into.borrow_mut().push(watcher);
             Ok(())
         };
-        let handles = streams(&bed, args.streams);
-        bed.watched(&turns, total, &made, drive(&handles, &turns, &made, make)).await;
+        let handles = streams(&harness, args.streams);
+        harness.supervise(&turns, total, &made, drive(&handles, &turns, &made, make)).await;
         let made = made.replace(Samples::begin());
         let watchers = watchers.take();
 
@@ -237,12 +237,13 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
             .sum();
         let arrivals = Rc::new(Arrivals::new(0, false));
         let puts = Turns::new(args.put_total, args.put_rate);
-        put_all(&bed, &arrivals, watchers, puts, (expected, Bytes::new()), keys.clone()).await?;
+        put_all(&harness, &arrivals, watchers, puts, (expected, Bytes::new()), keys.clone())
+            .await?;
         Ok::<_, Failure>((made, arrivals))
     }))?;
     let events = arrivals.samples.replace(Samples::begin());
-    let loads = vec![bed.load("watch creation", made), bed.load("watch events", events)];
-    bed.show(&args.shared, loads, context)
+    let loads = vec![harness.load("watch creation", made), harness.load("watch events", events)];
+    harness.show(&args.shared, loads, context)
 }
 
 /// How many of 0..total are `at` modulo `keys`.
@@ -252,7 +253,7 @@ fn share(total: u64, keys: u64, at: u64) -> u64 {
 
 /// Puts, while the watchers take in what comes of it. Latencies of the puts come back.
 async fn put_all(
-    bed: &Bed,
+    harness: &Harness,
     arrivals: &Rc<Arrivals>,
     watchers: Vec<Watcher>,
     turns: Turns,
@@ -279,7 +280,7 @@ async fn put_all(
     let puts = Rc::new(RefCell::new(Samples::begin()));
     let turns = Rc::new(turns);
     let work = async {
-        drive(&bed.clients, &turns, &puts, put).await;
+        drive(&harness.clients, &turns, &puts, put).await;
         arrivals.last.set(Instant::now());
         let stopped = turns.stopped();
         if !stopped {
@@ -287,30 +288,32 @@ async fn put_all(
         }
     };
     tokio::select! {
-        () = bed.watched(&turns, expected, &arrivals.samples, work) => {}
+        () = harness.supervise(&turns, expected, &arrivals.samples, work) => {}
         Some(Ok(Some(error))) = receivers.join_next() => return Err(failed(&error)),
     }
     let came = arrivals.came.get();
     if came < expected && !turns.stopped() {
-        let silent = PATIENCE.as_secs();
-        complain(&format!("warning: {came} of {expected} events came; none for {silent} s\n"));
+        let silent = EVENT_TIMEOUT.as_secs();
+        complain(&format!(
+            "warning: received {came} of {expected} events, then none for {silent} s\n"
+        ));
     }
     Ok(puts.replace(Samples::begin()))
 }
 
 pub(super) fn run_latency(args: &LatencyArgs, context: &mut Context) -> Result<(), Failure> {
     if args.streams == 0 || args.watchers_per_stream == 0 {
-        return Err(Failure::args("--streams and --watchers-per-stream have to be above 0"));
+        return Err(Failure::args("--streams and --watchers-per-stream must be at least 1"));
     }
     if args.val_size < 16 {
-        return Err(Failure::args("--val-size has to be 16 at least: it carries the time"));
+        return Err(Failure::args("--val-size must be at least 16 to hold a timestamp"));
     }
     let key = random(args.key_size.max(1));
-    let bed = Bed::make(&args.shared, context)?;
-    let (puts, arrivals) = bed.session.block_on(locally(async {
-        let start_revision = revision(&bed).await? + 1;
+    let harness = Harness::connect(&args.shared, context)?;
+    let (puts, arrivals) = harness.session.block_on(locally(async {
+        let start_revision = revision(&harness).await? + 1;
         let mut watchers = Vec::new();
-        for client in streams(&bed, args.streams) {
+        for client in streams(&harness, args.streams) {
             for _ in 0..args.watchers_per_stream {
                 let request = WatchCreateRequest {
                     key: key.clone(),
@@ -325,17 +328,17 @@ pub(super) fn run_latency(args: &LatencyArgs, context: &mut Context) -> Result<(
         let expected = args.put_total * watchers.len() as u64;
         let puts = Turns::new(args.put_total, args.put_rate);
         let shape = (expected, random(args.val_size - 16));
-        let puts = put_all(&bed, &arrivals, watchers, puts, shape, Rc::new(vec![key])).await?;
+        let puts = put_all(&harness, &arrivals, watchers, puts, shape, Rc::new(vec![key])).await?;
         Ok::<_, Failure>((puts, arrivals))
     }))?;
     let events = arrivals.samples.replace(Samples::begin());
     let mut loads =
-        vec![bed.load("watch-latency put", puts), bed.load("watch-latency event", events)];
+        vec![harness.load("watch-latency put", puts), harness.load("watch-latency event", events)];
     if let Some(after) = &arrivals.after {
         let after = after.replace(Samples::begin());
-        loads.push(bed.load("watch-latency event after the put's answer", after));
+        loads.push(harness.load("watch-latency event after the put's answer", after));
     }
-    bed.show(&args.shared, loads, context)
+    harness.show(&args.shared, loads, context)
 }
 
 #[cfg(test)]

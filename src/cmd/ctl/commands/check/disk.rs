@@ -1,4 +1,4 @@
-//! `check disk`: is a disk fast enough for etcd's log. Measured here; no cluster is called.
+//! `check disk`: measures the sync latency of a local disk. It does not contact a cluster.
 
 use std::io::{self, Write};
 use std::path::PathBuf;
@@ -20,13 +20,13 @@ const BAD: Duration = Duration::from_millis(100);
 
 #[derive(Debug, clap::Args)]
 pub struct DiskArgs {
-    /// The folder to write in: on the disk that etcd's data directory is on, or will be
+    /// A directory on the disk to test
     #[arg(long, value_name = "string", required = true)]
     pub dir: PathBuf,
-    /// Bytes of each append
+    /// Size of each append in bytes
     #[arg(long, value_name = "uint", default_value = "2300")]
     pub size: u64,
-    /// Appends, each with its own fdatasync
+    /// Number of appends, each followed by fdatasync
     #[arg(long, value_name = "uint", default_value = "10000")]
     pub count: u64,
     /// Stop after this long
@@ -52,14 +52,16 @@ struct Report {
 
 pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Failure> {
     let format = Format::named_by_us(&context.globals.write_out)
-        .ok_or_else(|| Failure::with(Exit::Unsupported, "unsupported output format"))?;
+        .ok_or_else(|| Failure::unknown_format(context.voice))?;
     let look = Look::of(format);
     look.allows::<Report>()?;
     if args.size == 0 || args.size > 64 << 20 || args.count == 0 {
-        return Err(Failure::args("--size is 1 byte to 64 MiB, and --count is above 0"));
+        return Err(Failure::args(
+            "--size must be between 1 byte and 64 MiB, and --count at least 1",
+        ));
     }
     if args.time.wait().is_zero() {
-        return Err(Failure::args("--time must be above 0"));
+        return Err(Failure::args("--time must be positive"));
     }
     let size = usize::try_from(args.size).unwrap_or(usize::MAX);
     let probe = Probe { size, count: args.count, time: args.time.wait() };
@@ -83,7 +85,7 @@ fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::error(format!("no runtime: {error}")))?;
+        .map_err(|error| Failure::error(format!("cannot start the async runtime: {error}")))?;
     std::thread::scope(|scope| {
         let (done, mut finished) = tokio::sync::oneshot::channel();
         let stopped = &stopped;
@@ -95,7 +97,7 @@ fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<
         };
         let worker = std::thread::Builder::new()
             .spawn_scoped(scope, measure)
-            .map_err(|error| Failure::error(format!("no thread: {error}")))?;
+            .map_err(|error| Failure::error(format!("cannot start a thread: {error}")))?;
         runtime.block_on(async {
             loop {
                 tokio::select! {
@@ -171,17 +173,15 @@ impl Show for Report {
         match self.verdict() {
             Verdict::Good => writeln!(
                 out,
-                "PASS: 99% of syncs took less than {p99} ms; etcd wants less than {good} ms"
+                "PASS: 99% of syncs took less than {p99} ms; etcd recommends less than {good} ms"
             ),
             Verdict::Slow => writeln!(
                 out,
-                "WARN: 99% of syncs took less than {p99} ms; etcd wants less than {good} ms: writes will \
-                 wait, and the log will say so"
+                "WARN: 99% of syncs took less than {p99} ms; etcd recommends less than {good} ms, so expect slow writes"
             ),
             Verdict::TooSlow => writeln!(
                 out,
-                "FAIL: 99% of syncs took less than {p99} ms; above {bad} ms leaders are lost for no \
-                 other reason"
+                "FAIL: 99% of syncs took less than {p99} ms; above {bad} ms the disk can cause leader elections, so use a faster one"
             ),
         }
     }
@@ -254,7 +254,7 @@ mod tests {
              \x20  99.9%    0.020 ms    2.000 ms\n\
              \x20 99.99%    0.020 ms    2.000 ms\n\
              \x20 slowest  0.020 ms    2.000 ms\n\n\
-             PASS: 99% of syncs took less than 2 ms; etcd wants less than 10 ms\n"
+             PASS: 99% of syncs took less than 2 ms; etcd recommends less than 10 ms\n"
         );
     }
 }

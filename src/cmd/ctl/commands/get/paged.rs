@@ -1,16 +1,11 @@
-//! `get` of a range in our voice: printed as it comes, at one revision.
+//! Prints a range as it arrives, at one revision and with bounded memory.
 //!
-//! ```text
-//!  RangeStream (etcd 3.7) ── ends soon ──▶ done: a small range costs one round trip
-//!     │   └ goes on ──▶ RangeStream at the revision of a Range of one key, asked for beside it
-//!     └ not known here, or a size of pages is asked for ──▶ pages by Range at one revision
-//! ```
-//! A stream tells its revision last, and one that breaks could not be gone on with: so a long one is
-//! begun anew at a revision that is known. etcd's streams begin with ten keys: little is read twice.
-//! A page comes later than a stream: a server counts the keys to the end of the range before it.
+//! The read starts with `RangeStream`, so a small range costs one round trip. A stream reports its
+//! revision last and cannot be resumed without it. A concurrent point read therefore fetches the
+//! revision, and a long stream is restarted at that revision.
 //!
-//! What is printed is what one answer would have printed; no message limit is met, and neither side
-//! holds more than a page.
+//! Paged `Range` requests take over if the stream breaks, the server is older than 3.7, or
+//! `--page-size` is set. They are slower, because the server counts the remaining keys each time.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -28,10 +23,10 @@ use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse, RangeStreamResponse, ResponseHeader};
 
 /// Bytes that a small range may have: a stream of more is given up and begun anew.
-const KEPT: usize = 64 << 10;
+const MAX_BUFFERED_BYTES: usize = 64 << 10;
 
 /// How long the end of a small range is waited for once its revision is known.
-const PATIENCE: Duration = Duration::from_millis(50);
+const SMALL_RANGE_WAIT: Duration = Duration::from_millis(50);
 
 /// Whether the order of the whole is the order of its pages.
 pub(crate) fn can_page(request: &RangeRequest) -> bool {
@@ -57,7 +52,7 @@ struct End {
 }
 
 /// Where pairs go as they come.
-struct Shown<'a> {
+struct PagePrinter<'a> {
     look: Look,
     session: &'a Session,
     context: &'a mut Context,
@@ -65,7 +60,7 @@ struct Shown<'a> {
     writer: Option<RangeWriter>,
 }
 
-impl Shown<'_> {
+impl PagePrinter<'_> {
     /// `header` counts at the first call.
     fn pairs(
         &mut self,
@@ -77,7 +72,11 @@ impl Shown<'_> {
             Some(writer) => writer,
             None => self.writer.insert(RangeWriter::begin(self.look, header, out)?),
         };
-        Ok(writer.pairs(&page.kvs, out)?)
+        match &self.context.kubernetes {
+            Some(printer) => page.kvs.iter().try_for_each(|pair| printer.write_pair(pair, out))?,
+            None => writer.pairs(&page.kvs, out)?,
+        }
+        Ok(())
     }
 
     fn end(self, end: End) -> Result<(), Failure> {
@@ -100,29 +99,29 @@ pub(crate) async fn show(
     context: &mut Context,
 ) -> Result<(), Failure> {
     let request = RangeRequest { limit: request.limit.max(0), ..request };
-    let mut shown = Shown { look, session, context, writer: None };
+    let mut shown = PagePrinter { look, session, context, writer: None };
     // A page size asks for pages.
     let page_size = i64::try_from(page_size).ok().filter(|size| *size > 0);
     let begun = match page_size {
-        None => Begun::of(&request, client).await,
-        Some(_) => Ok(Begun::Refused),
+        None => StreamStart::of(&request, client).await,
+        Some(_) => Ok(StreamStart::Refused),
     };
     let end = match session.call("KV/RangeStream", std::future::ready(begun)).await? {
-        Begun::Whole(chunks) => {
+        StreamStart::Whole(chunks) => {
             let last = chunks.last().cloned().unwrap_or_default();
             for chunk in &chunks {
                 shown.pairs(last.header.as_ref(), chunk)?;
             }
             End { more: last.more, count: last.count }
         }
-        Begun::Pinned(stream) => stream.show(&mut shown).await?,
-        Begun::Refused => pages(request, page_size, client, &mut shown).await?,
+        StreamStart::Pinned(stream) => stream.show(&mut shown).await?,
+        StreamStart::Refused => pages(request, page_size, client, &mut shown).await?,
     };
     shown.end(end)
 }
 
 /// How a stream begins.
-enum Begun {
+enum StreamStart {
     /// And was at its end before its revision was known.
     Whole(Vec<RangeResponse>),
     Pinned(Box<Stream>),
@@ -131,7 +130,7 @@ enum Begun {
     Refused,
 }
 
-impl Begun {
+impl StreamStart {
     async fn of(request: &RangeRequest, client: &Client) -> Result<Self, client::Error> {
         let mut messages = client.range_stream(request);
         let point = RangeRequest { range_end: Bytes::new(), keys_only: true, ..request.clone() };
@@ -139,19 +138,19 @@ impl Begun {
         let mut told = None;
         let mut chunks = Vec::new();
         let whole = {
-            let mut reading = pin!(to_the_end(&mut messages, &mut chunks));
+            let mut reading = pin!(read_to_end(&mut messages, &mut chunks));
             loop {
                 tokio::select! {
                     answer = &mut point, if told.is_none() => told = Some(answer),
                     whole = &mut reading => break whole,
-                    () = sleep(PATIENCE), if told.is_some() => break Ok(false),
+                    () = sleep(SMALL_RANGE_WAIT), if told.is_some() => break Ok(false),
                 }
             }
         };
         match whole {
             Ok(true) => return Ok(Self::Whole(chunks)),
             Ok(false) => {}
-            Err(error) if error.status().is_some() && !passes(error.code()) => {
+            Err(error) if error.status().is_some() && !is_transient(error.code()) => {
                 return Ok(Self::Refused);
             }
             Err(error) => return Err(error),
@@ -175,20 +174,22 @@ impl Begun {
 }
 
 /// Whether it may go better at another time.
-fn passes(code: Code) -> bool {
+fn is_transient(code: Code) -> bool {
     matches!(code, Code::Unavailable | Code::DeadlineExceeded)
 }
 
 /// Reads a stream to its last chunk, the one with a header. False if it breaks half-way, or if that is
 /// not near; an error if nothing came.
-async fn to_the_end(
+async fn read_to_end(
     messages: &mut Messages<RangeStreamResponse>,
     chunks: &mut Vec<RangeResponse>,
 ) -> Result<bool, client::Error> {
     let mut kept = 0;
     while chunks.last().is_none_or(|chunk| chunk.header.is_none()) {
         match messages.next().await {
-            Ok(Some(RangeStreamResponse { range_response: Some(chunk) })) if kept < KEPT => {
+            Ok(Some(RangeStreamResponse { range_response: Some(chunk) }))
+                if kept < MAX_BUFFERED_BYTES =>
+            {
                 kept += chunk.encoded_len();
                 chunks.push(chunk);
             }
@@ -212,7 +213,7 @@ struct Stream {
 
 impl Stream {
     /// Shows what comes.
-    async fn show(mut self, shown: &mut Shown<'_>) -> Result<End, Failure> {
+    async fn show(mut self, shown: &mut PagePrinter<'_>) -> Result<End, Failure> {
         let mut end = End::default();
         let mut last: Option<Bytes> = None;
         let mut taken = 0;
@@ -249,9 +250,9 @@ async fn pages(
     range: RangeRequest,
     page_size: Option<i64>,
     client: &Client,
-    shown: &mut Shown<'_>,
+    shown: &mut PagePrinter<'_>,
 ) -> Result<End, Failure> {
-    let mut pages = client.pages(range, page_size).expect("it is by ascending keys");
+    let mut pages = client.pages(range, page_size).expect("the range is in ascending key order");
     let mut end = End::default();
     let mut first = true;
     loop {
@@ -264,7 +265,8 @@ async fn pages(
                 return match failed {
                     Err(failure) if shown.writer.is_some() => {
                         let (key, revision) = pages.position();
-                        Err(failure.saying(|text| broken_off(&text, compacted, key, revision)))
+                        Err(failure
+                            .saying(|text| with_resume_hint(&text, compacted, key, revision)))
                     }
                     failed => failed,
                 };
@@ -277,21 +279,16 @@ async fn pages(
     }
 }
 
-/// What went wrong once something was shown, and how to come by the rest.
-fn broken_off(text: &str, compacted: bool, key: &[u8], revision: i64) -> String {
-    // What it says of the present revision does not help here.
+/// Adds to an error that interrupted the output how to read the rest.
+fn with_resume_hint(text: &str, compacted: bool, key: &[u8], revision: i64) -> String {
+    // The usual hint about the current revision does not help here.
     let text = if compacted { text.split('\n').next().unwrap_or_default() } else { text };
-    let rest = if compacted {
-        "which all of it is read at, was compacted meanwhile, as whoever reads slowly may find; read it \
-         again: --no-paging reads all in one answer"
-            .to_owned()
+    let advice = if compacted {
+        format!("revision {revision} was compacted during the read, so retry with --no-paging")
     } else {
-        format!(
-            "which all of it is read at, has the rest from key {} on: --rev {revision}",
-            quoted(key)
-        )
+        format!("to continue, read from key {} with --rev {revision}", quoted(key))
     };
-    format!("{text}\nhint: what is shown is a part: revision {revision}, {rest}")
+    format!("{text}\nhint: the output is incomplete; {advice}")
 }
 
 #[cfg(test)]

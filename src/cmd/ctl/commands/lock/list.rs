@@ -34,7 +34,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Failur
     let prefix = match args {
         [] => b"".to_vec(),
         [prefix] => prefix.as_bytes().to_vec(),
-        _ => return Err(Failure::args("lock ls takes one prefix of lock names at most")),
+        _ => return Err(Failure::args("lock ls takes at most one prefix")),
     };
     let session = context.connect_for::<Contenders>()?;
     let found = session.block_on(async {
@@ -45,7 +45,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Failur
             range_end: prefix_end(&prefix).into(),
             ..Default::default()
         };
-        let mut pages = client.pages(request, None).expect("it is by ascending keys");
+        let mut pages = client.pages(request, None).expect("the range is in ascending key order");
         let mut found = Vec::new();
         while let Some(page) = session.call("KV/Range", pages.next()).await? {
             found.extend(page.kvs.into_iter().filter_map(contender));

@@ -1,6 +1,8 @@
 //! Prompts for a password, with echo turned off if stdin is a terminal.
 
+use std::fs::File;
 use std::io::{self, Read, Write};
+use std::os::fd::AsFd;
 
 use rustix::termios::{
     LocalModes, OptionalActions, SpecialCodeIndex, Termios, tcgetattr, tcsetattr,
@@ -19,11 +21,16 @@ pub(crate) fn ask(prompt: &str, out: &mut dyn Write) -> io::Result<Vec<u8>> {
     out.flush()?;
     let answer = match terminal {
         Some(mut terminal) => read_line(&mut terminal)?,
-        None => read_line(&mut io::stdin().lock())?,
+        None => read_line(&mut unbuffered_stdin()?)?,
     };
     out.write_all(b"\n")?;
     out.flush()?;
     Ok(answer)
+}
+
+/// Returns stdin without the buffer of [`io::stdin`], which would read past the password.
+pub(crate) fn unbuffered_stdin() -> io::Result<File> {
+    Ok(io::stdin().as_fd().try_clone_to_owned()?.into())
 }
 
 /// A terminal with echo turned off. Dropping it restores the terminal.
@@ -124,7 +131,7 @@ fn read_line(input: &mut impl Read) -> io::Result<Vec<u8>> {
             Err(error) => return Err(error),
         }
     }
-    Ok(super::strip_bom(&answer).trim_ascii().to_vec())
+    Ok(super::config::strip_bom(&answer).trim_ascii().to_vec())
 }
 
 #[cfg(test)]

@@ -1,0 +1,188 @@
+//! Validates a command line in cobra's order, and builds the error or help page for it.
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt;
+
+use clap::Command;
+
+use super::native_help::Detail;
+use super::pflag::Parsed;
+use super::{Inherited, Said, Style, usage};
+use crate::cmd::compat::go_flags;
+use crate::cmd::{Exit, Voice};
+
+/// A tool's commands in either native or compatibility mode.
+#[derive(Debug, Clone, Copy)]
+pub struct Grammar<'c> {
+    pub(super) root: &'c Command,
+    pub(super) voice: Voice,
+    pub(super) style: &'c Style,
+}
+
+pub(crate) const DASH_HINT: &str =
+    "hint: to pass an argument that starts with a dash, put -- before it";
+
+type Understood<'c> = (Vec<&'c Command>, Parsed, Inherited);
+
+impl<'c> Grammar<'c> {
+    /// Returns whether etcdkit's extra commands and flags are available.
+    pub(super) fn beyond(&self) -> bool {
+        self.voice == Voice::Ours
+    }
+
+    pub(super) fn understand(&self, words: &[OsString]) -> Result<Understood<'c>, Said> {
+        if let Some(first) = words.first()
+            && (first == "__complete" || first == "__completeNoDesc")
+        {
+            return Err(self.complete(&words[1..], first == "__complete"));
+        }
+        let found = self.find(words).map_err(|error| self.no_command(&error))?;
+        let flags = self.all_flags(&found.path);
+        let parsed =
+            flags.parse(&found.words).map_err(|error| self.flag_error(&found.path, error))?;
+        if parsed.help {
+            let long = words.iter().any(|word| word.as_bytes().starts_with(b"--help"));
+            return Err(self.page(&found.path, if long { Detail::Long } else { Detail::Short }));
+        }
+        if found.command().get_name() == "help" && found.path.len() == 2 {
+            return Err(self.help_topic(&parsed.args));
+        }
+        if found.command().has_subcommands() {
+            // For an unknown subcommand cobra prints help and exits 0, which hides typos in scripts.
+            if let (Voice::Ours, Some(word)) = (self.voice, parsed.args.first()) {
+                let word = go_flags::quoted(word.as_bytes());
+                let error =
+                    format!("unknown command {word} for \"{}\"", self.our_path(&found.path));
+                return Err(self.wrong_line(&found.path, &error));
+            }
+            return Err(self.page(&found.path, Detail::Short));
+        }
+        self.count_args(&found.path, &parsed.args)
+            .map_err(|error| self.wrong_line(&found.path, &error))?;
+        let missing: Vec<_> = flags
+            .0
+            .iter()
+            .filter(|flag| {
+                flag.required && parsed.given.iter().all(|given| given.name != flag.name)
+            })
+            .map(|flag| format!("\"{}\"", flag.name))
+            .collect();
+        if !missing.is_empty() {
+            let text = format!("required flag(s) {} not set", missing.join(", "));
+            return Err(self.wrong_line(&found.path, &text));
+        }
+        let inherited = Inherited::new(&flags, &parsed);
+        Ok((found.path, parsed, inherited))
+    }
+
+    /// Cobra's own check of the arguments, for the commands that have one.
+    fn count_args(&self, path: &[&'c Command], args: &[OsString]) -> Result<(), String> {
+        let name = path[path.len() - 1].get_name();
+        let Some((_, count)) = self.style.exact_args.iter().find(|(each, _)| *each == name) else {
+            return Ok(());
+        };
+        if args.len() != *count {
+            return Err(format!("accepts {count} arg(s), received {}", args.len()));
+        }
+        let words = self.values(path, "");
+        match args.iter().find(|arg| !words.is_empty() && !words.iter().any(|word| arg == word)) {
+            Some(arg) => {
+                let arg = go_flags::quoted(arg.as_bytes());
+                let name = match self.voice {
+                    Voice::Original => self.path_name(path),
+                    Voice::Ours => self.our_path(path),
+                };
+                Err(format!("invalid argument {arg} for \"{name}\""))
+            }
+            None => Ok(()),
+        }
+    }
+
+    pub(super) fn no_command(&self, error: &str) -> Said {
+        let stderr = match self.voice {
+            Voice::Original if self.style.keeps_errors => String::new(),
+            Voice::Original => {
+                let name = self.style.name;
+                let mut text = format!("Error: {error}\nRun '{name} --help' for usage.\n");
+                if self.style.says_errors_twice {
+                    text.push_str(&format!("Error: {error}\n"));
+                }
+                text
+            }
+            Voice::Ours => {
+                let error = error.replace(self.style.name, self.style.our_name);
+                format!("Error: {error}\nRun '{} --help' for usage.\n", self.style.our_name)
+            }
+        };
+        Said { stdout: String::new(), stderr, exit: Exit::Error }
+    }
+
+    /// Reports a flag that did not parse. It may have been meant as an argument, such as `-40`.
+    fn flag_error(&self, path: &[&'c Command], mut error: String) -> Said {
+        let command = path[path.len() - 1];
+        let may_be_argument = error.starts_with("unknown shorthand flag")
+            || error.starts_with("bad flag syntax")
+            || (error.starts_with("unknown flag")
+                && usage::usage_line(command).contains("[value]"));
+        if self.voice == Voice::Ours && may_be_argument && !command.has_subcommands() {
+            error = format!("{error}\n{DASH_HINT}");
+        }
+        self.wrong_line(path, &error)
+    }
+
+    /// Formats `error` with the usage of the command.
+    pub(super) fn wrong_line(&self, path: &[&'c Command], error: &str) -> Said {
+        let stderr = match self.voice {
+            Voice::Original if self.style.keeps_errors => format!("{}\n", self.usage(path)),
+            Voice::Original => {
+                let mut text = format!("Error: {error}\n{}\n", self.usage(path));
+                if self.style.says_errors_twice {
+                    text.push_str(&format!("Error: {error}\n"));
+                }
+                text
+            }
+            Voice::Ours => {
+                let name = self.our_path(path);
+                let usage = usage::usage_line(path[path.len() - 1]);
+                let rest = usage.strip_prefix(path[path.len() - 1].get_name()).unwrap_or(&usage);
+                format!("Error: {error}\n\nUsage: {name}{rest}\n\nFor more, try '{name} --help'.\n")
+            }
+        };
+        Said { stdout: String::new(), stderr, exit: Exit::Error }
+    }
+
+    /// Returns the help page of a command.
+    fn page(&self, path: &[&'c Command], detail: Detail) -> Said {
+        let stdout = match self.voice {
+            Voice::Original => self.help(path),
+            Voice::Ours => self.native_help(path, detail),
+        };
+        Said { stdout, stderr: String::new(), exit: Exit::Success }
+    }
+
+    fn help_topic(&self, topic: &[OsString]) -> Said {
+        match self.find(topic) {
+            Ok(found) => self.page(&found.path, Detail::Long),
+            Err(_) => {
+                let words: Vec<_> =
+                    topic.iter().map(|word| backquote(&word.to_string_lossy())).collect();
+                let usage = match self.voice {
+                    Voice::Original => self.usage_of(&[self.root], false),
+                    Voice::Ours => self.native_help(&[self.root], Detail::Short),
+                };
+                let stderr = format!("Unknown help topic [{}]\n{usage}", words.join(" "));
+                Said { stdout: String::new(), stderr, exit: Exit::Success }
+            }
+        }
+    }
+
+    pub(super) fn our_path(&self, path: &[&'c Command]) -> String {
+        self.path_name(path).replacen(self.style.name, self.style.our_name, 1)
+    }
+}
+
+/// Go's `%#q`: back quotes where the text allows them.
+fn backquote(text: &str) -> String {
+    let plain = !text.contains('`') && text.chars().all(|c| c == '\t' || !c.is_control());
+    if plain { format!("`{text}`") } else { go_flags::quoted(text.as_bytes()) }
+}

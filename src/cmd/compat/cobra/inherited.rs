@@ -1,0 +1,96 @@
+//! Flags that a command inherits, which environment variables and contexts can also set.
+
+use std::ffi::OsString;
+
+use super::pflag::{self, Flags, Given, Parsed, given};
+
+/// The flags that a command inherits, and the values set so far.
+#[derive(Debug, Clone, Default)]
+pub struct Inherited {
+    /// Given on the line.
+    pub given: Vec<Given>,
+    flags: Vec<OwnedFlag>,
+}
+
+#[derive(Debug, Clone)]
+struct OwnedFlag {
+    name: String,
+    kind: pflag::Kind,
+    is_switch: bool,
+    default: String,
+}
+
+impl Inherited {
+    pub(super) fn new(flags: &Flags<'_>, parsed: &Parsed) -> Self {
+        let mut inherited: Vec<_> = flags
+            .0
+            .iter()
+            .filter(|flag| flag.inherited)
+            .map(|flag| OwnedFlag {
+                name: flag.name.to_owned(),
+                kind: flag.kind,
+                is_switch: flag.is_switch,
+                default: flag.default.clone(),
+            })
+            .collect();
+        inherited.sort_by(|a, b| a.name.cmp(&b.name));
+        let given = parsed.given.iter().filter(|given| given.inherited).cloned().collect();
+        Self { given, flags: inherited }
+    }
+
+    /// Returns the flag names in sorted order.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.flags.iter().map(|flag| flag.name.as_str())
+    }
+
+    /// Sets a flag that was not on the command line.
+    ///
+    /// An invalid value returns the reason and leaves the flag as Go's parser does: zero, false, or
+    /// the nearest end of the range.
+    pub fn set(&mut self, name: &str, value: &[u8]) -> Result<(), String> {
+        let Some(flag) = self.flags.iter().find(|flag| flag.name == name) else {
+            return Err(format!("no flag --{name}"));
+        };
+        let flag = pflag::Flag::bare(&flag.name, flag.kind, flag.is_switch);
+        match given(&flag, value) {
+            Ok(given) => {
+                self.given.push(given);
+                Ok(())
+            }
+            Err(reason) => {
+                if let Some(left) = pflag::left_by_error(flag.kind, &reason, value) {
+                    self.given.extend(given(&flag, left));
+                }
+                Err(reason)
+            }
+        }
+    }
+
+    pub fn is_given(&self, name: &str) -> bool {
+        self.given.iter().any(|given| given.name == name)
+    }
+
+    /// Name and value, as Go prints the value, of every flag.
+    pub fn values(&self) -> impl Iterator<Item = (&str, String)> {
+        self.flags.iter().map(|flag| {
+            let given = self.given.iter().find(|given| given.name == flag.name);
+            let value = given.map_or_else(
+                || flag.default.clone(),
+                |given| {
+                    let values: Vec<_> =
+                        given.values.iter().map(|value| value.to_string_lossy()).collect();
+                    match flag.kind {
+                        pflag::Kind::List => format!("[{}]", values.join(",")),
+                        _ => values.concat(),
+                    }
+                },
+            );
+            (flag.name.as_str(), value)
+        })
+    }
+
+    /// The line for a clap parser of these flags alone.
+    pub fn canonical(&self) -> Vec<OsString> {
+        self.given.iter().flat_map(Given::canonical).collect()
+    }
+}

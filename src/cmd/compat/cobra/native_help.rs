@@ -1,0 +1,169 @@
+//! Help and man pages under etcdkit's own names.
+//!
+//! | clap setting | meaning | shown by |
+//! |---|---|---|
+//! | `about`, `help` | one-line summary | `-h` |
+//! | `long_about`, `long_help`, `after_help` | details | `--help` |
+//! | `after_long_help` | examples, indented by two spaces | both |
+
+use clap::builder::Styles;
+use clap::{Arg, ArgAction, Command};
+
+use super::pflag::BEYOND;
+use super::{Grammar, Style, usage};
+
+const TEMPLATE: &str =
+    "{about-with-newline}\nUsage: {usage}\n\n{before-help}{all-args}{after-help}";
+const GLOBAL_HEADING: &str = "Global options";
+const EXTENSION_HEADING: &str = "Options added by etcdkit";
+
+/// Selects between the pages of `-h` and `--help`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    Short,
+    Long,
+}
+
+impl<'c> Grammar<'c> {
+    /// Renders the help of the last command in `path`.
+    pub(super) fn native_help(&self, path: &[&'c Command], detail: Detail) -> String {
+        let (name, command) = (self.our_path(path), path[path.len() - 1]);
+        let usage = if command.has_subcommands() && command.get_overridden_usage().is_none() {
+            " <command> [options]".to_owned()
+        } else {
+            usage::usage_line(command).replacen(command.get_name(), "", 1)
+        };
+        let mut page = self
+            .with_flags(path)
+            .mut_subcommands(|child| child.hide(true))
+            .disable_help_subcommand(true)
+            .override_usage(format!("{name}{usage}"))
+            .help_template(TEMPLATE)
+            .max_term_width(100)
+            .styles(Styles::plain());
+        if command.has_subcommands() {
+            page = page.before_help(self.command_list(path));
+        }
+        if path.len() == 1 {
+            page = page.version(env!("CARGO_PKG_VERSION"));
+        }
+        page = match detail {
+            Detail::Short => page.after_help(None),
+            Detail::Long => with_long_texts(page),
+        };
+        let mut text = page.render_help().to_string();
+        // Examples bypass clap, because a wrapped command line cannot be pasted.
+        if let Some(examples) = examples(command) {
+            text.push_str(&format!("\nExamples:\n{examples}\n"));
+        }
+        text
+    }
+
+    /// Returns the command with its own flags first and the tool's global flags last.
+    fn with_flags(&self, path: &[&'c Command]) -> Command {
+        let command = path[path.len() - 1];
+        let is_extension = path.iter().any(|each| each.get_next_help_heading() == Some(BEYOND));
+        let mut page = command.clone().next_help_heading(None).mut_args(|arg| {
+            match arg.get_help_heading() {
+                Some(BEYOND) if is_extension || path.len() == 1 => arg.help_heading(None),
+                Some(BEYOND) => arg.help_heading(EXTENSION_HEADING),
+                _ => arg,
+            }
+            .global(false)
+        });
+        for (depth, parent) in path[..path.len() - 1].iter().enumerate() {
+            for arg in parent.get_arguments().filter(|arg| arg.is_global_set()) {
+                let arg = self.style.shown(&self.our_path(path), arg.clone().global(false));
+                page = page.arg(if depth == 0 { arg.help_heading(GLOBAL_HEADING) } else { arg });
+            }
+        }
+        let help = Arg::new("help").short('h').long("help").action(ArgAction::Help);
+        let help = help.help("Print a summary (-h) or the full help (--help)").display_order(998);
+        let help = if path.len() == 1 { help } else { help.help_heading(GLOBAL_HEADING) };
+        page.disable_help_flag(true).arg(help)
+    }
+
+    /// Lists the subcommands. Those of the root are grouped by [`Style::groups`].
+    fn command_list(&self, path: &[&'c Command]) -> String {
+        let children = path[path.len() - 1].get_subcommands();
+        let mut rest: Vec<&Command> = children.filter(|child| !child.is_hide_set()).collect();
+        let width = rest.iter().map(|child| child.get_name().len()).max().unwrap_or(0);
+        let groups = if path.len() == 1 { self.style.groups } else { &[] };
+        let mut sections = Vec::new();
+        for (title, names) in groups {
+            let members = names.iter().filter_map(|name| {
+                let index = rest.iter().position(|child| child.get_name() == *name)?;
+                Some(rest.remove(index))
+            });
+            sections.push((*title, members.collect()));
+        }
+        sections.push((if groups.is_empty() { "Commands" } else { "Other commands" }, rest));
+        let mut text = String::new();
+        for (title, members) in sections.iter().filter(|(_, members)| !members.is_empty()) {
+            text.push_str(&format!("\n\n{title}:"));
+            for child in members {
+                let about = child.get_about().map(ToString::to_string).unwrap_or_default();
+                text.push_str(&format!("\n  {:width$}  {about}", child.get_name()));
+            }
+        }
+        text.trim_start().to_owned()
+    }
+}
+
+/// Moves the long texts into the short slots, because clap's long layout needs three times the lines.
+fn with_long_texts(command: Command) -> Command {
+    let about = command.get_long_about().or(command.get_about()).cloned().unwrap_or_default();
+    command.about(about).mut_args(|arg| {
+        let help = arg.get_long_help().or(arg.get_help()).cloned().unwrap_or_default();
+        arg.help(help.to_string().replace("\n\n", "\n")).hide_short_help(false)
+    })
+}
+
+/// Returns a command's examples, or else one example from each of its first subcommands.
+fn examples(command: &Command) -> Option<String> {
+    if let Some(own) = command.get_after_long_help() {
+        return Some(own.to_string().trim_end().to_owned());
+    }
+    let first_line = |text: String| {
+        let is_command = |line: &&str| !line.trim_start().starts_with('#');
+        text.lines().find(is_command).filter(|line| !line.ends_with('\\')).map(str::to_owned)
+    };
+    let lines: Vec<_> =
+        command.get_subcommands().filter_map(examples).filter_map(first_line).take(3).collect();
+    (!lines.is_empty()).then(|| lines.join("\n"))
+}
+
+/// Joins the details and examples of every command into the one section that a man page shows.
+pub(in crate::cmd) fn with_example_sections(mut command: Command) -> Command {
+    if let Some(examples) = examples(&command) {
+        let details =
+            command.get_after_help().map(|text| format!("{text}\n\n")).unwrap_or_default();
+        command = command.after_long_help(format!("{details}Examples:\n{examples}"));
+    }
+    command.mut_subcommands(with_example_sections)
+}
+
+/// Prepares a tool for man pages: usage lines get the full command path, and global flags get their
+/// per-command descriptions.
+pub(in crate::cmd) fn with_full_usage(root: Command, style: &Style) -> Command {
+    fn qualify(command: Command, above: &str, globals: &[Arg], style: &Style) -> Command {
+        let own = command.get_name().to_owned();
+        let name = format!("{above} {own}");
+        let line = usage::usage_line(&command);
+        let rest = line.strip_prefix(&own).unwrap_or(&line);
+        let usage = command.get_overridden_usage().is_some().then(|| format!("{name}{rest}"));
+        let here =
+            |arg: &&Arg| arg.get_long().is_some_and(|flag| style.here(&name, flag).is_some());
+        let here: Vec<_> = globals.iter().filter(here).cloned().collect();
+        let command =
+            command.args(here.into_iter().map(|arg| style.shown(&name, arg.global(false))));
+        let command = command.mut_subcommands(|each| qualify(each, &name, globals, style));
+        match usage {
+            Some(usage) => command.override_usage(usage),
+            None => command,
+        }
+    }
+    let (name, globals) = (root.get_name().to_owned(), root.get_arguments().cloned());
+    let globals: Vec<_> = globals.filter(|arg| arg.is_global_set()).collect();
+    root.mut_subcommands(|each| qualify(each, &name, &globals, style))
+}

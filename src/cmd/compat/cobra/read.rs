@@ -1,0 +1,197 @@
+//! Entry points: from a list of arguments to a tool's typed command.
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt;
+
+use clap::{Command, CommandFactory};
+
+use super::pflag::{Flags, Given, Parsed};
+use super::{Grammar, Inherited, Style, Tree};
+use crate::cmd::{Exit, Voice};
+
+/// What to print instead of running a command.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Said {
+    pub stdout: String,
+    pub stderr: String,
+    pub exit: Exit,
+}
+
+/// A parsed command line.
+#[derive(Debug)]
+pub struct Line<C> {
+    pub args: C,
+    /// Flags declared by commands above the one that runs: those that variables can set.
+    pub inherited: Inherited,
+    /// How many positional arguments stand before `--`.
+    pub dash: Option<usize>,
+    /// Every flag that the line gave.
+    pub given: Vec<Given>,
+}
+
+/// In native mode, treats a lone `--version` as the `version` command.
+fn expand_version_flag(words: &[OsString], voice: Voice) -> Vec<OsString> {
+    match words {
+        [only] if voice == Voice::Ours && (only == "--version" || only == "-V") => {
+            vec!["version".into()]
+        }
+        _ => words.to_vec(),
+    }
+}
+
+/// Parses a command line without the program name. The error holds the help or message to print.
+pub fn read<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Result<Line<C>, Said> {
+    read_with_surplus(words, voice, style).map(|(line, _)| line)
+}
+
+/// Parses the process's own command line. Equivalent to [`read`].
+pub fn read_own<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Result<Line<C>, Said> {
+    read(words, voice, style)
+}
+
+/// Like [`read`], but also returns the arguments beyond those in the command's usage line.
+pub(crate) fn read_with_surplus<C: Tree>(
+    words: &[OsString],
+    voice: Voice,
+    style: &Style,
+) -> Result<(Line<C>, Vec<OsString>), Said> {
+    let words = &expand_version_flag(words, voice)[..];
+    let root = tree::<C>(words, voice, style);
+    let grammar = Grammar { root: &root, voice, style };
+    let (path, parsed, inherited) = grammar.understand(words)?;
+    let line = canonical_line(&path, &parsed, grammar.style);
+    let matched = pruned(&path, style)
+        .try_get_matches_from_mut(line)
+        .and_then(|mut found| C::from_arg_matches_mut(&mut found));
+    match matched {
+        Ok(args) => {
+            let usage = path[path.len() - 1].get_overridden_usage();
+            let limit = usage.and_then(|usage| max_arguments(&usage.to_string()));
+            let surplus = parsed.args.into_iter().skip(limit.unwrap_or(usize::MAX)).collect();
+            Ok((Line { args, inherited, dash: parsed.dash, given: parsed.given }, surplus))
+        }
+        // A rule that only clap knows.
+        Err(error) => {
+            let text = error.render().to_string();
+            let line = text.lines().next().unwrap_or_default();
+            Err(grammar.wrong_line(&path, line.strip_prefix("error: ").unwrap_or(line)))
+        }
+    }
+}
+
+/// Counts the `<required>` and `[optional]` arguments in a usage line. `...` means no limit.
+fn max_arguments(usage: &str) -> Option<usize> {
+    let words: Vec<&str> = usage.split_whitespace().collect();
+    let is_flag = |word: &str| word.trim_start_matches('[').starts_with('-');
+    let arguments = words.windows(2).filter(|pair| {
+        let is_flag_value = is_flag(pair[0]) && !pair[0].ends_with(']');
+        pair[1].starts_with(['<', '['])
+            && pair[1] != "[options]"
+            && !is_flag(pair[1])
+            && !is_flag_value
+    });
+    (!usage.contains("...")).then(|| arguments.count())
+}
+
+/// Builds only the part of the command tree that `words` need.
+fn tree<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Command {
+    let whole = || with_help(C::command());
+    if words.first().is_some_and(|word| word.as_bytes().starts_with(b"__complete")) {
+        return whole();
+    }
+    let outline = with_help(C::outline());
+    let name = Grammar { root: &outline, voice, style }.first(words).map(str::to_owned);
+    match name {
+        // It may be asked about any other.
+        Some(name) if name == "help" => whole(),
+        Some(name) => match C::in_full(&name) {
+            Some(full) => outline.mut_subcommand(name, |_| full),
+            None => outline,
+        },
+        None => outline,
+    }
+}
+
+/// Builds the line for clap, with each flag after the command that declares it.
+fn canonical_line(path: &[&Command], parsed: &Parsed, style: &Style) -> Vec<OsString> {
+    let mut line = vec![OsString::from(style.our_name)];
+    let declares = |command: &Command, given: &Given| {
+        command.get_arguments().any(|arg| arg.get_long() == Some(&given.name))
+    };
+    for (depth, command) in path.iter().enumerate() {
+        if depth > 0 {
+            line.push(command.get_name().into());
+        }
+        let here = parsed.given.iter().filter(|given| {
+            declares(command, given)
+                && !path[depth + 1..].iter().any(|below| declares(below, given))
+        });
+        line.extend(here.flat_map(Given::canonical));
+    }
+    line.push("--".into());
+    line.extend(parsed.args.iter().cloned());
+    line
+}
+
+/// Returns the root with only the selected command, so that clap does not copy the global flags
+/// into all the others.
+fn pruned(path: &[&Command], style: &Style) -> Command {
+    let Some(child) = path.get(1) else { return path[0].clone() };
+    Command::new(style.our_name)
+        .args(path[0].get_arguments().cloned().map(|arg| arg.global(false)))
+        .disable_help_subcommand(true)
+        .subcommand((*child).clone())
+}
+
+/// Formats `error` with the usage of the command `name`.
+pub fn wrong<C: CommandFactory>(name: &str, error: &str, voice: Voice, style: &Style) -> Said {
+    let root = C::command();
+    let grammar = Grammar { root: &root, voice, style };
+    match root.find_subcommand(name) {
+        Some(command) => grammar.wrong_line(&[&root, command], error),
+        None => grammar.no_command(error),
+    }
+}
+
+/// Every flag of the root, a line each: what `etcdctl options` lists.
+pub fn root_flags<C: CommandFactory>(voice: Voice, style: &Style) -> String {
+    Grammar { root: &C::command(), voice, style }.root_flags()
+}
+
+/// Reads one line of a prompt by the definition of a single command, `name` left out.
+/// The error is pflag's text.
+pub fn read_flags<A: clap::Args>(words: &[OsString]) -> Result<(A, Option<usize>), String> {
+    let command = A::augment_args(Command::new("line").no_binary_name(true));
+    let flags = Flags::of(&[&command], false, false);
+    let parsed = flags.parse(words)?;
+    let found = command
+        .disable_help_flag(true)
+        .try_get_matches_from(parsed.canonical())
+        .map_err(|error| error.to_string())?;
+    let args = A::from_arg_matches(&found).map_err(|error| error.to_string())?;
+    Ok((args, parsed.dash))
+}
+
+/// The root with cobra's `help` command, last as cobra adds it.
+fn with_help(root: Command) -> Command {
+    let help =
+        Command::new("help").about("Show the help of a command").override_usage("help [command]");
+    root.disable_help_subcommand(true).subcommand(help)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn usage_lines_give_the_argument_limit() {
+        for (usage, limit) in [
+            ("version", Some(0)),
+            ("get [options] <key> [range_end]", Some(2)),
+            ("grant-role <user name> <role name>", Some(2)),
+            ("disk --dir <directory>", Some(0)),
+            ("top [--watch] [prefix]", Some(1)),
+            ("lock <name> [command...]", None),
+        ] {
+            assert_eq!(super::max_arguments(usage), limit, "{usage}");
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! What all benchmarks share: connections, progress, interruption and the final report.
+
+use std::cell::RefCell;
+use std::io::{self, IsTerminal};
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use super::Shared;
+use super::report::{Load, Loads};
+use crate::client::{self, Client};
+use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::load::{Samples, Turns, drive, locally, raise_open_file_limit};
+use crate::cmd::ctl::session::{Context, Session, complain, diagnose_no_leader};
+
+/// The clients of a benchmark and their session.
+pub(super) struct Harness {
+    pub(super) session: Session,
+    pub(super) clients: Vec<Client>,
+    pub(super) connections: usize,
+    began: Instant,
+    cpu: Duration,
+}
+
+impl Harness {
+    /// Spreads the connections over the endpoints, and the clients over the connections.
+    pub(super) fn connect(shared: &Shared, context: &mut Context) -> Result<Self, Failure> {
+        if shared.clients == 0 || shared.conns == 0 {
+            return Err(Failure::args("--clients and --conns must be at least 1"));
+        }
+        let setup = context.configure()?;
+        setup.can_show::<Loads>()?;
+        let session = setup.connect(&setup.globals.endpoints)?;
+        let endpoints = session.client.endpoints();
+        let wanted = usize::try_from(shared.clients).unwrap_or(usize::MAX);
+        let connections = usize::try_from(shared.conns).unwrap_or(usize::MAX).min(wanted);
+        raise_open_file_limit(connections.saturating_mul(endpoints.len()));
+        let mut made = vec![session.client.at(&endpoints[0])];
+        while made.len() < connections {
+            let client = setup.client(&setup.globals.endpoints)?;
+            made.push(client.at(&endpoints[made.len() % endpoints.len()]));
+        }
+        let clients = made.iter().cycle().take(wanted).cloned().collect();
+        Ok(Self { session, clients, connections, began: Instant::now(), cpu: cpu_time() })
+    }
+
+    /// Sends the requests and returns their measurements.
+    pub(super) async fn drive<F>(&self, turns: Turns, total: u64, request: F) -> Samples
+    where
+        F: AsyncFn(&Client, u64) -> Result<(), client::Error> + 'static,
+    {
+        let turns = Rc::new(turns);
+        let samples = Rc::new(RefCell::new(Samples::begin()));
+        self.supervise(&turns, total, &samples, drive(&self.clients, &turns, &samples, request))
+            .await;
+        Rc::try_unwrap(samples).expect("the workers have ended").into_inner()
+    }
+
+    /// Runs `work` and shows progress on a terminal. Ctrl-C stops new requests.
+    pub(super) async fn supervise(
+        &self,
+        turns: &Turns,
+        total: u64,
+        samples: &RefCell<Samples>,
+        work: impl Future<Output = ()>,
+    ) {
+        let mut work = std::pin::pin!(work);
+        let terminal = io::stderr().is_terminal();
+        let mut second = tokio::time::interval(Duration::from_secs(1));
+        let mut stopped = false;
+        let timeout = self.session.timeout();
+        let late = async {
+            tokio::time::sleep(timeout).await;
+            if samples.borrow().requests == 0 {
+                let why = diagnose_no_leader(&self.session.client, timeout).await;
+                let why = why.map_or_else(String::new, |why| format!(" ({why})"));
+                let timeout = GoDuration::from(timeout);
+                complain(&format!("note: no request has succeeded after {timeout}{why}\n"));
+            }
+        };
+        let (mut late, mut said) = (std::pin::pin!(late), false);
+        loop {
+            tokio::select! {
+                biased;
+                () = &mut work => break,
+                () = &mut late, if !said => said = true,
+                _ = second.tick(), if terminal => progress(&samples.borrow(), total),
+                interrupt = tokio::signal::ctrl_c(), if !stopped => {
+                    if interrupt.is_ok() {
+                        turns.stop();
+                    }
+                    stopped = true;
+                }
+            }
+        }
+        if terminal {
+            complain("\r\x1b[K");
+        }
+    }
+
+    /// A finished load, ready to be shown.
+    pub(super) fn load(&self, name: &str, samples: Samples) -> Load {
+        Load {
+            name: name.to_owned(),
+            clients: self.clients.len(),
+            connections: self.connections,
+            cpu: cpu_time().saturating_sub(self.cpu),
+            wall: self.began.elapsed(),
+            samples,
+        }
+    }
+
+    pub(super) fn show(
+        &self,
+        shared: &Shared,
+        loads: Vec<Load>,
+        context: &mut Context,
+    ) -> Result<(), Failure> {
+        let failed =
+            loads.iter().any(|load| load.samples.requests == 0 && !load.samples.errors.is_empty());
+        let loads = Loads { loads, sample: shared.sample, precise: shared.precise };
+        context.show(&self.session.look, &loads)?;
+        if failed {
+            Err(Failure::error("every request failed; the report lists the causes"))
+        } else {
+            Ok(())
+        }
+    }
+}
+
+fn progress(samples: &Samples, total: u64) {
+    let done = samples.requests;
+    let rate = samples.seconds.iter().rev().nth(1).map_or(0, |second| second.requests);
+    let errors: u64 = samples.errors.values().sum();
+    let errors = if errors == 0 { String::new() } else { format!("  {errors} failed") };
+    complain(&format!("\r\x1b[K{done} of {total}  {rate}/s{errors}"));
+}
+
+/// Returns the CPU time that this process has used.
+fn cpu_time() -> Duration {
+    let time = rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime);
+    Duration::new(
+        u64::try_from(time.tv_sec).unwrap_or_default(),
+        u32::try_from(time.tv_nsec).unwrap_or_default(),
+    )
+}
+
+/// Runs and reports a benchmark that has one kind of request.
+pub(super) fn run_single<F>(
+    name: &str,
+    shared: &Shared,
+    (total, rate): (u64, u64),
+    context: &mut Context,
+    request: F,
+) -> Result<(), Failure>
+where
+    F: AsyncFn(&Client, u64) -> Result<(), client::Error> + 'static,
+{
+    let harness = Harness::connect(shared, context)?;
+    let turns = Turns::new(total, rate);
+    let samples = harness.session.block_on(locally(harness.drive(turns, total, request)));
+    let load = harness.load(name, samples);
+    harness.show(shared, vec![load], context)
+}

@@ -1,0 +1,137 @@
+//! Builds a context from the command line. Every connection flag is either stored or rejected.
+
+use std::ffi::{OsStr, OsString};
+
+use super::AddArgs;
+use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::config::contexts::ClusterContext;
+use crate::cmd::config::{self, readable};
+use crate::cmd::ctl::args;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::globals::Globals;
+use crate::cmd::ctl::session::{Context, complain};
+
+/// Collects the connection flags. `add` holds the password options of `context add`.
+pub(super) fn collect(add: Option<&AddArgs>, context: &Context) -> Result<ClusterContext, Failure> {
+    // The pattern is exhaustive, so a new global flag does not compile until it is handled here.
+    let Globals {
+        endpoints,
+        cacert,
+        cert,
+        key,
+        insecure_transport,
+        insecure_skip_tls_verify,
+        discovery_srv,
+        discovery_srv_name,
+        insecure_discovery,
+        dial_timeout,
+        command_timeout,
+        keepalive_time,
+        keepalive_timeout,
+        max_request_bytes,
+        max_recv_bytes,
+        wait_for_ready,
+        auth_jwt_token,
+        user,
+        password,
+        context: base,
+        debug: _,
+        write_out: _,
+        hex: _,
+    } = &context.globals;
+    if !base.is_empty() {
+        return Err(Failure::args(
+            "--context cannot be stored in a context\nhint: pass the connection flags instead",
+        ));
+    }
+    let given = |flag: &str| context.inherited.is_given(flag);
+    let duration = |flag, value: &GoDuration| given(flag).then(|| value.to_string());
+    let endpoints = if given("endpoints") { &endpoints[..] } else { &[] };
+    let endpoints: Vec<_> = endpoints.iter().filter_map(|text| non_empty(text.trim())).collect();
+    if given("endpoints") && endpoints.is_empty() {
+        return Err(Failure::args("--endpoints must name at least one endpoint"));
+    }
+    let (user, password) = match user.split_once(':') {
+        Some(pair) if password.is_empty() => pair,
+        _ => (user.as_str(), password.as_str()),
+    };
+    let password_file = add.and_then(|add| non_empty(&add.password_file)).map(OsString::from);
+    let cluster = ClusterContext {
+        endpoints,
+        cacert: absolute_file("cacert", cacert.as_deref())?,
+        cert: absolute_file("cert", cert.as_deref())?,
+        key: absolute_file("key", key.as_deref())?,
+        insecure_transport: given("insecure-transport").then_some(*insecure_transport),
+        insecure_skip_tls_verify: given("insecure-skip-tls-verify")
+            .then_some(*insecure_skip_tls_verify),
+        discovery_srv: non_empty(discovery_srv),
+        discovery_srv_name: non_empty(discovery_srv_name),
+        insecure_discovery: given("insecure-discovery").then_some(*insecure_discovery),
+        dial_timeout: duration("dial-timeout", dial_timeout),
+        command_timeout: duration("command-timeout", command_timeout),
+        keepalive_time: duration("keepalive-time", keepalive_time),
+        keepalive_timeout: duration("keepalive-timeout", keepalive_timeout),
+        max_request_bytes: given("max-request-bytes").then_some(*max_request_bytes),
+        max_recv_bytes: given("max-recv-bytes").then_some(*max_recv_bytes),
+        wait_for_ready: given("wait-for-ready").then_some(*wait_for_ready),
+        auth_jwt_token: non_empty(auth_jwt_token),
+        user: non_empty(user),
+        password_file: absolute_file("password-file", password_file.as_deref())?,
+        password_command: add.and_then(|add| non_empty(&add.password_command)),
+        password: non_empty(password),
+    };
+    check_credentials(&cluster, add.is_some_and(|add| add.store_password))?;
+    report_unsaved(context);
+    Ok(cluster)
+}
+
+fn check_credentials(cluster: &ClusterContext, store_secrets: bool) -> Result<(), Failure> {
+    let sources = [&cluster.password, &cluster.password_file, &cluster.password_command];
+    let sources = sources.into_iter().flatten().count();
+    let has_secret = cluster.password.is_some() || cluster.auth_jwt_token.is_some();
+    let problem = if has_secret && !store_secrets {
+        "a password or token is saved only by `context add --store-password`\n\
+         hint: use --password-file or --password-command, or omit the password to be prompted"
+    } else if sources > 1 {
+        "use only one of a password, --password-file and --password-command"
+    } else if sources == 1 && cluster.user.is_none() {
+        "a password requires --user"
+    } else if cluster.auth_jwt_token.is_some() && cluster.user.is_some() {
+        "--auth-jwt-token and --user cannot be used together"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::args(problem))
+}
+
+/// Names the output flags and environment variables that the user may expect to be saved.
+fn report_unsaved(context: &Context) {
+    for flag in context.inherited.names().filter(|flag| *flag != "context") {
+        let variable = format!("ETCDCTL_{}", flag.to_uppercase().replace('-', "_"));
+        let is_output = matches!(flag, "debug" | "hex" | "write-out");
+        match (is_output, context.inherited.is_given(flag)) {
+            (true, true) => {
+                complain(&format!("note: --{flag} is not a connection flag and is not saved\n"))
+            }
+            (false, false) if config::variable(&variable).is_some() => {
+                complain(&format!("note: {variable} is not saved; pass --{flag} to save it\n"));
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Checks that a file is readable, and makes its path independent of the working directory.
+fn absolute_file(flag: &str, path: Option<&OsStr>) -> Result<Option<String>, Failure> {
+    let Some(path) = path else { return Ok(None) };
+    let path =
+        std::path::absolute(path).map_err(|error| Failure::args(format!("--{flag}: {error}")))?;
+    readable(&path).map_err(|error| {
+        Failure::args(format!("cannot read --{flag} {}: {error}", path.display()))
+    })?;
+    args::text(path.as_os_str()).map(Some)
+}
+
+fn non_empty(text: &str) -> Option<String> {
+    (!text.is_empty()).then(|| text.to_owned())
+}

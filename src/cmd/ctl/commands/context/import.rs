@@ -1,0 +1,171 @@
+//! Finds the endpoint and certificates of the etcd on a Kubernetes control plane node.
+
+use std::ffi::OsString;
+use std::io;
+use std::path::Path;
+
+use serde_json::Value;
+
+use crate::cmd::config::contexts::ClusterContext;
+use crate::cmd::config::{self, readable};
+use crate::cmd::ctl::args;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::complain;
+
+const DEFAULT_ENDPOINT: &str = "https://127.0.0.1:2379";
+
+/// Where a Kubernetes distribution keeps etcd's files.
+pub(super) struct Distribution {
+    pub(super) name: &'static str,
+    /// The static pod manifest or etcd configuration file.
+    manifest: &'static str,
+    /// The CA certificate, unless the manifest names another.
+    ca: &'static str,
+    /// The certificate and key pairs to try, relative to the CA's directory.
+    clients: &'static [&'static str],
+}
+
+static DISTRIBUTIONS: [Distribution; 3] = [
+    Distribution {
+        name: "kubeadm",
+        manifest: "etc/kubernetes/manifests/etcd.yaml",
+        ca: "etc/kubernetes/pki/etcd/ca.crt",
+        clients: &["healthcheck-client", "../apiserver-etcd-client", "server"],
+    },
+    Distribution {
+        name: "k3s",
+        manifest: "var/lib/rancher/k3s/server/db/etcd/config",
+        ca: "var/lib/rancher/k3s/server/tls/etcd/server-ca.crt",
+        clients: &["client"],
+    },
+    Distribution {
+        name: "rke2",
+        manifest: "var/lib/rancher/rke2/server/db/etcd/config",
+        ca: "var/lib/rancher/rke2/server/tls/etcd/server-ca.crt",
+        clients: &["client"],
+    },
+];
+
+impl Distribution {
+    pub(super) fn find(arguments: &[OsString]) -> Result<&'static Self, Failure> {
+        DISTRIBUTIONS.iter().find(|each| arguments == [each.name]).ok_or_else(|| {
+            let names: Vec<_> = DISTRIBUTIONS.iter().map(|each| each.name).collect();
+            Failure::args(format!("context import takes one of: {}", names.join(", ")))
+        })
+    }
+
+    /// Fills in the settings that `cluster` lacks from the files under `root`.
+    pub(super) fn complete(
+        &self,
+        mut cluster: ClusterContext,
+        root: &Path,
+    ) -> Result<ClusterContext, Failure> {
+        let root =
+            std::path::absolute(root).map_err(|error| Failure::args(format!("--root: {error}")))?;
+        let path = root.join(self.manifest);
+        let needs_endpoint = cluster.endpoints.is_empty() && cluster.discovery_srv.is_none();
+        let manifest = match read_manifest(&path) {
+            Err(_) if !needs_endpoint => Value::Null,
+            manifest => manifest?,
+        };
+        if needs_endpoint {
+            let urls = ["listen-client-urls", "advertise-client-urls"];
+            let found = urls.iter().find_map(|name| local_endpoint(setting(&manifest, name)?));
+            cluster.endpoints.push(found.unwrap_or_else(|| {
+                complain(&format!(
+                    "note: found no client URL in {}; assuming {DEFAULT_ENDPOINT}\n",
+                    path.display()
+                ));
+                DEFAULT_ENDPOINT.to_owned()
+            }));
+        }
+        if cluster.discovery_srv.is_none()
+            && cluster.endpoints.iter().all(|url| url.starts_with("http://"))
+        {
+            return Ok(cluster);
+        }
+        // The manifest has the path inside the container, which may not exist on the host.
+        let ca = setting(&manifest, "trusted-ca-file")
+            .map(|file| root.join(file.trim_start_matches('/')))
+            .filter(|file| file.try_exists().unwrap_or(true))
+            .unwrap_or_else(|| root.join(self.ca));
+        if cluster.cacert.is_none() {
+            cluster.cacert = Some(readable_path(&ca)?);
+        }
+        match (&cluster.cert, &cluster.key) {
+            (None, None) => {
+                let (cert, key) = self.client_pair(&ca)?;
+                (cluster.cert, cluster.key) = (Some(cert), Some(key));
+            }
+            (Some(_), Some(_)) => {}
+            _ => return Err(Failure::args("--cert and --key must be used together")),
+        }
+        Ok(cluster)
+    }
+
+    /// Returns the first readable certificate and key, or the error for the preferred pair.
+    fn client_pair(&self, ca: &Path) -> Result<(String, String), Failure> {
+        let pair = |stem: &str| -> Result<_, Failure> {
+            let file =
+                |extension: &str| readable_path(&ca.with_file_name(format!("{stem}.{extension}")));
+            Ok((file("crt")?, file("key")?))
+        };
+        pair(self.clients[0])
+            .or_else(|error| self.clients[1..].iter().find_map(|stem| pair(stem).ok()).ok_or(error))
+    }
+}
+
+/// Parses the manifest. A missing file has no settings.
+fn read_manifest(path: &Path) -> Result<Value, Failure> {
+    match config::file(path).and_then(|bytes| config::decode_text(&bytes)) {
+        Ok(text) => config::yaml(&text).map_err(|error| {
+            Failure::error(format!(
+                "cannot parse {}: {error}\nhint: pass --endpoints to import without it",
+                path.display()
+            ))
+        }),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Value::Null),
+        Err(error) => Err(unreadable(path, &error)),
+    }
+}
+
+/// Looks up an etcd flag in a pod manifest or an etcd configuration file.
+fn setting<'a>(manifest: &'a Value, name: &str) -> Option<&'a str> {
+    let Some(containers) = manifest["spec"]["containers"].as_array() else {
+        return manifest[name].as_str().or(manifest["client-transport-security"][name].as_str());
+    };
+    let etcd = containers.iter().find(|each| each["name"] == "etcd").or(containers.first())?;
+    let lists = ["command", "args"].into_iter().filter_map(|list| etcd[list].as_array());
+    let words: Vec<&str> = lists.flatten().filter_map(Value::as_str).collect();
+    // As in etcd, the last occurrence wins.
+    words.iter().enumerate().rev().find_map(|(index, &word)| {
+        match word.trim_start_matches('-').strip_prefix(name)? {
+            "" => words.get(index + 1).copied(),
+            rest => rest.strip_prefix('='),
+        }
+    })
+}
+
+/// Picks a URL from a comma-separated list. Loopback is preferred, and replaces a wildcard address.
+fn local_endpoint(urls: &str) -> Option<String> {
+    let urls = urls.replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//[::1]:");
+    // Only the kubelet can expand `$(VARIABLE)`.
+    let mut usable =
+        urls.split(',').map(str::trim).filter(|url| url.starts_with("http") && !url.contains('$'));
+    let is_loopback =
+        |url: &&str| ["//127.", "//[::1]", "//localhost:"].iter().any(|host| url.contains(host));
+    usable.clone().find(is_loopback).or(usable.next()).map(str::to_owned)
+}
+
+fn readable_path(path: &Path) -> Result<String, Failure> {
+    readable(path).map_err(|error| unreadable(path, &error))?;
+    args::text(path.as_os_str())
+}
+
+fn unreadable(path: &Path, error: &io::Error) -> Failure {
+    let hint = match error.kind() {
+        io::ErrorKind::PermissionDenied => "run the command with sudo",
+        _ => "run the command on a control plane node that hosts etcd, or pass --root",
+    };
+    Failure::error(format!("cannot read {}: {error}\nhint: {hint}", path.display()))
+}

@@ -1,0 +1,118 @@
+//! Prints contexts for `context list` and `context show`.
+
+use std::io::{self, Write};
+
+use serde_json::Value;
+
+use crate::cmd::config::contexts::{ClusterContext, Contexts};
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::Context;
+use crate::cmd::output::{Format, Look, Show, json, table};
+
+/// These commands read no environment and call no cluster; the format is checked all the same.
+pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Failure> {
+    let format = Format::named_by_us(&context.globals.write_out)
+        .ok_or_else(|| Failure::unknown_format(context.voice))?;
+    context.show(&Look::of(format), answer)
+}
+
+pub(super) struct List<'a>(pub(super) &'a Contexts);
+
+impl List<'_> {
+    fn rows(&self) -> Vec<Vec<String>> {
+        let mark = |name: &String| if Some(name) == self.0.current.as_ref() { "*" } else { "" };
+        let row = |(name, context): (&String, &ClusterContext)| {
+            let user = context.user.clone().unwrap_or_default();
+            vec![mark(name).to_owned(), name.clone(), context.endpoints.join(","), user]
+        };
+        self.0.contexts.iter().map(row).collect()
+    }
+}
+
+impl Show for List<'_> {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json, Format::Table];
+
+    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        self.rows()
+            .iter()
+            .try_for_each(|row| writeln!(out, "{:1} {}, {}, {}", row[0], row[1], row[2], row[3]))
+    }
+
+    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        let current = self.0.current.as_ref();
+        let all: Vec<_> = self.0.contexts.iter().collect();
+        json::list(out, &all, |out, (name, context)| {
+            json::object(out, |object| {
+                object.always_text("name", name)?;
+                object.always_flag("current", Some(*name) == current)?;
+                object.texts("endpoints", &context.endpoints)?;
+                object.text("user", context.user.as_deref().unwrap_or_default())
+            })
+        })
+    }
+
+    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
+        table::draw(out, &["current", "name", "endpoints", "user"], &self.rows())
+    }
+}
+
+/// One context, with its secrets masked.
+pub(super) struct Details<'a> {
+    pub(super) name: &'a str,
+    pub(super) chosen: &'a ClusterContext,
+}
+
+impl Details<'_> {
+    /// Returns each setting as JSON text.
+    fn rows(&self) -> Vec<(String, String)> {
+        let row = |(key, value): (String, Value)| {
+            let text = match value {
+                _ if key == "password" || key == "auth-jwt-token" => "\"***\"".to_owned(),
+                Value::Array(items) => {
+                    format!(
+                        "[{}]",
+                        items.iter().map(Value::to_string).collect::<Vec<_>>().join(", ")
+                    )
+                }
+                other => other.to_string(),
+            };
+            (key, text)
+        };
+        self.chosen.settings().into_iter().map(row).collect()
+    }
+}
+
+impl Show for Details<'_> {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
+
+    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        writeln!(out, "name: {}", self.name)?;
+        self.rows().iter().try_for_each(|(key, value)| writeln!(out, "{key}: {value}"))
+    }
+
+    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        json::object(out, |object| {
+            object.always_text("name", self.name)?;
+            for (key, value) in self.rows() {
+                // The values are json already.
+                object.member(&key)?.write_all(value.as_bytes())?;
+            }
+            Ok(())
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn stored_password_is_masked() {
+        let chosen =
+            ClusterContext { password: Some("s3cret".into()), ..ClusterContext::default() };
+        let mut out = Vec::new();
+        let look = Look::of(Format::Simple);
+        look.show(&Details { name: "a", chosen: &chosen }, &mut out).unwrap();
+        assert_eq!(String::from_utf8(out).unwrap(), "name: a\npassword: \"***\"\n");
+    }
+}

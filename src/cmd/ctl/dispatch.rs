@@ -1,0 +1,124 @@
+//! Parses the command line, runs one command and reports its result.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::process::ExitCode;
+
+use super::cli::{Command, Ctl, STYLE};
+use super::commands::{
+    alarm, auth, bench, check, compaction, completion, context, defrag, del, doctor, downgrade,
+    elect, endpoint, get, history, lease, lock, make_mirror, member, move_leader, put, role,
+    snapshot, tree, txn, user, watch,
+};
+use super::failure::Failure;
+use super::log;
+use super::session::{Context, complain};
+use crate::cmd::compat::cobra::{self, Said};
+use crate::cmd::{Exit, Voice};
+
+/// The etcdctl release that compatibility mode reports.
+const ETCD_VERSION: &str = "3.7.1";
+const API_VERSION: &str = "3.7";
+
+/// Runs `ekctl`. The first item of `argv` is the program name, which selects the mode.
+pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
+    crate::inspect::outlive_signals();
+    let mut argv = argv.into_iter();
+    let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
+    let words: Vec<OsString> = argv.collect();
+    run(&words, Voice::of(&name)).into()
+}
+
+fn run(words: &[OsString], voice: Voice) -> Exit {
+    if voice == Voice::Original {
+        log::check_client_level();
+    }
+    let (line, surplus) = match cobra::read_with_surplus::<Ctl>(words, voice, &STYLE) {
+        Ok(line) => line,
+        Err(said) => return say(&said),
+    };
+    let mut context = Context::new(voice, words, line.args.globals, line.inherited, surplus);
+    let done = dispatch(&line.args.command, &mut context);
+    if done.is_ok() {
+        context.report_surplus();
+    }
+    // Partial output goes before the error message.
+    let flushed = context.out.flush().map_err(Failure::Stdout);
+    match done.and(flushed) {
+        Ok(()) => Exit::Success,
+        Err(Failure::Quiet(exit)) => exit,
+        Err(Failure::Stdout(error)) => unwritable(&error),
+        Err(Failure::Said { exit, text }) => {
+            complain(&format!("Error: {text}\n"));
+            exit
+        }
+    }
+}
+
+fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
+    match command {
+        Command::Get(args) => get::run(args, context),
+        Command::Put(args) => put::run(args, context),
+        Command::Del(args) => del::run(args, context),
+        Command::Txn(args) => txn::run(args, context),
+        Command::Compaction(args) => compaction::run(args, context),
+        Command::Alarm(args) => alarm::run(args, context),
+        Command::Defrag(args) => defrag::run(args, context),
+        Command::Endpoint(args) => endpoint::run(args, context),
+        Command::MoveLeader(args) => move_leader::run(args, context),
+        Command::Lease(args) => lease::run(args, context),
+        Command::Member(args) => member::run(args, context),
+        Command::Snapshot(args) => snapshot::run(args, context),
+        Command::Watch(args) => watch::run(args, context),
+        Command::Auth(args) => auth::run(&args.command, context),
+        Command::User(args) => user::run(&args.command, context),
+        Command::Role(args) => role::run(&args.command, context),
+        Command::Downgrade(args) => downgrade::run(&args.command, context),
+        Command::Lock(args) => lock::run(args, context),
+        Command::Elect(args) => elect::run(args, context),
+        Command::MakeMirror(args) => make_mirror::run(args, context),
+        Command::Tree(args) => tree::run(args, context),
+        Command::History(args) => history::run(args, context),
+        Command::Doctor(args) => doctor::run(args, context),
+        Command::Context(args) => context::run(&args.command, context),
+        Command::Check(args) => check::run(&args.command, context),
+        Command::Bench(args) => bench::run(&args.command, context),
+        Command::Version(_) => Ok(version(context.voice, &mut context.out)?),
+        Command::Options(_) => Ok(options(context.voice, &mut context.out)?),
+        Command::Completion(args) => {
+            Ok(completion::script(&args.args, &STYLE, context.voice, &mut context.out)?)
+        }
+    }
+}
+
+/// Prints a help page or a usage error.
+pub(crate) fn say(said: &Said) -> Exit {
+    let written = io::stdout().write_all(said.stdout.as_bytes());
+    complain(&said.stderr);
+    match written {
+        Ok(()) => said.exit,
+        Err(error) => unwritable(&error),
+    }
+}
+
+/// Reports a failed write to stdout. A closed pipe exits silently with the code of SIGPIPE.
+pub(crate) fn unwritable(error: &io::Error) -> Exit {
+    if error.kind() == io::ErrorKind::BrokenPipe {
+        return Exit::Status(128 + 13);
+    }
+    complain(&format!("Error: writing to stdout: {error}\n"));
+    Exit::Error
+}
+
+fn version(voice: Voice, out: &mut dyn Write) -> io::Result<()> {
+    let (name, version) = match voice {
+        Voice::Original => (STYLE.name, ETCD_VERSION),
+        Voice::Ours => (STYLE.our_name, env!("CARGO_PKG_VERSION")),
+    };
+    write!(out, "{name} version: {version}\nAPI version: {API_VERSION}\n")
+}
+
+fn options(voice: Voice, out: &mut dyn Write) -> io::Result<()> {
+    let flags = cobra::root_flags::<Ctl>(voice, &STYLE);
+    write!(out, "Every command accepts these flags:\n\n{flags}")
+}

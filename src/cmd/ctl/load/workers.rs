@@ -1,0 +1,67 @@
+//! Runs concurrent clients on one thread.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::time::Instant;
+
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+use tokio::task::LocalSet;
+
+use super::{Samples, Turns};
+use crate::client::{self, Client};
+
+/// Lets each of `clients` make requests one after the other until the turns are used up. Must run
+/// inside a `LocalSet`.
+pub(in crate::cmd::ctl) async fn drive<F>(
+    clients: &[Client],
+    turns: &Rc<Turns>,
+    samples: &Rc<RefCell<Samples>>,
+    request: F,
+) where
+    F: AsyncFn(&Client, u64) -> Result<(), client::Error> + 'static,
+{
+    let request = Rc::new(request);
+    let mut workers = tokio::task::JoinSet::new();
+    for client in clients {
+        let (client, turns) = (client.clone(), turns.clone());
+        let (samples, request) = (samples.clone(), request.clone());
+        workers.spawn_local(async move {
+            while let Some(turn) = turns.next().await {
+                let began = Instant::now();
+                let result = request(&client, turn).await;
+                samples.borrow_mut().add(began, Instant::now(), result.as_ref().err());
+            }
+        });
+    }
+    while let Some(ended) = workers.join_next().await {
+        if let Err(error) = ended
+            && let Ok(panic) = error.try_into_panic()
+        {
+            std::panic::resume_unwind(panic);
+        }
+    }
+}
+
+/// Runs work whose tasks stay on this thread.
+pub(in crate::cmd::ctl) async fn locally<T>(work: impl Future<Output = T>) -> T {
+    LocalSet::new().run_until(work).await
+}
+
+/// Raises the soft limit on open files to fit `connections`, as far as the hard limit allows.
+pub(in crate::cmd::ctl) fn raise_open_file_limit(connections: usize) {
+    const RESERVE: u64 = 64;
+    let needed = (connections as u64).saturating_add(RESERVE);
+    let limit = getrlimit(Resource::Nofile);
+    if limit.current.is_none_or(|current| current >= needed) {
+        return;
+    }
+    let raised = limit.maximum.map_or(needed, |maximum| maximum.min(needed));
+    if setrlimit(Resource::Nofile, Rlimit { current: Some(raised), ..limit }).is_err()
+        || raised < needed
+    {
+        crate::cmd::ctl::log::complain(&format!(
+            "warning: {connections} connections may exceed the limit on open files\n\
+             hint: raise it with `ulimit -n {needed}`\n"
+        ));
+    }
+}

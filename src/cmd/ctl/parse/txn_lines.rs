@@ -1,0 +1,262 @@
+//! Parses etcdctl's line-based transaction syntax.
+//!
+//! A transaction has three sections, each ended by a blank line: comparisons, success requests
+//! and failure requests. etcdctl ignores any input it does not expect. Native mode reports it.
+
+use std::io::{self, BufRead, BufReader, Read};
+
+use super::{compare, split, txn_file};
+use crate::cmd::compat::cobra::{self, Style};
+use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::config::strip_bom;
+use crate::cmd::ctl::args::ignored_message;
+use crate::cmd::ctl::commands::{del, get, put};
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::complain;
+use crate::cmd::{Exit, Voice};
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{RequestOp, TxnRequest};
+
+const LAYOUT_HINT: &str = "hint: write the comparisons, the success requests and the failure \
+                           requests, with exactly one blank line after each section";
+
+/// etcdctl's buffer size. There, a `put` without a value reads the input beyond the buffer.
+const BUFFER_SIZE: usize = 4096;
+
+/// A request line, by the flags of the commands of that name.
+#[derive(Debug, clap::Parser)]
+#[command(name = "")]
+struct Line {
+    #[command(subcommand)]
+    request: LineRequest,
+}
+
+impl cobra::Tree for Line {}
+
+#[derive(Debug, clap::Subcommand)]
+enum LineRequest {
+    #[command(override_usage = "put [options] <key> <value>")]
+    Put(put::PutArgs),
+    #[command(override_usage = "get [options] <key> [range_end]")]
+    Get(get::GetArgs),
+    #[command(override_usage = "del [options] <key> [range_end]")]
+    Del(del::DelArgs),
+}
+
+/// As the nameless root that etcdctl makes for each line.
+const STYLE: Style = Style {
+    name: "",
+    our_name: "",
+    groups: &[],
+    help_footer: "",
+    help_has_description: true,
+    hides_globals: false,
+    root_has_help: false,
+    keeps_errors: true,
+    says_errors_twice: false,
+    whole_names: false,
+    bare_usage: &[],
+    exact_args: &[],
+    values: &[],
+    here: &[],
+};
+
+/// Reads one transaction.
+pub(crate) struct TxnReader<R> {
+    input: BufReader<R>,
+    voice: Voice,
+    /// On a terminal, end of input (Ctrl-D) cancels the transaction instead of completing it.
+    terminal: bool,
+    line_number: usize,
+    at_end: bool,
+    warnings: Vec<String>,
+}
+
+impl<R: Read> TxnReader<R> {
+    pub(crate) fn new(input: R, voice: Voice, terminal: bool) -> Self {
+        let input = BufReader::with_capacity(BUFFER_SIZE, input);
+        Self { input, voice, terminal, line_number: 0, at_end: false, warnings: Vec::new() }
+    }
+
+    pub(crate) fn input_mut(&mut self) -> &mut R {
+        self.input.get_mut()
+    }
+
+    pub(crate) fn warnings(&self) -> &[String] {
+        &self.warnings
+    }
+
+    /// Reads the three sections, and calls `prompt` before each.
+    pub(crate) fn read(
+        &mut self,
+        mut prompt: impl FnMut(&str) -> io::Result<()>,
+    ) -> Result<TxnRequest, Failure> {
+        prompt("compares:")?;
+        let compare = self.section(|reader, line| compare::parse_in(line, reader.voice))?;
+        prompt("success requests (get, put, del):")?;
+        let success = self.section(Self::request)?;
+        prompt("failure requests (get, put, del):")?;
+        let failure = self.section(Self::request)?;
+        if self.voice == Voice::Ours && success.is_empty() {
+            // Only the last blank line may be missing from a transaction without requests.
+            if failure.is_empty() && self.line_number < compare.len() + 2 {
+                return Err(invalid(format!("the input ended before any request\n{LAYOUT_HINT}")));
+            }
+            if !failure.is_empty() && !self.terminal {
+                self.warnings.push(
+                    "the success section is empty, so the requests run only if a comparison fails"
+                        .to_owned(),
+                );
+            }
+        }
+        Ok(TxnRequest { compare, success, failure })
+    }
+
+    /// Fails if anything but blank lines follows the transaction.
+    pub(crate) fn expect_end(&mut self) -> Result<(), Failure> {
+        while !self.at_end {
+            if let Some(line) = self.next_line()? {
+                return Err(invalid(format!(
+                    "line {}: {} follows the end of the transaction; nothing was run\n{LAYOUT_HINT}",
+                    self.line_number,
+                    quoted(&line)
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    fn section<T>(
+        &mut self,
+        parse: impl Fn(&mut Self, &[u8]) -> Result<T, Failure>,
+    ) -> Result<Vec<T>, Failure> {
+        let mut items = Vec::new();
+        while let Some(line) = self.next_line()? {
+            items.push(parse(self, &line).map_err(|failure| match self.voice {
+                Voice::Original => failure,
+                Voice::Ours => failure.saying(|text| format!("line {}: {text}", self.line_number)),
+            })?);
+        }
+        Ok(items)
+    }
+
+    /// Returns the next line, trimmed, or `None` at the end of a section.
+    fn next_line(&mut self) -> Result<Option<Vec<u8>>, Failure> {
+        let mut line = Vec::new();
+        self.input.read_until(b'\n', &mut line).map_err(|error| invalid(error.to_string()))?;
+        self.line_number += usize::from(!line.is_empty());
+        self.at_end = !line.ends_with(b"\n");
+        let text = match self.voice {
+            Voice::Original if self.at_end => return Err(invalid("EOF")),
+            Voice::Ours if self.at_end && self.terminal => {
+                return Err(invalid(format!("the transaction was canceled\n{LAYOUT_HINT}")));
+            }
+            Voice::Ours if matches!(line[..], [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) => {
+                return Err(invalid("the input is UTF-16\nhint: save it as UTF-8"));
+            }
+            Voice::Ours => split::trim(strip_bom(&line)),
+            Voice::Original => split::trim(&line),
+        };
+        Ok((!text.is_empty()).then(|| text.to_vec()))
+    }
+
+    fn request(&mut self, line: &[u8]) -> Result<RequestOp, Failure> {
+        let request = match self.voice {
+            Voice::Original => self.compatible_request(line)?,
+            Voice::Ours => self.native_request(line)?,
+        };
+        Ok(RequestOp { request: Some(request) })
+    }
+
+    fn compatible_request(&mut self, line: &[u8]) -> Result<Request, Failure> {
+        let words = split::words(line).map_err(invalid)?;
+        let text = String::from_utf8_lossy(line);
+        if words.len() < 2 {
+            return Err(invalid(format!("invalid txn compare request: {text}")));
+        }
+        // `--help` is an error too. etcdctl prints the help and hangs.
+        let parsed = cobra::read::<Line>(&words, Voice::Original, &STYLE).map_err(|usage| {
+            complain(&usage.stderr);
+            invalid(format!("invalid txn request: {text}"))
+        })?;
+        Ok(match parsed.args.request {
+            LineRequest::Put(args) => Request::RequestPut(args.request(self.input.get_mut())?),
+            LineRequest::Get(args) => Request::RequestRange(args.request()?),
+            LineRequest::Del(args) => Request::RequestDeleteRange(args.request()?),
+        })
+    }
+
+    fn native_request(&mut self, line: &[u8]) -> Result<Request, Failure> {
+        const EXPECTED: &str = "expected get, put or del, followed by a key";
+        let reject =
+            |reason: &str| invalid(format!("invalid txn request {}: {reason}", quoted(line)));
+        let words = split::strict_words(line).map_err(reject)?;
+        if words.len() < 2 {
+            return Err(reject(EXPECTED));
+        }
+        // Our extra flags, such as `--dry-run`, have no effect in a transaction and must not parse.
+        let style = Style { keeps_errors: false, ..STYLE };
+        let (parsed, surplus) = cobra::read_with_surplus::<Line>(&words, Voice::Original, &style)
+            .map_err(|usage| {
+            match usage.stderr.lines().next().and_then(|text| text.strip_prefix("Error: ")) {
+                Some(reason) if reason.starts_with("unknown shorthand") => {
+                    reject(&format!("{reason}\n{}", cobra::DASH_HINT))
+                }
+                Some(reason) if !reason.starts_with("unknown command") => reject(reason),
+                _ => reject(EXPECTED),
+            }
+        })?;
+        let number = self.line_number;
+        if !surplus.is_empty() {
+            self.warnings.push(format!("line {number}: {}", ignored_message(&surplus)));
+        }
+        Ok(match parsed.args.request {
+            LineRequest::Put(args) if args.args.len() < 2 && !args.ignore_value => {
+                return Err(reject("put needs a key and a value").exiting(Exit::BadArgs));
+            }
+            LineRequest::Put(args) => Request::RequestPut(args.request(&mut io::empty())?),
+            LineRequest::Get(args) => Request::RequestRange(args.request()?),
+            LineRequest::Del(args) => {
+                if args.args.len() == 2 && !args.range {
+                    self.warnings.push(format!(
+                        "line {number}: del with two keys deletes the range between them\n\
+                         hint: add --range to confirm this"
+                    ));
+                }
+                Request::RequestDeleteRange(args.request_without_delay()?)
+            }
+        })
+    }
+}
+
+fn invalid(text: impl Into<String>) -> Failure {
+    Failure::with(Exit::InvalidInput, text)
+}
+
+/// Fuzz entry point. Parses `data` in both transaction syntaxes, without I/O.
+pub(crate) fn fuzz_txn(data: &[u8]) {
+    let mut reader = TxnReader::new(data, Voice::Ours, false);
+    if let Ok(txn) = reader.read(|_| Ok(()))
+        && reader.expect_end().is_ok()
+    {
+        let lines = data.split(|byte| *byte == b'\n');
+        let lines = lines.filter(|line| !split::trim(strip_bom(line)).is_empty()).count();
+        let parsed = txn.compare.len() + txn.success.len() + txn.failure.len();
+        assert_eq!(parsed, lines, "an input line was dropped");
+    }
+    if let Ok(text) = str::from_utf8(data) {
+        let _ = txn_file::parse(text);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    proptest! {
+        #[test]
+        fn no_line_is_dropped(input in "(ver\\(\"k\"\\) = \"1\"\n)?\n(\n|\r\n|put k v\n|get k\n|del k| ){0,8}") {
+            super::fuzz_txn(input.as_bytes());
+        }
+    }
+}

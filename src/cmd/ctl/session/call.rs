@@ -1,0 +1,177 @@
+//! Runs requests and turns their errors into messages.
+
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::{Duration, Instant};
+
+use super::CommandRuntime;
+use super::attempt_log::{NEVER_READY, balancer_text, log_attempt, target};
+use super::leader::MIN_PROBE_TIMEOUT;
+use crate::client::{self, Cause, Client, LoggedIn};
+use crate::cmd::ctl::failure::{Failure, words};
+use crate::cmd::ctl::globals::Globals;
+use crate::cmd::ctl::log::{Field, LogLine, client_warns};
+use crate::cmd::output::Look;
+use crate::cmd::{Exit, Voice};
+
+/// A client and the runtime that drives it.
+#[derive(Debug)]
+pub(crate) struct Session {
+    pub(crate) voice: Voice,
+    pub(crate) look: Look,
+    pub(crate) globals: Globals,
+    pub(crate) client: Client,
+    /// The name that its log lines carry.
+    pub(super) logger: &'static str,
+    pub(super) logs_in: bool,
+    /// The number of attempts logged for the current request.
+    pub(super) attempts: Arc<AtomicU32>,
+    pub(crate) runtime: Rc<CommandRuntime>,
+}
+
+impl Session {
+    /// Runs `work` to completion.
+    pub(crate) fn block_on<F: Future>(&self, work: F) -> F::Output {
+        self.runtime.block_on(work)
+    }
+
+    /// Returns the value of `--command-timeout`.
+    pub(crate) fn timeout(&self) -> Duration {
+        self.globals.command_timeout.wait()
+    }
+
+    /// Returns a client whose requests time out at `by`.
+    pub(crate) fn by(&self, by: Instant) -> Client {
+        self.client.by(by.into())
+    }
+
+    /// Returns the client for commands that have no timeout in etcdctl. Native mode applies
+    /// `--command-timeout` to them.
+    pub(crate) fn patient(&self) -> Client {
+        match self.voice {
+            Voice::Original => self.client.clone(),
+            Voice::Ours => self.client.within(self.timeout()),
+        }
+    }
+
+    /// In compatibility mode, logs in with the password. Native mode logs in on first use.
+    pub(crate) fn log_in(&self) -> Result<(), Failure> {
+        self.block_on(self.log_in_async())
+    }
+
+    /// Like `log_in`, for use inside the runtime.
+    pub(crate) async fn log_in_async(&self) -> Result<(), Failure> {
+        const METHOD: &str = "Auth/Authenticate";
+        if self.voice != Voice::Original || !self.logs_in {
+            return Ok(());
+        }
+        match self.client.log_in().await {
+            Ok(LoggedIn::NotEnabled) => {
+                let error = "rpc error: code = FailedPrecondition desc = \
+                             etcdserver: authentication is not enabled";
+                self.log_attempt(METHOD, self.client.endpoints().first(), error);
+                Ok(())
+            }
+            Ok(_) => Ok(()),
+            Err(error) => Err(self.failed(METHOD, &error).exiting(Exit::BadConnection)),
+        }
+    }
+
+    /// Awaits a request. A failure is logged as etcd's client logs it, and becomes a message.
+    pub(crate) async fn call<T>(
+        &self,
+        method: &str,
+        call: impl Future<Output = Result<T, client::Error>>,
+    ) -> Result<T, Failure> {
+        self.attempts.store(0, Ordering::Relaxed);
+        let error = match call.await {
+            Ok(answer) => return Ok(answer),
+            Err(error) => self.explained(error).await,
+        };
+        Err(match &error {
+            client::Error::Login(_) => {
+                self.failed("Auth/Authenticate", &error).exiting(Exit::BadConnection)
+            }
+            _ => self.failed(method, &error),
+        })
+    }
+
+    /// In native mode, adds to a timeout whether the unresponsive member has lost its leader.
+    pub(crate) async fn explained(&self, mut error: client::Error) -> client::Error {
+        let client::Error::Deadline { failures, .. } = &mut error else { return error };
+        if self.voice == Voice::Ours {
+            for failure in failures {
+                let Cause::Pending(time) = failure.cause else { continue };
+                let client = self.client.at(&failure.endpoint).within(MIN_PROBE_TIMEOUT);
+                if client.status().await.is_ok_and(|status| status.leader == 0) {
+                    failure.cause = Cause::Leaderless(time);
+                }
+            }
+        }
+        error
+    }
+
+    /// Logs a failed unary request and converts its error.
+    pub(crate) fn failed(&self, method: &str, error: &client::Error) -> Failure {
+        if self.voice == Voice::Original {
+            let (endpoint, text) = self.attempt(error);
+            self.log_attempt(method, endpoint.as_ref(), &text);
+        }
+        Failure::error(words(error, self.voice))
+    }
+
+    /// Returns the endpoint that an attempt reached, if any, and grpc-go's text for the error.
+    pub(crate) fn attempt(&self, error: &client::Error) -> (Option<String>, String) {
+        match error {
+            client::Error::Login(error) => self.attempt(error),
+            client::Error::Status { endpoint, status, .. } => (
+                Some(endpoint.clone()),
+                format!("rpc error: code = {} desc = {}", status.code, status.message),
+            ),
+            client::Error::Reply { endpoint, .. } => {
+                (Some(endpoint.clone()), error.upstream_text())
+            }
+            client::Error::Lost { failure, .. } => {
+                (Some(failure.endpoint.clone()), error.upstream_text())
+            }
+            client::Error::Unreachable(failures) | client::Error::Deadline { failures, .. } => {
+                // The time was over before anything could be tried.
+                let at_once = matches!(error, client::Error::Deadline { after, .. }
+                    if after.as_millis() < 3);
+                // A server that took the request and does not answer it.
+                let asked = self
+                    .client
+                    .endpoints()
+                    .into_iter()
+                    .find(|endpoint| !at_once && self.client.peer(endpoint).is_some());
+                let text = match failures.first() {
+                    _ if at_once || asked.is_some() => "context deadline exceeded".to_owned(),
+                    None => NEVER_READY.to_owned(),
+                    Some(failure) => balancer_text(&failure.endpoint, &failure.cause),
+                };
+                (asked, format!("rpc error: code = DeadlineExceeded desc = {text}"))
+            }
+            _ => (None, error.upstream_text()),
+        }
+    }
+
+    /// In compatibility mode, logs a warning as etcd's client does.
+    pub(crate) fn warn(&self, caller: &str, msg: &str, fields: &[(&str, Field<'_>)]) {
+        if self.voice == Voice::Original && client_warns() {
+            LogLine { level: "warn", logger: self.logger, caller, msg, fields }.write();
+        }
+    }
+
+    /// Logs the last attempt of a call.
+    fn log_attempt(&self, method: &str, endpoint: Option<&String>, error: &str) {
+        if self.voice != Voice::Original {
+            return;
+        }
+        let first = self.client.endpoints().first().cloned().unwrap_or_default();
+        let peer = endpoint.and_then(|endpoint| self.client.peer(endpoint));
+        let method = format!("/etcdserverpb.{method}");
+        let number = self.attempts.swap(0, Ordering::Relaxed);
+        log_attempt(self.logger, &target(&first, &self.attempts), peer, &method, number, error);
+    }
+}

@@ -1,0 +1,350 @@
+//! Resolves flags, environment variables and the saved context into connection settings.
+
+use std::ffi::OsString;
+use std::io;
+use std::path::PathBuf;
+use std::time::Instant;
+
+use clap::{Args, FromArgMatches};
+
+use super::{Session, Setup, complain, runtime};
+use crate::client::{self, Identity, Tls};
+use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
+use crate::cmd::compat::cobra::Inherited;
+use crate::cmd::config::{self, VariableIssue};
+use crate::cmd::ctl::args::warn_ignored;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::globals::Globals;
+use crate::cmd::ctl::log::{Field, LogLine};
+use crate::cmd::output::{Format, Look, Output, Show};
+use crate::cmd::{Exit, Voice, password};
+
+/// The prefix of environment variables.
+const PREFIX: &str = "ETCDCTL";
+
+/// What every command receives: the mode, the global flags and stdout.
+#[derive(Debug)]
+pub(crate) struct Context {
+    pub(crate) voice: Voice,
+    pub(crate) out: Output,
+    /// The arguments after the program name, as typed.
+    pub(crate) words: Vec<OsString>,
+    /// The global flags from the command line.
+    pub(crate) globals: Globals,
+    pub(crate) inherited: Inherited,
+    started: Instant,
+    /// Whether the user was prompted for a password.
+    pub(super) asked_for_password: bool,
+    kubernetes_formats: bool,
+    /// Set by `select_kubernetes_printer` if a Kubernetes format was requested.
+    pub(crate) kubernetes: Option<KubernetesPrinter>,
+    /// Arguments beyond the usage line that have not been reported yet.
+    surplus: Vec<OsString>,
+}
+
+impl Context {
+    pub(crate) fn new(
+        voice: Voice,
+        words: &[OsString],
+        globals: Globals,
+        inherited: Inherited,
+        surplus: Vec<OsString>,
+    ) -> Self {
+        let out = Output::stdout();
+        let words = words.to_vec();
+        let started = Instant::now();
+        Self {
+            voice,
+            out,
+            words,
+            globals,
+            inherited,
+            started,
+            asked_for_password: false,
+            kubernetes_formats: false,
+            kubernetes: None,
+            surplus,
+        }
+    }
+
+    /// Returns the start of the command plus `--command-timeout`.
+    ///
+    /// In compatibility mode the environment variable is ignored here, as in etcdctl. In native
+    /// mode the variable and the saved context apply once `configure` has run.
+    pub(crate) fn deadline(&self) -> Instant {
+        self.started + self.globals.command_timeout.wait()
+    }
+
+    /// Like `deadline`, but counted from now.
+    pub(crate) fn deadline_from_now(&self) -> Instant {
+        Instant::now() + self.globals.command_timeout.wait()
+    }
+
+    /// Makes `configure` accept `-w k8s-json` and `-w k8s-yaml` in native mode. The format of the
+    /// resulting `Look` is then `Simple`, and `globals.write_out` has the name.
+    pub(crate) fn allow_kubernetes_formats(&mut self) {
+        self.kubernetes_formats = self.voice == Voice::Ours;
+    }
+
+    /// Creates the printer for a Kubernetes format. Any other format rejects the decoding flags.
+    pub(crate) fn select_kubernetes_printer(
+        &mut self,
+        args: &KubernetesArgs,
+        setup: &Setup,
+    ) -> Result<(), Failure> {
+        self.kubernetes = match KubernetesFormat::named(&setup.globals.write_out) {
+            Some(_) if setup.look.hex => {
+                return Err(Failure::args("--hex cannot be used with -w k8s-json or k8s-yaml"));
+            }
+            Some(format) => {
+                Some(args.printer(format).map_err(|error| Failure::args(error.to_string()))?)
+            }
+            None if args.is_set() => {
+                return Err(Failure::args(
+                    "--encryption-config and --show-secrets require -w k8s-json or k8s-yaml",
+                ));
+            }
+            None => None,
+        };
+        Ok(())
+    }
+
+    /// Reads the environment and checks what a client will need.
+    pub(crate) fn configure(&mut self) -> Result<Setup, Failure> {
+        self.configure_knowing(&[])
+    }
+
+    /// Like `configure`, but does not warn about the variables in `known`.
+    pub(crate) fn configure_knowing(&mut self, known: &[&str]) -> Result<Setup, Failure> {
+        self.report_surplus();
+        let mut inherited = self.inherited.clone();
+        for issue in config::apply(PREFIX, &mut inherited, known) {
+            self.report_variable(&issue)?;
+        }
+        if self.voice == Voice::Ours {
+            let notes = config::contexts::apply(&mut inherited, &self.inherited)
+                .map_err(|error| Failure::args(error.to_string()))?;
+            for note in notes {
+                complain(&format!("note: {note}\n"));
+            }
+        }
+        let globals = if inherited.given.len() == self.inherited.given.len() {
+            self.globals.clone().without_empty()
+        } else {
+            globals_of(&inherited)?
+        };
+        if globals.debug {
+            let mut text = String::new();
+            let known =
+                known.iter().map(|name| (name[PREFIX.len() + 1..].to_owned(), String::new()));
+            let mut values: Vec<(String, String)> = inherited
+                .values()
+                .map(|(name, value)| (name.to_uppercase().replace('-', "_"), value))
+                .chain(known)
+                .collect();
+            values.sort();
+            for (name, mut value) in values {
+                // A context supplies secrets that the user never typed.
+                let is_secret = matches!(&*name, "PASSWORD" | "AUTH_JWT_TOKEN");
+                if self.voice == Voice::Ours && is_secret && !value.is_empty() {
+                    value = "***".to_owned();
+                }
+                text.push_str(&format!("{PREFIX}_{name}={value}\n"));
+            }
+            complain(&text);
+        }
+        if self.voice == Voice::Ours {
+            self.globals.command_timeout = globals.command_timeout;
+        }
+        let mut globals = globals;
+        // Skip the blanks that stray commas leave. A list of only blanks fails later.
+        if globals.endpoints.iter().any(|endpoint| !endpoint.trim().is_empty()) {
+            globals.endpoints.retain(|endpoint| !endpoint.trim().is_empty());
+        }
+        let mut tls = self.tls(&globals)?;
+        if !globals.discovery_srv.is_empty() {
+            discover(&mut globals, &mut tls)?;
+        }
+        let identity = self.identity(&globals)?;
+        let named = match self.voice {
+            Voice::Original => Format::named,
+            Voice::Ours => Format::named_by_us,
+        };
+        let decodes =
+            self.kubernetes_formats && KubernetesFormat::named(&globals.write_out).is_some();
+        let format = named(if decodes { "simple" } else { &globals.write_out })
+            .ok_or_else(|| Failure::unknown_format(self.voice))?;
+        let look = Look { hex: globals.hex, ..Look::of(format) };
+        Ok(Setup { voice: self.voice, globals, inherited, look, tls, identity })
+    }
+
+    /// Warns once about surplus arguments. This runs after the command has had its chance to reject them.
+    pub(crate) fn report_surplus(&mut self) {
+        let surplus = std::mem::take(&mut self.surplus);
+        warn_ignored(&surplus, self.voice);
+    }
+
+    /// Reports a variable that could not be applied. Fails if the mode treats that as fatal.
+    fn report_variable(&self, issue: &VariableIssue) -> Result<(), Failure> {
+        match (issue, self.voice) {
+            (VariableIssue::Shadowed { variable, .. }, Voice::Original) => {
+                LogLine {
+                    level: "fatal",
+                    logger: "",
+                    caller: "flags/flag.go:86",
+                    msg: "conflicting environment variable is shadowed by corresponding \
+                          command-line flag (either unset environment variable or disable flag))",
+                    fields: &[("environment-variable", Field::Text(variable))],
+                }
+                .write();
+                return Err(Failure::Quiet(Exit::Error));
+            }
+            (VariableIssue::Shadowed { variable, flag }, Voice::Ours) => {
+                complain(&format!("note: --{flag} overrides {variable}\n"));
+            }
+            (VariableIssue::Unrecognized(text), Voice::Original) => LogLine {
+                level: "warn",
+                logger: "",
+                caller: "flags/flag.go:94",
+                msg: "unrecognized environment variable",
+                fields: &[("environment-variable", Field::Text(text))],
+            }
+            .write(),
+            // The variable every script of etcd 3 sets, and empty ones, mean nothing wrong.
+            (VariableIssue::Unrecognized(text), Voice::Ours) => {
+                let (name, value) = text.split_once('=').unwrap_or((text, ""));
+                if name != "ETCDCTL_API" && !value.is_empty() {
+                    complain(&format!("note: ignoring {name}, which matches no global flag\n"));
+                }
+            }
+            (VariableIssue::Unreadable { .. }, Voice::Original) => {}
+            (VariableIssue::Unreadable { variable, reason }, Voice::Ours) => {
+                return Err(Failure::args(format!("invalid value in {variable}: {reason}")));
+            }
+        }
+        Ok(())
+    }
+
+    fn tls(&self, globals: &Globals) -> Result<Tls, Failure> {
+        let file = |flag: &str, value: &Option<OsString>| match value {
+            Some(value) if value.is_empty() => {
+                Err(Failure::args(format!("empty string is passed to --{flag} option")))
+            }
+            value => Ok(value.clone().map(PathBuf::from)),
+        };
+        let ca = file("cacert", &globals.cacert)?;
+        Ok(Tls {
+            cert: file("cert", &globals.cert)?,
+            key: file("key", &globals.key)?,
+            ca_may_be_empty: ca.is_some() && self.voice == Voice::Original,
+            ca,
+            server_name: None,
+            skip_verify: globals.insecure_skip_tls_verify,
+            required: !globals.insecure_transport,
+        })
+    }
+
+    pub(super) fn identity(&mut self, globals: &Globals) -> Result<Identity, Failure> {
+        if !globals.auth_jwt_token.is_empty() {
+            return Ok(Identity::Token(globals.auth_jwt_token.clone()));
+        }
+        if globals.user.is_empty() {
+            return Ok(Identity::None);
+        }
+        let (user, password) = if !globals.password.is_empty() {
+            (globals.user.clone(), globals.password.clone())
+        } else if let Some((user, password)) = globals.user.split_once(':') {
+            (user.to_owned(), password.to_owned())
+        } else {
+            self.asked_for_password = true;
+            (globals.user.clone(), self.ask("Password: ")?)
+        };
+        Ok(Identity::Password { user, password })
+    }
+
+    /// Returns the settings for a second cluster. The environment does not apply, as in etcdctl.
+    pub(crate) fn destination(&self, endpoint: String, tls: Tls, identity: Identity) -> Setup {
+        Setup {
+            voice: self.voice,
+            globals: Globals { endpoints: vec![endpoint], ..self.globals.clone() },
+            inherited: self.inherited.clone(),
+            look: Look::of(Format::Simple),
+            tls,
+            identity,
+        }
+    }
+
+    /// Asks for a password on the terminal, or takes a line of stdin.
+    pub(crate) fn ask(&mut self, prompt: &str) -> Result<String, Failure> {
+        // etcdctl prompts on stdout, which would corrupt redirected output.
+        let answer = match self.voice {
+            Voice::Ours if !self.out.is_terminal() => password::ask(prompt, &mut io::stderr()),
+            _ => password::ask(prompt, &mut self.out),
+        };
+        let answer = answer.map_err(|error| {
+            if error.kind() == io::ErrorKind::Interrupted {
+                Failure::Quiet(Exit::Status(255))
+            } else {
+                Failure::error(format!("failed during password entry: {error}"))
+            }
+        })?;
+        String::from_utf8(answer).map_err(|_| Failure::error("the password is not UTF-8"))
+    }
+
+    /// Configures and connects in one step.
+    pub(crate) fn connect(&mut self) -> Result<Session, Failure> {
+        let setup = self.configure()?;
+        setup.connect(&setup.globals.endpoints)
+    }
+
+    /// Like `connect`, but first checks that `T` supports the output format.
+    pub(crate) fn connect_for<T: Show>(&mut self) -> Result<Session, Failure> {
+        let setup = self.configure()?;
+        setup.can_show::<T>()?;
+        setup.connect(&setup.globals.endpoints)
+    }
+
+    /// Prints a response.
+    pub(crate) fn show<T: Show>(&mut self, look: &Look, answer: &T) -> Result<(), Failure> {
+        Ok(look.show(answer, &mut self.out)?)
+    }
+}
+
+/// Replaces the endpoints with those from DNS SRV records, if there are any.
+fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Failure> {
+    let (domain, name) = (&globals.discovery_srv, Some(&*globals.discovery_srv_name));
+    let found = runtime()?.block_on(client::discover(domain, name));
+    let mut found = found.map_err(|error| Failure::error(error.to_string()))?;
+    if !globals.insecure_discovery {
+        found.retain(|endpoint| {
+            let secure = endpoint.starts_with("https://");
+            if !secure {
+                complain(&format!("ignoring discovered insecure endpoint {endpoint:?}\n"));
+            }
+            secure
+        });
+        // Whoever can forge records could name a host of another domain.
+        tls.server_name = Some(domain.clone());
+    }
+    if !found.is_empty() {
+        globals.endpoints = found;
+    }
+    Ok(())
+}
+
+/// Converts the merged flag values to their typed form.
+fn globals_of(inherited: &Inherited) -> Result<Globals, Failure> {
+    let command = Globals::augment_args(clap::Command::new("globals").no_binary_name(true));
+    let command = command.disable_help_flag(true).args_override_self(true).ignore_errors(false);
+    let known: Vec<OsString> = inherited
+        .given
+        .iter()
+        .filter(|given| command.get_arguments().any(|arg| arg.get_long() == Some(&given.name)))
+        .flat_map(crate::cmd::compat::cobra::Given::canonical)
+        .collect();
+    command
+        .try_get_matches_from(known)
+        .and_then(|found| Globals::from_arg_matches(&found))
+        .map(Globals::without_empty)
+        .map_err(|error| Failure::args(error.to_string().trim_end().to_owned()))
+}

@@ -1,0 +1,24 @@
+//! The three stages between a parsed command line and a connected client.
+//!
+//! ```text
+//!  Context ──configure──▶ Setup ──connect──▶ Session
+//!  flags, mode, stdout    resolved settings  client, runtime
+//! ```
+//!
+//! A command validates its own arguments before it calls `configure`, which reads the
+//! environment. Errors and warnings therefore appear in the same order as etcdctl's.
+
+mod attempt_log;
+mod call;
+mod context;
+mod leader;
+mod runtime;
+mod setup;
+
+pub(crate) use call::Session;
+pub(crate) use context::Context;
+pub(crate) use leader::diagnose_no_leader;
+pub(crate) use runtime::{CommandRuntime, runtime};
+pub(crate) use setup::Setup;
+
+pub(crate) use super::log::complain;

@@ -1,0 +1,237 @@
+//! Creates clients from the resolved connection settings.
+
+use std::io;
+use std::path::PathBuf;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU32;
+
+use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
+use super::{CommandRuntime, Context, Session, runtime};
+use crate::client::{self, Client, Config, Identity, Keepalive, Proxy, Tls};
+use crate::cmd::compat::cobra::Inherited;
+use crate::cmd::compat::go_error;
+use crate::cmd::ctl::failure::{Failure, words};
+use crate::cmd::ctl::globals::Globals;
+use crate::cmd::ctl::log::check_client_level;
+use crate::cmd::output::{Look, Show};
+use crate::cmd::{Exit, Voice, config};
+use crate::pb::etcdserverpb::MemberListRequest;
+
+/// Connection and output settings, merged from all sources.
+#[derive(Debug, Clone)]
+pub(crate) struct Setup {
+    pub(crate) voice: Voice,
+    pub(crate) globals: Globals,
+    /// The inherited flags, those set by variables among them.
+    pub(crate) inherited: Inherited,
+    pub(crate) look: Look,
+    pub(super) tls: Tls,
+    pub(super) identity: Identity,
+}
+
+impl Setup {
+    /// In native mode, rejects a format that `T` lacks. etcdctl fails only after the request.
+    pub(crate) fn can_show<T: Show>(&self) -> Result<(), Failure> {
+        match self.voice {
+            Voice::Original => Ok(()),
+            Voice::Ours => Ok(self.look.allows::<T>()?),
+        }
+    }
+
+    /// Creates a session. In compatibility mode it also logs in, as clientv3 does.
+    pub(crate) fn connect(&self, endpoints: &[String]) -> Result<Session, Failure> {
+        let session = self.anonymous(endpoints, &runtime()?, "etcd-client")?;
+        session.log_in()?;
+        Ok(session)
+    }
+
+    /// Creates a session on an existing runtime, without logging in.
+    pub(crate) fn anonymous(
+        &self,
+        endpoints: &[String],
+        runtime: &Rc<CommandRuntime>,
+        logger: &'static str,
+    ) -> Result<Session, Failure> {
+        if self.voice == Voice::Original && logger == DEFAULT_LOGGER {
+            check_client_level();
+        }
+        let attempts = Arc::new(AtomicU32::new(0));
+        let mut config = self.client_config(endpoints)?;
+        if self.voice == Voice::Original {
+            self.check_target(endpoints, &attempts)?;
+            config.retried = Some(retry_logger(endpoints, &attempts, logger));
+        }
+        let client = self.new_client(config)?;
+        Ok(Session {
+            voice: self.voice,
+            look: self.look,
+            globals: self.globals.clone(),
+            client,
+            logger,
+            logs_in: matches!(&self.identity, Identity::Password { .. }),
+            attempts,
+            runtime: runtime.clone(),
+        })
+    }
+
+    /// Creates another client, for commands that need several connections to an endpoint.
+    pub(crate) fn client(&self, endpoints: &[String]) -> Result<Client, Failure> {
+        self.new_client(self.client_config(endpoints)?)
+    }
+
+    fn new_client(&self, settings: Config) -> Result<Client, Failure> {
+        let variable = |name: &str| {
+            let value = config::variable(name).or_else(|| config::variable(&name.to_lowercase()));
+            value.unwrap_or_default().to_string_lossy().into_owned()
+        };
+        // gRPC uses HTTPS_PROXY for plaintext endpoints too, and ignores HTTP_PROXY.
+        let proxy = Proxy::new(&variable("HTTPS_PROXY"), &variable("NO_PROXY"));
+        Client::with_proxy(settings, proxy).map_err(|error| self.creation_failure(&error))
+    }
+
+    /// Rejects an invalid percent escape in the first endpoint, which clientv3 parses as a URL.
+    fn check_target(&self, endpoints: &[String], attempts: &Arc<AtomicU32>) -> Result<(), Failure> {
+        let first = endpoints.first().map(String::as_str).unwrap_or_default();
+        let target = target(first, attempts);
+        let hex = |at: usize| target.as_bytes().get(at).is_some_and(u8::is_ascii_hexdigit);
+        let wrong = target.match_indices('%').find(|(at, _)| !(hex(at + 1) && hex(at + 2)));
+        let Some((at, _)) = wrong else { return Ok(()) };
+        let escape: String = target[at..].chars().take(3).collect();
+        let text = format!("parse \"dns:///{target}\": invalid URL escape {escape:?}");
+        Err(Failure::with(Exit::BadConnection, text))
+    }
+
+    /// Returns the configured endpoints, or with `cluster` the client URLs of every member.
+    pub(crate) fn endpoints(
+        &mut self,
+        cluster: bool,
+        runtime: &Rc<CommandRuntime>,
+        context: &mut Context,
+    ) -> Result<Vec<String>, Failure> {
+        if !cluster {
+            return Ok(self.globals.endpoints.clone());
+        }
+        // As etcdctl: limits on messages are for the calls, not for the list of members.
+        let mut lists = self.clone();
+        (lists.globals.max_recv_bytes, lists.globals.max_request_bytes) = (0, 0);
+        let session = lists.anonymous(&self.globals.endpoints, runtime, "etcd-client")?;
+        session.log_in().map_err(|failure| failure.exiting(Exit::Error))?;
+        let client = session.client.within(session.timeout());
+        let request = MemberListRequest { linearizable: true };
+        let list = session.call("Cluster/MemberList", client.member_list(request));
+        let list = session.block_on(list).map_err(|failure| {
+            failure.saying(|text| {
+                format!("failed to fetch endpoints from etcd cluster member list: {text}")
+            })
+        })?;
+        if self.voice == Voice::Original && context.asked_for_password {
+            // As etcdctl: each client is made from the flags anew. Scripts feed both answers.
+            self.identity = context.identity(&self.globals)?;
+        }
+        Ok(list.members.into_iter().flat_map(|member| member.client_ur_ls).collect())
+    }
+
+    /// Validates the settings without creating a client.
+    pub(crate) fn check(&self) -> Result<(), Failure> {
+        if self.voice == Voice::Original { self.check_files() } else { Ok(()) }
+    }
+
+    pub(crate) fn client_config(&self, endpoints: &[String]) -> Result<Config, Failure> {
+        let globals = &self.globals;
+        let size = |given: i64, default: usize| match usize::try_from(given) {
+            Ok(given) if given > 0 => given,
+            _ => default,
+        };
+        let max_request = size(globals.max_request_bytes, 2 << 20);
+        let max_reply = size(globals.max_recv_bytes, i32::MAX as usize);
+        if globals.max_recv_bytes > 0 && globals.max_request_bytes > globals.max_recv_bytes {
+            return Err(Failure::with(
+                Exit::BadConnection,
+                format!(
+                    "gRPC message recv limit ({max_reply} bytes) must be greater than send limit \
+                     ({max_request} bytes)"
+                ),
+            ));
+        }
+        if self.voice == Voice::Original {
+            self.check_files()?;
+        }
+        let (connect, dial) = (Config::default().connect_timeout, globals.dial_timeout.wait());
+        Ok(Config {
+            endpoints: endpoints.to_vec(),
+            tls: self.tls.clone(),
+            identity: self.identity.clone(),
+            // As clientv3: without a time there are no pings.
+            keepalive: (!globals.keepalive_time.wait().is_zero()).then(|| Keepalive {
+                interval: globals.keepalive_time.wait(),
+                timeout: globals.keepalive_timeout.wait(),
+                ..Keepalive::default()
+            }),
+            connect_timeout: match self.voice {
+                Voice::Ours if self.inherited.is_given("dial-timeout") && !dial.is_zero() => dial,
+                _ => connect.max(dial),
+            },
+            login_timeout: Some(globals.dial_timeout.wait()).filter(|time| !time.is_zero()),
+            max_request,
+            max_reply,
+            wait_for_ready: self.voice == Voice::Original || globals.wait_for_ready,
+            ..Config::default()
+        })
+    }
+
+    /// Reads the files of TLS as etcdctl does before it connects, whether an endpoint uses them or not.
+    fn check_files(&self) -> Result<(), Failure> {
+        let Tls { ca, cert, key, .. } = &self.tls;
+        let text = |path: &Option<PathBuf>| {
+            path.as_deref().map(|path| path.display().to_string()).unwrap_or_default()
+        };
+        if cert.is_some() != key.is_some() {
+            return Err(Failure::args(format!(
+                "KeyFile and CertFile must both be present[key: {}, cert: {}]",
+                text(key),
+                text(cert)
+            )));
+        }
+        let read = |path: &PathBuf| {
+            config::file(path).map_err(|error| {
+                let call =
+                    if error.kind() == io::ErrorKind::IsADirectory { "read" } else { "open" };
+                Failure::args(format!("{call} {}: {}", path.display(), go_error(&error)))
+            })
+        };
+        let files = [cert, key].map(|path| path.as_ref().map(read).transpose());
+        for (file, what) in files.into_iter().zip(["certificate", "key"]) {
+            let lacks = |bytes: &Vec<u8>| !bytes.windows(11).any(|at| at == b"-----BEGIN ");
+            if file?.as_ref().is_some_and(lacks) {
+                return Err(Failure::args(format!(
+                    "tls: failed to find any PEM data in {what} input"
+                )));
+            }
+        }
+        ca.as_ref().map(read).transpose().map(|_| ())
+    }
+
+    /// Converts an error from creating a client.
+    pub(crate) fn creation_failure(&self, error: &client::Error) -> Failure {
+        let text = match (error, self.voice) {
+            (client::Error::Config(client::ConfigError::NoEndpoints), Voice::Original) => {
+                "etcdclient: no available endpoints".to_owned()
+            }
+            (client::Error::Config(client::ConfigError::KeyMismatch { .. }), Voice::Original) => {
+                return Failure::args("tls: private key does not match public key");
+            }
+            _ => words(error, self.voice),
+        };
+        let files = matches!(
+            error,
+            client::Error::Config(
+                client::ConfigError::File { .. }
+                    | client::ConfigError::NoPem { .. }
+                    | client::ConfigError::KeyMismatch { .. }
+                    | client::ConfigError::CertificateWithoutKey(_)
+            )
+        );
+        Failure::with(if files { Exit::BadArgs } else { Exit::BadConnection }, text)
+    }
+}

@@ -1,0 +1,181 @@
+//! The output formats, and the trait that prints a response in them.
+
+use std::io::{self, Write};
+
+use super::plain;
+
+/// The formats of `--write-out`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Format {
+    Simple,
+    Json,
+    Fields,
+    Table,
+    Protobuf,
+    /// One JSON object per item, with keys and values as text. Native mode only.
+    Ndjson,
+    /// The same fields as a YAML document. Native mode only.
+    Yaml,
+    /// Values with no separators. Native mode only.
+    Raw,
+    /// `table` in native mode, which supports more responses than etcdctl's.
+    Grid,
+}
+
+impl Format {
+    /// Parses a format name in native mode.
+    pub fn named_by_us(name: &str) -> Option<Self> {
+        Some(match name {
+            "ndjson" => Self::Ndjson,
+            "yaml" => Self::Yaml,
+            "raw" => Self::Raw,
+            "table" => Self::Grid,
+            _ => return Self::named(name),
+        })
+    }
+
+    /// Parses a format name in compatibility mode.
+    pub fn named(name: &str) -> Option<Self> {
+        Some(match name {
+            "simple" => Self::Simple,
+            "json" => Self::Json,
+            "fields" => Self::Fields,
+            "table" => Self::Table,
+            "protobuf" => Self::Protobuf,
+            _ => return None,
+        })
+    }
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Simple => "simple",
+            Self::Json => "json",
+            Self::Fields => "fields",
+            Self::Table | Self::Grid => "table",
+            Self::Protobuf => "protobuf",
+            Self::Ndjson => "ndjson",
+            Self::Yaml => "yaml",
+            Self::Raw => "raw",
+        }
+    }
+}
+
+/// Output options.
+#[derive(Debug, Clone, Copy)]
+pub struct Look {
+    pub format: Format,
+    /// `--hex`: keys and values, or ids, by format.
+    pub hex: bool,
+    /// `--print-value-only`.
+    pub value_only: bool,
+    /// `--keys-only`: no values were asked for, and none is shown as empty.
+    pub keys_only: bool,
+}
+
+/// An error from printing a response.
+#[derive(Debug, thiserror::Error)]
+pub enum ShowError {
+    #[error("{} not supported as output format", .0.name())]
+    Unsupported(Format),
+    /// etcd's client wraps this answer in a type that it cannot marshal; with Go's name for it.
+    #[error("marshal unsupported for type {0}")]
+    Unmarshalled(String),
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
+/// The formats that nearly every answer has.
+pub const COMMON: &[Format] = &[Format::Simple, Format::Json, Format::Protobuf];
+/// And those that have fields too.
+pub const WITH_FIELDS: &[Format] =
+    &[Format::Simple, Format::Json, Format::Fields, Format::Protobuf];
+
+/// A response that can be printed.
+pub trait Show {
+    /// The supported formats. JSON implies NDJSON and YAML.
+    const FORMATS: &'static [Format];
+    /// Additional formats in native mode.
+    const OURS: &'static [Format] = &[];
+    /// Whether the response is a list. An empty list prints no NDJSON lines.
+    const IS_LIST: bool = false;
+
+    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()>;
+
+    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()>;
+
+    /// Only called if `FORMATS` has it.
+    fn fields(&self, _look: &Look, _out: &mut dyn Write) -> io::Result<()> {
+        unreachable!("fields are not among the formats")
+    }
+
+    /// Only called if `FORMATS` has it.
+    fn table(&self, _out: &mut dyn Write) -> io::Result<()> {
+        unreachable!("a table is not among the formats")
+    }
+
+    /// Only called if `OURS` has it.
+    fn grid(&self, _out: &mut dyn Write) -> io::Result<()> {
+        unreachable!("a grid is not among the formats")
+    }
+
+    /// Only called if `OURS` has it.
+    fn raw(&self, _out: &mut dyn Write) -> io::Result<()> {
+        unreachable!("raw is not among the formats")
+    }
+
+    /// Only called if `FORMATS` has it.
+    fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
+        Err(ShowError::Unsupported(Format::Protobuf))
+    }
+
+    /// Writes the protobuf encoding. Large responses override this to stream it.
+    fn write_protobuf(&self, out: &mut dyn Write) -> Result<(), ShowError> {
+        Ok(out.write_all(&self.protobuf()?)?)
+    }
+}
+
+impl Look {
+    /// Returns the default options for `format`.
+    pub fn of(format: Format) -> Self {
+        Self { format, hex: false, value_only: false, keys_only: false }
+    }
+
+    /// Writes `answer` as asked; a json line ends in a newline, a protobuf message does not.
+    pub fn show<T: Show>(&self, answer: &T, out: &mut dyn Write) -> Result<(), ShowError> {
+        self.allows::<T>()?;
+        match self.format {
+            Format::Simple => answer.simple(self, out)?,
+            Format::Json => {
+                answer.json(self, out)?;
+                out.write_all(b"\n")?;
+            }
+            Format::Fields => answer.fields(self, out)?,
+            Format::Table => answer.table(out)?,
+            Format::Protobuf => answer.write_protobuf(out)?,
+            Format::Ndjson | Format::Yaml => {
+                let mut json = Vec::new();
+                answer.json(self, &mut json)?;
+                let value = plain::plain(&json, self)?;
+                match self.format {
+                    Format::Ndjson => plain::write_lines(value, T::IS_LIST, out)?,
+                    _ => plain::write_yaml(&value, out)?,
+                }
+            }
+            Format::Grid if T::FORMATS.contains(&Format::Table) => answer.table(out)?,
+            Format::Grid => answer.grid(out)?,
+            Format::Raw => answer.raw(out)?,
+        }
+        Ok(())
+    }
+
+    /// Checks that `T` supports the format. Call this before a request with side effects.
+    pub fn allows<T: Show>(&self) -> Result<(), ShowError> {
+        let has = |format| T::FORMATS.contains(&format) || T::OURS.contains(&format);
+        let allowed = match self.format {
+            Format::Ndjson | Format::Yaml => has(Format::Json),
+            Format::Grid => has(Format::Table) || has(Format::Grid),
+            format => has(format),
+        };
+        if allowed { Ok(()) } else { Err(ShowError::Unsupported(self.format)) }
+    }
+}

@@ -1,0 +1,65 @@
+//! Escapes text and formats sizes for people.
+
+use std::borrow::Cow;
+
+/// Escapes control characters other than newline and tab, so that a terminal cannot act on them.
+pub fn legible(text: &str) -> Cow<'_, str> {
+    let commands = |c: char| c.is_control() && c != '\n' && c != '\t';
+    if !text.contains(commands) {
+        return Cow::Borrowed(text);
+    }
+    let mut out = String::with_capacity(text.len());
+    for c in text.chars() {
+        match c {
+            c if commands(c) => out.extend(c.escape_default()),
+            c => out.push(c),
+        }
+    }
+    Cow::Owned(out)
+}
+
+/// Formats a size as etcdctl does: in powers of 1000, with one decimal below ten.
+pub fn humanize(bytes: u64) -> String {
+    const UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
+    if bytes < 10 {
+        return format!("{bytes} B");
+    }
+    #[expect(clippy::cast_precision_loss, reason = "as the original rounds")]
+    let size = bytes as f64;
+    // By multiplication: logarithms would be all that `ekctl` loads libm for.
+    let (mut unit, mut one) = (0, 1.0);
+    while size >= one * 1000.0 && unit + 1 < UNITS.len() {
+        (unit, one) = (unit + 1, one * 1000.0);
+    }
+    let value = (size / one * 10.0 + 0.5).floor() / 10.0;
+    let unit = UNITS[unit];
+    if value < 10.0 { format!("{value:.1} {unit}") } else { format!("{value:.0} {unit}") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{humanize, legible};
+
+    #[test]
+    fn what_a_terminal_would_obey_is_escaped() {
+        assert_eq!(legible("a\tb\nü"), "a\tb\nü");
+        assert_eq!(legible("a\x1b[2J\r\u{9b}b"), "a\\u{1b}[2J\\r\\u{9b}b");
+    }
+
+    #[test]
+    fn sizes_for_people() {
+        for (bytes, text) in [
+            (0, "0 B"),
+            (9, "9 B"),
+            (10, "10 B"),
+            (999, "999 B"),
+            (1000, "1.0 kB"),
+            (24576, "25 kB"),
+            (8_400_000, "8.4 MB"),
+            (2_147_483_648, "2.1 GB"),
+            (u64::MAX, "18 EB"),
+        ] {
+            assert_eq!(humanize(bytes), text);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+//! Tests of single commands. `recorded` and `tests/corpus/ctl` compare the rest with etcdctl.
+
+mod auth;
+mod bench;
+mod context;
+mod del;
+mod get;
+mod lock;
+mod put;
+mod role;
+mod tree;
+mod txn;
+mod user;
+mod watch;
+
+pub(crate) use super::harness::*;

@@ -1,0 +1,24 @@
+//! Tests of `ekctl tree`.
+
+use etcdkit::pb::etcdserverpb::*;
+
+use crate::cli::ctl::harness::{call, header, pair, said};
+use crate::support::fake_server::{Exchange, Fake};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_are_grouped_by_delimiter() {
+    let fake = Fake::start(|mut exchange: Exchange| async move {
+        let request: RangeRequest = exchange.message().await.unwrap();
+        assert!(request.keys_only);
+        let kvs = ["/a/x", "/a/y", "/b"].map(|key| pair(key, "", 2)).to_vec();
+        exchange.answer(&RangeResponse { header: header(2), kvs, more: false, count: 3 }).await;
+    })
+    .await;
+    for (args, tree) in [
+        (&["tree", "/"][..], "/\n├── a/\n│   ├── x\n│   └── y\n└── b\n"),
+        (&["tree", "/", "--depth=1", "--count"], "/ (3)\n├── a/ (2)\n└── b\n"),
+        (&["tree", "/", "--delimiter=:"], "/\n├── a/x\n├── a/y\n└── b\n"),
+    ] {
+        assert_eq!(call("ekctl", &fake, args, "").await, said(tree, "", 0));
+    }
+}

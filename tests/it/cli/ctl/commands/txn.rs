@@ -1,0 +1,95 @@
+//! Tests of `ekctl txn`.
+
+use std::io::Write;
+use std::process::{Command, Stdio};
+use std::sync::{Arc, Mutex};
+
+use etcdkit::pb::etcdserverpb::*;
+
+use crate::cli::ctl::harness::{call, said};
+use crate::support::fake_server::{Exchange, Fake};
+
+const COMPLETE: &str = "ver(\"k\") = \"0\"\n\nput k v\n\nget k\n\n";
+
+async fn recording_server() -> (Fake, Arc<Mutex<Vec<TxnRequest>>>) {
+    let requests = Arc::new(Mutex::new(Vec::new()));
+    let seen = requests.clone();
+    let fake = Fake::start(move |mut exchange: Exchange| {
+        let seen = seen.clone();
+        async move {
+            let request: TxnRequest = exchange.message().await.unwrap();
+            seen.lock().unwrap().push(request);
+            exchange.answer(&TxnResponse { succeeded: true, ..Default::default() }).await;
+        }
+    })
+    .await;
+    (fake, requests)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn line_endings_and_bom_do_not_change_the_request() {
+    let (fake, requests) = recording_server().await;
+    call("etcdctl", &fake, &["txn"], COMPLETE).await;
+    let expected = requests.lock().unwrap().pop().unwrap();
+    let windows = format!("\u{feff}{}", COMPLETE.replace('\n', "\r\n"));
+    let padded = format!("{COMPLETE}\n \n");
+    for input in [COMPLETE, &COMPLETE[..COMPLETE.len() - 1], COMPLETE.trim(), &windows, &padded] {
+        assert_eq!(call("ekctl", &fake, &["txn"], input).await, said("SUCCESS\n", "", 0));
+        assert_eq!(requests.lock().unwrap().pop().unwrap(), expected, "{input:?}");
+    }
+    assert_eq!(
+        call("etcdctl", &fake, &["txn"], COMPLETE.trim()).await,
+        said("", "Error: EOF\n", 3)
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn input_that_would_be_dropped_is_rejected() {
+    let (fake, requests) = recording_server().await;
+    for (input, message, code) in [
+        (
+            "ver(\"k\") > \"0\"\n\n\nput d open\n\nput d shut\n\n",
+            "line 6: \"put d shut\" follows",
+            3,
+        ),
+        ("ver(\"a\") > \"0\" && ver(\"b\") > \"0\"\n\nget k\n", "line 1: unexpected text", 3),
+        ("\nput k \"v\n", "a quote is not closed", 3),
+        ("\ndel k --dry-run\n", "unknown flag: --dry-run", 3),
+        ("\nput k -40\n", "put -- before it", 3),
+        ("\nput k\n", "put needs a key and a value", 128),
+        ("", "the input ended before any request", 3),
+    ] {
+        for args in [&["txn"][..], &["txn", "-i"]] {
+            let got = call("ekctl", &fake, args, input).await;
+            assert!(got.code == code && got.stderr.contains(message), "{input:?}: {got:?}");
+        }
+    }
+    assert!(requests.lock().unwrap().is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn suspicious_input_gets_a_warning() {
+    let (fake, _) = recording_server().await;
+    for (input, warning) in [
+        ("\nput k two words\n", "line 2: ignoring extra arguments: \"words\""),
+        ("ver(\"k\") > \"0\"\n\n\nput k v\n", "the success section is empty"),
+    ] {
+        let got = call("ekctl", &fake, &["txn"], input).await;
+        assert!(got.code == 0 && got.stderr.contains(warning), "{got:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn runs_while_the_pipe_stays_open() {
+    let (fake, _) = recording_server().await;
+    let mut child = Command::new(env!("CARGO_BIN_EXE_ekctl"))
+        .args(["txn", "--endpoints", &fake.endpoint()])
+        .env_clear()
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut pipe = child.stdin.take().unwrap();
+    pipe.write_all(COMPLETE.as_bytes()).unwrap();
+    assert_eq!(child.wait_with_output().unwrap().stdout, b"SUCCESS\n");
+}

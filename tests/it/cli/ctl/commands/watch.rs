@@ -1,0 +1,53 @@
+//! Tests of `ekctl watch`.
+
+use etcdkit::pb::etcdserverpb::*;
+use etcdkit::pb::mvccpb::Event;
+
+use crate::cli::ctl::harness::{call, header, pair};
+use crate::support::fake_server::{Exchange, Fake};
+
+/// Sends one deletion, then cancels the watch with its range as the reason.
+async fn delete_once(mut exchange: Exchange) {
+    if exchange.path.ends_with("/Range") {
+        return exchange.answer(&RangeResponse { header: header(2), ..Default::default() }).await;
+    }
+    let request: WatchRequest = exchange.message().await.unwrap();
+    let Some(watch_request::RequestUnion::CreateRequest(create)) = request.request_union else {
+        panic!("expected a create request");
+    };
+    let reply = |revision| WatchResponse {
+        header: header(revision),
+        watch_id: create.watch_id,
+        ..Default::default()
+    };
+    let object = r#"{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w"}}"#;
+    let event = Event {
+        r#type: 1,
+        kv: Some(pair("k", "", 3)),
+        prev_kv: create.prev_kv.then(|| pair("k", object, 2)),
+    };
+    exchange.send(&WatchResponse { created: true, ..reply(2) });
+    exchange.send(&WatchResponse { events: vec![event], ..reply(3) });
+    let cancel_reason =
+        format!("[{}, {})", create.key.escape_ascii(), create.range_end.escape_ascii());
+    exchange.send(&WatchResponse { canceled: true, cancel_reason, ..reply(3) });
+    exchange.drain().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn kubernetes_deletion_includes_the_object() {
+    let fake = Fake::start(delete_once).await;
+    let got = call("ekctl", &fake, &["watch", "k", "-w=k8s-json"], "").await;
+    let event: serde_json::Value = serde_json::from_str(&got.stdout).unwrap();
+    assert_eq!(event["type"], "DELETED");
+    assert_eq!(event["object"]["kind"], "Widget");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_arguments_before_the_command_are_keys() {
+    let fake = Fake::start(delete_once).await;
+    let got = call("ekctl", &fake, &["watch", "k", "--", "true", "true"], "").await;
+    assert!(got.stderr.starts_with("watch was canceled ([k, ))"), "{got:?}");
+    let got = call("ekctl", &fake, &["watch", "k", "l", "m"], "").await;
+    assert!(got.stderr.starts_with("warning: ignoring extra arguments: \"l\" \"m\"\n"), "{got:?}");
+}

@@ -1,0 +1,86 @@
+//! Tests of the help pages in native mode.
+
+use std::ffi::OsString;
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::Command;
+
+use crate::cli::ctl::harness::ekctl;
+
+#[test]
+fn format_lists_depend_on_the_mode() {
+    for (name, ours) in [("ekctl", true), ("etcdctl", false)] {
+        let call = |args: &[&str]| {
+            let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
+            let output = command.arg0(name).args(args).env_clear().output().unwrap();
+            String::from_utf8(output.stdout).unwrap()
+        };
+        let options = call(&["options"]);
+        assert!(options.contains("(fields, json, protobuf, simple, table"), "{name}: {options}");
+        assert_eq!(options.contains("table, ndjson, yaml, raw)"), ours, "{name}");
+        let words = call(&["__complete", "get", "-w", ""]);
+        assert!(words.starts_with("fields\njson\nprotobuf\nsimple\ntable\n"), "{name}: {words}");
+        assert_eq!(
+            words.ends_with("table\nndjson\nyaml\nraw\nk8s-json\nk8s-yaml\n:0\n"),
+            ours,
+            "{name}: {words}"
+        );
+    }
+}
+
+fn help(line: &str) -> String {
+    let got = ekctl(line, Path::new("/nonexistent"));
+    assert_eq!((got.code, &*got.stderr), (0, ""), "{line}");
+    got.stdout
+}
+
+#[test]
+fn every_command_has_short_help_and_valid_examples() {
+    use etcdkit::cmd::{Voice, cobra, ctl};
+
+    let mut pending = vec![(String::new(), <ctl::Ctl as clap::CommandFactory>::command())];
+    while let Some((path, command)) = pending.pop() {
+        pending.extend(
+            command
+                .get_subcommands()
+                .map(|child| (format!("{path} {}", child.get_name()), child.clone())),
+        );
+        // These two only point to `ekutl`.
+        if matches!(&*path, " snapshot status" | " snapshot restore") {
+            continue;
+        }
+        let page = help(&format!("{path} -h"));
+        assert!(page.lines().count() <= 60, "{page}");
+        let (_, examples) = page.split_once("\nExamples:\n").unwrap_or_else(|| panic!("{page}"));
+        for example in examples.lines().filter_map(|line| line.strip_prefix("  ekctl ")) {
+            let words =
+                example.split_whitespace().take_while(|word| !word.starts_with(['<', '>', '|']));
+            let words: Vec<OsString> = words.map(Into::into).collect();
+            let parsed = cobra::read::<ctl::Ctl>(&words, Voice::Ours, &ctl::STYLE);
+            assert!(parsed.is_ok(), "{example}: {parsed:?}");
+        }
+    }
+}
+
+#[test]
+fn sections_come_in_order() {
+    for (line, parts) in [
+        ("--help", &["\nKeys:\n  get ", "\nCluster:\n", "\nTools:\n", "--cacert"][..]),
+        ("history --help", &["\nOptions:\n", "--diff", "\nGlobal options:\n", "--cacert"]),
+        ("get --help", &["--prefix", "added by etcdkit:", "--no-paging", "k8s-json", "Examples:"]),
+        ("txn --help", &["three sections", "- del: {key: stale/", "ekctl txn --file"]),
+        ("check perf --help", &["Usage: ekctl check perf", "/etcdctl-check-perf/"]),
+        ("completion --help", &["ekctl completion bash", "completions/ekctl.fish"]),
+        ("lock --help", &["`lock ls [prefix]`"]),
+        ("context add --help", &["--password-file", "--store-password", "--force", "Global"]),
+    ] {
+        let page = help(line);
+        let mut rest = page.as_str();
+        for part in parts {
+            rest = rest.split_once(part).unwrap_or_else(|| panic!("{part:?} in {page}")).1;
+        }
+    }
+    assert!(!help("-h").contains("Other commands"));
+    assert!(!help("get -h").contains("--keepalive-time"));
+    assert!(!help("user get --help").contains("k8s-json"));
+}
