@@ -1,0 +1,126 @@
+//! Reads certificates and private keys from PEM files.
+
+use std::fmt;
+use std::fs::File;
+use std::io::Read as _;
+use std::path::{Path, PathBuf};
+
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::rustls::sign::CertifiedKey;
+use x509_parser::pem::Pem;
+use x509_parser::prelude::{FromDer as _, SubjectPublicKeyInfo};
+
+use super::certificate::parse;
+use super::error::Error;
+use super::protocol::provider;
+
+const MAX_FILE_BYTES: u64 = 16 << 20;
+
+/// The contents of a file, with its path for error messages.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct PemFile {
+    path: PathBuf,
+    pub(super) bytes: Vec<u8>,
+}
+
+/// Reads all certificates of a PEM file. There is at least one.
+pub(crate) fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, Error> {
+    PemFile::read(path)?.certificates()
+}
+
+impl PemFile {
+    pub(crate) fn read(path: &Path) -> Result<Self, Error> {
+        let mut file = Self { path: path.to_owned(), bytes: Vec::with_capacity(4096) };
+        let length = File::open(path)
+            .and_then(|source| source.take(MAX_FILE_BYTES + 1).read_to_end(&mut file.bytes))
+            .map_err(Error::io(path))?;
+        if length as u64 > MAX_FILE_BYTES {
+            return Err(file.unusable("the file exceeds the 16 MiB limit for TLS files"));
+        }
+        Ok(file)
+    }
+
+    /// Whether the file has any PEM block.
+    pub(crate) fn has_blocks(&self) -> bool {
+        self.contains(b"-----BEGIN ")
+    }
+
+    pub(super) fn certificates(&self) -> Result<Vec<CertificateDer<'static>>, Error> {
+        let blocks = self.blocks("certificate", |label| label == "CERTIFICATE")?;
+        Ok(blocks.into_iter().map(CertificateDer::from).collect())
+    }
+
+    /// Pairs this file's certificate chain with the private key in `key`.
+    pub(crate) fn with_key(&self, key: &Self) -> Result<CertifiedKey, Error> {
+        let chain = self.certificates()?;
+        let signer = provider().key_provider.load_private_key(key.private_key()?).map_err(|_| {
+            key.unusable(
+                "unsupported private key; use RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519",
+            )
+        })?;
+        // `CertifiedKey::keys_match` would reject an X.509 v1 certificate.
+        let leaf = parse(&chain[0]).map_err(|_| self.unusable("the certificate is malformed"))?;
+        let matches = signer.public_key().is_some_and(|der| {
+            SubjectPublicKeyInfo::from_der(&der).is_ok_and(|(_, own)| {
+                own.subject_public_key.data == leaf.public_key().subject_public_key.data
+            })
+        });
+        if !matches {
+            return Err(Error::KeyMismatch { cert: self.path.clone(), key: key.path.clone() });
+        }
+        Ok(CertifiedKey::new(chain, signer))
+    }
+
+    /// As in Go, the contents decide the key format and the PEM label does not.
+    fn private_key(&self) -> Result<PrivateKeyDer<'static>, Error> {
+        if self.contains(b"BEGIN ENCRYPTED") || self.contains(b"4,ENCRYPTED") {
+            return Err(
+                self.unusable("the private key is encrypted; decrypt it with `openssl pkey`")
+            );
+        }
+        let mut blocks = self.blocks("private key", |label| label.ends_with("PRIVATE KEY"))?;
+        PrivateKeyDer::try_from(blocks.swap_remove(0))
+            .map_err(|_| self.unusable("the private key is not in PKCS#1, PKCS#8 or SEC1 format"))
+    }
+
+    /// Decodes the blocks whose label is wanted. There is at least one.
+    pub(super) fn blocks(
+        &self,
+        what: &'static str,
+        wanted: fn(&str) -> bool,
+    ) -> Result<Vec<Vec<u8>>, Error> {
+        // Editors add byte order marks, and copying from YAML adds indentation.
+        let text = String::from_utf8_lossy(&self.bytes);
+        let lines: Vec<_> = text
+            .split(['\n', '\r'])
+            .map(|line| line.trim_matches(['\u{feff}', ' ', '\t']))
+            .collect();
+        let mut blocks = Vec::new();
+        for block in Pem::iter_from_buffer(lines.join("\n").as_bytes()) {
+            let block = block.map_err(|_| self.missing(what))?;
+            if wanted(&block.label) {
+                blocks.push(block.contents);
+            }
+        }
+        if blocks.is_empty() { Err(self.missing(what)) } else { Ok(blocks) }
+    }
+
+    fn contains(&self, text: &[u8]) -> bool {
+        self.bytes.windows(text.len()).any(|window| window == text)
+    }
+
+    pub(super) fn missing(&self, what: &'static str) -> Error {
+        Error::NoPem { file: self.path.clone(), what }
+    }
+
+    pub(super) fn unusable(&self, reason: &'static str) -> Error {
+        Error::Unusable { file: self.path.clone(), reason }
+    }
+}
+
+/// Omits the contents, which may be a private key.
+impl fmt::Debug for PemFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("PemFile").field("path", &self.path).finish_non_exhaustive()
+    }
+}

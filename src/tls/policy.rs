@@ -1,0 +1,131 @@
+//! The rules in which Go is stricter than the chain validators.
+//!
+//! These checks run on a chain that a library has already validated, and can only reject it.
+
+use tokio_rustls::rustls::CertificateError;
+use x509_parser::oid_registry as oid;
+use x509_parser::prelude::{GeneralName, X509Certificate, X509Version};
+use x509_parser::public_key::PublicKey;
+use x509_parser::signature_algorithm::SignatureAlgorithm;
+
+use super::certificate::parse;
+use super::error::rejected;
+
+const MIN_ISSUER_RSA_BITS: usize = 1024;
+
+/// The role in which a peer presents its certificate.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Usage {
+    Server,
+    Client,
+}
+
+/// Checks a validated chain of DER certificates, leaf first.
+pub(super) fn check(chain: &[&[u8]], usage: Usage) -> Result<(), CertificateError> {
+    let chain: Vec<_> = chain.iter().map(|der| parse(der)).collect::<Result<_, _>>()?;
+    for certificate in &chain {
+        check_fields(certificate)?;
+        check_usage(certificate, usage)?;
+    }
+    for (intermediates, (subject, issuer)) in (0..).zip(chain.iter().zip(chain.iter().skip(1))) {
+        // AWS-LC compares names without regard to case or string type.
+        if subject.issuer().as_raw() != issuer.subject().as_raw() {
+            return Err(CertificateError::UnknownIssuer);
+        }
+        if !may_issue(issuer, intermediates) {
+            return Err(rejected("was issued by a certificate that may not act as its CA"));
+        }
+        if !has_strong_signature(subject) {
+            return Err(rejected(
+                "is signed with an insecure algorithm such as SHA-1; reissue it with SHA-256",
+            ));
+        }
+        if !has_strong_key(issuer) {
+            return Err(rejected("was issued by a CA with a weak or unsupported key"));
+        }
+    }
+    Ok(())
+}
+
+fn check_fields(certificate: &X509Certificate<'_>) -> Result<(), CertificateError> {
+    if certificate.raw_serial().first().is_some_and(|byte| byte & 0x80 != 0) {
+        return Err(rejected("has a negative serial number"));
+    }
+    let extensions =
+        certificate.extensions_map().map_err(|_| rejected("has a duplicate extension"))?;
+    let netscape = extensions.get(&oid::OID_X509_EXT_CERT_TYPE).is_some_and(|it| it.critical);
+    let constraints = certificate.name_constraints().map_err(|_| CertificateError::BadEncoding)?;
+    let unknown_constraint = constraints.filter(|it| it.critical).is_some_and(|it| {
+        let subtrees = it.value.permitted_subtrees.iter().chain(&it.value.excluded_subtrees);
+        subtrees.flatten().any(|subtree| {
+            use GeneralName::{DNSName, IPAddress, RFC822Name, URI};
+            !matches!(subtree.base, DNSName(_) | IPAddress(_) | RFC822Name(_) | URI(_))
+        })
+    });
+    if netscape || unknown_constraint {
+        return Err(CertificateError::UnhandledCriticalExtension);
+    }
+    Ok(())
+}
+
+/// AWS-LC's own purpose check is not used: it rejects `anyExtendedKeyUsage` and tests the leaf's
+/// key usage bits, which Go ignores.
+fn check_usage(certificate: &X509Certificate<'_>, usage: Usage) -> Result<(), CertificateError> {
+    let extension = certificate.extended_key_usage().map_err(|_| CertificateError::BadEncoding)?;
+    let Some(allowed) = extension.map(|extension| extension.value) else { return Ok(()) };
+    let listed = match usage {
+        Usage::Server => allowed.server_auth,
+        Usage::Client => allowed.client_auth,
+    };
+    if listed || allowed.any { Ok(()) } else { Err(CertificateError::InvalidPurpose) }
+}
+
+/// webpki does not apply these limits to the root, and AWS-LC does not count self-issued CAs.
+fn may_issue(issuer: &X509Certificate<'_>, intermediates: u32) -> bool {
+    let is_ca = match issuer.basic_constraints() {
+        Ok(Some(it)) => {
+            it.value.ca && it.value.path_len_constraint.is_none_or(|max| intermediates <= max)
+        }
+        Ok(None) => issuer.version() != X509Version::V3,
+        Err(_) => false,
+    };
+    is_ca && issuer.key_usage().is_ok_and(|usage| usage.is_none_or(|it| it.value.key_cert_sign()))
+}
+
+fn has_strong_signature(certificate: &X509Certificate<'_>) -> bool {
+    let algorithm = &certificate.signature_algorithm;
+    if let Ok(SignatureAlgorithm::RSASSA_PSS(pss)) = SignatureAlgorithm::try_from(algorithm) {
+        // Go requires a salt as long as the hash.
+        return [
+            (oid::OID_NIST_HASH_SHA256, 32),
+            (oid::OID_NIST_HASH_SHA384, 48),
+            (oid::OID_NIST_HASH_SHA512, 64),
+        ]
+        .iter()
+        .any(|(hash, salt)| hash == pss.hash_algorithm_oid() && *salt == pss.salt_length());
+    }
+    [
+        oid::OID_PKCS1_SHA256WITHRSA,
+        oid::OID_PKCS1_SHA384WITHRSA,
+        oid::OID_PKCS1_SHA512WITHRSA,
+        oid::OID_SIG_ECDSA_WITH_SHA256,
+        oid::OID_SIG_ECDSA_WITH_SHA384,
+        oid::OID_SIG_ECDSA_WITH_SHA512,
+        oid::OID_SIG_ED25519,
+    ]
+    .contains(&algorithm.algorithm)
+}
+
+fn has_strong_key(issuer: &X509Certificate<'_>) -> bool {
+    let key = issuer.public_key();
+    match key.parsed() {
+        Ok(PublicKey::RSA(rsa)) => rsa.key_size() >= MIN_ISSUER_RSA_BITS,
+        Ok(PublicKey::EC(_)) => {
+            let curve = key.algorithm.parameters.as_ref().and_then(|curve| curve.as_oid().ok());
+            curve.is_some_and(|curve| {
+                [oid::OID_EC_P256, oid::OID_NIST_EC_P384, oid::OID_NIST_EC_P521].contains(&curve)
+            })
+        }
+        _ => key.algorithm.algorithm == oid::OID_SIG_ED25519,
+    }
+}

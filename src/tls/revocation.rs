@@ -1,0 +1,44 @@
+//! Certificate revocation lists.
+
+use std::collections::HashSet;
+
+use tokio_rustls::rustls::CertificateError;
+use x509_parser::num_bigint::BigUint;
+
+use super::certificate::parse;
+use super::error::Error;
+use super::pem::PemFile;
+
+/// The serial numbers in a CRL file.
+///
+/// As in etcd, the file is trusted configuration: its issuer, signature and dates are not checked.
+#[derive(Debug)]
+pub(super) struct Revoked(HashSet<BigUint>);
+
+impl Revoked {
+    /// Parses one or more lists, in DER or PEM.
+    pub(super) fn parse(file: &PemFile) -> Result<Self, Error> {
+        let der = match file.has_blocks() {
+            true => file.blocks("revocation list", |label| label == "X509 CRL")?.concat(),
+            false => file.bytes.clone(),
+        };
+        let (mut rest, mut serials) = (&der[..], HashSet::new());
+        loop {
+            let (after, list) = x509_parser::parse_x509_crl(rest).map_err(|_| {
+                file.unusable("not a certificate revocation list in DER or PEM form")
+            })?;
+            serials.extend(list.iter_revoked_certificates().map(|entry| entry.serial().clone()));
+            rest = after;
+            if rest.trim_ascii().is_empty() {
+                return Ok(Self(serials));
+            }
+        }
+    }
+
+    pub(super) fn check(&self, certificate: &[u8]) -> Result<(), CertificateError> {
+        if self.0.contains(&parse(certificate)?.serial) {
+            return Err(CertificateError::Revoked);
+        }
+        Ok(())
+    }
+}
