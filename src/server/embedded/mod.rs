@@ -1,1 +1,34 @@
-//! A server that runs inside a Rust program.
+//! An etcd server that runs inside your program.
+//!
+//! [`Server::start`] listens on a free loopback port and keeps its data in a temporary directory.
+//! Dropping the server stops it and removes the directory, so each test can have its own.
+//!
+//! ```
+//! use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
+//! use etcdkit::server::embedded::Server;
+//!
+//! # #[tokio::main(flavor = "current_thread")]
+//! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
+//! let server = Server::start()?;
+//! let client = server.client();
+//!
+//! client.put(PutRequest { key: "color".into(), value: "green".into(), ..Default::default() }).await?;
+//! let reply = client.range(RangeRequest { key: "color".into(), ..Default::default() }).await?;
+//! assert_eq!(reply.kvs[0].value, "green");
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! Any other etcd client can connect to [`Server::endpoint`]. Use a [`Builder`] to keep the data,
+//! to serve a backup or to choose the port.
+//!
+//! The server has its own threads, so it works with any async runtime or none. It installs no
+//! signal handlers, and logs through the `tracing` crate. It does not offer TLS.
+
+mod builder;
+mod error;
+mod handle;
+
+pub use builder::Builder;
+pub use error::Error;
+pub use handle::Server;

@@ -1,1 +1,61 @@
-//! Tests of `server::embedded`.
+//! The embedded server, through its public API.
+
+use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
+use etcdkit::server::embedded::{Error, Server};
+
+fn put(value: &str) -> PutRequest {
+    PutRequest { key: "k".into(), value: value.to_owned().into(), ..Default::default() }
+}
+
+async fn values(server: &Server) -> Vec<bytes::Bytes> {
+    let reply = server.client().range(RangeRequest { key: "k".into(), ..Default::default() }).await;
+    reply.unwrap().kvs.into_iter().map(|pair| pair.value).collect()
+}
+
+#[tokio::test]
+async fn servers_are_independent_and_can_be_shared_between_threads() {
+    let (first, second) = (Server::start().unwrap(), Server::start().unwrap());
+    first.client().put(put("1")).await.unwrap();
+    assert_eq!(tokio::spawn(async move { values(&first).await }).await.unwrap(), ["1"]);
+    assert!(values(&second).await.is_empty());
+}
+
+#[tokio::test]
+async fn drop_releases_the_directory_while_a_client_is_connected() {
+    let dir = tempfile::tempdir().unwrap();
+    let builder = Server::builder().data_dir(dir.path());
+    let server = builder.clone().start().unwrap();
+    let client = server.client();
+    client.put(put("kept")).await.unwrap();
+    assert!(matches!(builder.clone().start(), Err(Error::InUse(path)) if path == dir.path()));
+    drop(server);
+    assert_eq!(values(&builder.start().unwrap()).await, ["kept"]);
+}
+
+#[tokio::test]
+async fn backup_is_served_without_being_modified() {
+    let dir = tempfile::tempdir().unwrap();
+    let (data, archive) = (dir.path().join("data"), dir.path().join("backup.tar"));
+    let server = Server::builder().data_dir(&data).start().unwrap();
+    server.client().put(put("original")).await.unwrap();
+    server.stop().unwrap();
+    let mut tar = tar::Builder::new(std::fs::File::create(&archive).unwrap());
+    tar.append_path_with_name(data.join("member/snap/db"), "backup.db").unwrap();
+    tar.finish().unwrap();
+    for backup in [&archive, &data, &data] {
+        let copy = Server::builder().backup(backup).start().unwrap();
+        assert_eq!(values(&copy).await, ["original"]);
+        copy.client().put(put("changed")).await.unwrap();
+    }
+    let missing = Server::builder().backup(dir.path().join("missing")).start();
+    assert!(matches!(missing, Err(Error::Backup { .. })));
+}
+
+#[tokio::test]
+async fn port_and_quota_apply() {
+    let server = Server::builder().quota_bytes(100_000).threads(2).start().unwrap();
+    let error = server.client().put(put(&"x".repeat(200_000))).await.unwrap_err();
+    assert!(error.to_string().contains("database space exceeded"), "{error}");
+    let port = server.endpoint().rsplit(':').next().unwrap().parse().unwrap();
+    assert!(matches!(Server::builder().port(port).start(), Err(Error::Bind { .. })));
+}

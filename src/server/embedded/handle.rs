@@ -1,0 +1,73 @@
+//! The handle of a running embedded server.
+
+use std::fmt;
+use std::time::Duration;
+
+use tempfile::TempDir;
+
+use super::{Builder, Error};
+use crate::client::{Client, Config};
+use crate::input::Input;
+use crate::server::Serving;
+
+/// A running server. Dropping it stops the server, as [`Server::stop`] does.
+#[must_use = "the server stops when it is dropped"]
+pub struct Server {
+    pub(super) endpoint: String,
+    pub(super) serving: Option<Serving>,
+    /// Removed after the server has stopped.
+    pub(super) _files: (Option<Input>, Option<TempDir>),
+}
+
+impl Server {
+    /// Starts an empty, temporary server on a free port.
+    ///
+    /// # Errors
+    /// See [`Builder::start`].
+    pub fn start() -> Result<Self, Error> {
+        Self::builder().start()
+    }
+
+    /// Returns a builder for a server with other settings.
+    pub fn builder() -> Builder {
+        Builder::default()
+    }
+
+    /// Returns the URL for gRPC and HTTP clients, such as `http://127.0.0.1:41234`.
+    pub fn endpoint(&self) -> &str {
+        &self.endpoint
+    }
+
+    /// Returns a new client for this server. Its calls need a tokio runtime.
+    pub fn client(&self) -> Client {
+        let config = Config { endpoints: vec![self.endpoint.clone()], ..Config::default() };
+        Client::new(config).expect("one plaintext endpoint is a valid configuration")
+    }
+
+    /// Closes all connections, commits the acknowledged writes and waits for the server's threads.
+    ///
+    /// # Errors
+    /// A disk write failed, now or earlier.
+    pub fn stop(mut self) -> Result<(), Error> {
+        self.shut_down()
+    }
+
+    fn shut_down(&mut self) -> Result<(), Error> {
+        // A grace period would wait for clients that run on the thread this call blocks.
+        Ok(self.serving.take().map_or(Ok(()), |serving| serving.stop_within(Duration::ZERO))?)
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        if let Err(error) = self.shut_down() {
+            tracing::error!(%error, "the embedded server did not stop cleanly");
+        }
+    }
+}
+
+impl fmt::Debug for Server {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Server").field("endpoint", &self.endpoint).finish_non_exhaustive()
+    }
+}
