@@ -1,67 +1,161 @@
-//! `ekd run -- command`: a server for as long as a command runs.
+//! Runs and supervises the command of `ekd run`.
 //!
-//! The command finds the endpoint in its environment; signals that end the server are passed on to
-//! it; the server ends with it, with its exit status.
-//!
-//! The server holds back the signals that it waits for, and a child inherits that. If it let them
-//! through for as long as the child is started, one of that moment would kill it and leave the
-//! child behind: so the child is this program again, which lets them through and becomes the command.
+//! A child inherits the server's blocked signals. Unblocking them around the spawn would let a
+//! signal kill the server and orphan the child. So the child is `ekd` again, which unblocks the
+//! signals and then execs the command.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::io;
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
-use std::process::{Child, Command, ExitStatus};
+use std::path::Path;
+use std::process::{Command, ExitStatus};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
+use std::time::{Duration, Instant};
 
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::unistd::Pid;
 
-/// Variables that clients take an endpoint from.
-pub(super) const VARIABLES: [&str; 4] =
+use super::error::Error;
+use super::signals::Event;
+
+/// The variables in which clients look for an endpoint.
+pub(super) const ENDPOINT_VARIABLES: [&str; 4] =
     ["ETCDCTL_ENDPOINTS", "ETCD_ENDPOINTS", "ETCD_ENDPOINT", "EKD_ENDPOINT"];
 
-/// The argument that says so: the command follows it.
-pub(super) const BECOME: &str = "--become-the-command";
+/// The hidden first argument that makes `ekd` exec the remaining ones.
+pub(super) const EXEC_FLAG: &str = "--become-the-command";
 
-/// Starts the command.
-pub(super) fn start(command: &[OsString], endpoint: &str) -> io::Result<Child> {
-    let mut child = Command::new(std::env::current_exe()?);
-    child.arg(BECOME).args(command);
-    for variable in VARIABLES {
-        child.env(variable, endpoint);
-    }
-    child.spawn()
+/// How long the command has between SIGTERM and SIGKILL after the server fails.
+pub(super) const KILL_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Starts the command and returns its PID. Its exit is sent to `events`.
+pub(super) fn spawn(
+    command: &[OsString],
+    endpoint: &str,
+    ca: Option<&Path>,
+    events: Sender<Event>,
+) -> Result<u32, Error> {
+    let spawned = std::env::current_exe().and_then(|ekd| {
+        let ca = ca.map(std::path::absolute).transpose()?;
+        Command::new(ekd)
+            .arg(EXEC_FLAG)
+            .args(command)
+            .envs(ENDPOINT_VARIABLES.map(|name| (name, endpoint)))
+            .envs(ca.map(|path| ("ETCDCTL_CACERT", path)))
+            .spawn()
+    });
+    let program = command.first().cloned().unwrap_or_default().into();
+    let mut child = spawned.map_err(|source| Error::Command { program, source })?;
+    let pid = child.id();
+    let wait = move || {
+        if let Ok(status) = child.wait() {
+            let _ = events.send(Event::ChildExited(status));
+        }
+    };
+    std::thread::Builder::new().name("child".to_owned()).spawn(wait).map_err(Error::Thread)?;
+    Ok(pid)
 }
 
-/// Becomes the command, and returns only if it cannot: why not.
-pub(super) fn become_it(command: &[OsString]) -> io::Error {
-    let Some((program, args)) = command.split_first() else {
-        return io::ErrorKind::InvalidInput.into();
-    };
+/// Replaces this process with the command. Returns only on failure.
+pub(super) fn exec(program: &OsStr, args: &[OsString]) -> io::Error {
     if let Err(error) = SigSet::all().thread_unblock() {
         return error.into();
     }
-    // The allocator has done without huge pages, and that too is inherited. A kernel without them
-    // has nothing to give back.
+    // The allocator disabled huge pages, and the command would inherit that.
+    #[cfg(target_os = "linux")]
     let _ = rustix::thread::disable_transparent_huge_pages(false);
     Command::new(program).args(args).exec()
 }
 
-/// Passes a signal on. One that has ended already needs none.
-pub(super) fn signal(child: u32, signal: Signal) {
-    if let Ok(pid) = i32::try_from(child) {
-        let _ = kill(Pid::from_raw(pid), signal);
+/// Forwards signals until the command exits. Returns its status, or `None` if the server failed.
+pub(super) fn supervise(pid: u32, events: &Receiver<Event>, kill_timeout: Duration) -> Option<u8> {
+    // The command may have exited already.
+    let send = |signal: Signal| kill(Pid::from_raw(pid.cast_signed()), signal).unwrap_or_default();
+    let (mut server_failed, mut kill_at) = (false, None::<Instant>);
+    loop {
+        let timeout = kill_at.map(|at| at.saturating_duration_since(Instant::now()));
+        match events.recv_timeout(timeout.unwrap_or(Duration::MAX)) {
+            // The terminal has delivered Ctrl-C to the command too.
+            Ok(Event::Signal { signal: Signal::SIGINT, from_terminal: true })
+                if is_in_our_group(pid) => {}
+            Ok(Event::Signal { signal, .. }) => send(signal),
+            Ok(Event::ServerFailed) => {
+                server_failed = true;
+                kill_at = Instant::now().checked_add(kill_timeout);
+                send(Signal::SIGTERM);
+            }
+            Ok(Event::ChildExited(status)) => return (!server_failed).then(|| exit_code(status)),
+            Err(RecvTimeoutError::Timeout) => {
+                kill_at = None;
+                send(Signal::SIGKILL);
+            }
+            Err(RecvTimeoutError::Disconnected) => return None,
+        }
     }
 }
 
-/// Whether a signal of the terminal reaches it as well as us.
-pub(super) fn in_our_group(child: u32) -> bool {
+fn is_in_our_group(pid: u32) -> bool {
     use rustix::process::{Pid, getpgid, getpgrp};
-    let pid = i32::try_from(child).ok().and_then(Pid::from_raw);
-    pid.is_some_and(|pid| getpgid(Some(pid)) == Ok(getpgrp()))
+    Pid::from_raw(pid.cast_signed()).is_some_and(|pid| getpgid(Some(pid)) == Ok(getpgrp()))
 }
 
-/// The exit status for whoever started us: the command's own, or 128 and the signal it died by.
-pub(super) fn status(ended: ExitStatus) -> u8 {
-    let code = ended.code().or_else(|| ended.signal().map(|signal| 128 + signal));
+/// The command's exit code, or 128 plus the signal that killed it.
+fn exit_code(status: ExitStatus) -> u8 {
+    let code = status.code().or_else(|| status.signal().map(|signal| 128 + signal));
     code.and_then(|code| u8::try_from(code & 0xff).ok()).unwrap_or(1)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read as _;
+    use std::process::{Child, Stdio};
+    use std::sync::mpsc;
+
+    use super::*;
+
+    /// Starts a shell, and waits until it has installed `traps`.
+    #[expect(unsafe_code, reason = "only pre_exec can reset a signal for one child")]
+    fn shell(traps: &str) -> Child {
+        let script = format!("{traps}; echo up; while :; do sleep 0.05; done");
+        let mut command = Command::new("sh");
+        command.args(["-c", &script]).stdout(Stdio::piped());
+        // A background job starts with SIGINT ignored, and a shell cannot trap such a signal.
+        let reset = || {
+            crate::server::ignore_signal(Signal::SIGINT, false);
+            Ok(())
+        };
+        // SAFETY: the closure only calls sigaction, which is async-signal-safe.
+        let mut child = unsafe { command.pre_exec(reset) }.spawn().unwrap();
+        child.stdout.as_mut().unwrap().read_exact(&mut [0; 3]).unwrap();
+        child
+    }
+
+    #[test]
+    fn command_receives_an_interrupt_once() {
+        for (from_terminal, expected) in [(true, ""), (false, "interrupted\n")] {
+            let (sender, events) = mpsc::channel();
+            let mut child = shell("trap 'echo interrupted' INT; trap 'exit 3' TERM");
+            let (pid, stdout) = (child.id(), child.stdout.take().unwrap());
+            sender.send(Event::Signal { signal: Signal::SIGINT, from_terminal }).unwrap();
+            sender.send(Event::Signal { signal: Signal::SIGTERM, from_terminal: false }).unwrap();
+            std::thread::spawn(move || sender.send(Event::ChildExited(child.wait().unwrap())));
+            assert_eq!(supervise(pid, &events, KILL_TIMEOUT), Some(3));
+            assert_eq!(io::read_to_string(stdout).unwrap(), expected);
+        }
+    }
+
+    #[test]
+    fn command_is_killed_if_it_outlives_a_failed_server() {
+        let (sender, events) = mpsc::channel();
+        let mut child = shell("trap '' TERM");
+        let pid = child.id();
+        sender.send(Event::ServerFailed).unwrap();
+        let waiter = std::thread::spawn(move || {
+            let status = child.wait().unwrap();
+            sender.send(Event::ChildExited(status)).unwrap();
+            status
+        });
+        assert_eq!(supervise(pid, &events, Duration::from_millis(50)), None);
+        assert_eq!(waiter.join().unwrap().signal(), Some(Signal::SIGKILL as i32));
+    }
 }

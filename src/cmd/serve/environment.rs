@@ -1,113 +1,147 @@
-//! Flags out of the environment: `ETCD_` and the flag's name, in capitals, `_` for `-`.
-//!
-//! The flags of ekd alone have none. As etcd: a flag that is given both ways ends the start, for
-//! nobody can tell which was meant; a variable that names no flag is told of and passed over.
+//! Reads flags from environment variables: `--data-dir` is `ETCD_DATA_DIR`.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
-use super::flags::{FLAGS, Given, Use};
+use super::child::ENDPOINT_VARIABLES;
+use super::flags::{Flag, Support, Values, flag, legacy};
 use crate::cmd::compat::go_flags::quoted;
 
 const PREFIX: &str = "ETCD_";
 
-/// What is said once the log is there.
-#[derive(Debug, PartialEq, Eq)]
-pub(super) struct Remark {
-    pub(super) variable: String,
-    pub(super) text: &'static str,
-}
+/// The value of an unknown variable is not logged if its name contains one of these.
+const SECRET_MARKERS: [&str; 6] = ["PASS", "SECRET", "TOKEN", "KEY", "USER", "AUTH"];
 
-/// The variable of a flag.
+/// Returns the variable of a flag.
 pub(super) fn variable(flag: &str) -> String {
     format!("{PREFIX}{}", flag.to_uppercase().replace('-', "_"))
 }
 
-/// Adds what the environment says.
+/// Whether a variable stands for a current or an old flag.
+pub(super) fn is_setting(name: &str) -> bool {
+    let name = flag_name(name);
+    etcd_flag(&name).is_some() || legacy::find(&name).is_some()
+}
+
+/// The inverse of [`variable`]. Empty if there is none.
+fn flag_name(name: &str) -> String {
+    let flag = name.strip_prefix(PREFIX).unwrap_or_default().to_lowercase().replace('_', "-");
+    if variable(&flag) == name { flag } else { String::new() }
+}
+
+/// Our own flags have no variables, since Kubernetes sets `ETCD_PORT` for a service named etcd.
+fn etcd_flag(name: &str) -> Option<&'static Flag> {
+    flag(name).filter(|flag| flag.support != Support::Own)
+}
+
+/// Adds the settings in `environment` to `values`.
 ///
 /// # Errors
-/// A flag and its variable are both set, or a value is none; in etcd's words.
+/// A value is invalid, or a flag and its variable are both set. The messages are etcd's.
 pub(super) fn read(
-    given: &mut Given,
+    values: &mut Values,
     environment: impl IntoIterator<Item = (OsString, OsString)>,
-) -> Result<Vec<Remark>, String> {
-    let mut remarks = Vec::new();
-    let mut variables: Vec<_> = environment.into_iter().collect();
-    variables.sort();
-    for (name, value) in variables {
-        let Some(name) = name.to_str().filter(|name| name.starts_with(PREFIX)) else { continue };
-        // What `ekd run` gives its command, which may be another.
-        if super::child::VARIABLES.contains(&name) {
-            continue;
+) -> Result<(), String> {
+    let mut variables: Vec<_> = (environment.into_iter())
+        .filter_map(|(name, value)| Some((name.into_string().ok()?, value)))
+        .filter(|(name, _)| name.starts_with(PREFIX) && !ENDPOINT_VARIABLES.contains(&&**name))
+        .collect();
+    variables
+        .sort_by_cached_key(|(name, _)| (legacy::find(&flag_name(name)).is_some(), name.clone()));
+    for (name, raw) in &variables {
+        let (flag, raw) = (flag_name(name), raw.as_bytes());
+        if let Some(flag) = etcd_flag(&flag) {
+            set(values, name, flag, raw)?;
+        } else if let Some(old) = legacy::find(&flag) {
+            // etcd 3.7 does not know these variables, so a bad value must not stop the server.
+            let applied = values.unquote(name, &flag, raw).and_then(|value| match value {
+                "" => Ok(()),
+                value => old.apply(values, name, value),
+            });
+            applied.unwrap_or_else(|error| values.warn(format!("{name} is ignored: {error}")));
+        } else {
+            values.unknown_variables.push(describe_unknown(name, raw));
         }
-        if name == "ETCD_VERSION" || name == "ETCD_UNSUPPORTED_ARCH" {
-            let text = "cannot set special environment variable";
-            remarks.push(Remark { variable: name.to_owned(), text });
-            continue;
-        }
-        // A pod of Kubernetes beside a service named etcd has ETCD_PORT: only etcd's flags are read.
-        let flag = FLAGS.iter().find(|flag| variable(flag.name) == name);
-        let Some(flag) = flag.filter(|flag| flag.does != Use::Own) else {
-            let shown = format!("{name}={}", value.to_string_lossy());
-            remarks.push(Remark { variable: shown, text: "unrecognized environment variable" });
-            continue;
-        };
-        // As etcd: what is empty is not set.
-        if value.is_empty() || flag.does == Use::Historic {
-            continue;
-        }
-        if given.is_given(flag.name) {
-            return Err(format!(
-                "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag): {name}"
-            ));
-        }
-        given.set(flag, value.as_bytes()).map_err(|error| {
-            format!("invalid value {} for {name}: {error}", quoted(value.as_bytes()))
-        })?;
     }
-    Ok(remarks)
+    Ok(())
+}
+
+fn set(values: &mut Values, name: &str, flag: &'static Flag, raw: &[u8]) -> Result<(), String> {
+    if flag.support == Support::Obsolete {
+        return Ok(());
+    }
+    let invalid = |error| format!("invalid value {} for {name}: {error}", quoted(raw));
+    match values.unquote(name, flag.name, raw).map_err(invalid)? {
+        "" => Ok(()),
+        _ if values.is_set(flag.name) => Err(format!(
+            "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag): {name}"
+        )),
+        value => values.set(flag, value).map_err(invalid),
+    }
+}
+
+/// Returns the variable as it is logged, and etcd's message for it.
+fn describe_unknown(name: &str, value: &[u8]) -> (String, &'static str) {
+    if name == "ETCD_VERSION" || name == "ETCD_UNSUPPORTED_ARCH" {
+        return (name.to_owned(), "cannot set special environment variable");
+    }
+    let is_secret = SECRET_MARKERS.iter().any(|marker| name.contains(marker));
+    let value = if is_secret { "<hidden>".into() } else { String::from_utf8_lossy(value) };
+    (format!("{name}={value}"), "unrecognized environment variable")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn of(given: &mut Given, pairs: &[(&str, &str)]) -> Result<Vec<Remark>, String> {
-        read(given, pairs.iter().map(|(name, value)| (name.into(), value.into())))
+    fn load(line: &str, pairs: &[(&str, &str)]) -> Result<Values, String> {
+        let mut values = Values::from_line(line);
+        read(&mut values, pairs.iter().map(|(name, value)| (name.into(), value.into())))?;
+        Ok(values)
     }
 
     #[test]
-    fn a_variable_stands_for_its_flag() {
-        let mut given = Given::default();
+    fn variables_set_flags_and_unknown_ones_are_reported() {
         let pairs = [
             ("ETCD_MAX_WALS", "7"),
             ("ETCD_FOO", "a"),
             ("ETCD_PORT", "tcp://10.0.0.1:2379"),
+            ("ETCD_ROOT_PASSWORD", "hunter2"),
             ("ETCD_VERSION", "3"),
             ("HOME", "/"),
             ("ETCD_DATA_DIR", ""),
         ];
-        let remarks = of(&mut given, &pairs).unwrap();
-        assert_eq!(given.uint("max-wals"), 7);
-        assert!(!given.is_given("data-dir") && !given.is_given("port"));
-        let texts: Vec<_> = remarks.iter().map(|r| (r.variable.as_str(), r.text)).collect();
-        assert_eq!(
-            texts,
-            [
-                ("ETCD_FOO=a", "unrecognized environment variable"),
-                ("ETCD_PORT=tcp://10.0.0.1:2379", "unrecognized environment variable"),
-                ("ETCD_VERSION", "cannot set special environment variable"),
-            ]
-        );
+        let values = load("", &pairs).unwrap();
+        assert_eq!(values.uint("max-wals"), 7);
+        assert!(!values.is_set("data-dir") && !values.is_set("port"));
+        let expected = [
+            ("ETCD_FOO=a", "unrecognized environment variable"),
+            ("ETCD_PORT=tcp://10.0.0.1:2379", "unrecognized environment variable"),
+            ("ETCD_ROOT_PASSWORD=<hidden>", "unrecognized environment variable"),
+            ("ETCD_VERSION", "cannot set special environment variable"),
+        ];
+        assert_eq!(values.unknown_variables, expected.map(|(name, text)| (name.to_owned(), text)));
     }
 
     #[test]
-    fn both_ways_are_one_too_many() {
-        let mut given = Given::default();
-        of(&mut given, &[("ETCD_NAME", "a")]).unwrap();
-        let error = of(&mut given, &[("ETCD_NAME", "b")]).unwrap_err();
+    fn conflicts_and_invalid_values_are_errors() {
+        let error = load("--name=a", &[("ETCD_NAME", "b")]).unwrap_err();
         assert!(error.starts_with("conflicting environment variable is shadowed"), "{error}");
-        let error = of(&mut Given::default(), &[("ETCD_MAX_WALS", "abc")]).unwrap_err();
+        let error = load("", &[("ETCD_MAX_WALS", "abc")]).unwrap_err();
         assert_eq!(error, "invalid value \"abc\" for ETCD_MAX_WALS: parse error");
+    }
+
+    #[test]
+    fn old_variables_apply_but_never_stop_the_server() {
+        let pairs = [
+            ("ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT", "7"),
+            ("ETCD_EXPERIMENTAL_MAX_LEARNERS", "2"),
+            ("ETCD_MAX_LEARNERS", "3"),
+            ("ETCD_DEBUG", "maybe"),
+            ("ETCD_PROXY", "on"),
+        ];
+        let values = load("", &pairs).unwrap();
+        assert_eq!((values.int("compaction-batch-limit"), values.int("max-learners")), (7, 3));
+        assert_eq!(values.warnings.len(), 3, "{:?}", values.warnings);
     }
 }

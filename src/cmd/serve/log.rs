@@ -1,11 +1,11 @@
-//! The server's log: a JSON object a line, as etcd's, or text for people.
+//! The server's log: etcd's JSON or console format, or plain text on a terminal.
 //!
 //! ```text
 //!  json     {"level":"info","ts":"2026-01-02T15:04:05.000000Z","caller":"server/run.rs:12","msg":"ready",...}
-//!  console  2026-01-02T15:04:05.000000Z, info, server/run.rs:12, ready, {"port": 1}    tabs between, as zap's
+//!  console  2026-01-02T15:04:05.000000Z, info, server/run.rs:12, ready, {"port": 1}    tab-separated
 //!  text     15:04:05.000 info ready port=1                                         on a terminal
 //! ```
-//! Values are never those of keys; what else a client may have sent is escaped.
+//! Stored values are never logged. Other text from clients is escaped.
 
 use std::collections::BTreeSet;
 use std::fmt::{self, Write as _};
@@ -18,9 +18,8 @@ use tracing::field::{Field, Visit};
 use tracing::span;
 use tracing::{Event, Level, Metadata, Subscriber};
 
-use super::flags::Given;
-use super::process::go_words;
-use crate::cmd::compat::zap;
+use super::flags::Values;
+use crate::cmd::compat::{go_error, zap};
 
 /// How a line is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,42 +37,42 @@ enum Output {
     File(Mutex<File>),
 }
 
-/// Writes events of at least a level.
+/// A `tracing` subscriber for events at or above a level.
 #[derive(Debug)]
 pub(super) struct Log {
-    least: Level,
+    min_level: Level,
     form: Form,
     outputs: Vec<Output>,
 }
 
-/// Where the log is to go, each once. As etcd, what is empty is a file without a name.
-pub(super) fn outputs(given: &Given) -> BTreeSet<&str> {
-    given.text("log-outputs").split(',').collect()
+/// The distinct log destinations. As in etcd, an empty item is an invalid file name.
+pub(super) fn outputs(values: &Values) -> BTreeSet<&str> {
+    values.text("log-outputs").split(',').collect()
 }
 
 /// Events of this target are etcd's `fatal`.
 pub(super) const FATAL: &str = "etcdkit::fatal";
 
 impl Log {
-    /// The log that the flags ask for. As etcd's it is no other on a terminal: programs that start
-    /// etcd there wait for its lines.
+    /// Builds the log from the flags. Under the name `etcd`, a terminal gets JSON too, because
+    /// test harnesses read it from one.
     ///
     /// # Errors
-    /// A flag's value is none, in etcd's words, or a file cannot be opened.
-    pub(super) fn of(given: &Given, as_etcd: bool) -> Result<Self, String> {
+    /// A flag's value is invalid, or a file cannot be opened.
+    pub(super) fn new(values: &Values, as_etcd: bool) -> Result<Self, String> {
         let terminal = io::stderr().is_terminal() && !as_etcd;
-        let asked = ["log-level", "log-format", "log-outputs"].map(|flag| given.is_given(flag));
-        // As zap, in whatever case, and nothing is info.
-        let least = match given.text("log-level").to_lowercase().as_str() {
+        let asked = ["log-level", "log-format", "log-outputs"].map(|flag| values.is_set(flag));
+        // As in zap, case is ignored and the empty level is info.
+        let min_level = match values.text("log-level").to_lowercase().as_str() {
             _ if terminal && asked == [false; 3] => Level::WARN,
             "debug" => Level::DEBUG,
             "info" | "" => Level::INFO,
             "warn" | "warning" => Level::WARN,
             "error" | "dpanic" | "panic" | "fatal" => Level::ERROR,
-            _ => return Err(format!("unrecognized level: {:?}", given.text("log-level"))),
+            _ => return Err(format!("unrecognized level: {:?}", values.text("log-level"))),
         };
-        let outputs = outputs(given);
-        let form = match given.text("log-format") {
+        let outputs = outputs(values);
+        let form = match values.text("log-format") {
             "json" | "" if asked[1] || !terminal || !outputs.iter().eq(&["default"]) => Form::Json,
             "json" | "" => Form::Text,
             "console" => Form::Console,
@@ -87,37 +86,35 @@ impl Log {
         let open = |output| match output {
             "default" | "stderr" => Ok(Output::Stderr),
             "stdout" => Ok(Output::Stdout),
-            // As etcd where there is no journal: to stderr.
+            // etcd also falls back to stderr if there is no journal.
             "systemd/journal" => Ok(Output::Stderr),
             path => {
                 let file = OpenOptions::new().create(true).append(true).open(path);
                 file.map(|file| Output::File(Mutex::new(file))).map_err(|error| {
-                    format!("open sink {path:?}: open {path}: {}", go_words(&error))
+                    format!("open sink {path:?}: open {path}: {}", go_error(&error))
                 })
             }
         };
         let outputs = outputs.into_iter().map(open).collect::<Result<_, _>>()?;
-        Ok(Self { least, form, outputs })
+        Ok(Self { min_level, form, outputs })
     }
 
-    /// For what is wrong before there is a log: its level and format as far as they can be told.
-    pub(super) fn first() -> Self {
+    /// The log for errors that occur before the log flags are known.
+    pub(super) fn early() -> Self {
         let form = if io::stderr().is_terminal() { Form::Text } else { Form::Json };
-        Self { least: Level::INFO, form, outputs: vec![Output::Stderr] }
+        Self { min_level: Level::INFO, form, outputs: vec![Output::Stderr] }
     }
 
-    /// Whether people read it.
-    pub(super) fn is_for_people(&self) -> bool {
+    pub(super) fn is_plain_text(&self) -> bool {
         self.form == Form::Text
     }
 
-    /// Whether stdout is the log's.
-    pub(super) fn takes_stdout(&self) -> bool {
+    pub(super) fn uses_stdout(&self) -> bool {
         self.outputs.iter().any(|output| matches!(output, Output::Stdout))
     }
 
-    /// Writes one line that is no event.
-    pub(super) fn say(&self, level: &str, message: &str, fields: &[(&str, &str)]) {
+    /// Writes a line without going through `tracing`.
+    pub(super) fn write_line(&self, level: &str, message: &str, fields: &[(&str, &str)]) {
         let mut line = Line { form: self.form, message: message.to_owned(), fields: String::new() };
         for (name, text) in fields {
             line.put(name, text);
@@ -127,7 +124,7 @@ impl Log {
 
     fn write(&self, line: &str) {
         for output in &self.outputs {
-            // Who closed it wants no log, and a full disk is told of by the server itself.
+            // A failed log write must not stop the server.
             let _ = match output {
                 Output::Stderr => io::stderr().write_all(line.as_bytes()),
                 Output::Stdout => io::stdout().write_all(line.as_bytes()),
@@ -141,7 +138,7 @@ impl Log {
 
 impl Subscriber for Log {
     fn enabled(&self, metadata: &Metadata<'_>) -> bool {
-        *metadata.level() <= self.least && metadata.target().starts_with("etcdkit")
+        *metadata.level() <= self.min_level && metadata.target().starts_with("etcdkit")
     }
 
     fn new_span(&self, _: &span::Attributes<'_>) -> span::Id {
@@ -172,6 +169,17 @@ impl Subscriber for Log {
     fn exit(&self, _: &span::Id) {}
 }
 
+/// Escapes the characters that could control a terminal.
+pub(super) fn escape_controls(text: &str) -> String {
+    text.chars().fold(String::new(), |mut escaped, c| {
+        match c {
+            '"' | '\'' | '\\' => escaped.push(c),
+            _ => escaped.extend(c.escape_debug()),
+        }
+        escaped
+    })
+}
+
 struct Line {
     form: Form,
     message: String,
@@ -182,7 +190,7 @@ impl Line {
     /// The whole line.
     fn text(&self, level: &str, caller: Option<(&str, u32)>, at: SystemTime) -> String {
         let stamp = zap::stamp(at);
-        // As zap: the folder and the file.
+        // As in zap: the last directory and the file name.
         let caller = caller.map_or(String::new(), |(file, line)| {
             let start = file.rmatch_indices('/').nth(1).map_or(0, |(at, _)| at + 1);
             format!("{}:{line}", &file[start..])
@@ -210,7 +218,7 @@ impl Line {
             }
             Form::Text => {
                 let time = stamp.get(11..23).unwrap_or_default();
-                format!("{time} {level} {}{}\n", self.message.escape_debug(), self.fields)
+                format!("{time} {level} {}{}\n", escape_controls(&self.message), self.fields)
             }
         }
     }
@@ -284,14 +292,8 @@ mod tests {
 
     #[test]
     fn levels_and_formats_are_as_zap_reads_them() {
-        let of = |line: &str| {
-            let args: Vec<_> = line.split_whitespace().map(Into::into).collect();
-            match super::super::flags::parse(&args) {
-                super::super::flags::Parsed::Given(given) => Log::of(&given, true),
-                other => panic!("{line}: {other:?}"),
-            }
-        };
-        for (level, least) in [
+        let of = |line: &str| Log::new(&Values::from_line(line), true);
+        for (level, min_level) in [
             ("INFO", Level::INFO),
             ("", Level::INFO),
             ("Warn", Level::WARN),
@@ -299,7 +301,11 @@ mod tests {
             ("deBug", Level::DEBUG),
             ("DPanic", Level::ERROR),
         ] {
-            assert_eq!(of(&format!("--log-level={level}")).unwrap().least, least, "{level}");
+            assert_eq!(
+                of(&format!("--log-level={level}")).unwrap().min_level,
+                min_level,
+                "{level}"
+            );
         }
         assert_eq!(of("--log-format=").unwrap().form, Form::Json);
         for (line, said) in [
@@ -333,6 +339,6 @@ mod tests {
             line(Form::Console),
             "1970-01-01T00:00:01.500000Z\tinfo\tserver/run.rs:12\ta \"b\"\n\t{\"data-dir\": \"/x y\", \"port\": 1}\n"
         );
-        assert_eq!(line(Form::Text), "00:00:01.500 info a \\\"b\\\"\\n data-dir=\"/x y\" port=1\n");
+        assert_eq!(line(Form::Text), "00:00:01.500 info a \"b\"\\n data-dir=\"/x y\" port=1\n");
     }
 }

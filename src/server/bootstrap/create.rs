@@ -1,4 +1,4 @@
-//! A directory that is not there yet: the database with etcd's buckets, and the log's first entry.
+//! Creates a data directory: a database with etcd's buckets, and a WAL with its first entry.
 //!
 //! ```text
 //!  member/snap/db    ten buckets, auth/authRevision = 1
@@ -16,7 +16,7 @@ use crate::bolt::{self, Db};
 use crate::disk::{self, Storage};
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
-use crate::schema::{Bucket, Member};
+use crate::schema::{Bucket, Member, keys};
 use crate::store::{self, Alarms, Loaded};
 use crate::wal::{self, ConfChangeType, Entry, EntryKind, Metadata};
 
@@ -50,8 +50,8 @@ impl Identity {
 
 /// How often a database that another process holds is tried again, as bbolt does.
 const RETRY: Duration = Duration::from_millis(50);
-/// After this long it is said, once. (etcd says so after ten seconds.)
-const PATIENCE: Duration = Duration::from_secs(2);
+/// How long to wait for the lock before logging a warning.
+const WARN_AFTER: Duration = Duration::from_secs(2);
 
 /// Opens the database that is there. As etcd, while another process holds it this waits, for as long
 /// as that takes.
@@ -72,17 +72,17 @@ fn locked(
     path: &Path,
     options: &bolt::Options,
 ) -> Result<Db, bolt::WriteError> {
-    let (begun, mut told) = (Instant::now(), false);
+    let (begun, mut warned) = (Instant::now(), false);
     loop {
         match Db::open(storage, path, options) {
             Err(bolt::WriteError::Disk(disk::Error::Locked { .. })) => {
-                if !told && begun.elapsed() >= PATIENCE {
+                if !warned && begun.elapsed() >= WARN_AFTER {
                     tracing::warn!(
                         path = %path.display(),
-                        hint = "another server is at work in this directory: this one waits until it ends",
+                        hint = "another server is using this data directory; stop it, or choose another --data-dir",
                         "db file is flocked by another process, or taking too long"
                     );
-                    told = true;
+                    warned = true;
                 }
                 std::thread::sleep(RETRY);
             }
@@ -122,7 +122,7 @@ pub(crate) fn buckets(db: &mut Db) -> Result<(), bolt::WriteError> {
     for bucket in &missing {
         let id = tx.bucket_or_create(bucket.name().as_bytes())?;
         if *bucket == Bucket::Auth {
-            tx.put(id, b"authRevision", &1_u64.to_be_bytes())?;
+            tx.put(id, keys::AUTH_REVISION, &1_u64.to_be_bytes())?;
         }
     }
     tx.commit()?;
@@ -175,7 +175,7 @@ pub(crate) fn first_entry(
     let state = HardState { term: Some(1), vote: Some(0), commit: Some(1) };
     log.append([entry], Some(state))?;
     if let Err(refused) = applier.entry(1, 1, &request, false)? {
-        tracing::warn!(%refused, "the log's first entry");
+        tracing::warn!(%refused, "cannot apply the first WAL entry");
     }
     Ok(())
 }

@@ -1,12 +1,8 @@
-//! A server on a backup, which stays as it is (`ekd --from`).
+//! Serves a backup without modifying it (`ekd --from`).
 //!
-//! ```text
-//!  a data directory   log and .snap files copied, the database shown in its place    then as ever
-//!  a snapshot         SHA-256 compared, the database shown in its place, then a restore around it:
-//!                     a log of its own, and this server as the only member
-//! ```
-//! What is written to the database stays in memory, what else is written goes to a folder that is
-//! removed at the end.
+//! The database is read in place through an overlay that keeps changed pages in memory. For a data
+//! directory, the WAL and `.snap` files are copied. For a snapshot, the checksum is verified and a
+//! restore creates a new WAL with this server as the only member.
 
 use std::fs;
 use std::io::{self, Read as _};
@@ -33,8 +29,7 @@ pub enum Error {
     #[error(transparent)]
     Disk(#[from] disk::Error),
     #[error(
-        "{}: the SHA-256 behind it is not that of its {length} bytes: it is damaged, cut short, or was written to since; \
-         `ekutl snapshot restore --skip-hash-check` makes a directory of it as it is",
+        "{}: the SHA-256 checksum does not match its {length} bytes: the snapshot is damaged or was modified",
         path.display()
     )]
     Hash { path: PathBuf, length: u64 },
@@ -42,7 +37,7 @@ pub enum Error {
     Cluster(#[from] maintain::ClusterError),
     #[error(transparent)]
     Restore(#[from] maintain::RestoreError),
-    #[error("{}: a server is writing it: take `ekctl snapshot save` and serve that", path.display())]
+    #[error("{} is in use by a running server; serve a snapshot from `ekctl snapshot save` instead", path.display())]
     InUse { path: PathBuf },
 }
 
@@ -50,7 +45,7 @@ fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
     move |source| Error::Io { path: path.to_owned(), source }
 }
 
-/// Whether an error is one of writing, whatever its words name: there is no room.
+/// Whether an error was caused by a full or read-only disk.
 pub fn of_writing(error: &(dyn std::error::Error + 'static)) -> bool {
     use io::ErrorKind::{FileTooLarge, QuotaExceeded, ReadOnlyFilesystem, StorageFull};
     let full = |error: &io::Error| {
@@ -63,16 +58,16 @@ pub fn of_writing(error: &(dyn std::error::Error + 'static)) -> bool {
 /// Bytes of the SHA-256 that `snapshot save` appends; a database is whole pages.
 const TRAILER: u64 = 32;
 
-/// Makes `options.data_dir`, an empty folder, into a view of the backup; the storage shows it.
+/// Returns a storage in which the empty directory `options.data_dir` holds the backup.
 ///
 /// # Errors
-/// It is no backup, it is damaged, or a server writes it.
+/// The path is not a backup, is damaged, or is in use by a server.
 pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, Error> {
     let kind = data_dir::Kind::with_database(backup)?;
     let file = kind.file();
     let length = fs::metadata(&file).map_err(at(&file))?.len();
     let member = options.data_dir.join("member");
-    let beside = |length, place: &Path| {
+    let open_overlay = |length, place: &Path| {
         Beside::new(Unsynced(OnDisk::default()), &file, length, place).map_err(
             |error| match error {
                 disk::Error::Locked { file } => Error::InUse { path: file },
@@ -81,19 +76,19 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
         )
     };
     if let data_dir::Kind::DataDir(_) = kind {
-        let shown = beside(length, &member.join("snap/db"))?;
-        // The backup may be named by it.
-        let theirs = file.ancestors().nth(2).unwrap_or(backup);
-        copy_but(theirs, &member, &file)?;
-        return Ok(Arc::new(shown));
+        let overlay = open_overlay(length, &member.join("snap/db"))?;
+        // The user may have named either the data directory or its `member` directory.
+        let source = file.ancestors().nth(2).unwrap_or(backup);
+        copy_except(source, &member, &file)?;
+        return Ok(Arc::new(overlay));
     }
     let saved = length % 512 == TRAILER;
     let length = if saved { length - TRAILER } else { length };
-    let shown = beside(length, &options.data_dir.join("member.unfinished/snap/db"))?;
+    let overlay = open_overlay(length, &options.data_dir.join("member.unfinished/snap/db"))?;
     if saved {
-        compare(&file, length)?;
+        verify_checksum(&file, length)?;
     }
-    let storage: Arc<dyn Storage> = Arc::new(shown);
+    let storage: Arc<dyn Storage> = Arc::new(overlay);
     let NewMember { name, peer_urls, token, .. } = &options.new;
     let pairs: Vec<String> = peer_urls.iter().map(|url| format!("{name}={url}")).collect();
     let cluster = InitialCluster::parse(&pairs.join(","))?;
@@ -114,16 +109,16 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
     Ok(storage)
 }
 
-/// Copies a folder, but for one file in it.
-fn copy_but(from: &Path, to: &Path, but: &Path) -> Result<(), Error> {
+/// Copies a directory tree without one of its files.
+fn copy_except(from: &Path, to: &Path, skip: &Path) -> Result<(), Error> {
     fs::create_dir(to).map_err(at(to))?;
     for entry in fs::read_dir(from).map_err(at(from))? {
         let entry = entry.map_err(at(from))?;
         let (path, target) = (entry.path(), to.join(entry.file_name()));
         let kind = fs::metadata(&path).map_err(at(&path))?.file_type();
         if kind.is_dir() {
-            copy_but(&path, &target, but)?;
-        } else if kind.is_file() && path != but {
+            copy_except(&path, &target, skip)?;
+        } else if kind.is_file() && path != skip {
             disk::copy_sparse(&path, &target).map_err(|source| {
                 let file = if of_writing(&source) { target } else { path };
                 Error::Io { path: file, source }
@@ -133,8 +128,8 @@ fn copy_but(from: &Path, to: &Path, but: &Path) -> Result<(), Error> {
     Ok(())
 }
 
-/// Compares a saved snapshot with the SHA-256 behind it.
-fn compare(path: &Path, length: u64) -> Result<(), Error> {
+/// Verifies the SHA-256 that follows the first `length` bytes.
+fn verify_checksum(path: &Path, length: u64) -> Result<(), Error> {
     let mut file = fs::File::open(path).map_err(at(path))?;
     let (mut digest, mut left) = (Sha256::new(), length);
     let mut piece = vec![0; 1 << 20];

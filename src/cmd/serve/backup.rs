@@ -1,0 +1,99 @@
+//! `ekd --from`: unpacks a backup, and reports errors under the backup's own name.
+
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+
+use super::error::Error;
+use super::flags::Values;
+use crate::cmd::input::parse_size;
+use crate::cmd::{Progress, Voice};
+use crate::input::{self, Input};
+use crate::server;
+
+/// The backup to serve, and the limits for unpacking it.
+#[derive(Debug)]
+pub(super) struct Backup {
+    pub(super) path: PathBuf,
+    unpacking: input::Options,
+}
+
+impl Backup {
+    pub(super) fn new(values: &Values) -> Result<Option<Self>, String> {
+        let Some(path) = values.path("from") else {
+            let mut flags =
+                ["archive-path", "max-unpacked-size", "max-archive-entries"].into_iter();
+            let stray = flags.find(|flag| values.is_set(flag));
+            return stray.map_or(Ok(None), |flag| Err(format!("--{flag} requires --from")));
+        };
+        let select = values.path("archive-path");
+        let mut unpacking = input::Options { select, ..input::Options::default() };
+        if values.is_set("max-unpacked-size") {
+            unpacking.max_bytes = parse_size(values.text("max-unpacked-size"))
+                .map_err(|error| format!("--max-unpacked-size: {error}"))?;
+        }
+        if values.is_set("max-archive-entries") {
+            unpacking.max_entries = (values.text("max-archive-entries").parse())
+                .map_err(|_| "--max-archive-entries must be a non-negative integer")?;
+        }
+        Ok(Some(Self { path, unpacking }))
+    }
+
+    /// Unpacks the backup below `temporary`, if it is compressed or archived.
+    pub(super) fn unpack(&self, temporary: &Path, voice: Voice) -> Result<Input, Error> {
+        let options = input::Options { temporary: temporary.to_owned(), ..self.unpacking.clone() };
+        let progress = Progress::until_done(voice, "unpacking the backup");
+        let report = |done, total: Option<u64>| {
+            if let Some(total) = total {
+                progress.set_total_bytes(total);
+            }
+            progress.set_position(done);
+            ControlFlow::Continue(())
+        };
+        Ok(input::open(&self.path, &options, &report)?)
+    }
+
+    /// Replaces the temporary paths in `error`, which are gone by the time it is read.
+    pub(super) fn explain(&self, error: Error, input: &Input, overlay: &Path) -> Error {
+        // A full disk is not the backup's fault.
+        if server::of_writing(&error) {
+            return error;
+        }
+        let message = replace_overlay_path(&error.to_string(), overlay, input.path());
+        error.in_data(&self.path, input.display(&message))
+    }
+}
+
+fn replace_overlay_path(text: &str, overlay: &Path, backup: &Path) -> String {
+    let is_member = backup.is_dir() && !backup.join("member").is_dir();
+    let overlay = if is_member { overlay.join("member") } else { overlay.to_owned() };
+    let (overlay, name) = (overlay.display().to_string(), backup.display().to_string());
+    let mut text = text.to_owned();
+    if !backup.is_dir() {
+        for member in ["member.unfinished", "member"] {
+            text = text.replace(&format!("{overlay}/{member}/snap/db"), &name);
+        }
+    }
+    text.replace(&overlay, &name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn errors_name_the_backup() {
+        let named = |text: &str, backup| {
+            replace_overlay_path(text, Path::new("/tmp/ekd-1-2"), Path::new(backup))
+        };
+        let file = "/tmp/ekd-1-2/member.unfinished/snap/db: byte 5: expected a, found b";
+        assert_eq!(named(file, "saved.db"), "saved.db: byte 5: expected a, found b");
+        let segment = "/tmp/ekd-1-2/member/wal/0.wal: byte 5: expected a, found b";
+        let dir = tempfile::tempdir().unwrap();
+        let member = dir.path().join("member");
+        std::fs::create_dir(&member).unwrap();
+        let want = format!("{}/wal/0.wal: byte 5: expected a, found b", member.display());
+        for backup in [dir.path(), &member] {
+            assert_eq!(named(segment, backup.to_str().unwrap()), want);
+        }
+    }
+}

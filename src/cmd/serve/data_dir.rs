@@ -1,0 +1,67 @@
+//! Warns about a `--data-dir` that is probably not what the user meant.
+//!
+//! These are warnings because etcd starts in all of these cases.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+
+/// Keeps the check quick in a directory with many files.
+const MAX_ENTRIES: usize = 1000;
+
+pub(super) fn check(data_dir: &Path, wal_dir: Option<&Path>) {
+    if let Some(mistake) = likely_mistake(data_dir, wal_dir) {
+        tracing::warn!(data_dir = %data_dir.display(), "{mistake}");
+    }
+    check_permissions(data_dir);
+    check_permissions(&data_dir.join("member"));
+}
+
+fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<String> {
+    let text = data_dir.to_string_lossy();
+    if text.starts_with('~') || text.contains('$') {
+        return Some("ekd does not expand ~ or $ in --data-dir; write the full path".to_owned());
+    }
+    let is_member = |path: &Path| path.join("snap/db").is_file();
+    let absolute = fs::canonicalize(data_dir).ok()?;
+    // The path is `member`, or `snap` or `wal` below it.
+    if let Some(member) = absolute.ancestors().take(2).find(|path| is_member(path)) {
+        let advice = match member.parent().filter(|_| member.ends_with("member")) {
+            Some(parent) => format!("use --data-dir {}", parent.display()),
+            None => "move snap and wal into a directory named member".to_owned(),
+        };
+        return Some(format!("the existing data in {} is not served; {advice}", member.display()));
+    }
+    if is_member(&data_dir.join("member")) {
+        return None;
+    }
+    let is_expected = |path: &PathBuf| {
+        ["member", "fixtures", "lost+found"].iter().any(|name| path.ends_with(name))
+            || wal_dir.is_some_and(|wal| wal.starts_with(path))
+    };
+    let entries = fs::read_dir(data_dir).ok()?.take(MAX_ENTRIES).flatten();
+    let mut others: Vec<_> =
+        entries.map(|entry| entry.path()).filter(|p| !is_expected(p)).collect();
+    others.sort();
+    let is_database =
+        |path: &&PathBuf| path.ends_with("db") || path.extension().is_some_and(|end| end == "db");
+    let advice = if let Some(nested) = others.iter().find(|path| is_member(&path.join("member"))) {
+        format!("to serve the existing data, use --data-dir {}", nested.display())
+    } else if let Some(file) = others.iter().find(is_database) {
+        format!("to serve {}, use --from or `ekutl snapshot restore`", file.display())
+    } else {
+        format!("check the path, since it contains {}", others.first()?.display())
+    };
+    Some(format!("--data-dir has no member/snap/db, so a new database is created; {advice}"))
+}
+
+fn check_permissions(directory: &Path) {
+    // Other problems are reported when the directory is opened.
+    let Ok(metadata) = fs::metadata(directory) else { return };
+    let mode = metadata.permissions().mode() & 0o777;
+    if mode != 0o700 {
+        let directory = directory.display();
+        let error = format!("{directory} has mode {mode:04o}; use 0700 to keep other users out");
+        tracing::warn!(error, "check file permission");
+    }
+}

@@ -1,0 +1,212 @@
+//! The entry point: reads the arguments, runs the server and reports how it ended.
+
+use std::ffi::{OsStr, OsString};
+use std::io::{self, Write as _};
+use std::path::Path;
+use std::process::ExitCode;
+
+use super::error::Error;
+use super::flags::{self, Parsed, Values};
+use super::log::{self, Log};
+use super::process::{self, Ended, Plan};
+use super::settings::Settings;
+use super::{child, help, load, signals};
+use crate::cmd::compat::go_error;
+use crate::cmd::{Exit, Output, Voice};
+use crate::server;
+
+/// Runs `ekd` until it is stopped. The first argument is the program name.
+pub fn main(mut args: impl Iterator<Item = OsString>) -> ExitCode {
+    let program = args.next().unwrap_or_default();
+    let as_etcd = Path::new(&program).file_name() == Some(OsStr::new("etcd"));
+    let exit = match &args.collect::<Vec<_>>()[..] {
+        [flag, program, args @ ..] if flag == child::EXEC_FLAG => {
+            report_exec_failure(Path::new(program), &child::exec(program, args))
+        }
+        args => run(args, as_etcd).unwrap_or_else(|exit| exit),
+    };
+    exit.into()
+}
+
+fn run(args: &[OsString], as_etcd: bool) -> Result<Exit, Exit> {
+    let (args, command) = split_command(args).map_err(usage_error)?;
+    let values = match flags::parse(args) {
+        Parsed::Values(values) => values,
+        Parsed::Help | Parsed::ShortHelp if command.is_some() => {
+            return Ok(print(help::run_command().render_long_help()));
+        }
+        Parsed::ShortHelp if !as_etcd => return Ok(print(help::command().render_help())),
+        Parsed::Help | Parsed::ShortHelp => return Ok(print(help::command().render_long_help())),
+        Parsed::Version => return Ok(print(help::version(as_etcd))),
+        Parsed::Usage(error) => {
+            let usage = help::USAGE;
+            return Err(usage_error(&format!("{error}\n\nUsage: {usage}\n\nSee `ekd --help`.")));
+        }
+        Parsed::Stray(error) => return Err(reject(error)),
+    };
+    let mut values = load::load(values, command.is_some()).map_err(reject)?;
+    let settings = Settings::new(&mut values).map_err(reject)?;
+    let log = Log::new(&values, as_etcd).map_err(|error| match error {
+        _ if error.starts_with("unrecognized level") => usage_error(&error),
+        _ => reject(error),
+    })?;
+    let signals = signals::block(settings.is_temporary() || command.is_some())
+        .map_err(|error| reject(format!("cannot block signals: {error}")))?;
+    crate::inspect::outlive_signals();
+    raise_file_limit();
+
+    let (quiet, plain) = (command.is_some() || log.uses_stdout() || as_etcd, log.is_plain_text());
+    // This fails only if the calling program has its own subscriber.
+    let _ = tracing::subscriber::set_global_default(log);
+    log_configuration(&values);
+    let voice = if as_etcd { Voice::Original } else { Voice::Ours };
+    match process::run(Plan { settings, command, quiet, voice }, signals) {
+        Ok(Ended::Signal(signal)) => signals::die_by(signal),
+        Ok(Ended::Child(status)) => Ok(Exit::Status(status)),
+        Err(Error::Command { program, source }) => Err(report_exec_failure(&program, &source)),
+        Err(error) => {
+            report_failure(&error, plain, as_etcd);
+            Err(Exit::Error)
+        }
+    }
+}
+
+/// Splits `run [flags] -- command` into flags and command. Without `run` there is no command.
+fn split_command(args: &[OsString]) -> Result<(&[OsString], Option<&[OsString]>), &'static str> {
+    let dashes = args.iter().position(|arg| arg == "--");
+    if args.first().is_none_or(|first| first != "run") {
+        if dashes.is_some_and(|at| args[..at].iter().any(|arg| arg == "run")) {
+            return Err("`run` must come first: ekd run [OPTIONS] -- COMMAND...");
+        }
+        return Ok((args, None));
+    }
+    let (flags, command) = match dashes {
+        Some(at) => (&args[1..at], &args[at + 1..]),
+        None if args.get(1).is_some_and(|arg| arg.to_string_lossy().starts_with('-')) => {
+            (&args[1..], &[][..])
+        }
+        None => (&[][..], &args[1..]),
+    };
+    if command.is_empty() && !flags.iter().any(|flag| flag == "--help" || flag == "-h") {
+        return Err("missing command: ekd run [OPTIONS] -- COMMAND...");
+    }
+    Ok((flags, Some(command)))
+}
+
+fn log_configuration(values: &Values) {
+    for (variable, message) in &values.unknown_variables {
+        tracing::warn!(environment_variable = variable, "{message}");
+    }
+    for (_, warning) in flags::DEPRECATED.iter().filter(|(name, _)| values.is_set(name)) {
+        tracing::warn!("{warning}");
+    }
+    for warning in &values.warnings {
+        tracing::warn!("{warning}");
+    }
+    for note in &values.notes {
+        tracing::info!("{note}");
+    }
+    for flag in values.without_effect() {
+        tracing::info!(flag, "flag has no effect in ekd");
+    }
+}
+
+/// Raises the soft limit on open files to the hard limit, as Go's runtime does.
+fn raise_file_limit() {
+    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+    /// macOS reports no hard limit, but may reject a soft limit above `OPEN_MAX`.
+    const OPEN_MAX: u64 = 10_240;
+    let limit = getrlimit(Resource::Nofile);
+    let raise = |current| setrlimit(Resource::Nofile, Rlimit { current, ..limit });
+    if raise(limit.maximum).is_err() && limit.current.is_some_and(|current| current < OPEN_MAX) {
+        // On failure the server accepts fewer connections.
+        let _ = raise(Some(OPEN_MAX));
+    }
+}
+
+fn report_failure(failure: &Error, plain: bool, as_etcd: bool) {
+    let (error, hint) = (failure.to_string(), failure.hint());
+    if plain {
+        let hint = hint.map(|hint| format!("\nhint: {hint}")).unwrap_or_default();
+        return print_error(&format!("{error}{hint}"));
+    }
+    let message = match failure {
+        Error::FileLimit { limit } => {
+            return tracing::error!(
+                target: log::FATAL,
+                limit,
+                recommended_limit = server::OWN_FILES,
+                error,
+                "file descriptor limit of etcd process is too low; please set higher"
+            );
+        }
+        Error::Server(server::Error::Failed { .. }) => "server failed",
+        // etcd logs this for any failed start.
+        _ if as_etcd => "discovery failed",
+        _ => "start failed",
+    };
+    tracing::error!(target: log::FATAL, error, hint, "{message}");
+}
+
+/// Returns the exit status that a shell would.
+fn report_exec_failure(program: &Path, error: &io::Error) -> Exit {
+    print_error(&format!("{}: {}", program.display(), go_error(error)));
+    Exit::Status(if error.kind() == io::ErrorKind::NotFound { 127 } else { 126 })
+}
+
+fn usage_error(error: &str) -> Exit {
+    print_error(error);
+    Exit::CannotTell
+}
+
+/// Reports an invalid configuration: as text on a terminal, otherwise as etcd's log line.
+fn reject(error: String) -> Exit {
+    let log = Log::early();
+    if log.is_plain_text() {
+        print_error(&error);
+    } else {
+        log.write_line("warn", "failed to verify flags", &[("error", &error)]);
+    }
+    Exit::Error
+}
+
+fn print(text: impl std::fmt::Display) -> Exit {
+    let mut out = Output::stdout();
+    match write!(out, "{text}").and_then(|()| out.flush()) {
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
+            print_error(&format!("writing to stdout: {error}"));
+            Exit::Error
+        }
+        _ => Exit::Success,
+    }
+}
+
+fn print_error(text: &str) {
+    let lines: Vec<_> = text.lines().map(log::escape_controls).collect();
+    // There is nowhere to report a closed stderr.
+    let _ = writeln!(io::stderr(), "ekd: {}", lines.join("\n"));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn args(line: &str) -> Vec<OsString> {
+        line.split_whitespace().map(OsString::from).collect()
+    }
+
+    #[test]
+    fn command_follows_two_dashes_or_run() {
+        let line = args("run --port 5 -- cargo test -- --nocapture");
+        let (flags, command) = split_command(&line).unwrap();
+        assert_eq!(flags, args("--port 5"));
+        assert_eq!(command.unwrap(), args("cargo test -- --nocapture"));
+        let line = args("run cargo test");
+        assert_eq!(split_command(&line).unwrap(), (&[][..], Some(&line[1..])));
+        let line = args("--name a");
+        assert_eq!(split_command(&line).unwrap(), (&line[..], None));
+        for line in ["run", "run --", "run --port 5", "--port 5 run -- true"] {
+            assert!(split_command(&args(line)).is_err(), "{line}");
+        }
+    }
+}

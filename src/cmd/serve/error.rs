@@ -1,0 +1,93 @@
+//! Why the server did not start or stopped, and what to do about it.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use crate::cmd::compat::go_error;
+use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
+use crate::{input, tls};
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Error {
+    /// Go's message, which scripts match on.
+    #[error("listen {} {address}: bind: {}", address.network(), go_error(source))]
+    Bind { address: Address, source: io::Error },
+    #[error(
+        "the open file limit is {limit}, and the server needs more than {}; raise it with `ulimit -n`",
+        server::OWN_FILES
+    )]
+    FileLimit { limit: u64 },
+    #[error("cannot start a thread: {0}")]
+    Thread(io::Error),
+    #[error("cannot create a temporary directory: {0}")]
+    TempDir(io::Error),
+    #[error("cannot write the ready file {}: {source}", path.display())]
+    ReadyFile { path: PathBuf, source: io::Error },
+    #[error("{}: {}", program.display(), go_error(source))]
+    Command { program: PathBuf, source: io::Error },
+    #[error("cannot set up TLS: {0}")]
+    Tls(#[from] tls::Error),
+    #[error(transparent)]
+    Input(#[from] input::Error),
+    #[error(transparent)]
+    Backup(#[from] FromError),
+    #[error(transparent)]
+    Server(#[from] server::Error),
+    /// The data cannot be opened. `damaged` is the path to diagnose, if its contents are at fault.
+    #[error("{message}")]
+    Data { message: String, damaged: Option<PathBuf> },
+}
+
+impl Error {
+    /// Attributes the error to `input`, the path that the user named.
+    pub(super) fn in_data(&self, input: &Path, message: String) -> Self {
+        Self::Data { message, damaged: self.is_damage().then(|| input.to_owned()) }
+    }
+
+    fn is_damage(&self) -> bool {
+        use server::Error::{Database, Open, Snap, Store};
+        let first: &(dyn std::error::Error + 'static) = self;
+        let is_system_error = std::iter::successors(Some(first), |error| error.source())
+            .any(|error| error.downcast_ref().and_then(io::Error::raw_os_error).is_some());
+        match self {
+            _ if is_system_error => false,
+            Self::Server(server::Error::Refused(reason)) => !matches!(
+                reason,
+                Refused::Voters { .. }
+                    | Refused::Removed { .. }
+                    | Refused::Newer { .. }
+                    | Refused::NewerCluster { .. }
+            ),
+            Self::Server(error) => matches!(error, Database(_) | Store(_) | Open(_) | Snap(_)),
+            Self::Backup(error) => {
+                !matches!(error, FromError::InUse { .. } | FromError::Cluster(_))
+            }
+            _ => false,
+        }
+    }
+
+    pub(super) fn hint(&self) -> Option<String> {
+        match self {
+            Self::Bind { source, .. } if source.kind() == io::ErrorKind::AddrInUse => Some(
+                "stop the other server, or choose another address with --port or --listen-client-urls"
+                    .to_owned(),
+            ),
+            Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),
+            Self::Input(error) => error.hint(),
+            Self::Data { damaged: Some(path), .. } => Some(format!(
+                "run `ekutl doctor {}` to see what is damaged and how to recover",
+                shell_word(path)
+            )),
+            _ => None,
+        }
+    }
+}
+
+/// Quotes a path for a suggested command.
+fn shell_word(path: &Path) -> String {
+    let text = path.to_string_lossy();
+    match text.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c)) {
+        true => text.into_owned(),
+        false => format!("'{}'", text.replace('\'', r"'\''")),
+    }
+}

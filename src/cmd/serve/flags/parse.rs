@@ -1,0 +1,242 @@
+//! Parses the command line as Go's `flag` package does, with Go's error messages.
+//!
+//! ```text
+//! -name value   --name value   -name=value   --name=value   booleans: --name, --name=false
+//! ```
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt as _;
+
+use super::legacy::{self, Legacy};
+use super::table::{FLAGS, Kind, closest, flag};
+use super::values::Values;
+use crate::cmd::compat::go_flags::{self, quoted};
+
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Parsed {
+    Values(Values),
+    ShortHelp,
+    Help,
+    Version,
+    /// A syntax error: exit status 2.
+    Usage(String),
+    /// An argument that is not a flag: exit status 1.
+    Stray(String),
+}
+
+/// Parses the arguments after the program name.
+pub(crate) fn parse(args: &[OsString]) -> Parsed {
+    try_parse(args).unwrap_or_else(Parsed::Usage)
+}
+
+fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
+    let stray = |arg| Ok(Parsed::Stray(format!("{} is not a valid flag", quoted(arg))));
+    let (mut values, mut version, mut old_flags) = (Values::default(), false, Vec::new());
+    let mut args = args.iter().map(|arg| arg.as_bytes());
+    while let Some(arg) = args.next() {
+        let body = match arg {
+            b"--" => match args.next() {
+                Some(arg) => return stray(arg),
+                None => break,
+            },
+            [b'-', b'-', body @ ..] | [b'-', body @ ..] if !body.is_empty() => body,
+            _ => return stray(arg),
+        };
+        if body.starts_with(b"-") || body.starts_with(b"=") {
+            return Err(format!("bad flag syntax: {}", String::from_utf8_lossy(arg)));
+        }
+        let mut parts = body.splitn(2, |byte| *byte == b'=');
+        let name = String::from_utf8_lossy(parts.next().unwrap_or_default()).into_owned();
+        let (current, old) = (flag(&name), legacy::find(&name));
+        let kind = match name.as_str() {
+            "h" => return Ok(Parsed::ShortHelp),
+            "help" => return Ok(Parsed::Help),
+            "version" | "V" => Some(Kind::Bool),
+            _ => current.map(|flag| flag.kind).or(old.map(Legacy::kind)),
+        };
+        let kind = kind.ok_or_else(|| undefined(&name))?;
+        let raw = match parts.next() {
+            Some(value) => value,
+            None if kind == Kind::Bool => b"true",
+            None => args.next().ok_or_else(|| format!("flag needs an argument: -{name}"))?,
+        };
+        let fail = |error: String| invalid(&name, kind, raw, &error);
+        let value = values.unquote(&format!("--{name}"), &name, raw).map_err(fail)?;
+        if let Some(flag) = current {
+            let earlier = values.is_set(flag.name).then(|| values.text(flag.name).to_owned());
+            // Go adds up repeated feature gates, and replaces every other flag.
+            if let (Some(earlier), Kind::Gates) = (&earlier, kind) {
+                values.set(flag, &format!("{earlier},{value}")).map_err(fail)?;
+                continue;
+            }
+            values.set(flag, value).map_err(fail)?;
+            if earlier.is_some_and(|earlier| earlier != values.text(flag.name)) {
+                values.warn(format!("--{name} is repeated; only its last value applies"));
+            }
+        } else if let Some(old) = old {
+            old_flags.push((old, name, value));
+        } else {
+            version = go_flags::boolean(raw).map_err(|_| fail("parse error".to_owned()))?;
+        }
+    }
+    // In reverse, because the first value applied wins.
+    for (old, name, value) in old_flags.into_iter().rev() {
+        old.apply(&mut values, &format!("--{name}"), value)
+            .map_err(|error| invalid(&name, old.kind(), value.as_bytes(), &error))?;
+    }
+    Ok(if version { Parsed::Version } else { Parsed::Values(values) })
+}
+
+fn undefined(name: &str) -> String {
+    let similar = closest(name, FLAGS.iter().map(|flag| flag.name));
+    let hint = similar.map(|similar| format!("\nhint: did you mean --{similar}?"));
+    format!("flag provided but not defined: -{name}{}", hint.unwrap_or_default())
+}
+
+fn invalid(name: &str, kind: Kind, value: &[u8], error: &str) -> String {
+    let value = quoted(value);
+    match kind {
+        Kind::Bool => format!("invalid boolean value {value} for -{name}: {error}"),
+        _ => format!("invalid value {value} for flag -{name}: {error}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parsed(line: &str) -> Parsed {
+        parse(&line.split_whitespace().map(OsString::from).collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn go_flag_syntax_is_accepted() {
+        let Parsed::Values(values) = parsed(
+            "--name a -data-dir=b --unsafe-no-fsync --strict-reconfig-check=false -max-wals 0x10",
+        ) else {
+            panic!("these are flags")
+        };
+        assert_eq!((values.text("name"), values.text("data-dir")), ("a", "b"));
+        assert!(values.boolean("unsafe-no-fsync") && !values.boolean("strict-reconfig-check"));
+        assert_eq!((values.uint("max-wals"), values.uint("max-snapshots")), (16, 5));
+        assert_eq!(values.duration("grpc-keepalive-interval").as_secs(), 7200);
+        assert!(values.is_set("name") && !values.is_set("wal-dir"));
+    }
+
+    #[test]
+    fn syntax_errors_have_the_go_messages() {
+        let usage = |line: &str| match parsed(line) {
+            Parsed::Usage(text) | Parsed::Stray(text) => text,
+            other => panic!("{line}: {other:?}"),
+        };
+        assert_eq!(usage("--nope=1"), "flag provided but not defined: -nope");
+        assert_eq!(usage("--name"), "flag needs an argument: -name");
+        assert_eq!(usage("---name"), "bad flag syntax: ---name");
+        assert_eq!(usage("--=x"), "bad flag syntax: --=x");
+        assert_eq!(usage("--max-wals x"), "invalid value \"x\" for flag -max-wals: parse error");
+        assert_eq!(
+            usage("--feature-gates=Foo=true"),
+            "invalid value \"Foo=true\" for flag -feature-gates: unrecognized feature gate: Foo"
+        );
+        assert_eq!(
+            usage("--listen-client-urls=http://127.0.0.1:1/x"),
+            "invalid value \"http://127.0.0.1:1/x\" for flag -listen-client-urls: URL must not contain a path: http://127.0.0.1:1/x"
+        );
+        assert_eq!(
+            usage("--listen-client-urls=unix://localhost:m1"),
+            "invalid value \"unix://localhost:m1\" for flag -listen-client-urls: parse \"unix://localhost:m1\": invalid port \":m1\" after host"
+        );
+        assert_eq!(
+            usage("--initial-cluster-state=foo"),
+            "invalid value \"foo\" for flag -initial-cluster-state: invalid value"
+        );
+        assert_eq!(
+            usage("--v2-deprecation=not-yet"),
+            "invalid value \"not-yet\" for flag -v2-deprecation: invalid value \"not-yet\""
+        );
+        for (line, message) in [
+            ("--listen-client-urls=,", "URL scheme must be http, https, unix, or unixs: "),
+            (
+                "--listen-client-urls=http://a:http",
+                "parse \"http://a:http\": invalid port \":http\" after host",
+            ),
+            (
+                "--advertise-client-urls=http://localhost:1/",
+                "URL must not contain a path: http://localhost:1/",
+            ),
+            ("--cors=foo", "URL scheme must be http, https, unix, or unixs: foo"),
+            ("--cors=", "URL scheme must be http, https, unix, or unixs: "),
+            ("--cors=http://a:1,*", "URL scheme must be http, https, unix, or unixs: *"),
+            ("--cors=http://a", "URL address does not have the form \"host:port\": http://a"),
+            (
+                "--max-concurrent-streams=4294967296",
+                "strconv.ParseUint: parsing \"4294967296\": value out of range",
+            ),
+            ("--max-concurrent-streams=x", "strconv.ParseUint: parsing \"x\": invalid syntax"),
+            ("--discovery-fallback=foo", "invalid value"),
+            (
+                "--feature-gates=LeaseCheckpoint=maybe",
+                "invalid value of LeaseCheckpoint=maybe, err: strconv.ParseBool: parsing \"maybe\": invalid syntax",
+            ),
+        ] {
+            let (flag, value) = line.split_once('=').unwrap();
+            let flag = flag.trim_start_matches('-');
+            assert_eq!(
+                usage(line),
+                format!("invalid value \"{value}\" for flag -{flag}: {message}")
+            );
+        }
+        assert_eq!(
+            usage("--version=foo"),
+            "invalid boolean value \"foo\" for -version: parse error"
+        );
+        assert_eq!(usage("--version --nope"), "flag provided but not defined: -nope");
+        assert_eq!(usage("--version x"), "\"x\" is not a valid flag");
+        assert_eq!(parsed("--version=0 --version"), Parsed::Version);
+        assert_eq!(parsed("--version=false"), Parsed::Values(Values::default()));
+        assert_eq!(usage("--pre-vote=x"), "invalid boolean value \"x\" for -pre-vote: parse error");
+        assert_eq!(usage("serve"), "\"serve\" is not a valid flag");
+        assert_eq!(parsed("-h"), Parsed::ShortHelp);
+        assert_eq!(parsed("--help"), Parsed::Help);
+        assert!(usage("--data_dir=x").ends_with("hint: did you mean --data-dir?"));
+        assert_eq!(parsed("--version"), Parsed::Version);
+        assert_eq!(parsed("-V"), Parsed::Version);
+    }
+
+    #[test]
+    fn urls_are_normalized() {
+        for (line, wanted) in [
+            ("--listen-client-urls=", "http://localhost:2379"),
+            ("--listen-client-urls=HTTP://a:1,http://a:1", "http://a:1"),
+            ("--listen-client-urls=unix:s,http://a:1", "unix:s,http://a:1"),
+            ("--listen-client-urls=http://a:1 --listen-client-urls=", "http://a:1"),
+        ] {
+            let Parsed::Values(values) = parsed(line) else { panic!("{line}: these are flags") };
+            assert!(values.is_set("listen-client-urls"), "{line}");
+            assert_eq!(values.text("listen-client-urls"), wanted, "{line}");
+        }
+        for stages in ["write-only-skip-check", "gone,write-only"] {
+            assert!(matches!(parsed(&format!("--v2-deprecation={stages}")), Parsed::Values(_)));
+        }
+    }
+
+    #[test]
+    fn defaults_are_valid_and_names_unique() {
+        for flag in FLAGS {
+            assert_eq!(Values::default().set(flag, flag.default), Ok(()), "{}", flag.name);
+        }
+        let mut names: Vec<_> = FLAGS.iter().map(|flag| flag.name).collect();
+        names.sort_unstable();
+        names.dedup();
+        assert_eq!(names.len(), FLAGS.len());
+    }
+
+    #[test]
+    fn flags_without_effect_are_listed() {
+        let Parsed::Values(values) = parsed("--listen-peer-urls=http://a:1 --name=y --pre-vote")
+        else {
+            panic!("these are flags")
+        };
+        assert_eq!(values.without_effect().collect::<Vec<_>>(), ["listen-peer-urls", "pre-vote"]);
+    }
+}

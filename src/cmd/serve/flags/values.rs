@@ -1,0 +1,216 @@
+//! The validated flag values, wherever they came from.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::table::{FLAGS, Flag, Kind, Support, flag};
+use crate::cmd::compat::go_flags::{self, quoted};
+use crate::maintain::PeerUrl;
+use crate::server::FEATURES;
+
+/// The flags that were set, and the messages to log once the log is configured.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Values {
+    flags: BTreeMap<&'static str, String>,
+    pub(crate) warnings: Vec<String>,
+    pub(crate) notes: Vec<String>,
+    /// Each `ETCD_` variable that sets no flag, with its warning.
+    pub(crate) unknown_variables: Vec<(String, &'static str)>,
+}
+
+impl Values {
+    /// Validates and stores a value.
+    ///
+    /// # Errors
+    /// The value is invalid. The message is etcd's.
+    pub(crate) fn set(&mut self, flag: &'static Flag, value: &str) -> Result<(), String> {
+        let number = |good: bool| if good { Ok(()) } else { Err("parse error".to_owned()) };
+        let mut value = value.to_owned();
+        let bytes = value.as_bytes();
+        match flag.kind {
+            Kind::Text | Kind::List => {}
+            Kind::Bool => number(go_flags::boolean(bytes).is_ok())?,
+            Kind::Int => number(go_flags::int(bytes, 0).is_ok())?,
+            Kind::Uint => number(go_flags::uint(bytes, 0).is_ok())?,
+            Kind::Duration => number(go_flags::duration(bytes).is_ok())?,
+            Kind::Uint32 => {
+                let range = || {
+                    let value = quoted(bytes);
+                    format!("strconv.ParseUint: parsing {value}: value out of range")
+                };
+                u32::try_from(go_flags::uint(bytes, 0)?).map_err(|_| range())?;
+            }
+            Kind::State => one_of(&["new", "existing"], &value)?,
+            Kind::Fallback => one_of(&["exit", "proxy"], &value)?,
+            Kind::Stages => stages(bytes)?,
+            // As in etcd, the flag counts as set and keeps its previous value.
+            Kind::Urls if value.is_empty() => value = self.text(flag.name).to_owned(),
+            Kind::Origins if value == "*" => {}
+            Kind::Urls | Kind::Origins => value = urls(&value)?,
+            Kind::Gates => gates(&value)?,
+        }
+        self.flags.insert(flag.name, value);
+        Ok(())
+    }
+
+    /// Stores a value that is known to be valid.
+    pub(crate) fn put(&mut self, name: &'static str, value: &str) {
+        self.set(flag(name).expect("a flag of the table"), value).expect("a valid value");
+    }
+
+    pub(crate) fn warn(&mut self, warning: String) {
+        self.warnings.push(warning);
+    }
+
+    /// Removes literal quotes and a trailing carriage return from the value of the flag `name`.
+    ///
+    /// Docker env files and Kubernetes manifests pass these on, because no shell reads them.
+    pub(crate) fn unquote<'a>(
+        &mut self,
+        source: &str,
+        name: &str,
+        raw: &'a [u8],
+    ) -> Result<&'a str, String> {
+        let raw = std::str::from_utf8(raw).map_err(|_| "not UTF-8")?;
+        let line = raw.trim_end_matches('\r');
+        let inside = |quote| line.strip_prefix(quote)?.strip_suffix(quote);
+        let value = inside('"').or_else(|| inside('\'')).unwrap_or(line);
+        if value == raw {
+            return Ok(raw);
+        }
+        let extra = if value == line { "a carriage return" } else { "literal quotes" };
+        // etcd takes the value literally, so an earlier run may have stored data under that name.
+        let in_use = match name {
+            "data-dir" | "wal-dir" | "from" | "config-file" => Path::new(raw).exists(),
+            "name" => Path::new(&format!("{raw}.etcd")).exists(),
+            _ => false,
+        };
+        if in_use {
+            self.warn(format!("{source} contains {extra}, kept because that path exists"));
+            return Ok(raw);
+        }
+        self.warn(format!("removed {extra} from {source}"));
+        Ok(value)
+    }
+
+    #[cfg(test)]
+    pub(crate) fn from_line(line: &str) -> Self {
+        match super::parse(&line.split_whitespace().map(Into::into).collect::<Vec<_>>()) {
+            super::Parsed::Values(values) => values,
+            other => panic!("{line}: {other:?}"),
+        }
+    }
+
+    pub(crate) fn is_set(&self, name: &'static str) -> bool {
+        self.flags.contains_key(name)
+    }
+
+    /// The flags that were set.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&'static Flag, &str)> {
+        FLAGS
+            .iter()
+            .filter_map(|flag| self.flags.get(flag.name).map(|value| (flag, value.as_str())))
+    }
+
+    /// The flags that were set and that `ekd` ignores.
+    pub(crate) fn without_effect(&self) -> impl Iterator<Item = &'static str> {
+        FLAGS
+            .iter()
+            .filter(|flag| flag.support == Support::NoEffect && self.flags.contains_key(flag.name))
+            .map(|flag| flag.name)
+    }
+
+    /// A flag's value, or its default.
+    pub(crate) fn text(&self, name: &'static str) -> &str {
+        let flag = flag(name).expect("a flag of the table");
+        self.flags.get(name).map_or(flag.default, String::as_str)
+    }
+
+    pub(crate) fn list(&self, name: &'static str) -> Vec<String> {
+        let parts = self.text(name).split(',').map(str::trim);
+        parts.filter(|part| !part.is_empty()).map(str::to_owned).collect()
+    }
+
+    /// The feature gates that were set, in order.
+    pub(crate) fn gates(&self) -> Vec<(&str, bool)> {
+        let pairs = self.text("feature-gates").split(',').filter_map(|gate| gate.split_once('='));
+        pairs
+            .map(|(name, open)| {
+                (name.trim(), go_flags::boolean(open.trim().as_bytes()) == Ok(true))
+            })
+            .collect()
+    }
+
+    /// Whether a feature gate is enabled.
+    pub(crate) fn gate(&self, name: &str) -> bool {
+        FEATURES.iter().any(|gate| gate.name == name && gate.is_open(&self.gates()))
+    }
+
+    /// A path, unless it is empty.
+    pub(crate) fn path(&self, name: &'static str) -> Option<PathBuf> {
+        Some(self.text(name)).filter(|path| !path.is_empty()).map(PathBuf::from)
+    }
+
+    pub(crate) fn count(&self, name: &'static str) -> usize {
+        usize::try_from(self.uint(name)).unwrap_or(usize::MAX)
+    }
+
+    pub(crate) fn boolean(&self, name: &'static str) -> bool {
+        go_flags::boolean(self.text(name).as_bytes()).expect("checked when it was set")
+    }
+
+    pub(crate) fn int(&self, name: &'static str) -> i64 {
+        go_flags::int(self.text(name).as_bytes(), 0).expect("checked when it was set")
+    }
+
+    pub(crate) fn uint(&self, name: &'static str) -> u64 {
+        go_flags::uint(self.text(name).as_bytes(), 0).expect("checked when it was set")
+    }
+
+    /// A negative duration is zero.
+    pub(crate) fn duration(&self, name: &'static str) -> std::time::Duration {
+        let nanos =
+            go_flags::duration(self.text(name).as_bytes()).expect("checked when it was set");
+        std::time::Duration::from_nanos(u64::try_from(nanos).unwrap_or(0))
+    }
+}
+
+/// Normalizes a list of URLs and removes duplicates.
+fn urls(list: &str) -> Result<String, String> {
+    let mut urls = Vec::new();
+    for url in list.split(',') {
+        let url = PeerUrl::parse(url).map_err(|error| error.to_string())?.to_string();
+        if !urls.contains(&url) {
+            urls.push(url);
+        }
+    }
+    Ok(urls.join(","))
+}
+
+fn one_of(values: &[&str], value: &str) -> Result<(), String> {
+    if values.contains(&value) { Ok(()) } else { Err("invalid value".to_owned()) }
+}
+
+fn stages(value: &[u8]) -> Result<(), String> {
+    const STAGES: [&[u8]; 4] =
+        [b"write-only", b"write-only-skip-check", b"write-only-drop-data", b"gone"];
+    match value.split(|byte| *byte == b',').find(|stage| !STAGES.contains(stage)) {
+        Some(other) => Err(format!("invalid value {}", quoted(other))),
+        None => Ok(()),
+    }
+}
+
+fn gates(value: &str) -> Result<(), String> {
+    for gate in value.split(',').map(str::trim).filter(|gate| !gate.is_empty()) {
+        let Some((name, state)) = gate.split_once('=') else {
+            return Err(format!("missing bool value for {gate}"));
+        };
+        let (name, state) = (name.trim(), state.trim());
+        if !FEATURES.iter().any(|feature| feature.name == name) {
+            return Err(format!("unrecognized feature gate: {name}"));
+        }
+        go_flags::boolean(state.as_bytes())
+            .map_err(|error| format!("invalid value of {name}={state}, err: {error}"))?;
+    }
+    Ok(())
+}

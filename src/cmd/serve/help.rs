@@ -1,0 +1,126 @@
+//! The help, usage and version texts.
+
+use super::flags::{FLAGS, Flag, Kind, Support};
+use crate::server::VERSION;
+
+pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd run [OPTIONS] -- COMMAND...";
+
+/// The flags that `-h` shows.
+const COMMON: [&str; 13] = [
+    "data-dir",
+    "ephemeral",
+    "from",
+    "port",
+    "listen-client-urls",
+    "advertise-client-urls",
+    "cert-file",
+    "key-file",
+    "trusted-ca-file",
+    "auto-tls",
+    "config-file",
+    "ready-file",
+    "log-level",
+];
+
+const ABOUT: &str = "Run a single-node etcd server
+
+ekd takes etcd's flags and uses etcd's data directory format. Each etcd flag can also be set in the \
+environment: --data-dir is ETCD_DATA_DIR. With --config-file, the file replaces etcd's flags and \
+variables. The flag names of etcd 3.4 to 3.6 are accepted too.";
+
+const EXAMPLES: &str = "Examples:
+  ekd --data-dir /var/lib/etcd
+  ekd --from backup.db.gz --port 23790
+  ekd run -- cargo test";
+
+const RUN_ABOUT: &str = "Run a command against a temporary server
+
+The server uses a free port and a temporary directory, unless flags say otherwise. The command \
+finds the endpoint in ETCDCTL_ENDPOINTS, ETCD_ENDPOINTS, ETCD_ENDPOINT and EKD_ENDPOINT. When the \
+command exits, ekd stops the server and exits with the command's status.
+
+All options of `ekd --help` apply. Variables that name a directory, a listener or a config file, \
+such as ETCD_DATA_DIR, are ignored.";
+
+const RUN_EXAMPLES: &str = "Examples:
+  ekd run -- go test ./...
+  ekd run --from backup.db -- ekctl get --prefix /app/";
+
+/// Returns the definition of `ekd` for help, man pages and completions. It is not used to parse.
+pub fn command() -> clap::Command {
+    described("ekd", ABOUT)
+        .version(env!("CARGO_PKG_VERSION"))
+        .override_usage(USAGE)
+        .after_help(EXAMPLES)
+        .args(FLAGS.iter().map(argument))
+        .subcommand(run_command())
+        .disable_help_subcommand(true)
+}
+
+pub(super) fn run_command() -> clap::Command {
+    let command = clap::Arg::new("command").last(true).num_args(1..).required(true);
+    described("run", RUN_ABOUT)
+        .override_usage("ekd run [OPTIONS] -- COMMAND...")
+        .after_help(RUN_EXAMPLES)
+        .arg(command.help("Program to run, and its arguments"))
+}
+
+fn described(name: &'static str, about: &'static str) -> clap::Command {
+    clap::Command::new(name).about(about.lines().next().unwrap_or(about)).long_about(about)
+}
+
+fn argument(flag: &'static Flag) -> clap::Arg {
+    let arg = clap::Arg::new(flag.name)
+        .long(flag.name)
+        .help(flag.help)
+        .help_heading(flag.heading)
+        .value_name(value_name(flag))
+        .hide(flag.support == Support::Obsolete)
+        .hide_short_help(!COMMON.contains(&flag.name));
+    let arg =
+        if matches!(flag.default, "" | "false") { arg } else { arg.default_value(flag.default) };
+    match flag.kind {
+        Kind::Bool => arg.num_args(0..=1).require_equals(true).default_missing_value("true"),
+        _ => arg,
+    }
+}
+
+fn value_name(flag: &Flag) -> &'static str {
+    match (flag.kind, flag.name.rsplit('-').next().unwrap_or_default()) {
+        (Kind::Bool, _) => "BOOL",
+        (Kind::Duration, _) => "DURATION",
+        (Kind::Int | Kind::Uint | Kind::Uint32, _) | (_, "entries") => "N",
+        (Kind::Urls | Kind::Origins, _) => "URLS",
+        (Kind::List | Kind::Gates, _) => "LIST",
+        (_, "from" | "path") => "PATH",
+        (_, "dir") => "DIR",
+        (_, "size") => "SIZE",
+        (_, "file" | "cert" | "key" | "cacert") => "FILE",
+        _ => "TEXT",
+    }
+}
+
+/// Under the name `etcd`, the text has etcd's format, which scripts parse.
+pub(super) fn version(as_etcd: bool) -> String {
+    let own = env!("CARGO_PKG_VERSION");
+    if !as_etcd {
+        return format!("ekd {own} (tells clients that it is etcd {VERSION})\n");
+    }
+    let system = std::env::consts::OS.replace("macos", "darwin");
+    let machine = match std::env::consts::ARCH {
+        "x86_64" => "amd64",
+        "aarch64" => "arm64",
+        other => other,
+    };
+    format!(
+        "etcd Version: {VERSION}\nGit SHA: ekd {own}\nGo Version: none\nGo OS/Arch: {system}/{machine}\n"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn definition_is_consistent() {
+        super::command().debug_assert();
+    }
+}

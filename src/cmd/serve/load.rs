@@ -1,0 +1,96 @@
+//! Merges the command line with the environment or the config file.
+
+use std::ffi::OsString;
+use std::path::Path;
+
+use super::flags::{Support, Values};
+use super::{config_file, environment};
+use crate::cmd::config;
+
+/// `ekd run` ignores the variables of these flags, since they may describe a production server.
+const LOCATION_FLAGS: [&str; 7] = [
+    "data-dir",
+    "wal-dir",
+    "listen-client-urls",
+    "listen-client-http-urls",
+    "listen-metrics-urls",
+    "advertise-client-urls",
+    "config-file",
+];
+
+/// Completes the values from the command line. `for_command` is set for `ekd run`.
+pub(super) fn load(mut values: Values, for_command: bool) -> Result<Values, String> {
+    let mut variables: Vec<_> = config::whole_environment().collect();
+    if for_command {
+        let ignored = LOCATION_FLAGS.map(environment::variable);
+        variables.retain(|(name, _)| !ignored.iter().any(|each| name == each.as_str()));
+    }
+    if !values.is_set("config-file") {
+        let named = variables.extract_if(.., |(name, _)| *name == *"ETCD_CONFIG_FILE");
+        environment::read(&mut values, named)?;
+    }
+    match values.path("config-file") {
+        Some(path) => values = from_file(&path, &values, &variables)?,
+        None => environment::read(&mut values, variables)?,
+    }
+    if for_command {
+        apply_run_defaults(&mut values);
+    }
+    Ok(values)
+}
+
+/// As in etcd, the file replaces all of etcd's flags and variables. Our own flags still apply.
+fn from_file(
+    path: &Path,
+    command_line: &Values,
+    variables: &[(OsString, OsString)],
+) -> Result<Values, String> {
+    let mut values = config_file::read(path)?;
+    values.warnings.extend_from_slice(&command_line.warnings);
+    let mut ignored = Vec::new();
+    for (flag, value) in command_line.iter().filter(|(flag, _)| flag.name != "config-file") {
+        if flag.support == Support::Own {
+            values.set(flag, value)?;
+        } else if values.text(flag.name) != value {
+            ignored.push(format!("--{}", flag.name));
+        }
+    }
+    let set = variables.iter().filter(|(_, value)| !value.is_empty());
+    let names = set.filter_map(|(name, _)| name.to_str());
+    ignored.extend(names.filter(|name| environment::is_setting(name)).map(str::to_owned));
+    if !ignored.is_empty() {
+        values.warn(format!(
+            "ignoring {}: the config file replaces flags and variables; move them into {}",
+            ignored.join(", "),
+            path.display()
+        ));
+    }
+    Ok(values)
+}
+
+/// By default `ekd run` takes a free port, keeps no data and logs only warnings.
+fn apply_run_defaults(values: &mut Values) {
+    for (flag, default, alternatives) in [
+        ("port", "0", &["listen-client-urls"][..]),
+        ("ephemeral", "true", &["data-dir", "from"]),
+        ("log-level", "warn", &["log-outputs"]),
+    ] {
+        if !values.is_set(flag) && !alternatives.iter().any(|name| values.is_set(name)) {
+            values.put(flag, default);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn run_defaults_yield_to_flags() {
+        for (line, expected) in [("", (0, true)), ("--data-dir=x --port=7", (7, false))] {
+            let mut values = Values::from_line(line);
+            apply_run_defaults(&mut values);
+            assert_eq!((values.uint("port"), values.boolean("ephemeral")), expected);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+//! Reports that the server is ready: in the ready file, on stdout and to systemd.
+
+use std::ffi::OsStr;
+use std::fs::{self, File, TryLockError};
+use std::io::{self, Read as _, Write as _};
+use std::os::unix::net::UnixDatagram;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use super::error::Error;
+use crate::cmd::{Output, config};
+
+/// The file of `--ready-file`. It holds the endpoint, and exists only while the server is ready.
+pub(super) struct ReadyFile {
+    path: PathBuf,
+    /// The contents, and the locked file. The lock shows that the server is still running.
+    written: Option<(String, File)>,
+}
+
+impl ReadyFile {
+    /// Removes the file of an earlier run, which would mislead whoever waits for it.
+    pub(super) fn new(path: PathBuf) -> Result<Self, Error> {
+        match remove_stale(&path) {
+            Ok(()) => Ok(Self { path, written: None }),
+            Err(source) => Err(Error::ReadyFile { path, source }),
+        }
+    }
+
+    /// Writes the endpoint atomically.
+    pub(super) fn write(&mut self, endpoint: &str) -> Result<(), Error> {
+        let text = format!("{endpoint}\n");
+        let directory = self.path.parent().unwrap_or(Path::new("."));
+        // `create_new` honors the umask, so that another user can wait for the file.
+        let temporary = tempfile::Builder::new().make_in(directory, |path| File::create_new(path));
+        let file = temporary.and_then(|mut file| {
+            // Not every file system has locks.
+            let _ = file.as_file().try_lock();
+            file.write_all(text.as_bytes())?;
+            Ok(file.persist(&self.path)?)
+        });
+        let file = file.map_err(|source| Error::ReadyFile { path: self.path.clone(), source })?;
+        self.written = Some((text, file));
+        Ok(())
+    }
+}
+
+impl Drop for ReadyFile {
+    fn drop(&mut self) {
+        // Another server may have replaced the file.
+        if let Some((written, _)) = &self.written
+            && fs::read_to_string(&self.path).is_ok_and(|text| text == *written)
+            && let Err(error) = fs::remove_file(&self.path)
+        {
+            tracing::warn!(path = %self.path.display(), %error, "cannot remove the ready file");
+        }
+    }
+}
+
+fn remove_stale(path: &Path) -> io::Result<()> {
+    let foreign = || io::Error::other("it exists and is not a ready file; choose another path");
+    // Symbolic links are rejected, since /dev/stdout is one.
+    match fs::symlink_metadata(path) {
+        Ok(metadata) if metadata.is_file() => {}
+        Ok(_) => return Err(foreign()),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+        Err(error) => return Err(error),
+    }
+    let file = File::open(path)?;
+    let mut bytes = Vec::new();
+    (&file).take(4096).read_to_end(&mut bytes)?;
+    let text = String::from_utf8_lossy(&bytes);
+    let is_endpoint = text.matches('\n').count() == 1
+        && matches!(text.split_once("://"), Some(("http" | "https" | "unix" | "unixs", _)));
+    if !text.is_empty() && !is_endpoint {
+        return Err(foreign());
+    }
+    if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
+        return Err(io::Error::other("a running server uses it; choose another path"));
+    }
+    fs::remove_file(path)
+}
+
+/// Logs and prints the endpoint, and notifies systemd. `source` is where the data came from.
+pub(super) fn announce(
+    endpoint: &str,
+    source: Option<&Path>,
+    revision: i64,
+    elapsed: Duration,
+    quiet: bool,
+) {
+    let milliseconds = u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX);
+    tracing::info!(endpoint, revision, milliseconds, "ready");
+    if !quiet {
+        let source = source.map_or("nothing is kept".into(), Path::to_string_lossy);
+        let mut out = Output::stdout();
+        // A closed stdout must not stop the server.
+        let _ = writeln!(
+            out,
+            "ekd: {endpoint}, {source}, revision {revision}, ready in {milliseconds} ms"
+        )
+        .and_then(|()| out.flush());
+    }
+    if let Some(socket) = config::variable("NOTIFY_SOCKET")
+        && let Err(error) = notify_systemd(&socket)
+    {
+        tracing::warn!(%error, "cannot send the readiness notification to NOTIFY_SOCKET");
+    }
+}
+
+fn notify_systemd(socket: &OsStr) -> io::Result<()> {
+    let sender = UnixDatagram::unbound()?;
+    #[cfg(target_os = "linux")]
+    if let Some(name) = socket.as_encoded_bytes().strip_prefix(b"@") {
+        use std::os::linux::net::SocketAddrExt as _;
+        let address = std::os::unix::net::SocketAddr::from_abstract_name(name)?;
+        return sender.send_to_addr(b"READY=1\n", &address).map(drop);
+    }
+    sender.send_to(b"READY=1\n", socket).map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ready_file_exists_only_while_serving() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("ready");
+        let left = || fs::read_dir(dir.path()).unwrap().count();
+        fs::write(&path, "http://127.0.0.1:4\n").unwrap();
+        let mut ready = ReadyFile::new(path.clone()).unwrap();
+        assert_eq!(left(), 0, "the stale file is removed");
+        ready.write("http://127.0.0.1:5").unwrap();
+        assert_eq!(fs::read_to_string(&path).unwrap(), "http://127.0.0.1:5\n");
+        assert_eq!(left(), 1);
+        drop(ready);
+        assert_eq!(left(), 0);
+        // Another server's file is kept.
+        let mut ready = ReadyFile::new(path.clone()).unwrap();
+        ready.write("http://127.0.0.1:5").unwrap();
+        fs::write(&path, "http://127.0.0.1:6\n").unwrap();
+        drop(ready);
+        assert_eq!(fs::read_to_string(&path).unwrap(), "http://127.0.0.1:6\n");
+        // A directory is rejected, and a failed write leaves no temporary file.
+        let taken = dir.path().join("taken");
+        fs::create_dir(&taken).unwrap();
+        assert!(ReadyFile::new(taken.clone()).is_err());
+        let mut ready = ReadyFile { path: taken, written: None };
+        assert!(ready.write("x").is_err());
+        assert_eq!(left(), 2);
+    }
+}

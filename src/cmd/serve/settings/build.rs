@@ -1,0 +1,143 @@
+//! Assembles the settings from their parts.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use super::listeners::{Listener, listeners};
+use super::tls::TlsSettings;
+use super::{auth, cluster, storage, unused};
+use crate::cmd::serve::backup::Backup;
+use crate::cmd::serve::flags::Values;
+use crate::server::auth::AuthOptions;
+use crate::server::grpc::Limits;
+use crate::server::{self, FEATURES, LocalRules, Options, Retention};
+
+/// What a gRPC message may have beyond `--max-request-bytes`, as in etcd.
+const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
+
+/// Everything that starting the server needs.
+#[derive(Debug)]
+pub(crate) struct Settings {
+    pub(crate) listeners: Vec<Listener>,
+    pub(crate) reuse_port: bool,
+    pub(crate) tls: Option<TlsSettings>,
+    pub(crate) auth: AuthOptions,
+    pub(crate) gateway: bool,
+    pub(crate) limits: Limits,
+    pub(crate) rules: LocalRules,
+    pub(crate) options: Options,
+    pub(crate) fsync: bool,
+    pub(crate) mlock: bool,
+    pub(crate) retention: Option<Retention>,
+    pub(crate) backup: Option<Backup>,
+    pub(crate) ephemeral: bool,
+    pub(crate) ready_file: Option<PathBuf>,
+    /// Only logged. etcd's own tests look for it.
+    pub(crate) catchup_entries: u64,
+}
+
+impl Settings {
+    /// Builds the settings, and adds any warnings to `values`.
+    ///
+    /// # Errors
+    /// A value is invalid, or two flags conflict.
+    pub(crate) fn new(values: &mut Values) -> Result<Self, String> {
+        let listeners = listeners(values)?;
+        let election_ms = cluster::election_timeout(values)?;
+        unused::check(values)?;
+        let options = options(values, election_ms)?;
+        let ephemeral = values.boolean("ephemeral");
+        if !matches!(values.text("metrics"), "" | "basic" | "extensive") {
+            values.warn("--metrics must be basic or extensive; using basic".to_owned());
+        }
+        Ok(Self {
+            tls: TlsSettings::new(values, &listeners)?,
+            listeners,
+            reuse_port: values.boolean("socket-reuse-port"),
+            auth: auth::options(values)?,
+            gateway: values.boolean("enable-grpc-gateway"),
+            limits: limits(values),
+            rules: rules(values, &options, election_ms),
+            options,
+            fsync: !values.boolean("unsafe-no-fsync") && !ephemeral,
+            mlock: values.boolean("memory-mlock"),
+            retention: storage::retention(values)?,
+            backup: Backup::new(values)?,
+            ephemeral,
+            ready_file: values.path("ready-file"),
+            catchup_entries: values.uint("snapshot-catchup-entries"),
+        })
+    }
+
+    /// Whether the data directory is removed on exit.
+    pub(crate) fn is_temporary(&self) -> bool {
+        self.ephemeral || self.backup.is_some()
+    }
+
+    /// The backup or the data directory, unless the server is ephemeral.
+    pub(crate) fn source(&self) -> Option<&Path> {
+        let path = self.backup.as_ref().map_or(&self.options.data_dir, |backup| &backup.path);
+        (!self.ephemeral).then_some(path)
+    }
+}
+
+fn options(values: &Values, election_ms: u64) -> Result<Options, String> {
+    let mut options = storage::options(values)?;
+    options.new = cluster::new_member(values)?;
+    options.name = values.is_set("name").then(|| options.new.name.clone());
+    options.client_urls = values.list("advertise-client-urls");
+    options.client_urls.sort();
+    if values.is_set("port") && !values.is_set("advertise-client-urls") {
+        // Filled in once the port is bound.
+        options.client_urls.clear();
+    }
+    options.rules.strict = values.boolean("strict-reconfig-check");
+    options.rules.guard = values.boolean("guard-membership");
+    options.rules.max_learners = usize::try_from(values.int("max-learners"))
+        .map_err(|_| "membership: too many learner members in cluster")?;
+    options.max_request_bytes = match values.count("max-request-bytes") {
+        0 => return Err("--max-request-bytes must be greater than 0".to_owned()),
+        bytes => bytes,
+    };
+    // As in etcd: 1.5 election timeouts, rounded up to seconds.
+    options.least_ttl = (3 * election_ms).div_ceil(2000).cast_signed();
+    // A backup may come from a cluster with several members.
+    options.force_new_cluster =
+        values.boolean("force-new-cluster") || values.path("from").is_some();
+    options.features = FEATURES.map(|feature| (feature, values.gate(feature.name))).to_vec();
+    options.lease_checkpoint = values.gate("LeaseCheckpoint");
+    options.warn_apply = values.duration("warning-apply-duration");
+    Ok(options)
+}
+
+fn limits(values: &Values) -> Limits {
+    let interval = values.duration("grpc-keepalive-interval");
+    let timeout = values.duration("grpc-keepalive-timeout");
+    let streams = u32::try_from(values.uint("max-concurrent-streams")).ok();
+    Limits {
+        receive: values.count("max-request-bytes").saturating_add(GRPC_OVERHEAD_BYTES),
+        // As in etcd, both extremes mean no limit.
+        streams: streams.filter(|max| ![0, u32::MAX].contains(max)),
+        ping_after: (!interval.is_zero() && !timeout.is_zero()).then_some(interval),
+        ping_timeout: timeout,
+        ..Limits::default()
+    }
+}
+
+fn rules(values: &Values, options: &Options, election_ms: u64) -> LocalRules {
+    LocalRules {
+        max_txn_ops: values.count("max-txn-ops"),
+        max_request_bytes: options.max_request_bytes,
+        cors: values.list("cors"),
+        // As in etcd, an empty value allows no host.
+        hosts: values.text("host-whitelist").split(',').map(|host| host.trim().into()).collect(),
+        least_ttl: options.least_ttl,
+        notify_interval: match values.duration("watch-progress-notify-interval") {
+            Duration::ZERO => server::NOTIFY_INTERVAL,
+            interval => interval,
+        },
+        warn_from: values.duration("warning-unary-request-duration"),
+        timed: values.text("metrics") == "extensive",
+        election_timeout: Duration::from_millis(election_ms),
+    }
+}

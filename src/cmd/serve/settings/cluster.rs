@@ -1,0 +1,105 @@
+//! The flags that describe the member and its cluster.
+
+use std::net::ToSocketAddrs as _;
+use std::time::Duration;
+
+use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::serve::flags::{Support, Values};
+use crate::maintain::{ClusterError, InitialCluster, PeerUrl, Resolver};
+use crate::server::NewMember;
+
+/// Describes the member for a new data directory. As in etcd, an existing directory keeps its own
+/// member, so a mismatch is recorded in `refused` instead of being an error.
+pub(super) fn new_member(values: &Values) -> Result<NewMember, String> {
+    check_no_discovery(values)?;
+    let name = values.text("name");
+    let invalid = |error: ClusterError| format!("error setting up initial cluster: {error}");
+    let advertised = values.text("initial-advertise-peer-urls").split(',');
+    let advertised = PeerUrl::parse_all(advertised).map_err(invalid)?;
+    let cluster = if values.is_set("initial-cluster") {
+        values.text("initial-cluster").to_owned()
+    } else {
+        let name = if name.is_empty() { "default" } else { name };
+        advertised.iter().map(|url| format!("{name}={url}")).collect::<Vec<_>>().join(",")
+    };
+    let cluster = InitialCluster::parse(&cluster).map_err(invalid)?;
+    let own = cluster.urls(name);
+    if own.is_some() && cluster.names().count() > 1 {
+        return Err("--initial-cluster lists other members, but ekd runs a single node; list only this member".to_owned());
+    }
+    // etcd stores the URLs of --initial-cluster, and derives the member ID from them.
+    let peer_urls = texts(own.unwrap_or(&advertised));
+    let refused = if values.text("initial-cluster-state") == "existing" {
+        Some("cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs: ekd cannot join a cluster; use --initial-cluster-state=new".to_owned())
+    } else if own.is_none() {
+        let name = quoted(name.as_bytes());
+        Some(format!("couldn't find local name {name} in the initial cluster configuration"))
+    } else if !resolves_equal(&cluster, name, &advertised) {
+        Some(format!(
+            "--initial-cluster has {name}={} but missing from --initial-advertise-peer-urls={}",
+            peer_urls.join(","),
+            texts(&advertised).join(",")
+        ))
+    } else {
+        None
+    };
+    let (name, token) = (name.to_owned(), values.text("initial-cluster-token").to_owned());
+    Ok(NewMember { name, peer_urls, token, refused, ..NewMember::default() })
+}
+
+fn texts(urls: &[PeerUrl]) -> Vec<String> {
+    urls.iter().map(PeerUrl::to_string).collect()
+}
+
+/// Host names are looked up only if the URLs differ as text.
+fn resolves_equal(cluster: &InitialCluster, name: &str, advertised: &[PeerUrl]) -> bool {
+    let lookup = |host: &str| {
+        let addresses = host.to_socket_addrs().map_err(|error| error.to_string())?;
+        // Go prefers IPv4.
+        addresses.min_by_key(|address| address.is_ipv6()).ok_or_else(|| "no address".to_owned())
+    };
+    cluster
+        .verify(name, advertised, &Resolver { lookup: &lookup, patience: Duration::ZERO })
+        .is_ok()
+}
+
+fn check_no_discovery(values: &Values) -> Result<(), String> {
+    for (flag, value) in values.iter() {
+        if flag.support == Support::Rejected && !value.is_empty() {
+            return Err(format!("--{} is not supported: ekd runs a single node", flag.name));
+        }
+    }
+    let bootstraps = ["initial-cluster", "discovery-srv", "discovery-endpoints"];
+    if bootstraps.iter().filter(|flag| values.is_set(flag)).count() > 1 {
+        return Err("multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\"".to_owned());
+    }
+    if values.text("discovery-fallback") == "proxy" {
+        return Err(
+            "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\""
+                .to_owned(),
+        );
+    }
+    Ok(())
+}
+
+/// Returns `--election-timeout` in milliseconds.
+pub(super) fn election_timeout(values: &Values) -> Result<u64, String> {
+    let (heartbeat, election) =
+        (values.uint("heartbeat-interval"), values.uint("election-timeout"));
+    for (flag, time) in [("heartbeat-interval", heartbeat), ("election-timeout", election)] {
+        if time == 0 {
+            return Err(format!("--{flag} must be >0 (set to 0ms)"));
+        }
+    }
+    if election < heartbeat.saturating_mul(5) {
+        return Err(format!(
+            "--election-timeout[{election}ms] should be at least as 5 times as --heartbeat-interval[{heartbeat}ms]"
+        ));
+    }
+    if election > 50_000 {
+        return Err(format!(
+            "--election-timeout[{election}ms] is too long, and should be set less than 50000ms"
+        ));
+    }
+    Ok(election)
+}

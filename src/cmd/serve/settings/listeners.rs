@@ -1,0 +1,136 @@
+//! The flags that say where to listen.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::serve::flags::Values;
+use crate::server::{Address, Door};
+
+/// One socket. It accepts both plaintext and TLS if its address was given with both schemes.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Listener {
+    pub(crate) kind: Door,
+    pub(crate) address: Address,
+    pub(crate) plaintext: bool,
+    pub(crate) tls: bool,
+}
+
+impl Listener {
+    pub(crate) fn scheme(&self) -> &'static str {
+        match (&self.address, self.tls) {
+            (Address::Tcp(_), false) => "http",
+            (Address::Tcp(_), true) => "https",
+            (Address::Unix(_), false) => "unix",
+            (Address::Unix(_), true) => "unixs",
+        }
+    }
+}
+
+pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
+    let http_urls = values.list("listen-client-http-urls");
+    let client_kind = if http_urls.is_empty() { Door::Client } else { Door::Grpc };
+    let mut listeners: Vec<Listener> = Vec::new();
+    for (kind, urls) in [
+        (client_kind, client_urls(values)?),
+        (Door::Http, http_urls),
+        (Door::Metrics, values.list("listen-metrics-urls")),
+    ] {
+        for url in urls {
+            let address = address(&url)?;
+            let tls = url.starts_with("https:") || url.starts_with("unixs:");
+            let find =
+                |kind| listeners.iter().position(|it| it.kind == kind && it.address == address);
+            if kind == Door::Http && find(client_kind).is_some() {
+                return Err(format!(
+                    "cannot bind both --listen-client-urls and --listen-client-http-urls on the same url {url}"
+                ));
+            }
+            match find(kind) {
+                Some(index) if tls => listeners[index].tls = true,
+                Some(index) => listeners[index].plaintext = true,
+                None => listeners.push(Listener { kind, address, plaintext: !tls, tls }),
+            }
+        }
+    }
+    for url in values.list("listen-peer-urls").iter().filter(|url| is_tcp(url)) {
+        bind_ip(url)?;
+    }
+    check_advertised_hosts(values)?;
+    Ok(listeners)
+}
+
+fn client_urls(values: &Values) -> Result<Vec<String>, &'static str> {
+    let explicit = values.is_set("listen-client-urls");
+    if explicit && !values.is_set("advertise-client-urls") {
+        return Err(
+            "--advertise-client-urls is required when --listen-client-urls is set explicitly",
+        );
+    }
+    if !values.is_set("port") {
+        return Ok(values.list("listen-client-urls"));
+    }
+    if explicit {
+        return Err("--port cannot be combined with --listen-client-urls");
+    }
+    let port = u16::try_from(values.uint("port")).map_err(|_| "--port must be at most 65535")?;
+    let scheme = if super::tls::is_requested(values) { "https" } else { "http" };
+    Ok(vec![format!("{scheme}://127.0.0.1:{port}")])
+}
+
+/// Returns the address to bind for a validated URL.
+pub(super) fn address(url: &str) -> Result<Address, String> {
+    if let Some(("unix" | "unixs", rest)) = url.split_once(':') {
+        // `unix:path` is that path, as clients read it. etcd would bind an abstract address.
+        let path = rest.strip_prefix("//").unwrap_or(rest);
+        return match path.split(['?', '#']).next().unwrap_or_default() {
+            "" => Err(format!("the path of the socket is missing: {url}")),
+            path => Ok(Address::file(path)),
+        };
+    }
+    let ip = bind_ip(url)?;
+    let port = match host_and_port(url).1 {
+        "" => 0,
+        port => port.parse().map_err(|_| format!("listen tcp: address {port}: invalid port"))?,
+    };
+    Ok(Address::Tcp(SocketAddr::new(ip, port)))
+}
+
+pub(super) fn is_tcp(url: &str) -> bool {
+    url.starts_with("http:") || url.starts_with("https:")
+}
+
+/// Splits a URL's authority. An IPv6 host keeps its brackets.
+pub(super) fn host_and_port(url: &str) -> (&str, &str) {
+    let authority = url.split_once("://").map_or("", |(_, rest)| rest);
+    let authority = authority.split(['/', '?', '#']).next().unwrap_or_default();
+    let address = authority.rsplit_once('@').map_or(authority, |(_, address)| address);
+    address.rsplit_once(':').unwrap_or((address, ""))
+}
+
+/// As in etcd, a listen URL needs an IP address or `localhost`.
+fn bind_ip(url: &str) -> Result<IpAddr, String> {
+    let host = host_and_port(url).0;
+    let ip = match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
+        Some(host) => host.parse().map(IpAddr::V6).ok(),
+        None if host == "localhost" => Some(IpAddr::V4(Ipv4Addr::LOCALHOST)),
+        None => host.parse().ok(),
+    };
+    ip.ok_or_else(|| format!("expected IP in URL for binding ({url})"))
+}
+
+fn check_advertised_hosts(values: &Values) -> Result<(), String> {
+    for (flag, form) in [
+        ("initial-advertise-peer-urls", "must be \"host:port\""),
+        (
+            "advertise-client-urls",
+            "must be in the format \"host:port\", \"unix:/path/to/socket\" or \"unixs:/path/to/socket\"",
+        ),
+    ] {
+        let urls = values.list(flag);
+        if let Some(url) = urls.iter().find(|url| is_tcp(url) && host_and_port(url).0.is_empty()) {
+            let all = quoted(values.text(flag).as_bytes());
+            return Err(format!("--{flag} {all} {form} (unexpected empty host ({url}))"));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,16 @@
+//! Validates flag values and turns them into the server's options.
+//!
+//! If etcd rejects the same configuration, the error has etcd's text, since scripts match on it.
+
+mod auth;
+mod build;
+mod cluster;
+mod listeners;
+mod storage;
+#[cfg(test)]
+mod tests;
+mod tls;
+mod unused;
+
+pub(super) use build::Settings;
+pub(super) use listeners::Listener;

@@ -1,0 +1,80 @@
+//! The flags for the data directory, commits and compaction.
+
+use std::time::Duration;
+
+use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
+use crate::cmd::serve::flags::Values;
+use crate::server::{self, Options, QUOTA, Retention};
+use crate::store::Pace;
+
+/// Returns the server's options with the storage flags applied.
+pub(super) fn options(values: &Values) -> Result<Options, String> {
+    let (from, ephemeral) = (values.path("from").is_some(), values.boolean("ephemeral"));
+    let directory = ["data-dir", "wal-dir"].into_iter().find(|flag| values.is_set(flag));
+    if let Some(directory) = directory.filter(|_| from || ephemeral) {
+        let flag = if ephemeral { "--ephemeral" } else { "--from" };
+        return Err(format!("{flag} uses a temporary directory; remove --{directory}"));
+    }
+    if from && values.boolean("memory-mlock") {
+        return Err("--from reads the backup in place; remove --memory-mlock".to_owned());
+    }
+    let default = || format!("{}.etcd", values.text("name")).into();
+    let mut options =
+        Options::new(values.path("data-dir").unwrap_or_else(default), server::read::range);
+    options.wal_dir = values.path("wal-dir");
+    options.quota = match values.int("quota-backend-bytes") {
+        0 => Some(QUOTA),
+        quota => u64::try_from(quota).ok(),
+    };
+    options.snapshot_count = values.is_set("snapshot-count").then(|| values.uint("snapshot-count"));
+    options.max_wals = values.count("max-wals");
+    options.max_snapshots = values.count("max-snapshots");
+    options.pace = pace(values);
+    options.defrag_from = Some(values.uint("bootstrap-defrag-threshold-megabytes"))
+        .filter(|megabytes| *megabytes > 0)
+        .map(|megabytes| megabytes.saturating_mul(1 << 20));
+    Ok(options)
+}
+
+/// How much history automatic compaction keeps. In periodic mode, a bare number means hours.
+pub(super) fn retention(values: &Values) -> Result<Option<Retention>, String> {
+    let mode = values.text("auto-compaction-mode");
+    let text = values.text("auto-compaction-retention");
+    let number: Option<i64> = text.parse().ok().filter(|number| *number >= 0);
+    // etcd would overflow here.
+    let hours = |hours: i64| hours.saturating_mul(3_600_000_000_000);
+    let kept = match (mode, number) {
+        ("periodic", Some(number)) => hours(number),
+        ("revision", Some(number)) => number,
+        ("periodic" | "revision", None) if text.is_empty() => 0,
+        // In revision mode, etcd takes the nanoseconds as a revision count.
+        ("periodic" | "revision", None) => go_flags::duration(text.as_bytes())
+            .map_err(|error| format!("error parsing CompactionRetention: {error}"))?,
+        ("", _) => return Err("undefined auto-compaction-mode".to_owned()),
+        _ => return Err(format!("unknown auto-compaction-mode {}", quoted(mode.as_bytes()))),
+    };
+    Ok((kept > 0).then(|| match mode {
+        "periodic" => Retention::Time(GoDuration(kept).wait()),
+        _ => Retention::Revisions(kept),
+    }))
+}
+
+/// The batch sizes and intervals. 0 selects the default.
+fn pace(values: &Values) -> Pace {
+    let rows = |flag, default| match values.int(flag) {
+        0 => default,
+        // As in etcd, a negative limit commits every write.
+        rows => usize::try_from(rows).unwrap_or(1),
+    };
+    let time = |flag, default| match values.duration(flag) {
+        Duration::ZERO => default,
+        time => time,
+    };
+    let defaults = Pace::default();
+    Pace {
+        rows: rows("backend-batch-limit", defaults.rows),
+        time: time("backend-batch-interval", defaults.time),
+        compact_rows: rows("compaction-batch-limit", defaults.compact_rows),
+        compact_pause: time("compaction-sleep-interval", defaults.compact_pause),
+    }
+}

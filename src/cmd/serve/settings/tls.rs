@@ -1,0 +1,176 @@
+//! The TLS flags.
+
+use std::path::{Path, PathBuf};
+
+use super::listeners::{Listener, host_and_port, is_tcp};
+use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::serve::flags::Values;
+use crate::server::{Address, Door, TlsListener};
+use crate::tls::{self, CipherSuite, ClientAuth, KeyPairFiles, Protocol};
+
+/// Where etcd keeps the `--auto-tls` files, below the data directory.
+const SELF_SIGNED_DIR: &str = "fixtures/client";
+
+/// The configuration that all TLS listeners share.
+#[derive(Debug)]
+pub(crate) struct TlsSettings {
+    identity: Identity,
+    client_auth: Option<ClientAuth>,
+    /// A certificate's common name is the user.
+    client_cert_auth: bool,
+    protocol: Protocol,
+}
+
+#[derive(Debug)]
+enum Identity {
+    Files(KeyPairFiles),
+    SelfSigned { hosts: Vec<String>, years: u64 },
+}
+
+/// Whether any flag asks for TLS.
+pub(super) fn is_requested(values: &Values) -> bool {
+    ["cert-file", "key-file", "trusted-ca-file"].iter().any(|flag| values.path(flag).is_some())
+        || values.boolean("auto-tls")
+        || values.boolean("client-cert-auth")
+}
+
+impl TlsSettings {
+    /// Returns `None` if no listener uses TLS. No file is read yet.
+    pub(super) fn new(values: &mut Values, listeners: &[Listener]) -> Result<Option<Self>, String> {
+        let protocol = protocol(values)?;
+        let client_auth = client_auth(values);
+        let identity = identity(values, listeners)?;
+        if is_requested(values) {
+            for listener in listeners.iter().filter(|it| it.plaintext && it.kind != Door::Metrics) {
+                values.warn(format!(
+                    "{} accepts plaintext clients without certificates; the TLS flags apply only to https:// and unixs:// URLs",
+                    listener.address
+                ));
+            }
+        }
+        let Some(secure) = listeners.iter().find(|listener| listener.tls) else { return Ok(None) };
+        let identity = identity.ok_or_else(|| match secure.kind {
+            Door::Metrics => "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url".to_owned(),
+            _ => format!(
+                "TLS key/cert (--cert-file, --key-file) must be provided for client url {}://{} with HTTPS scheme",
+                secure.scheme(),
+                secure.address
+            ),
+        })?;
+        let client_cert_auth = values.boolean("client-cert-auth");
+        Ok(Some(Self { identity, client_auth, client_cert_auth, protocol }))
+    }
+
+    /// Reads the files. With `--auto-tls`, first creates them below `directory`.
+    pub(crate) fn load(&self, directory: &Path) -> Result<TlsListener, tls::Error> {
+        let files = match &self.identity {
+            Identity::Files(files) => files.clone(),
+            Identity::SelfSigned { hosts, years } => {
+                tls::self_signed(&directory.join(SELF_SIGNED_DIR), hosts, *years)?
+            }
+        };
+        Ok(TlsListener {
+            config: tls::server_config(&files, self.client_auth.as_ref(), &self.protocol)?,
+            common_name: tls::common_name,
+            client_cert_auth: self.client_cert_auth,
+        })
+    }
+
+    /// The certificate that [`Self::load`] generates, if it does.
+    pub(crate) fn self_signed_certificate(&self, directory: &Path) -> Option<PathBuf> {
+        matches!(self.identity, Identity::SelfSigned { .. })
+            .then(|| directory.join(SELF_SIGNED_DIR).join("cert.pem"))
+    }
+}
+
+fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identity>, String> {
+    let auto = values.boolean("auto-tls");
+    match (values.path("cert-file"), values.path("key-file")) {
+        (Some(cert), Some(key)) => {
+            if auto {
+                values.warn("--auto-tls is ignored because --cert-file is set".to_owned());
+            }
+            Ok(Some(Identity::Files(KeyPairFiles { cert, key })))
+        }
+        (Some(_), None) => Err("--cert-file requires --key-file".to_owned()),
+        (None, Some(_)) => Err("--key-file requires --cert-file".to_owned()),
+        (None, None) if !auto => Ok(None),
+        (None, None) => match values.uint("self-signed-cert-validity") {
+            0 => Err("--self-signed-cert-validity must be at least 1 year".to_owned()),
+            years => Ok(Some(Identity::SelfSigned { hosts: hosts(values, listeners), years })),
+        },
+    }
+}
+
+/// Every name under which a client may reach this server.
+fn hosts(values: &Values, listeners: &[Listener]) -> Vec<String> {
+    let mut hosts = ["localhost", "127.0.0.1", "::1"].map(str::to_owned).to_vec();
+    for url in values.list("advertise-client-urls").iter().filter(|url| is_tcp(url)) {
+        hosts.push(host_and_port(url).0.trim_matches(['[', ']']).to_owned());
+    }
+    hosts.extend(listeners.iter().filter_map(|listener| match &listener.address {
+        Address::Tcp(address) => Some(address.ip().to_string()),
+        // Clients verify a socket's file name, without any `:port`.
+        Address::Unix(path) => path.file_name()?.to_str()?.split(':').next().map(str::to_owned),
+    }));
+    hosts.retain(|host| host.is_ascii() && !host.is_empty());
+    hosts.sort();
+    hosts.dedup();
+    hosts
+}
+
+/// As in etcd, either `--trusted-ca-file` or `--client-cert-auth` makes certificates mandatory.
+fn client_auth(values: &mut Values) -> Option<ClientAuth> {
+    let ca = values.path("trusted-ca-file");
+    if ca.is_none() && !values.boolean("client-cert-auth") {
+        for flag in ["client-crl-file", "client-cert-allowed-hostname", "client-cert-allowed-cn"] {
+            if !values.text(flag).is_empty() {
+                values.warn(format!("--{flag} has no effect without --trusted-ca-file"));
+            }
+        }
+        return None;
+    }
+    if ca.is_none() {
+        values.warn(
+            "--client-cert-auth trusts every CA of the operating system; set --trusted-ca-file"
+                .to_owned(),
+        );
+    }
+    Some(ClientAuth {
+        ca,
+        crl: values.path("client-crl-file"),
+        allowed_hostnames: values.list("client-cert-allowed-hostname"),
+        allowed_common_names: values.list("client-cert-allowed-cn"),
+    })
+}
+
+fn protocol(values: &mut Values) -> Result<Protocol, String> {
+    let (min, max) = (values.text("tls-min-version"), values.text("tls-max-version"));
+    if let Some(version) = [min, max].iter().find(|it| !["", "TLS1.2", "TLS1.3"].contains(it)) {
+        let version = quoted(version.as_bytes());
+        return Err(format!("unexpected TLS version {version} (must be one of: TLS1.2, TLS1.3)"));
+    }
+    let (tls12, tls13) = (min != "TLS1.3", max != "TLS1.2");
+    if !tls12 && !tls13 {
+        return Err(format!("min version ({min}) is greater than max version ({max})"));
+    }
+    let (mut cipher_suites, mut legacy) = (Vec::new(), Vec::new());
+    if values.is_set("cipher-suites") {
+        if !tls12 {
+            return Err("cipher suites cannot be configured when only TLS1.3 is enabled".to_owned());
+        }
+        for name in values.text("cipher-suites").split(',').map(str::trim) {
+            let unknown = || format!("unexpected TLS cipher suite {}", quoted(name.as_bytes()));
+            let suite = CipherSuite::from_name(name).ok_or_else(unknown)?;
+            legacy.extend((suite == CipherSuite::Legacy).then_some(name));
+            cipher_suites.push(suite);
+        }
+    }
+    if !legacy.is_empty() {
+        values.warn(format!(
+            "ignoring the cipher suites {}: ekd supports only ECDHE with AES-GCM or ChaCha20",
+            legacy.join(", ")
+        ));
+    }
+    Ok(Protocol { tls12, tls13, cipher_suites })
+}

@@ -1,0 +1,107 @@
+//! Binds the listening sockets and hands them to the server.
+
+use std::net::{Ipv4Addr, Ipv6Addr};
+
+use super::error::Error;
+use super::settings::Listener;
+use crate::server::{Address, Door, Listen, ServerBuilder, Socket, TlsListener};
+
+/// Binds a listener, and replaces its port 0 with the port that the system chose.
+pub(super) fn bind(listener: &mut Listener, reuse_port: bool) -> Result<Socket, Error> {
+    let socket = Socket::bind(&listener.address, reuse_port)
+        .map_err(|source| Error::Bind { address: listener.address.clone(), source })?;
+    if let (Address::Tcp(own), Ok(Address::Tcp(bound))) = (&mut listener.address, socket.address())
+    {
+        own.set_port(bound.port());
+    }
+    Ok(socket)
+}
+
+/// Adds the sockets to a server. `tls` must be set if any listener uses TLS.
+pub(super) fn attach<'a>(
+    mut listen: Listen,
+    sockets: impl Iterator<Item = (&'a Listener, Socket)>,
+    tls: Option<&TlsListener>,
+) -> ServerBuilder {
+    let (secure, plain): (Vec<_>, Vec<_>) = sockets.partition(|(listener, _)| listener.tls);
+    listen.sockets.extend(plain.into_iter().map(|(listener, socket)| (listener.kind, socket)));
+    secure.into_iter().fold(ServerBuilder::new(listen), |builder, (listener, socket)| {
+        let tls = tls.expect("the settings require a certificate for a TLS listener").clone();
+        match listener.plaintext {
+            true => builder.mixed_socket(listener.kind, socket, tls),
+            false => builder.tls_socket(listener.kind, socket, tls),
+        }
+    })
+}
+
+/// Returns the URL at which a client on this machine reaches a listener.
+pub(super) fn local_url(listener: &Listener) -> String {
+    let scheme = listener.scheme();
+    match listener.address.clone() {
+        Address::Unix(path) => {
+            format!("{scheme}://{}", std::path::absolute(&path).unwrap_or(path).display())
+        }
+        Address::Tcp(mut address) => {
+            if address.ip().is_unspecified() {
+                let v6 = address.is_ipv6();
+                address.set_ip(if v6 {
+                    Ipv6Addr::LOCALHOST.into()
+                } else {
+                    Ipv4Addr::LOCALHOST.into()
+                });
+            }
+            format!("{scheme}://{address}")
+        }
+    }
+}
+
+/// Logs etcd's lines for a listener that is bound to `address`. Test harnesses wait for them.
+pub(super) fn announce(listener: &Listener, address: &Address) {
+    let traffic = match listener.kind {
+        Door::Client => "grpc+http",
+        Door::Grpc => "grpc",
+        Door::Http => "http",
+        Door::Metrics => {
+            let address = format!("{}://{address}", listener.scheme());
+            return tracing::info!(address, "serving metrics");
+        }
+    };
+    if listener.plaintext {
+        let message = "serving client traffic insecurely; this is strongly discouraged!";
+        tracing::info!(traffic, %address, "{message}");
+    }
+    if listener.tls {
+        tracing::info!(traffic, %address, "serving client traffic securely");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn listener(address: Address, tls: bool) -> Listener {
+        Listener { kind: Door::Client, address, plaintext: !tls, tls }
+    }
+
+    #[test]
+    fn wildcard_address_is_reached_on_loopback() {
+        let url = |text: &str, tls| local_url(&listener(Address::Tcp(text.parse().unwrap()), tls));
+        assert_eq!(url("0.0.0.0:1", false), "http://127.0.0.1:1");
+        assert_eq!(url("[::]:1", false), "http://[::1]:1");
+        assert_eq!(url("10.0.0.1:1", true), "https://10.0.0.1:1");
+        let here = std::env::current_dir().unwrap();
+        let url = local_url(&listener(Address::Unix("a/b".into()), false));
+        assert_eq!(url, format!("unix://{}/a/b", here.display()));
+    }
+
+    #[test]
+    fn port_in_use_has_the_go_message() {
+        let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = taken.local_addr().unwrap();
+        let error = bind(&mut listener(Address::Tcp(address), false), false).unwrap_err();
+        assert_eq!(
+            error.to_string(),
+            format!("listen tcp {address}: bind: address already in use")
+        );
+    }
+}

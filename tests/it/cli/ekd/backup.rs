@@ -1,0 +1,129 @@
+//! `ekd --from`.
+
+use std::fs;
+use std::os::unix::process::ExitStatusExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+
+use rustix::process::{Pid, Signal, kill_process};
+use sha2::{Digest as _, Sha256};
+
+use super::harness::{Server, rejected, signalable_ekd, wait_until};
+
+fn digest(path: &Path) -> Vec<u8> {
+    Sha256::digest(fs::read(path).unwrap()).to_vec()
+}
+
+fn digests(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
+    let mut all = Vec::new();
+    for entry in fs::read_dir(dir).unwrap() {
+        let path = entry.unwrap().path();
+        match path.is_dir() {
+            true => all.extend(digests(&path)),
+            false => all.push((path.clone(), digest(&path))),
+        }
+    }
+    all.sort();
+    all
+}
+
+#[test]
+fn snapshot_is_served_unmodified() {
+    let dir = tempfile::tempdir().unwrap();
+    let server = Server::start(dir.path(), &["--ephemeral"]);
+    for number in 0..50 {
+        server.stdout(&["put", &format!("key{number:02}"), "value"]);
+    }
+    let saved = dir.path().join("saved.db");
+    server.stdout(&["snapshot", "save", saved.to_str().unwrap()]);
+    let before = digest(&saved);
+    let copy = Server::start(dir.path(), &["--from", "saved.db"]);
+    let keys = copy.stdout(&["get", "--prefix", "key", "--keys-only"]);
+    assert_eq!(keys.lines().filter(|line| line.starts_with("key")).count(), 50);
+    copy.stdout(&["put", "key00", "another"]);
+    copy.stdout(&["del", "--prefix", "key1"]);
+    copy.stdout(&["compact", "52"]);
+    copy.stdout(&["defrag"]);
+    assert_eq!(copy.stdout(&["get", "key00"]), "key00\nanother\n");
+    assert_eq!(server.stdout(&["get", "key00"]), "key00\nvalue\n");
+    copy.stop(Signal::TERM);
+    assert_eq!(digest(&saved), before, "the snapshot is as it was");
+    server.stop(Signal::TERM);
+    assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
+    // A snapshot with one changed byte is rejected.
+    let mut bytes = fs::read(&saved).unwrap();
+    bytes[9000] ^= 1;
+    fs::write(&saved, bytes).unwrap();
+    let log = rejected(dir.path(), &["--from", "saved.db", "--port=0"], 1);
+    assert!(log.contains("SHA-256 checksum does not match"), "{log}");
+    assert!(log.contains("run `ekutl doctor saved.db`"), "{log}");
+}
+
+#[test]
+fn signal_interrupts_loading() {
+    let dir = tempfile::tempdir().unwrap();
+    let server = Server::start(dir.path(), &["--ephemeral"]);
+    let saved = dir.path().join("saved.db");
+    server.stdout(&["snapshot", "save", saved.to_str().unwrap()]);
+    server.stop(Signal::TERM);
+    // A sparse file that would take hours to hash.
+    let file = fs::OpenOptions::new().write(true).open(&saved).unwrap();
+    file.set_len((1 << 40) + 32).unwrap();
+    let tmp = || fs::read_dir(dir.path().join("tmp")).unwrap().count();
+    for signal in [Signal::TERM, Signal::HUP] {
+        let mut command = signalable_ekd(dir.path());
+        command.args(["--from=saved.db", "--port=0"]).stdout(Stdio::null()).stderr(Stdio::null());
+        let mut child = command.spawn().unwrap();
+        wait_until("the temporary directory exists", || {
+            assert_eq!(child.try_wait().unwrap(), None);
+            (tmp() > 0).then_some(())
+        });
+        kill_process(Pid::from_child(&child), signal).unwrap();
+        assert_eq!(child.wait().unwrap().signal(), Some(signal.as_raw()));
+        assert_eq!(tmp(), 0);
+    }
+}
+
+#[test]
+fn data_directory_is_served_unmodified() {
+    let dir = tempfile::tempdir().unwrap();
+    let server = Server::start(dir.path(), &["--data-dir", "d"]);
+    server.stdout(&["put", "a", "1"]);
+    // It is in use.
+    let log = rejected(dir.path(), &["--from", "d", "--port=0"], 1);
+    assert!(log.contains("is in use by a running server"), "{log}");
+    server.stop(Signal::KILL);
+    let before = digests(&dir.path().join("d"));
+    let copy = Server::start(dir.path(), &["--from", "d"]);
+    assert_eq!(copy.stdout(&["get", "a"]), "a\n1\n", "also what only the log has");
+    copy.stdout(&["put", "a", "2"]);
+    assert_eq!(copy.stdout(&["get", "a"]), "a\n2\n");
+    copy.stop(Signal::TERM);
+    assert!(digests(&dir.path().join("d")) == before, "the directory is as it was");
+}
+
+#[test]
+fn compressed_snapshot_is_unpacked_and_cleaned_up() {
+    let dir = tempfile::tempdir().unwrap();
+    let dir = dir.path();
+    let server = Server::start(dir, &["--ephemeral"]);
+    server.stdout(&["put", "a", "1"]);
+    server.stdout(&["snapshot", "save", dir.join("saved.db").to_str().unwrap()]);
+    server.stop(Signal::TERM);
+    let mut bytes = fs::read(dir.join("saved.db")).unwrap();
+    fs::write(dir.join("good.zst"), zstd::encode_all(&bytes[..], 1).unwrap()).unwrap();
+    bytes[9000] ^= 1;
+    fs::write(dir.join("bad one.zst"), zstd::encode_all(&bytes[..], 1).unwrap()).unwrap();
+
+    let copy = Server::start(dir, &["--from=good.zst"]);
+    assert_eq!(copy.stdout(&["get", "a"]), "a\n1\n");
+    copy.stop(Signal::TERM);
+    let log = rejected(dir, &["--port=0", "--from=good.zst", "--max-unpacked-size=1KiB"], 1);
+    assert!(log.contains("--max-unpacked-size"), "{log}");
+    let log = rejected(dir, &["--port=0", "--from=bad one.zst"], 1);
+    assert!(log.contains("\"error\":\"bad one.zst: "), "{log}");
+    assert!(log.contains("`ekutl doctor 'bad one.zst'`"), "{log}");
+    let log = rejected(dir, &["--port=0", "--from=missing"], 1);
+    assert!(!log.contains("doctor"), "{log}");
+    assert_eq!(fs::read_dir(dir.join("tmp")).unwrap().count(), 0);
+}

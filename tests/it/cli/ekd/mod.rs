@@ -1,0 +1,10 @@
+//! `ekd` as a process.
+
+mod backup;
+mod config;
+mod harness;
+mod metrics;
+mod signals;
+mod startup;
+
+pub(crate) use harness::{Server, ekd, rejected, wait_until, within};

@@ -1,0 +1,135 @@
+//! Signals, cleanup and `ekd run`.
+
+use std::fs;
+use std::io::{BufRead as _, BufReader};
+use std::os::unix::process::ExitStatusExt as _;
+use std::path::Path;
+use std::process::Stdio;
+
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::harness::{Server, ekd, rejected, signalable_ekd, text, wait_until};
+use crate::cli::ctl::terminal::terminal;
+
+#[test]
+fn ephemeral_server_leaves_no_files() {
+    let dir = tempfile::tempdir().unwrap();
+    let server = Server::start(dir.path(), &["--ephemeral"]);
+    assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 1);
+    server.stop(Signal::INT);
+    assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
+    assert!(!dir.path().join("default.etcd").exists());
+}
+
+#[test]
+fn run_exits_with_the_status_of_the_command() {
+    let dir = tempfile::tempdir().unwrap();
+    let ekctl = env!("CARGO_BIN_EXE_ekctl");
+    let script = format!(
+        "test \"$ETCD_ENDPOINTS\" = \"$ETCDCTL_ENDPOINTS\" && {ekctl} put a 1 && {ekctl} get a && exit 7"
+    );
+    let output = ekd(dir.path()).args(["run", "--", "sh", "-c", &script]).output().unwrap();
+    assert_eq!(output.status.code(), Some(7), "{}", text(&output.stderr));
+    assert_eq!(text(&output.stdout), "OK\na\n1\n");
+    assert_eq!(text(&output.stderr), "");
+    assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
+    // A signal's number, as a shell gives it; a command that is not there, too.
+    let output = ekd(dir.path()).args(["run", "sh", "-c", "kill -9 $$"]).output().unwrap();
+    assert_eq!(output.status.code(), Some(137));
+    let text = rejected(dir.path(), &["run", "--", "no-such-command"], 127);
+    assert_eq!(text, "ekd: no-such-command: no such file or directory\n");
+    let text = rejected(dir.path(), &["run"], 2);
+    assert!(text.starts_with("ekd: missing command"), "{text}");
+    // A directory that the shell names for another server is none of a command's.
+    let mut command = ekd(dir.path());
+    command.envs([("ETCD_DATA_DIR", "real"), ("ETCD_LISTEN_CLIENT_URLS", "http://127.0.0.1:1")]);
+    let output = command.args(["run", "--", ekctl, "put", "a", "1"]).output().unwrap();
+    assert_eq!(output.stdout, b"OK\n", "{output:?}");
+    assert!(!dir.path().join("real").exists());
+    // One that the line names is.
+    let args = ["run", "--data-dir=real", "--", ekctl, "put", "a", "1"];
+    assert!(ekd(dir.path()).args(args).status().unwrap().success());
+    assert!(dir.path().join("real").exists());
+}
+
+/// A command of `ekd run` hears the signal that ekd is sent, and gives its status.
+fn reaches_the_command(dir: &Path, signal: Signal, name: &str) {
+    let script = format!("trap 'echo heard; exit 3' {name}; echo up; while :; do sleep 0.05; done");
+    let mut child = signalable_ekd(dir)
+        .args(["run", "--", "sh", "-c", &script])
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
+    assert_eq!(lines.next().unwrap().unwrap(), "up");
+    kill_process(Pid::from_child(&child), signal).unwrap();
+    assert_eq!(lines.next().unwrap().unwrap(), "heard");
+    assert_eq!(child.wait().unwrap().code(), Some(3));
+}
+
+#[test]
+fn run_forwards_sigterm() {
+    let dir = tempfile::tempdir().unwrap();
+    reaches_the_command(dir.path(), Signal::TERM, "TERM");
+}
+
+#[test]
+fn sighup_and_sigquit_remove_temporary_files() {
+    let dir = tempfile::tempdir().unwrap();
+    for signal in [Signal::HUP, Signal::QUIT] {
+        let server = Server::start(dir.path(), &["--ephemeral"]);
+        assert!(server.stop(signal).contains("\"msg\":\"closed etcd server\""), "{signal:?}");
+        assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
+    }
+    let server = Server::start(dir.path(), &["--data-dir", "d"]);
+    assert!(!server.stop(Signal::HUP).contains("\"msg\":\"closing etcd server\""));
+    // As by nohup.
+    let server = Server::ignoring(dir.path(), "HUP", &["--ephemeral"]);
+    kill_process(Pid::from_child(&server.child), Signal::HUP).unwrap();
+    assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
+    server.stop(Signal::TERM);
+    reaches_the_command(dir.path(), Signal::HUP, "HUP");
+    reaches_the_command(dir.path(), Signal::QUIT, "QUIT");
+    assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
+}
+
+#[test]
+fn inherited_ignored_sigint_still_stops_the_server() {
+    let dir = tempfile::tempdir().unwrap();
+    let server = Server::ignoring(dir.path(), "INT", &["--ephemeral"]);
+    assert!(server.stop(Signal::INT).contains("\"msg\":\"closed etcd server\""));
+}
+
+#[test]
+fn run_forwards_sigint_from_another_process() {
+    let dir = tempfile::tempdir().unwrap();
+    let (_person, side) = terminal();
+    let script = "trap 'echo heard; exit 3' INT; echo up; while :; do sleep 0.05; done";
+    let mut command = signalable_ekd(dir.path());
+    command.args(["run", "--", "sh", "-c", script]).stdin(side).stdout(Stdio::piped());
+    let mut child = command.spawn().unwrap();
+    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
+    assert_eq!(lines.next().unwrap().unwrap(), "up");
+    kill_process(Pid::from_child(&child), Signal::INT).unwrap();
+    assert_eq!(lines.next().unwrap().unwrap(), "heard");
+    assert_eq!(child.wait().unwrap().code(), Some(3));
+}
+
+#[test]
+fn signal_ends_the_wait_for_a_locked_directory() {
+    let dir = tempfile::tempdir().unwrap();
+    let first = Server::start(dir.path(), &["--data-dir=data"]);
+    // And a client that asks the members is sent to where it is served.
+    assert!(first.stdout(&["member", "list"]).contains(&format!(", {}, ", first.endpoint)));
+    for signal in [Signal::TERM, Signal::INT] {
+        let mut command = ekd(dir.path());
+        command.args(["--data-dir=data", "--port=0"]).stdout(Stdio::null()).stderr(Stdio::piped());
+        let mut second = command.spawn().unwrap();
+        let mut lines = BufReader::new(second.stderr.take().unwrap()).lines();
+        assert!(lines.any(|line| line.unwrap().contains("db file is flocked by another process")));
+        kill_process(Pid::from_child(&second), signal).unwrap();
+        let ended = wait_until("the second server exits", || second.try_wait().unwrap());
+        assert_eq!(ended.signal(), Some(signal.as_raw()));
+    }
+    first.stop(Signal::TERM);
+}

@@ -1,0 +1,242 @@
+//! Startup: log lines, the ready file, sockets and resource limits.
+
+use std::fs;
+use std::io::{BufRead as _, BufReader};
+use std::io::{Read as _, Write as _};
+use std::net::TcpListener;
+use std::os::unix::net::UnixStream;
+use std::path::Path;
+use std::process::Command;
+
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::harness::{Server, ekd, rejected, text, within};
+use crate::cli::ctl::terminal::terminal;
+use crate::live::client::free_ports;
+use crate::support::etcd;
+
+#[test]
+fn log_lines_follow_the_order_of_etcd() {
+    let dir = tempfile::tempdir().unwrap();
+    let server = Server::start(dir.path(), &["--data-dir", "d"]);
+    assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
+    let log = server.stop(Signal::TERM);
+    let mut rest = log.as_str();
+    for line in [
+        "\"msg\":\"starting an etcd server\"",
+        "\"msg\":\"published local member to cluster through raft\"",
+        "\"msg\":\"ready to serve client requests\"",
+        "\"msg\":\"grpc service status changed\",\"service\":\"\",\"status\":\"SERVING\"",
+        "\"msg\":\"serving client traffic insecurely; this is strongly discouraged!\",\"traffic\":\"grpc+http\",\"address\":\"127.0.0.1:",
+        "\"msg\":\"received signal; shutting down\",\"signal\":\"terminated\"",
+        "\"msg\":\"closing etcd server\"",
+        "\"msg\":\"closed etcd server\"",
+    ] {
+        let at = rest.find(line).unwrap_or_else(|| panic!("{line} is not in its place: {log}"));
+        rest = &rest[at..];
+    }
+    for line in log.lines() {
+        let line: serde_json::Value = serde_json::from_str(line).unwrap();
+        assert!(line["ts"].as_str().unwrap().ends_with('Z') && line["level"].is_string());
+    }
+    assert!(dir.path().join("d/member/snap/db").exists());
+}
+
+#[test]
+fn ready_file_belongs_to_the_running_server() {
+    let dir = tempfile::tempdir().unwrap();
+    let ready = dir.path().join("ready");
+    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = format!("--port={}", taken.local_addr().unwrap().port());
+    fs::write(&ready, "http://127.0.0.1:1\n").unwrap();
+    rejected(dir.path(), &["--ephemeral", &port, "--ready-file=ready"], 1);
+    assert!(!ready.exists(), "nobody is served there any more");
+    let args = ["run", "--ephemeral", "--port=0", "--ready-file=ready", "--", "cat", "ready"];
+    let output = ekd(dir.path()).args(args).output().unwrap();
+    assert!(text(&output.stdout).starts_with("http://127.0.0.1:"), "{}", text(&output.stderr));
+    assert!(!ready.exists());
+    // A link is nobody's ready file, as that of /dev/stdout to a file.
+    fs::write(dir.path().join("file"), "mine").unwrap();
+    std::os::unix::fs::symlink("file", &ready).unwrap();
+    let log = rejected(dir.path(), &["--ephemeral", "--port=0", "--ready-file=ready"], 1);
+    assert!(log.contains("is not a ready file"), "{log}");
+    assert_eq!(fs::read_to_string(&ready).unwrap(), "mine");
+    assert!(ready.is_symlink());
+    // Nor is a file of somebody's own; an empty one is taken, as mktemp makes it.
+    let log = rejected(dir.path(), &["--ephemeral", "--port=0", "--ready-file=file"], 1);
+    assert!(log.contains("is not a ready file"), "{log}");
+    assert_eq!(fs::read_to_string(dir.path().join("file")).unwrap(), "mine");
+    fs::remove_file(&ready).unwrap();
+    fs::write(&ready, "").unwrap();
+    // That of a server that runs stays with it.
+    let script = "cat ready && ! \"$0\" --ephemeral --port=0 --ready-file=ready && cat ready";
+    let args = ["run", "--ready-file=ready", "--", "sh", "-c", script, env!("CARGO_BIN_EXE_ekd")];
+    let output = ekd(dir.path()).args(args).output().unwrap();
+    let (told, log) = (text(&output.stdout), text(&output.stderr));
+    let (first, second) = told.split_once('\n').unwrap();
+    assert_eq!(second, format!("{first}\n"));
+    assert!(log.contains("a running server uses it"), "{log}");
+    // It cannot be written: the server ends in order.
+    let log = rejected(dir.path(), &["--ephemeral", "--port=0", "--ready-file=no/ready"], 1);
+    assert!(log.contains("\"msg\":\"closing etcd server\""), "{log}");
+    assert!(log.contains("no/ready: No such file or directory"), "{log}");
+    assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
+}
+
+#[test]
+fn port_in_use_stops_the_start() {
+    let dir = tempfile::tempdir().unwrap();
+    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = taken.local_addr().unwrap().port();
+    let log = rejected(dir.path(), &[&format!("--port={port}")], 1);
+    let error = format!("listen tcp 127.0.0.1:{port}: bind: address already in use");
+    assert!(log.contains("\"level\":\"fatal\"") && log.contains(&error), "{log}");
+    assert!(!dir.path().join("default.etcd").exists(), "the port comes before the directory");
+}
+
+/// Returns the log of a start that fails under a ulimit.
+fn limited(dir: &Path, limit: &str) -> String {
+    let mut shell = within(dir, Path::new("sh"));
+    let script = format!("ulimit {limit}; exec \"$0\" --port=0");
+    let output = shell.args(["-c", &script, env!("CARGO_BIN_EXE_ekd")]).output().unwrap();
+    assert_eq!(output.status.code(), Some(1), "{output:?}");
+    text(&output.stderr)
+}
+
+#[test]
+fn resource_limits_are_reported() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = limited(dir.path(), "-n 150");
+    let line = "\"msg\":\"file descriptor limit of etcd process is too low; please set higher\",\"limit\":150,\"recommended-limit\":150";
+    assert!(log.contains("\"level\":\"fatal\"") && log.contains(line), "{log}");
+    assert!(!dir.path().join("default.etcd").exists());
+    // A segment of the log is larger.
+    let log = limited(dir.path(), "-f 100");
+    assert!(log.contains("\"level\":\"fatal\"") && log.contains("File too large"), "{log}");
+}
+
+#[test]
+fn unix_sockets_serve_clients() {
+    let dir = tempfile::tempdir().unwrap();
+    let dir = dir.path();
+    let flags = ["--listen-client-urls=unix:s,unix://t:5,http://127.0.0.1:0"]
+        .into_iter()
+        .chain(["--advertise-client-urls=unix:s,unix://t:5", "--data-dir=d"])
+        .collect::<Vec<_>>();
+    let start = || Server::start(dir, &flags);
+    let mut server = start();
+    assert_eq!(server.endpoint, format!("unix://{}/s", dir.display()));
+    assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
+    let list = server.stdout(&["member", "list"]);
+    assert!(list.contains(", unix://t:5,unix:s, false"), "{list}");
+    let health = || {
+        let mut stream = UnixStream::connect(dir.join("t:5")).unwrap();
+        write!(stream, "GET /health HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n").unwrap();
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).unwrap();
+        answer
+    };
+    assert!(health().contains("{\"health\":\"true\",\"reason\":\"\"}"));
+    // A second server takes nothing away from the first.
+    let alone = |urls: &str| rejected(dir, &["run", urls, flags[1], "--", "true"], 1);
+    let log = alone(flags[0]);
+    assert!(log.contains("listen unix s: bind: address already in use"), "{log}");
+    assert_eq!(server.stdout(&["get", "a"]), "a\n1\n");
+    server.child.kill().unwrap();
+    drop(server);
+    assert!(dir.join("s").exists(), "a killed server leaves its socket");
+    let server = start();
+    assert_eq!(server.stdout(&["get", "a"]), "a\n1\n");
+    let log = server.stop(Signal::TERM);
+    assert!(log.contains("\"traffic\":\"grpc+http\",\"address\":\"t:5\""), "{log}");
+    assert!(!dir.join("s").exists() && !dir.join("t:5").exists());
+    let log = alone("--listen-client-urls=unix:///nowhere/s");
+    assert!(log.contains("listen unix /nowhere/s: bind: no such file or directory"), "{log}");
+}
+
+#[test]
+fn version_depends_on_the_program_name() {
+    let dir = tempfile::tempdir().unwrap();
+    let output = ekd(dir.path()).arg("--version").output().unwrap();
+    let own = format!("ekd {} ", env!("CARGO_PKG_VERSION"));
+    assert!(text(&output.stdout).starts_with(&own));
+    let link = dir.path().join("etcd");
+    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_ekd"), &link).unwrap();
+    let output = Command::new(&link).arg("--version").output().unwrap();
+    assert!(text(&output.stdout).starts_with("etcd Version: 3.7.1\nGit SHA: "));
+}
+
+/// Harnesses start etcd on a terminal, and wait for the lines that it logs.
+#[test]
+fn etcd_name_logs_json_on_a_terminal() {
+    let dir = tempfile::tempdir().unwrap();
+    let link = dir.path().join("etcd");
+    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_ekd"), &link).unwrap();
+    let announces = |program: &Path| {
+        let (reader, side) = terminal();
+        let mut command = within(dir.path(), program);
+        command.args(["--ephemeral", "--port=0"]).stdout(side.try_clone().unwrap()).stderr(side);
+        let mut child = command.spawn().unwrap();
+        drop(command);
+        let mut lines = Vec::new();
+        for line in BufReader::new(reader).lines() {
+            lines.push(line.unwrap().trim_end().to_owned());
+            if lines.last().unwrap().contains("ready") {
+                break;
+            }
+        }
+        kill_process(Pid::from_child(&child), Signal::KILL).unwrap();
+        child.wait().unwrap();
+        lines
+    };
+    let lines = announces(&link);
+    assert!(lines.iter().all(|line| line.starts_with("{\"level\":\"")), "{lines:?}");
+    assert!(lines.last().unwrap().contains("\"msg\":\"ready to serve client requests\""));
+    let own = announces(Path::new(env!("CARGO_BIN_EXE_ekd")));
+    assert!(own[0].starts_with("ekd: http://127.0.0.1:") && own.len() == 1, "{own:?}");
+}
+
+/// They send a URL, or the path of a socket, as `:authority`.
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn old_etcdctl_connects() {
+    for version in ["3.4", "3.5.1"] {
+        let ctl = etcd::binary(version, "etcdctl");
+        let dir = tempfile::tempdir().unwrap();
+        let tcp = format!("http://127.0.0.1:{}", free_ports(1)[0]);
+        let socket = format!("unix://{}/s", dir.path().display());
+        let listen = format!("--listen-client-urls={tcp},{socket}");
+        let advertise = format!("--advertise-client-urls={tcp}");
+        let _server = Server::start(dir.path(), &[&listen, &advertise]);
+        let stdout = |endpoint: &str, args: &[&str]| {
+            let mut command = within(dir.path(), &ctl);
+            command.env("ETCDCTL_API", "3").args(["--endpoints", endpoint]).args(args);
+            let output = command.output().unwrap();
+            assert!(output.status.success(), "{version} {args:?}: {}", text(&output.stderr));
+            text(&output.stdout)
+        };
+        for command in ["status", "hashkv"] {
+            let answer = stdout(&tcp, &["endpoint", command, "--cluster"]);
+            assert!(answer.starts_with(&tcp), "{answer}");
+        }
+        stdout(&tcp, &["defrag", "--cluster"]);
+        assert_eq!(stdout(&socket, &["put", "k", "v"]), "OK\n");
+        assert_eq!(stdout(&socket, &["get", "k"]), "k\nv\n");
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn memory_mlock_locks_the_database() {
+    let dir = tempfile::tempdir().unwrap();
+    let server = Server::start(dir.path(), &["--memory-mlock", "--data-dir=d"]);
+    let status = fs::read_to_string(format!("/proc/{}/status", server.child.id())).unwrap();
+    let locked = status.lines().find_map(|line| line.strip_prefix("VmLck:")).unwrap();
+    let locked: u64 = locked.trim().trim_end_matches(" kB").parse().unwrap();
+    let length = fs::metadata(dir.path().join("d/member/snap/db")).unwrap().len();
+    assert!(locked > 0 && locked <= length / 1024, "{locked} KiB of {length} bytes");
+    drop(server);
+    let log = rejected(dir.path(), &["--memory-mlock", "--from=d"], 1);
+    let want = "--from reads the backup in place; remove --memory-mlock";
+    assert!(log.contains(want), "{log}");
+}

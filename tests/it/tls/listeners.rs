@@ -1,0 +1,202 @@
+//! The TLS flags of `ekd`: listeners, client restrictions, protocol choice and reloading.
+
+use std::fs;
+use std::io::{self, Read as _, Write as _};
+use std::net::TcpStream;
+use std::os::unix::fs::PermissionsExt as _;
+use std::sync::Arc;
+
+use rustix::process::Signal;
+use tokio_rustls::rustls::pki_types::pem::PemObject as _;
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
+use tokio_rustls::rustls::version::{TLS12, TLS13};
+use tokio_rustls::rustls::{self, CipherSuite, SupportedProtocolVersion};
+
+use super::setup::{EKCTL, IDENTITY, MUTUAL, Site, assert_rejected, fixture};
+use crate::cli::ekd::{Server, ekd, rejected};
+
+/// Fetches /health over HTTP/1.1, presenting `leaf.crt` and signing with `key`.
+fn health(
+    server: &Server,
+    version: &'static SupportedProtocolVersion,
+    key: PrivateKeyDer<'static>,
+) -> io::Result<CipherSuite> {
+    let certificates = |name| CertificateDer::pem_file_iter(fixture(name)).unwrap().flatten();
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let key = provider.key_provider.load_private_key(key).unwrap();
+    let identity = CertifiedKey::new(certificates("leaf.crt").collect(), key);
+    let mut roots = rustls::RootCertStore::empty();
+    roots.add_parsable_certificates(certificates("roots.crt"));
+    let config = rustls::ClientConfig::builder_with_provider(provider)
+        .with_protocol_versions(&[version])
+        .unwrap()
+        .with_root_certificates(roots)
+        .with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity)));
+    let session = rustls::ClientConnection::new(config.into(), "127.0.0.1".try_into().unwrap());
+    let socket = TcpStream::connect(server.endpoint.trim_start_matches("https://")).unwrap();
+    let mut stream = rustls::StreamOwned::new(session.unwrap(), socket);
+    stream.write_all(b"GET /health HTTP/1.1\r\nHost: x\r\n\r\n")?;
+    let mut status = [0; 12];
+    stream.read_exact(&mut status)?;
+    assert_eq!(&status, b"HTTP/1.1 200");
+    Ok(stream.conn.negotiated_cipher_suite().unwrap().suite())
+}
+
+fn leaf_key() -> PrivateKeyDer<'static> {
+    PrivateKeyDer::from_pem_file(fixture("leaf.key")).unwrap()
+}
+
+#[test]
+fn client_needs_a_certificate_and_its_key() {
+    let site = Site::new();
+    let server = site.serve(&[MUTUAL]);
+    assert_rejected(site.put(&server.endpoint, None), "--cert and --key");
+    for version in [&TLS12, &TLS13] {
+        let other = rcgen::KeyPair::generate().unwrap().serialize_der();
+        health(&server, version, other.try_into().unwrap()).unwrap_err();
+        health(&server, version, leaf_key()).unwrap();
+    }
+}
+
+#[test]
+fn versions_and_cipher_suites_are_enforced() {
+    let site = Site::new();
+    let server = site.serve(&["--tls-min-version=TLS1.3"]);
+    health(&server, &TLS13, leaf_key()).unwrap();
+    health(&server, &TLS12, leaf_key()).unwrap_err();
+    let suites = "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA,TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305";
+    let server = site.serve(&["--tls-max-version=TLS1.2", suites]);
+    health(&server, &TLS13, leaf_key()).unwrap_err();
+    let suite = health(&server, &TLS12, leaf_key()).unwrap();
+    assert_eq!(suite, CipherSuite::TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256);
+    let log = server.stop(Signal::TERM);
+    assert!(log.contains("ignoring the cipher suites TLS_RSA_WITH_RC4_128_SHA:"), "{log}");
+}
+
+#[test]
+fn revocation_applies_without_a_restart_and_fails_closed() {
+    let site = Site::new();
+    site.install("empty-pem.crl", "crl");
+    let server = site.serve(&[MUTUAL, "--client-crl-file=crl"]);
+    let put = |name| site.put(&server.endpoint, Some(name));
+    put("revoked").unwrap();
+    put("intermediate").unwrap();
+    site.install("revoked-der.crl", "crl");
+    assert_rejected(put("revoked"), "certificate");
+    assert_rejected(put("intermediate"), "certificate");
+    put("leaf").unwrap();
+    fs::write(site.path().join("crl"), "").unwrap();
+    assert_rejected(put("leaf"), "certificate");
+}
+
+#[test]
+fn client_names_can_be_restricted() {
+    let site = Site::new();
+    for flag in ["--client-cert-allowed-hostname=x,a.etcd", "--client-cert-allowed-cn=x,leaf"] {
+        let server = site.serve(&[MUTUAL, flag]);
+        site.put(&server.endpoint, Some("leaf")).unwrap();
+        assert_rejected(site.put(&server.endpoint, Some("wrong-name")), "certificate");
+    }
+}
+
+#[test]
+fn rotation_keeps_serving_until_the_new_files_are_valid() {
+    let site = Site::new();
+    let server = site.serve(&[MUTUAL]);
+    let put = |name| site.put(&server.endpoint, Some(name));
+    site.install("p521.crt", "server.crt");
+    put("leaf").unwrap();
+    assert_rejected(put("wrong-ca"), "certificate");
+    // The new CA bundle is saved as Notepad would.
+    let bundle = fs::read_to_string(fixture("wrong-ca.crt")).unwrap().replace('\n', "\r\n");
+    fs::write(site.path().join("ca.crt"), format!("\u{feff}{bundle}")).unwrap();
+    put("wrong-ca").unwrap();
+    assert_rejected(put("leaf"), "certificate");
+    let log = server.stop(Signal::TERM);
+    assert_eq!(log.matches("server.key does not match the certificate").count(), 1, "{log}");
+}
+
+#[test]
+fn tls_plaintext_and_unix_listeners_run_together() {
+    let site = Site::new();
+    let listen = "--listen-client-urls=https://127.0.0.1:0,http://127.0.0.1:0,unixs://a.etcd:0";
+    let server = site.serve(&[listen, "--advertise-client-urls=https://a.etcd:1"]);
+    for endpoint in
+        [server.endpoint.as_str(), &server.endpoint.replace("https", "http"), "unixs://a.etcd:0"]
+    {
+        assert_eq!(site.put(endpoint, None), Ok(()), "{endpoint}");
+    }
+    let log = server.stop(Signal::TERM);
+    assert_eq!(log.matches("serving client traffic securely").count(), 2, "{log}");
+    assert!(log.contains("accepts plaintext clients without certificates"), "{log}");
+}
+
+#[test]
+fn common_name_is_the_user_only_with_client_cert_auth() {
+    let site = Site::new();
+    for enabled in [true, false] {
+        let flag = format!("--client-cert-auth={enabled}");
+        let server = site.serve(&[MUTUAL, &flag, "--bcrypt-cost=4"]);
+        for line in [
+            "user add root:secret",
+            "user add v1 --no-password",
+            "role add root",
+            "user grant-role root root",
+            "user grant-role v1 root",
+            "auth enable",
+        ] {
+            let mut client = site.client(EKCTL.as_ref(), &server.endpoint, Some("leaf"));
+            let output = client.args(line.split(' ')).output().unwrap();
+            assert!(output.status.success(), "{line}: {output:?}");
+        }
+        assert_eq!(site.put(&server.endpoint, Some("v1")).is_ok(), enabled);
+        let reason = if enabled { "permission denied" } else { "user name is empty" };
+        assert_rejected(site.put(&server.endpoint, Some("leaf")), reason);
+    }
+}
+
+#[test]
+fn auto_tls_certificate_is_reused_until_it_expires() {
+    let site = Site::new();
+    let run = || {
+        let args = ["run", "--auto-tls", "--data-dir=d", "--", EKCTL, "member", "list"];
+        let output = ekd(site.path()).args(args).output().unwrap();
+        assert!(
+            String::from_utf8_lossy(&output.stdout).contains("https://127.0.0.1:"),
+            "{output:?}"
+        );
+        fs::read(site.path().join("d/fixtures/client/cert.pem")).unwrap()
+    };
+    let first = run();
+    assert_eq!(run(), first);
+    let key = fs::metadata(site.path().join("d/fixtures/client/key.pem")).unwrap();
+    assert_eq!(key.permissions().mode() & 0o777, 0o600);
+    site.install("expired.crt", "d/fixtures/client/cert.pem");
+    assert_ne!(run(), first);
+}
+
+#[test]
+fn unusable_files_stop_the_start_before_data_is_created() {
+    let site = Site::new();
+    site.install("p521.key", "other.key");
+    fs::write(site.path().join("locked.key"), "-----BEGIN ENCRYPTED PRIVATE KEY-----\n").unwrap();
+    for (flags, message) in [
+        ("--cert-file=missing", "missing: no such file or directory"),
+        ("--cert-file=server.key", "server.key: no certificate in PEM form"),
+        ("--cert-file=/dev/zero", "exceeds the 16 MiB limit"),
+        ("--key-file=other.key", "other.key does not match the certificate server.crt"),
+        ("--key-file=locked.key", "the private key is encrypted"),
+        ("--trusted-ca-file=ca.crt --client-crl-file=ca.crt", "no revocation list"),
+        (
+            "--tls-max-version=TLS1.2 --cipher-suites=TLS_RSA_WITH_RC4_128_SHA",
+            "none of the cipher suites",
+        ),
+    ] {
+        let args: Vec<_> =
+            IDENTITY.into_iter().chain(["--port=0"]).chain(flags.split(' ')).collect();
+        let log = rejected(site.path(), &args, 1);
+        assert!(log.contains(message), "{log}");
+    }
+    assert!(!site.path().join("default.etcd").exists());
+}

@@ -1,0 +1,78 @@
+//! Starts TLS servers and clients on the fixture certificates.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use tempfile::TempDir;
+
+use crate::cli::ekd::{Server, within};
+
+pub(super) const EKCTL: &str = env!("CARGO_BIN_EXE_ekctl");
+pub(super) const IDENTITY: [&str; 2] = ["--cert-file=server.crt", "--key-file=server.key"];
+pub(super) const MUTUAL: &str = "--trusted-ca-file=ca.crt";
+
+pub(super) fn fixture(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/tls").join(name)
+}
+
+fn key_of(name: &str) -> String {
+    Some(format!("{name}.key")).filter(|key| fixture(key).exists()).unwrap_or("leaf.key".into())
+}
+
+/// A directory with the server's files: `server.crt`, `server.key` and `ca.crt`.
+pub(super) struct Site(TempDir);
+
+impl Site {
+    pub(super) fn new() -> Self {
+        let site = Self(tempfile::tempdir().unwrap());
+        site.install("roots.crt", "ca.crt");
+        site.present("leaf");
+        site
+    }
+
+    pub(super) fn path(&self) -> &Path {
+        self.0.path()
+    }
+
+    pub(super) fn install(&self, name: &str, target: &str) {
+        fs::write(self.path().join(target), fs::read(fixture(name)).unwrap()).unwrap();
+    }
+
+    /// Replaces the server's certificate and key.
+    pub(super) fn present(&self, name: &str) {
+        self.install(&format!("{name}.crt"), "server.crt");
+        self.install(&key_of(name), "server.key");
+    }
+
+    pub(super) fn serve(&self, flags: &[&str]) -> Server {
+        Server::start(self.path(), &[&["--ephemeral"], &IDENTITY[..], flags].concat())
+    }
+
+    /// A client that trusts the fixture roots and may present a certificate.
+    pub(super) fn client(&self, program: &Path, endpoint: &str, name: Option<&str>) -> Command {
+        let mut command = within(self.path(), program);
+        command.args(["--endpoints", endpoint, "--dial-timeout=30s", "--command-timeout=30s"]);
+        command.arg("--cacert").arg(fixture("roots.crt"));
+        if let Some(name) = name {
+            command.arg("--cert").arg(fixture(&format!("{name}.crt")));
+            command.arg("--key").arg(fixture(&key_of(name)));
+        }
+        command
+    }
+
+    pub(super) fn put(&self, endpoint: &str, name: Option<&str>) -> Result<(), String> {
+        put(&mut self.client(EKCTL.as_ref(), endpoint, name))
+    }
+}
+
+/// Writes a key. The error is the client's stderr.
+pub(super) fn put(client: &mut Command) -> Result<(), String> {
+    let output = client.args(["put", "k", "v"]).output().unwrap();
+    if output.stdout == b"OK\n" { Ok(()) } else { Err(String::from_utf8(output.stderr).unwrap()) }
+}
+
+#[track_caller]
+pub(super) fn assert_rejected(result: Result<(), String>, reason: &str) {
+    assert!(result.as_ref().is_err_and(|error| error.contains(reason)), "{reason}: {result:?}");
+}
