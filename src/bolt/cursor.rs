@@ -17,7 +17,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::bucket::{Bucket, Root};
-use super::page::{Fault, Page, Pgid, part};
+use super::page::{Fault, Page, PageHeader, Pgid, part};
 use super::reader::Error;
 use super::tx::Tx;
 
@@ -137,6 +137,13 @@ impl<'i> Cursor<'i> {
         let (_, start, middle, _) = frame.page.leaf_range(frame.index).ok()?;
         let page = frame.page.offset();
         Some((page + start as u64, page + middle as u64))
+    }
+
+    /// Returns the file offset of the current leaf element, or 0 if there is none.
+    pub(crate) fn element_offset(&self) -> u64 {
+        let offset =
+            |frame: &Frame<'_>| frame.page.offset() + (PageHeader::SIZE * (frame.index + 1)) as u64;
+        self.path.last().map_or(0, offset)
     }
 
     /// The value where it stands, for as long as the file is open.

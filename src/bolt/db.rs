@@ -34,11 +34,12 @@ pub enum WriteError {
     Read(#[from] Error),
     #[error(transparent)]
     Disk(#[from] disk::Error),
-    #[error("{}: not written any more: an earlier write or sync failed", file.display())]
+    #[error("{}: writes are disabled because an earlier write or fsync failed; check the \
+         disk, then restart", file.display())]
     Poisoned { file: PathBuf },
-    #[error("{}: a key of {length} bytes: expected 1 to {}", file.display(), KEY_MOST)]
+    #[error("{}: a key must be 1 to {} bytes long, found {length} bytes", file.display(), KEY_MOST)]
     Key { file: PathBuf, length: usize },
-    #[error("{}: a value of {length} bytes: expected at most {}", file.display(), VALUE_MOST)]
+    #[error("{}: a value must be at most {} bytes long, found {length} bytes", file.display(), VALUE_MOST)]
     Value { file: PathBuf, length: usize },
     /// A plain key was written where a bucket is, or the other way round.
     #[error("{}: key {key:02x?} is {found}, not {expected}", file.display())]

@@ -34,6 +34,7 @@ pub use bulk::{Bulk, WALKED};
 pub use cursor::{Cursor, Entry};
 pub use db::{BucketId, Db, HEADROOM, Options, Snapshot, WriteError, WriteTx};
 pub use meta::{Meta, MetaFault};
+pub(crate) use page::with_leaf_element;
 pub use page::{BranchElement, Fault, Kind, LeafElement, Page, PageHeader, Pgid};
 pub use reader::{Error, Metas, Reader};
 pub use tx::Tx;

@@ -25,7 +25,7 @@ use std::borrow::Cow;
 use std::fmt;
 
 use super::meta::Meta;
-use crate::disk::{Fields, Short};
+use crate::disk::{self, Fields, Image, Short};
 
 /// A page's number: its place in the file, in pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -139,7 +139,7 @@ impl Fault {
             Self::BeyondHighWater { hwm } => (
                 0,
                 format!("a page below the high-water mark {hwm}"),
-                "a reference to this one".to_owned(),
+                "a page at or above it".to_owned(),
             ),
             Self::PastEnd { length, needs } => {
                 (0, format!("a file of at least {needs} bytes"), format!("one of {length} bytes"))
@@ -163,12 +163,12 @@ impl Fault {
             }
             Self::Order { element: index } => (
                 element(index),
-                "a key above the one before it, within the bounds of the parent's keys".to_owned(),
+                "a key above the previous key and within the bounds of the parent page".to_owned(),
                 "one out of order".to_owned(),
             ),
             Self::Bounds { element: index, pos, ksize, vsize, room } => (
                 element(index),
-                format!("element {index} to lie inside the page, {room} bytes from the element on"),
+                format!("element {index} to fit in the remaining {room} bytes of the page"),
                 format!("pos {pos}, ksize {ksize}, vsize {vsize}"),
             ),
             Self::NoElement { element: index, count } => {
@@ -231,6 +231,20 @@ fn u32_at(bytes: &[u8], at: usize) -> Option<u32> {
 
 fn u64_at(bytes: &[u8], at: usize) -> Option<u64> {
     bytes.get(at..)?.first_chunk::<8>().map(|eight| u64::from_le_bytes(*eight))
+}
+
+/// Passes the key and value of the leaf element at file offset `offset` to `visit`.
+pub(crate) fn with_leaf_element<T>(
+    image: &dyn Image,
+    offset: u64,
+    visit: impl FnOnce(&[u8], &[u8]) -> T,
+) -> Result<T, disk::Error> {
+    let element = image.bytes(offset, PageHeader::SIZE)?;
+    let [pos, ksize, vsize] = [4, 8, 12].map(|at| u32_at(&element, at).unwrap_or_default());
+    let length = (ksize as usize).saturating_add(vsize as usize);
+    let data = image.bytes(offset + u64::from(pos), length)?;
+    let (key, value) = data.split_at(ksize as usize);
+    Ok(visit(key, value))
 }
 
 /// A part of bytes, borrowed as long as they are.

@@ -1,15 +1,17 @@
-//! Everything that is wrong with a log, and what it holds besides.
+//! Checks all segments of a WAL in one pass, and summarizes their content.
 //!
-//! One walk over all segments, looking ahead behind zeros and broken frames, so that a finding
-//! can say what became of the records after it. Nothing is compared here with the database or
-//! the `.snap` files: that is for who has both.
+//! The pass continues after zeros and broken frames, so a finding can say which records follow it.
+//! `inspect::verify` compares the result with the database and the `.snap` files.
 
-use std::fmt;
-use std::path::{Path, PathBuf};
+mod content;
+mod finding;
 
-use crate::pb::fields;
+use std::path::Path;
+
+use finding::never_written;
+pub use finding::{Fault, Finding, Severity, Unserved};
+
 use crate::pb::raftpb::HardState;
-use crate::pb::wire::{self, Wire};
 
 use super::cursor::{Break, BreakKind, Cursor, Located, Position};
 use super::frame::RecordKind;
@@ -21,311 +23,8 @@ use super::payload::{
 use super::received::Received;
 use super::segment::{SegmentName, Wal};
 
-/// How bad a finding is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Severity {
-    /// What a crash leaves behind; etcd repairs it by cutting the tail.
-    Torn,
-    /// Bytes that nobody wrote so, or bytes that are gone.
-    Damaged,
-}
-
-/// One thing that is wrong, and where.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Finding {
-    pub file: PathBuf,
-    /// Of the record in question, from the start of the file; none if the file as a whole is meant.
-    pub offset: Option<u64>,
-    pub severity: Severity,
-    pub fault: Fault,
-}
-
-/// What is wrong.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Fault {
-    /// A segment of no bytes.
-    EmptySegment,
-    /// Sequence numbers leave segments out.
-    MissingSegments { first: u64, last: u64 },
-    /// Every segment begins with a length field of 0, and no record was found behind it.
-    NoRecord,
-    /// Two segments of one sequence number.
-    SameSequence { other: SegmentName },
-    /// The name's index is not what the records say.
-    SegmentName { claimed: u64, found: u64 },
-    /// A record is not what its checksum says.
-    Crc {
-        stored: u32,
-        computed: u32,
-        kind: RecordKind,
-        /// The index an entry has to have that stands there.
-        entry: Option<u64>,
-        /// Records after it whose checksums are right.
-        whole_after: u64,
-        /// Where a sector of it begins that was never written.
-        empty: Option<u64>,
-    },
-    /// A crc record does not continue the records before it.
-    Chain { stored: u32, computed: u32 },
-    /// The segment ends inside a record: what a crash leaves, in the last segment.
-    Cut { sentence: String },
-    /// A length field that no record can have; where records go on, if they do.
-    Length { record: u64, left: u64, next_frame: Option<u64> },
-    /// A frame without a record in it.
-    NotARecord { sentence: String },
-    /// What looks torn was synced once: an entry behind it, and behind a hard state, was written later.
-    Synced { entry: u64, byte: u64 },
-    /// A zero length field with records behind it, out of etcd's sight.
-    Hidden { next_frame: u64, records: u64, last_entry: Option<u64> },
-    /// A record type that no version writes.
-    UnknownType { kind: i64 },
-    /// A record whose checksum is right and whose content cannot be decoded.
-    Payload { kind: RecordKind, sentence: String },
-    /// An entry holds no request, or no membership change, that etcd could decode.
-    Request { entry: u64, kind: EntryKind, bytes: usize },
-    /// A request that no etcd from 3.4 to 3.7 applies: it ends every server that comes to it.
-    Unserved { entry: u64, why: Unserved },
-    /// An entry of index 0: there is none, and every reader passes it by.
-    NoIndex,
-    /// An entry of a type that no server applies: it ends every one that comes to it.
-    EntryType { entry: u64, kind: EntryKind },
-    /// The member in a membership change cannot be read: a server that comes to it panics.
-    Context { entry: u64, bytes: usize, sentence: String },
-    /// An entry is of an older term than the one before it.
-    EntryTerm { entry: u64, term: u64, before: u64 },
-    /// A hard state goes back.
-    Back { what: &'static str, before: u64, found: u64 },
-    /// Two votes in one term.
-    Votes { term: u64, votes: [u64; 2] },
-    /// A snapshot record is of another term than the entry that it names.
-    SnapshotTerm { index: u64, term: u64, entry: u64 },
-    /// Entry indexes leave some out.
-    Gap { after: u64, found: u64 },
-    /// Metadata records disagree.
-    Metadata { first: Metadata, found: Metadata },
-    /// No snapshot record at all, not even the one of index 0.
-    NoSnapshotRecord,
-    /// The last hard state commits what is not there.
-    Commit { commit: u64, last: u64 },
-    /// A record with a hole in it.
-    Hollow { sentence: String },
-    /// The bytes cannot be had, which says nothing of what they are.
-    Disk { sentence: String },
-    /// As many findings more.
-    More { count: u64 },
-}
-
-/// Why a request that can be decoded is none.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Unserved {
-    /// It has none of the fields that ask for something; the first of those that nobody knows, if any.
-    Nothing { unknown: Option<u32> },
-    /// It has neither a header nor an id.
-    NoHeader,
-}
-
-/// Findings that are told one by one; the rest are counted.
-const TOLD: usize = 1000;
-
-impl fmt::Display for Finding {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: ", self.file.display())?;
-        if let Some(offset) = self.offset {
-            write!(f, "byte {offset}: ")?;
-        }
-        self.fault.fmt(f)
-    }
-}
-
-impl fmt::Display for Fault {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::EmptySegment => write!(f, "the segment is an empty file"),
-            Self::NoRecord => write!(
-                f,
-                "expected the crc record that a log begins with, found a length field of 0: nothing was \
-                 ever written, or it is lost"
-            ),
-            Self::MissingSegments { first, last } if first == last => {
-                write!(f, "the segment before this one, number {first:016x}, is missing")
-            }
-            Self::MissingSegments { first, last } => {
-                write!(f, "the segments before this one, {first:016x} to {last:016x}, are missing")
-            }
-            Self::SameSequence { other } => {
-                write!(f, "has the sequence number of another segment, {other}")
-            }
-            Self::SegmentName { claimed, found } => write!(
-                f,
-                "the name says that entries begin at index {claimed} ({claimed:#x}), the records say \
-                 {found}"
-            ),
-            Self::Crc { stored, computed, kind, entry, whole_after, empty } => {
-                write!(f, "crc mismatch in ")?;
-                match (kind, entry) {
-                    (RecordKind::Entry, Some(entry)) => write!(f, "the record of entry {entry}")?,
-                    (kind, _) => write!(f, "a record of type {kind}")?,
-                }
-                write!(f, ": expected {stored:08x} as stored, found {computed:08x}; ")?;
-                if let Some(empty) = empty {
-                    write!(f, "{}; ", never_written(*empty))?;
-                }
-                match whole_after {
-                    0 => write!(f, "no whole record follows"),
-                    1 => write!(f, "the record after it is whole"),
-                    count => write!(f, "{count} records after it are whole"),
-                }
-            }
-            Self::Chain { stored, computed } => write!(
-                f,
-                "crc mismatch between segments: the records before have {computed:08x}, this record says {stored:08x}"
-            ),
-            Self::Cut { sentence } => write!(f, "torn: {sentence}"),
-            Self::Length { record, left, next_frame } => {
-                write!(f, "a length field of {record} where {left} bytes are left")?;
-                match next_frame {
-                    Some(next) => write!(f, "; records go on at byte {next}"),
-                    None => write!(f, "; no record was found after it"),
-                }
-            }
-            Self::NotARecord { sentence } | Self::Hollow { sentence } | Self::Disk { sentence } => {
-                f.write_str(sentence)
-            }
-            Self::Synced { entry, byte } => write!(
-                f,
-                "no crash tore this: entry {entry}, at byte {byte}, was written after it had been \
-                 synced. A server takes it for torn and cuts off all from here on"
-            ),
-            Self::Hidden { next_frame, records, last_entry } => {
-                write!(
-                    f,
-                    "a length field of 0 ends the segment, but {records} records follow it from byte {next_frame} on"
-                )?;
-                match last_entry {
-                    Some(entry) => write!(f, ", up to entry {entry}"),
-                    None => Ok(()),
-                }
-            }
-            Self::UnknownType { kind } => write!(f, "a record of unknown type {kind}"),
-            Self::Payload { kind, sentence } => {
-                write!(f, "a record of type {kind} that cannot be decoded: {sentence}")
-            }
-            Self::Request { entry, kind: EntryKind::Normal, bytes } => {
-                write!(f, "entry {entry}: its {bytes} bytes are no request")
-            }
-            Self::Request { entry, bytes, .. } => {
-                write!(f, "entry {entry}: its {bytes} bytes are no membership change")
-            }
-            Self::Unserved { entry, why } => {
-                write!(f, "entry {entry}: ")?;
-                match why {
-                    Unserved::Nothing { unknown: Some(field) } => write!(
-                        f,
-                        "expected a request of etcd 3.4 to 3.7, found one of field {field}, which they do \
-                         not know"
-                    )?,
-                    Unserved::Nothing { unknown: None } => {
-                        write!(
-                            f,
-                            "expected a request of etcd 3.4 to 3.7, found one that asks nothing"
-                        )?;
-                    }
-                    Unserved::NoHeader => {
-                        write!(
-                            f,
-                            "expected a request with a header, found one without header and id"
-                        )?;
-                    }
-                }
-                write!(f, ", on which servers panic")
-            }
-            Self::NoIndex => {
-                write!(f, "expected an entry of index 1 or more, found one of index 0")
-            }
-            Self::EntryType { entry, kind } => {
-                let kind = match kind {
-                    EntryKind::Normal => 0,
-                    EntryKind::ConfChange => 1,
-                    EntryKind::ConfChangeV2 => 2,
-                    EntryKind::Unknown(kind) => *kind,
-                };
-                write!(
-                    f,
-                    "entry {entry}: expected type 0 or 1, found {kind}, on which servers panic"
-                )
-            }
-            Self::Context { entry, bytes, sentence } => write!(
-                f,
-                "entry {entry}: expected the member of a membership change as JSON, found {bytes} \
-                 bytes that are none ({sentence}), on which servers panic"
-            ),
-            Self::EntryTerm { entry, term, before } => write!(
-                f,
-                "entry {entry} is of term {term}, the entry before it of term {before}: expected \
-                 none below"
-            ),
-            Self::Back { what, before, found } => {
-                write!(f, "expected a hard state of {what} {before} or more, found {what} {found}")
-            }
-            Self::Votes { term, votes: [one, other] } => write!(
-                f,
-                "a vote for {other:x} in term {term}, in which the vote went to {one:x} before"
-            ),
-            Self::SnapshotTerm { index, term, entry } => write!(
-                f,
-                "a snapshot record of index {index} and term {term}; entry {index} is of term {entry}"
-            ),
-            Self::Gap { after, found } => {
-                write!(f, "entry {found} follows entry {after}: {} missing", found - after - 1)
-            }
-            Self::Metadata { first, found } => write!(
-                f,
-                "metadata of member {:x} of cluster {:x} in a log of member {:x} of cluster {:x}",
-                found.node_id, found.cluster_id, first.node_id, first.cluster_id
-            ),
-            Self::More { count } => write!(f, "{count} more findings, not listed"),
-            Self::NoSnapshotRecord => write!(f, "the log has no snapshot record, not even (0,0)"),
-            Self::Commit { commit, last } => {
-                write!(f, "the last hard state commits entry {commit}, the last entry is {last}")
-            }
-        }
-    }
-}
-
-impl Fault {
-    /// The index of the entry that it is about.
-    pub fn entry(&self) -> Option<u64> {
-        match self {
-            Self::Crc { entry, .. } => *entry,
-            Self::Request { entry, .. }
-            | Self::Unserved { entry, .. }
-            | Self::EntryType { entry, .. }
-            | Self::Context { entry, .. }
-            | Self::EntryTerm { entry, .. }
-            | Self::SnapshotTerm { index: entry, .. }
-            | Self::Gap { found: entry, .. } => Some(*entry),
-            _ => None,
-        }
-    }
-}
-
-/// What a crash leaves where the disk did not come to a sector.
-fn never_written(sector: u64) -> String {
-    format!("the sector from byte {sector} on is all zeros, as if never written")
-}
-
-impl fmt::Display for RecordKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Metadata => f.write_str("metadata"),
-            Self::Entry => f.write_str("entry"),
-            Self::State => f.write_str("state"),
-            Self::Crc => f.write_str("crc"),
-            Self::Snapshot => f.write_str("snapshot"),
-            Self::Unknown(number) => number.fmt(f),
-        }
-    }
-}
+/// The number of findings that are listed. The rest are only counted.
+const MAX_LISTED: usize = 1000;
 
 /// An entry that changes who is a member, unless a server refuses that.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -438,7 +137,7 @@ impl<'a> Walk<'a> {
     }
 
     fn find(&mut self, segment: usize, offset: Option<u64>, severity: Severity, fault: Fault) {
-        if self.report.findings.len() >= TOLD {
+        if self.report.findings.len() >= MAX_LISTED {
             let (count, worst) = self.more;
             self.more = (count + 1, worst.max(severity));
             return;
@@ -510,7 +209,7 @@ impl<'a> Walk<'a> {
                 let mut sentence = describe(&stop.kind);
                 match (next_frame, torn) {
                     (Some(next), _) => sentence.push_str(&format!(
-                        "; the length is wrong: a record that is whole stands there, and the next at \
+                        "; the length is wrong: the record itself is valid, and the next one is at \
                          byte {next}"
                     )),
                     (None, Some(empty)) => {
@@ -524,7 +223,7 @@ impl<'a> Walk<'a> {
             BreakKind::Crc { kind, stored, computed, torn } => {
                 let entry = if *kind == RecordKind::Entry { self.next_index() } else { None };
                 let (stored, computed, kind) = (*stored, *computed, *kind);
-                if self.report.findings.len() < TOLD {
+                if self.report.findings.len() < MAX_LISTED {
                     self.crc.push((self.report.findings.len(), self.whole));
                 }
                 let (whole_after, empty) = (0, *torn);
@@ -715,7 +414,7 @@ impl<'a> Walk<'a> {
             let (at, index, context) = (located.at, entry.index, context.into());
             self.report.changes.push(Change { at, index, node_id, kind, context });
         }
-        let wrong = self.order.entry(entry, !lost).into_iter().chain(content(entry));
+        let wrong = self.order.entry(entry, !lost).into_iter().chain(entry.content_fault());
         wrong.for_each(|fault| self.damaged(segment, offset, fault));
     }
 
@@ -793,71 +492,4 @@ impl<'a> Walk<'a> {
         }
         self.report
     }
-}
-
-/// What etcd could not make anything of in an entry, if that is so.
-fn content(entry: &Entry<'_>) -> Option<Fault> {
-    let (index, kind, data) = (entry.index, entry.kind, entry.data());
-    let request = || Fault::Request { entry: index, kind, bytes: data.len() };
-    match kind {
-        EntryKind::Normal => {
-            // As etcd: what does not decode as a request of v3 is one of v2.
-            if wire::check(&fields::ETCDSERVERPB_INTERNALRAFTREQUEST, data).is_ok() {
-                return unserved(data).map(|why| Fault::Unserved { entry: index, why });
-            }
-            wire::check(&fields::ETCDSERVERPB_REQUEST, data).is_err().then(request)
-        }
-        EntryKind::ConfChange => match ConfChange::decode(data) {
-            Ok(change) => context(index, &change),
-            Err(_) => Some(request()),
-        },
-        EntryKind::ConfChangeV2 | EntryKind::Unknown(_) => {
-            Some(Fault::EntryType { entry: index, kind })
-        }
-    }
-}
-
-/// Why servers panic on an `InternalRaftRequest` that decodes, if they do. As etcd: one without bytes
-/// is what a new leader writes, and the header of a v2 request is not asked for.
-fn unserved(data: &[u8]) -> Option<Unserved> {
-    let message = &fields::ETCDSERVERPB_INTERNALRAFTREQUEST;
-    let (mut asks, mut v2, mut named, mut unknown) = (false, false, false, None);
-    let mut wire = Wire::new(data);
-    while let Ok(Some(tag)) = wire.tag() {
-        match message.field(tag.number).map(|(_, field)| field.name) {
-            None => unknown = unknown.or(Some(tag.number)),
-            Some("header") => named = true,
-            Some("ID") => {
-                named |= wire.number(tag).is_ok_and(|id| id != 0);
-                continue;
-            }
-            Some(name) => {
-                asks = true;
-                v2 |= name == "v2";
-            }
-        }
-        wire.skip(tag).ok()?;
-    }
-    match (data.is_empty() || v2, asks, named) {
-        (true, ..) | (false, true, true) => None,
-        (false, false, _) => Some(Unserved::Nothing { unknown }),
-        (false, true, false) => Some(Unserved::NoHeader),
-    }
-}
-
-/// As etcd: of a member that is removed nothing is read.
-fn context(entry: u64, change: &ConfChange<'_>) -> Option<Fault> {
-    if !matches!(
-        change.kind,
-        ConfChangeType::AddNode | ConfChangeType::AddLearnerNode | ConfChangeType::UpdateNode
-    ) {
-        return None;
-    }
-    let bytes = change.context.len();
-    let sentence = match serde_json::from_slice::<serde::de::IgnoredAny>(change.context) {
-        Err(error) => error.to_string(),
-        Ok(_) if change.context.trim_ascii_start().first() != Some(&b'{') => "no object".to_owned(),
-        Ok(_) => return None,
-    };
-    Some(Fault::Context { entry, bytes, sentence })
 }

@@ -175,26 +175,25 @@ impl fmt::Display for Wrong {
             }
             Self::NoMeta { length, leaves: 0, .. } => write!(
                 f,
-                "both meta pages are invalid: the database cannot be opened; nowhere in its {length} \
-                 bytes stands a leaf page"
+                "both meta pages are invalid: the database cannot be opened; its {length} bytes \
+                 contain no leaf page"
             ),
             Self::NoMeta { length, page_size, leaves } => write!(
                 f,
-                "both meta pages are invalid: the database cannot be opened; in its {length} bytes \
-                 {leaves} leaf pages of {page_size} bytes still stand where they belong"
+                "both meta pages are invalid: the database cannot be opened; its {length} bytes \
+                 still contain {leaves} leaf pages of {page_size} bytes"
             ),
             Self::Meta { fault, page } => {
                 write!(f, "invalid meta page (bytes {} to {}): {fault}", page.start, page.end)
             }
             Self::MetaHeader(header) => write!(
                 f,
-                "expected the header of a meta page with its own id, found id {} and flags {:#04x}",
+                "the meta page has an invalid header: id {}, flags {:#04x}",
                 header.id, header.flags
             ),
             Self::PageSize { claimed, at } => write!(
                 f,
-                "the meta claims a page size of {claimed}, which the file does not have: meta page 1 \
-                 lies at byte {at}"
+                "the meta page declares a page size of {claimed}, but meta page 1 is at byte {at}"
             ),
             Self::PageSizes { zero, one } => {
                 write!(f, "expected page size {zero} as in meta page 0, found {one}")
@@ -203,19 +202,19 @@ impl fmt::Display for Wrong {
                 let count = missing.end.0.saturating_sub(missing.start.0);
                 write!(
                     f,
-                    "the file ends before the high-water mark: expected {needed} bytes, found {length}: \
-                     {count} pages missing, {} to {}",
+                    "the file ends before the high-water mark: expected {needed} bytes, found \
+                     {length}: {count} pages missing, {} to {}",
                     missing.start,
                     missing.end.0.saturating_sub(1)
                 )?;
                 if in_use.is_empty() {
-                    f.write_str(", none of them in use: all are free")
+                    f.write_str(", all of them free")
                 } else {
                     let shown: Vec<_> = in_use.iter().take(20).map(Pgid::to_string).collect();
                     let more = if in_use.len() > shown.len() { ", ..." } else { "" };
                     write!(
                         f,
-                        ", in use at least {} of them: {}{more}",
+                        ", at least {} of them in use: {}{more}",
                         in_use.len(),
                         shown.join(", ")
                     )
@@ -223,7 +222,8 @@ impl fmt::Display for Wrong {
             }
             Self::HighWater { hwm, highest } => write!(
                 f,
-                "expected a high-water mark above every page in use, found {hwm}, below page {highest}"
+                "expected a high-water mark above every page in use, found {hwm}, below page \
+                 {highest}"
             ),
             Self::Page(fault) => {
                 let (_, expected, found) = fault.describe();
@@ -233,22 +233,21 @@ impl fmt::Display for Wrong {
                 f,
                 "expected a reference to a page below the high-water mark {hwm}, found page {child}"
             ),
-            Self::Missing { child, length } => write!(
-                f,
-                "page {child} is needed, but the file ends before or inside it, at byte {length}"
-            ),
+            Self::Missing { child, length } => {
+                write!(f, "page {child} is needed, but the file ends at byte {length}")
+            }
             Self::ToMeta { child } => {
                 write!(f, "expected a reference to a page of the tree, found meta page {child}")
             }
             Self::Cycle { child } => write!(
                 f,
-                "expected a reference to a page further down, found page {child}, an ancestor: a cycle"
+                "the tree has a cycle: expected a child page, found ancestor page {child}"
             ),
             Self::Twice { child } => {
-                write!(f, "page {child} is reachable twice: another reference leads there too")
+                write!(f, "page {child} is reachable twice")
             }
             Self::Overlap { shared } => {
-                write!(f, "page {shared}, part of this page, is part of another one too")
+                write!(f, "overflow page {shared} also belongs to another page")
             }
             Self::Order { key, before } => {
                 write!(f, "wrong order: expected a key above {}, found {}", text(before), text(key))
@@ -256,40 +255,43 @@ impl fmt::Display for Wrong {
             Self::Duplicate { key } => write!(f, "duplicate key {}", text(key)),
             Self::BelowAncestor { key, bound } => write!(
                 f,
-                "wrong order: expected a key from {} on, by which an ancestor refers here, found {}",
+                "wrong order: expected a key of at least {}, the lower bound from the parent page, \
+                 found {}",
                 text(bound),
                 text(key)
             ),
             Self::NotAsReferred { key, referred } => write!(
                 f,
-                "expected the first key to be {}, by which the branch refers to this page, found {}: what \
-                 stood between is lost",
+                "expected the first key to be {}, as in the parent page, found {}: the keys \
+                 between them are missing",
                 text(referred),
                 text(key)
             ),
             Self::AboveAncestor { key, bound } => write!(
                 f,
-                "wrong order: expected a key below {}, the next of an ancestor, found {}",
+                "wrong order: expected a key below {}, the upper bound from the parent page, found \
+                 {}",
                 text(bound),
                 text(key)
             ),
             Self::Layout { expected, found } => write!(
                 f,
-                "expected the key at byte {expected}, where the bytes before it end, found byte {found}"
+                "expected the key at byte {expected}, directly after the previous data, found it \
+                 at byte {found}"
             ),
             Self::ElementFlags { flags } => {
                 write!(f, "expected flags 0, or 1 for a bucket, found {flags:#x}")
             }
             Self::KeySize { ksize } => {
-                write!(f, "expected a key of 1 to 32768 bytes, found one of {ksize}")
+                write!(f, "expected a key of 1 to 32768 bytes, found {ksize} bytes")
             }
             Self::NoElements => f.write_str("expected at least one element, found none"),
             Self::Freelist(fault) => {
                 let (_, expected, found) = fault.describe();
-                write!(f, "the freelist's page: expected {expected}, found {found}")
+                write!(f, "invalid freelist page: expected {expected}, found {found}")
             }
             Self::FreelistInTree => {
-                f.write_str("a page of the freelist is reachable in the tree too")
+                f.write_str("the page that stores the freelist is also part of the tree")
             }
             Self::FreeOutside { list, free, hwm } => write!(
                 f,

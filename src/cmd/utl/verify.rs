@@ -1,8 +1,4 @@
-//! `verify`: is it sound, and if not, where is it broken.
-//!
-//! ```text
-//!  0  sound, or torn as a crash leaves it      1  damaged      2  cannot tell, or not all
-//! ```
+//! `ekutl verify`: reports damage in a data directory or file.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -17,13 +13,13 @@ use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, S
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = cobra::BEYOND)]
 pub(super) struct VerifyArgs {
-    /// Take a file for this, whatever its name: db or snapshot
+    /// Override file type detection: db or snapshot
     #[arg(long = "as", value_name = "string")]
     taken_for: Option<String>,
-    /// Where the log is, if not in the data directory
+    /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "string")]
     wal_dir: Option<PathBuf>,
-    /// Print every finding, however many there are
+    /// Print all findings instead of the first 200
     #[arg(long)]
     all: bool,
     #[arg(hide = true)]
@@ -54,11 +50,12 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
     if path.as_os_str().is_empty() {
         return Err(Failure::Args("verify takes a path, and the one given is empty".into()));
     }
+    let path = context.input(&path).map_err(|failure| failure.with_exit(Exit::CannotTell))?;
     let directory = path.is_dir();
     if let Some(named) = args.taken_for.as_ref().filter(|_| directory) {
         return Err(Failure::Args(format!(
-            "--as {named} is for a file, and {} is a directory: of one its database is verified as a \
-             database, with its log",
+            "--as {named} is for a file, and {} is a directory; omit --as to verify a data \
+             directory",
             path.display()
         )));
     }
@@ -94,9 +91,11 @@ impl Answer {
         match self.report.verdict() {
             Severity::Note if self.report.without_hash => "sound, no hash".into(),
             Severity::Note => "sound".into(),
-            Severity::Torn => "torn by a crash: a server cuts the tail off at its next start, and \
-                               nothing that was applied is lost"
-                .into(),
+            Severity::Torn => {
+                "torn by a crash: etcd discards the incomplete write at its next start, and no \
+                 applied data is lost"
+                    .into()
+            }
             Severity::Unread => {
                 format!("cannot tell: not read: {}", unread(count(Severity::Unread)))
             }
@@ -135,8 +134,8 @@ fn database(facts: &DatabaseFacts) -> String {
         None => "storage version not recorded".into(),
     };
     format!(
-        "{version}, revision {}, {} keys in {} rows, compacted at {}, consistent index {}, term {}, \
-         {} of {} pages in use",
+        "{version}, revision {}, {} keys in {} rows, compacted at {}, consistent index {}, term \
+         {}, {} of {} pages in use",
         or_dash(facts.last_revision),
         facts.keys,
         facts.revisions,
@@ -171,7 +170,7 @@ impl Show for Answer {
             writeln!(out, "{}", legible(&finding.to_string()))?;
         }
         if let Some(more) = report.findings.len().checked_sub(printed).filter(|more| *more > 0) {
-            writeln!(out, "... and {more} more: --all prints them")?;
+            writeln!(out, "... and {more} more; use --all to print them")?;
         }
         if let Some(facts) = &report.database {
             writeln!(out, "database{}: {}", in_part(facts.exact), database(facts))?;
@@ -179,7 +178,7 @@ impl Show for Answer {
         if report.kind == Kind::Snapshot
             && let Some(trailer) = report.database.as_ref().and_then(|facts| facts.trailer)
         {
-            writeln!(out, "sha256: {}", hex(&trailer))?;
+            writeln!(out, "sha256: {}", hex::encode(trailer))?;
         }
         if let Some(facts) = &report.log {
             writeln!(out, "log{}: {}", in_part(facts.exact), log(facts))?;
@@ -188,6 +187,11 @@ impl Show for Answer {
             writeln!(out, "in use: another process has it open for writing")?;
         }
         let path = report.path.display().to_string();
+        if report.verdict() == Severity::Damaged {
+            let single = matches!(report.kind, Kind::Segment | Kind::Snap);
+            let input = if single { "the data directory" } else { "the same input" };
+            writeln!(out, "hint: run `ekutl doctor` on {input} for the steps to recover")?;
+        }
         writeln!(out, "{}: {}", legible(&path), self.verdict())
     }
 
@@ -256,7 +260,7 @@ impl Show for Answer {
             one.always_uint("pagesInUse", facts.pages_in_use)?;
             one.always_uint("highWaterMark", facts.high_water_mark)?;
             if let Some(trailer) = &facts.trailer {
-                json::text(one.member("sha256")?, hex(trailer).as_bytes())?;
+                json::text(one.member("sha256")?, hex::encode(trailer).as_bytes())?;
             }
             one.close()?;
         }
@@ -278,8 +282,4 @@ impl Show for Answer {
         }
         object.close()
     }
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

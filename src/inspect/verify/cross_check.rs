@@ -1,25 +1,42 @@
-//! The log and the `.snap` files of a data directory, by themselves and against the database.
+//! Checks the WAL and the `.snap` files of a data directory, alone and against the database.
 //!
 //! ```text
 //!  first entry - 1  <=  snapshot index  <=  consistent index  <=  last entry
 //!                       snapshot index  <=  commit            <=  last entry
 //! ```
-//! Where this does not hold a server panics, refuses, or worst: starts, and takes new writes for
-//! applied that are not.
+//! If these relations do not hold, a server either fails to start or silently skips new writes.
 
 use std::path::{Path, PathBuf};
 
+use super::findings::{Cause, Findings};
+use super::run::is_missing;
+use super::single_file::read_snap;
 use super::voters::{self, Sources};
-use super::{DatabaseFacts, Finding, LogFacts, Place, Severity, is_missing};
+use super::{DatabaseFacts, LogFacts, Place, Severity};
 use crate::bolt::check;
 use crate::data_dir::DataDir;
 use crate::disk;
-use crate::snap::{self, FileKind, Snap, SnapName};
+use crate::schema::Bucket;
+use crate::snap::{self, FileKind, Snap};
 use crate::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
 
-/// Everything found in a data directory beside its database.
-struct Walk<'r> {
-    findings: &'r mut Vec<Finding>,
+/// The files that a server chooses from at start.
+#[derive(Debug)]
+pub(crate) struct StartFiles {
+    /// The member that wrote the WAL.
+    pub(crate) member_id: Option<u64>,
+    /// The index of the `.snap` file that etcd 3.6 and older start from, or 0.
+    pub(crate) snap_index: u64,
+    /// The number of v2 keys in that file.
+    pub(crate) v2_keys: usize,
+    /// The indexes of the `.snap.db` files.
+    pub(crate) received: Vec<u64>,
+    pub(crate) segments: Vec<wal::SegmentName>,
+}
+
+/// The state of the checks on one data directory.
+struct DirectoryCheck<'r> {
+    findings: &'r mut Findings,
     database: Option<&'r DatabaseFacts>,
     database_file: PathBuf,
     /// Of the log, in order.
@@ -32,31 +49,22 @@ pub(super) fn check(
     directory: &DataDir,
     database: Option<&DatabaseFacts>,
     live: bool,
-    findings: &mut Vec<Finding>,
-) -> Option<LogFacts> {
+    findings: &mut Findings,
+) -> Option<(LogFacts, StartFiles)> {
     let database_file = directory.database();
-    let mut walk = Walk { findings, database, database_file, segments: Vec::new() };
-    let snaps = walk.snap_folder(&directory.snap(), live);
+    let mut walk = DirectoryCheck { findings, database, database_file, segments: Vec::new() };
+    let snaps = walk.snap_directory(&directory.snap(), live);
     let wal = walk.open(directory.wal())?;
     Some(walk.all(directory, &wal, &snaps, live))
 }
 
-/// Whether a finding of the log is that bytes cannot be had.
-pub(super) fn unread(finding: &wal::Finding) -> bool {
+/// Returns whether a WAL finding is an I/O error.
+pub(super) fn is_io_error(finding: &wal::Finding) -> bool {
     matches!(finding.fault, Fault::Disk { .. })
 }
 
-/// A finding that a file cannot be read, for which `error` is the reason.
-pub(super) fn not_read(file: &Path, error: &dyn std::fmt::Display) -> Finding {
-    // An error of the disk names the file itself.
-    let text = error.to_string();
-    let text = text.strip_prefix(&format!("{}: ", file.display())).unwrap_or(&text);
-    let (file, place) = (file.to_owned(), Place::UNKNOWN);
-    Finding { severity: Severity::Unread, file, place, what: text.to_owned() }
-}
-
-/// Whether a fault is what a record looks like that is not all there yet.
-fn at_the_end(fault: &Fault) -> bool {
+/// Returns whether a record that a server is still writing can cause this fault.
+fn is_partial_write(fault: &Fault) -> bool {
     matches!(
         fault,
         Fault::Cut { .. }
@@ -66,54 +74,6 @@ fn at_the_end(fault: &Fault) -> bool {
             | Fault::Synced { .. }
             | Fault::Crc { whole_after: 0..=2, .. }
     )
-}
-
-/// The snapshot in a `.snap`, if a server could start from it; what is wrong is found, and, if asked
-/// for, that its name is not one that a server gives.
-///
-/// # Errors
-/// The file cannot be read, which says nothing of what is in it.
-pub(super) fn read_snap(
-    file: &Path,
-    has_name: bool,
-    findings: &mut Vec<Finding>,
-) -> Result<Option<Snap>, disk::Error> {
-    let mut find = |byte: Option<u64>, what| {
-        let (severity, file, place) = (Severity::Damaged, file.to_owned(), byte.into());
-        findings.push(Finding { severity, file, place, what });
-    };
-    let error = match Snap::read(file) {
-        Ok(snap) => {
-            let name = file.file_name().unwrap_or_default().to_string_lossy();
-            let name = SnapName::parse(&name);
-            if name.map_or(has_name, |name| (name.term, name.index) != (snap.term, snap.index)) {
-                let (term, index) = (snap.term, snap.index);
-                let what = format!(
-                    "holds the snapshot of term {term}, index {index}, not what the name says"
-                );
-                find(None, what);
-            }
-            match snap.store() {
-                Ok(_) => return Ok(Some(snap)),
-                Err(error) => error,
-            }
-        }
-        Err(snap::Error::Disk(error)) => return Err(error),
-        Err(error) => error,
-    };
-    match error {
-        snap::Error::Corrupt(corrupt) => {
-            let what = format!("expected {}, found {}", corrupt.expected, corrupt.found);
-            find(Some(corrupt.offset), what);
-        }
-        // The error names the file itself; a finding has it already.
-        other => {
-            let text = other.to_string();
-            let named = format!("{}: ", file.display());
-            find(other.byte(), text.strip_prefix(&named).unwrap_or(&text).to_owned());
-        }
-    }
-    Ok(None)
 }
 
 /// What the `snap` folder holds.
@@ -145,12 +105,28 @@ fn is_gone(file: &Path, live: bool) -> bool {
     live && is_missing(file).is_ok_and(|missing| missing)
 }
 
-impl Walk<'_> {
-    /// The log, and all against each other.
-    fn all(&mut self, directory: &DataDir, wal: &Wal, snaps: &Snaps, live: bool) -> LogFacts {
+impl DirectoryCheck<'_> {
+    /// Checks the WAL, then compares all files with each other.
+    fn all(
+        &mut self,
+        directory: &DataDir,
+        wal: &Wal,
+        snaps: &Snaps,
+        live: bool,
+    ) -> (LogFacts, StartFiles) {
         let (report, facts) = self.log(wal, live);
-        if report.findings.iter().any(unread) {
-            return facts;
+        let start = snaps.start(&report, facts.commit);
+        let store = start.and_then(|snap| snap.store().ok());
+        let is_data = |key: &&snap::Key| !key.is_directory;
+        let files = StartFiles {
+            member_id: report.metadata.map(|metadata| metadata.node_id),
+            snap_index: start.map_or(0, |snap| snap.index),
+            v2_keys: store.map_or(0, |store| store.user_keys.iter().filter(is_data).count()),
+            received: snaps.databases.iter().filter_map(|(index, _)| *index).collect(),
+            segments: wal.segments().iter().map(|segment| segment.name).collect(),
+        };
+        if report.findings.iter().any(is_io_error) {
+            return (facts, files);
         }
         self.snapshots(directory, &report, snaps, facts.commit, live);
         self.received(snaps, &facts, live);
@@ -161,25 +137,20 @@ impl Walk<'_> {
         if self.membership(directory.wal(), &report) && !live && facts.exact && !snaps.unread {
             self.voters(directory, &report, &facts, snaps);
         }
-        facts
+        (facts, files)
     }
 
-    fn find(&mut self, severity: Severity, file: &Path, place: impl Into<Place>, what: String) {
-        let (file, place) = (file.to_owned(), place.into());
-        self.findings.push(Finding { severity, file, place, what });
-    }
-
-    fn snap_folder(&mut self, folder: &Path, live: bool) -> Snaps {
+    fn snap_directory(&mut self, folder: &Path, live: bool) -> Snaps {
         let mut found = Snaps::default();
         let files = match snap::list(folder) {
             Ok(files) => files,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
-                let what = "expected this folder, found none".into();
-                self.find(Severity::Damaged, folder, None, what);
+                let what = "the directory is missing".into();
+                self.findings.damaged(Cause::SnapFile, folder, what);
                 return found;
             }
             Err(error) => {
-                self.findings.push(not_read(folder, &error));
+                self.findings.unread(folder, &error);
                 found.unread = true;
                 return found;
             }
@@ -187,38 +158,41 @@ impl Walk<'_> {
         for (file, kind) in files {
             match kind {
                 FileKind::Snap(name) => {
-                    let before = self.findings.len();
+                    let before = self.findings.0.len();
                     match read_snap(&file, true, self.findings) {
                         Ok(Some(snap)) => found.sound.push(snap),
                         // As etcd, which never gives such a name: set aside at the next start.
                         Ok(None) if name.is_none() => {
-                            for finding in &mut self.findings[before..] {
+                            for (finding, _) in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;
                                 finding.what.push_str(
-                                    " (a name that no server gives: it is set aside at a start)",
+                                    " (etcd never uses this name, so the file is set aside at the \
+                                     next start)",
                                 );
                             }
                         }
                         Ok(None) => {}
                         Err(_) if is_gone(&file, live) => {}
                         Err(error) => {
-                            self.findings.push(not_read(&file, &error));
+                            self.findings.unread(&file, &error);
                             found.unread = true;
                         }
                     }
                 }
                 FileKind::SnapDb(index) => found.databases.push((index, file)),
                 FileKind::Broken => {
-                    let what = "a .snap that a server could not read and set aside".into();
-                    self.find(Severity::Note, &file, None, what);
+                    let what = "etcd could not read this .snap file, and it was set aside".into();
+                    self.findings.note(&file, what);
                 }
                 FileKind::DefragScratch => {
-                    let what = "left by a defragmentation that did not end; not read".into();
-                    self.find(Severity::Note, &file, None, what);
+                    let what =
+                        "left over from an interrupted defragmentation; etcd ignores it".into();
+                    self.findings.note(&file, what);
                 }
                 FileKind::Partial => {
-                    let what = "a half received database; a server deletes it at start".into();
-                    self.find(Severity::Note, &file, None, what);
+                    let what =
+                        "a partly received database; etcd deletes it at the next start".into();
+                    self.findings.note(&file, what);
                 }
                 FileKind::Db | FileKind::Other => {}
             }
@@ -238,29 +212,31 @@ impl Walk<'_> {
                 // A running server has put it in place.
                 Err(_) if is_gone(file, live) => continue,
                 Err(error) => {
-                    self.findings.push(not_read(file, &error));
+                    self.findings.unread(file, &error);
                     continue;
                 }
             };
             let needed = *index == Some(facts.snapshot_index) && facts.snapshot_index > applied;
             let first = structure.findings.first();
             let (severity, what) = match structure.findings.split_first() {
-                None => {
-                    (Severity::Note, "a database received from a leader, not in place yet".into())
-                }
+                None => (
+                    Severity::Note,
+                    "a database received from the leader, not installed yet".into(),
+                ),
                 Some((first, rest)) => {
                     let more = match rest.len() {
                         0 => String::new(),
                         more => format!(" (and {more} more findings)"),
                     };
                     let what = format!(
-                        "a database received from a leader that is none: {}{more}",
+                        "the database received from the leader is invalid: {}{more}",
                         check::WithoutByte(first)
                     );
                     (if needed { Severity::Damaged } else { Severity::Note }, what)
                 }
             };
-            self.find(severity, file, first.map_or(Place::UNKNOWN, Place::from), what);
+            let place = first.map_or(Place::UNKNOWN, Place::from);
+            self.findings.add(severity, Cause::ReceivedDatabase, file, place, what);
         }
     }
 
@@ -271,19 +247,18 @@ impl Walk<'_> {
             Err(wal::Error::Folder { folder, source })
                 if source.kind() != std::io::ErrorKind::NotFound =>
             {
-                self.findings.push(not_read(&folder, &source));
+                self.findings.unread(&folder, &source);
                 return None;
             }
             Ok(_) | Err(wal::Error::Folder { .. }) => {
-                let what = "expected the segments of the log, found none: a server would start a \
-                            new log beside this database. If the log lies elsewhere, name its folder \
-                            with --wal-dir"
+                let what = "no WAL segments found, so etcd would start a new WAL with this \
+                     database; if the WAL is stored elsewhere, pass --wal-dir"
                     .into();
-                self.find(Severity::Damaged, folder, None, what);
+                self.findings.damaged(Cause::WalMissing, folder, what);
                 return None;
             }
             Err(error) => {
-                self.find(Severity::Damaged, folder, None, error.to_string());
+                self.findings.damaged(Cause::WalMissing, folder, error.to_string());
                 return None;
             }
         };
@@ -291,20 +266,20 @@ impl Walk<'_> {
         match Wal::open(&listing, 0..listing.segments.len(), Access::Positioned) {
             Ok(wal) => Some(wal),
             Err(wal::Error::Disk(error)) => {
-                self.findings.push(not_read(error.file(), &error));
+                self.findings.unread(error.file(), &error);
                 None
             }
             Err(error) => {
-                self.find(Severity::Damaged, folder, None, error.to_string());
+                self.findings.damaged(Cause::WalMissing, folder, error.to_string());
                 None
             }
         }
     }
 
-    /// The log by itself: what is in it.
+    /// Checks the WAL alone.
     fn log(&mut self, wal: &Wal, live: bool) -> (Report, LogFacts) {
         let mut report = wal::check(wal);
-        forget_behind_unread(&mut report);
+        drop_after_io_error(&mut report);
         self.segments = wal.segments().iter().map(|segment| segment.path().to_owned()).collect();
         let last = self.segments.last().cloned();
         let mut facts = LogFacts::of(&report, self.segments.len());
@@ -314,15 +289,19 @@ impl Walk<'_> {
             let severity = match finding.severity {
                 // Records come to the last segment while it is read: parts of them are not there
                 // yet, and what follows such a part may be.
-                _ if live && last.as_ref() == Some(&finding.file) && at_the_end(&finding.fault) => {
+                _ if live
+                    && last.as_ref() == Some(&finding.file)
+                    && is_partial_write(&finding.fault) =>
+                {
                     what.push_str(" (a server is writing here)");
                     Severity::Note
                 }
-                _ if unread(finding) => Severity::Unread,
+                _ if is_io_error(finding) => Severity::Unread,
                 severity => severity.into(),
             };
             facts.exact &= severity < Severity::Unread;
-            self.find(severity, &finding.file, finding, what);
+            let cause = Cause::Wal(finding.fault.clone());
+            self.findings.add(severity, cause, &finding.file, finding, what);
         }
         (report, facts)
     }
@@ -346,10 +325,11 @@ impl Walk<'_> {
             let file =
                 self.segments.get(segment).map_or(directory.wal(), PathBuf::as_path).to_owned();
             let what = format!(
-                "a snapshot record of index {}, beyond the commit {commit}: not used",
+                "the snapshot record at index {} is above commit index {commit}, so etcd ignores \
+                 it",
                 record.index
             );
-            self.find(Severity::Note, &file, Some(byte), what);
+            self.findings.add(Severity::Note, Cause::Other, &file, Some(byte), what);
         }
         for snap in &snaps.sound {
             let (index, term) = (snap.index, snap.term);
@@ -357,19 +337,24 @@ impl Walk<'_> {
             match record {
                 Some(record) if record.term != term => {
                     let what = format!(
-                        "the snapshot of index {index} is of term {term}; the log's record says {}",
+                        "the snapshot at index {index} has term {term}, but its WAL record has \
+                         term {}",
                         record.term
                     );
-                    self.find(Severity::Damaged, &snap.file, None, what);
+                    self.findings.damaged(Cause::SnapFile, &snap.file, what);
                 }
                 // Older records leave with the segments they stand in.
                 None if report.first_index.is_some_and(|first| index >= first) => {
-                    let what = format!("no record of the log names index {index}: not used");
-                    self.find(Severity::Note, &snap.file, None, what);
+                    let what = format!(
+                        "the WAL has no snapshot record at index {index}, so etcd ignores this file"
+                    );
+                    self.findings.note(&snap.file, what);
                 }
                 _ if index > commit && report.hard_state.is_some() => {
-                    let what = format!("index {index} lies beyond the commit {commit}: not used");
-                    self.find(Severity::Note, &snap.file, None, what);
+                    let what = format!(
+                        "index {index} is above commit index {commit}, so etcd ignores this file"
+                    );
+                    self.findings.note(&snap.file, what);
                 }
                 _ => {}
             }
@@ -386,18 +371,18 @@ impl Walk<'_> {
         {
             let hidden = match (report.beyond, &report.follower) {
                 (Some(beyond), _) => {
-                    format!("; entry {beyond} is there, behind what cannot be read")
+                    format!("; entries up to {beyond} exist after the damaged part")
                 }
                 (None, Some(follower)) => {
-                    format!("; the last segment is closed: {follower} should follow it")
+                    format!("; the last segment is closed, so {follower} is probably missing")
                 }
                 (None, None) => String::new(),
             };
             let what = format!(
-                "consistent_index {applied} lies beyond the last entry of the log, {last}: a \
-                 server would take new writes up to it for applied and lose them{hidden}"
+                "consistent_index {applied} is beyond the last WAL entry, {last}: etcd would skip \
+                 new writes up to that index{hidden}"
             );
-            self.find(Severity::Damaged, &db, None, what);
+            self.findings.damaged(Cause::IndexBeyondWal, &db, what);
         }
         if live {
             // The database was read first: since then the server has gone on.
@@ -405,12 +390,12 @@ impl Walk<'_> {
         }
         if applied.unwrap_or(0) == 0 && database.revisions > 0 && facts.commit > 0 {
             let what = format!(
-                "expected the consistent_index of what was applied, found {}, beside {} rows in \
-                 bucket key: a server would apply the log to them once more",
+                "expected a positive consistent_index, found {}, although bucket key has {} rows: \
+                 etcd would apply the WAL a second time",
                 applied.map_or("none", |_| "0"),
                 database.revisions
             );
-            self.find(Severity::Damaged, &db, None, what);
+            self.findings.damaged(Cause::IndexMissing, &db, what);
         }
         let terms = report.hard_state.as_ref().map_or(0, |state| state.term());
         let terms = terms.max(report.last.map_or(0, |(_, term)| term));
@@ -418,18 +403,20 @@ impl Walk<'_> {
             && term > terms
             && report.hard_state.is_some()
         {
-            let what = format!("bucket meta: term {term} lies beyond the log's, {terms}");
-            self.find(Severity::Damaged, &db, None, what);
+            let what = format!(
+                "bucket meta: term {term} is greater than the last term in the WAL, {terms}"
+            );
+            self.findings.damaged(Cause::Inconsistent(Bucket::Meta), &db, what);
         }
         if report.hard_state.is_none() && facts.exact && applied.unwrap_or(0) > facts.snapshot_index
         {
             let what = format!(
                 "expected a hard state that commits entry {}, which the database has applied, \
-                 found none: servers up to 3.6 never come up",
+                 found none: etcd 3.6 and older hang at start",
                 applied.unwrap_or(0)
             );
             let file = self.segments.last().map_or(directory.wal(), PathBuf::as_path).to_owned();
-            self.find(Severity::Damaged, &file, None, what);
+            self.findings.damaged(Cause::NoHardState, &file, what);
         }
     }
 
@@ -449,22 +436,22 @@ impl Walk<'_> {
             snaps.start(report, facts.commit).map_or(0, |snap| snap.index)
         };
         let bridged = snaps.databases.iter().any(|(index, _)| *index == Some(snapshot));
-        // A database there that is none has been told of.
+        // An invalid `.snap.db` has already been reported.
         if snapshot > applied.unwrap_or(0) && database.complete && !bridged {
             // As etcd: without an index a 3.4 database is believed.
             let enough = applied.is_none_or(|applied| start <= applied);
             let severity = if enough { Severity::Note } else { Severity::Damaged };
             let before = if enough && applied.is_some() {
-                "; servers up to 3.6 start from an older .snap, those of 3.7 do not start"
+                "; etcd 3.6 and older start from an older .snap file, but 3.7 does not start"
             } else {
                 ""
             };
             let what = format!(
-                "consistent_index {} lies below the newest snapshot, index {snapshot}, and no \
-                 {snapshot:016x}.snap.db is there to bridge it{before}",
+                "consistent_index {} is below the newest snapshot, index {snapshot}, and there is \
+                 no {snapshot:016x}.snap.db to replace the database{before}",
                 applied.map_or("(none)".to_owned(), |index| index.to_string()),
             );
-            self.find(severity, &self.database_file.clone(), None, what);
+            self.findings.add(severity, Cause::IndexBelowSnapshot, &self.database_file, None, what);
         }
         let Some(first) = facts.whole_from else { return };
         if first <= start.saturating_add(1) {
@@ -473,21 +460,21 @@ impl Walk<'_> {
         let missing = first - start - 1;
         let entries = if missing == 1 { "entry is" } else { "entries are" };
         let from = match (start, snapshot) {
-            (0, 0) => "no snapshot is there to start from".to_owned(),
+            (0, 0) => "there is no snapshot to start from".to_owned(),
             (0, _) => format!(
-                "servers up to 3.6 need a .snap that they can use, and none is there (the log's \
-                 newest record names index {snapshot})"
+                "etcd 3.6 and older need a .snap file, but none is usable (the newest snapshot \
+                 record has index {snapshot})"
             ),
-            _ => format!("the newest snapshot that a server can start from is of index {start}"),
+            _ => format!("the newest usable snapshot has index {start}"),
         };
         let what = if facts.first_index == Some(first) {
-            format!("the log begins at entry {first}: {from}; {missing} {entries} missing")
+            format!("the WAL begins at entry {first}: {from}; {missing} {entries} missing")
         } else {
             let last = first - 1;
-            format!("a snapshot came from the leader in place of entries up to {last}: {from}")
+            format!("a snapshot from the leader replaced the entries up to {last}: {from}")
         };
         let file = self.segments.first().map_or(directory.wal(), PathBuf::as_path).to_owned();
-        self.find(Severity::Damaged, &file, None, what);
+        self.findings.damaged(Cause::WalStartsLate, &file, what);
     }
 
     /// Who wrote the log against whom the database knows. False if nothing more is to be said of its
@@ -497,8 +484,10 @@ impl Walk<'_> {
         let Some(metadata) = report.metadata else {
             let gone = report.findings.iter().any(|finding| finding.fault == Fault::EmptySegment);
             if !gone {
-                let what = "the log has no metadata record: whose it is cannot be told".into();
-                self.find(Severity::Damaged, wal, None, what);
+                let what =
+                    "the WAL has no metadata record, so its member and cluster IDs are unknown"
+                        .into();
+                self.findings.damaged(Cause::NoWalMetadata, wal, what);
             }
             return false;
         };
@@ -512,18 +501,18 @@ impl Walk<'_> {
         let ids: Vec<String> = database.members.iter().map(|one| format!("{:x}", one.id)).collect();
         let ids = ids.join(", ");
         if database.removed.contains(&id) {
-            let what = format!("member {id:x}, which wrote the log, was removed from the cluster");
-            self.find(Severity::Note, &db, None, what);
+            let what = format!("this member ({id:x}) was removed from the cluster");
+            self.findings.add(Severity::Note, Cause::MemberRemoved, &db, None, what);
         } else {
             // 3.4 leaves the records of the cluster that a snapshot came from.
             let old = database.storage_version.is_none() && database.term.is_none();
             let severity = if old { Severity::Note } else { Severity::Damaged };
             let what = format!(
-                "bucket members has {ids}, but the log was written by member {id:x} of cluster \
-                 {:x}: database and log come from different clusters",
+                "bucket members lists {ids}, but member {id:x} of cluster {:x} wrote the WAL: the \
+                 database and the WAL come from different clusters",
                 metadata.cluster_id
             );
-            self.find(severity, &db, None, what);
+            self.findings.add(severity, Cause::OtherCluster, &db, None, what);
         }
         false
     }
@@ -538,23 +527,21 @@ impl Walk<'_> {
         }
         let stands = |change: &&wal::Change| report.live.contains(change.at, change.index);
         let changes: Vec<&wal::Change> = report.changes.iter().filter(stands).collect();
-        let found = voters::check(&Sources {
+        let sources = Sources {
             database,
             database_file: &self.database_file,
             snap,
             wal: directory.wal(),
             changes: &changes,
             own: metadata.node_id,
-        });
-        for (severity, file, what) in found {
-            self.find(severity, &file, None, what);
-        }
+        };
+        voters::check(&sources, self.findings);
     }
 }
 
-/// Where bytes cannot be had, the walk did not see what it missed from there on.
-pub(super) fn forget_behind_unread(report: &mut Report) {
-    if let Some(first) = report.findings.iter().position(unread) {
+/// Drops the findings after an I/O error, which may only be its consequences.
+pub(super) fn drop_after_io_error(report: &mut Report) {
+    if let Some(first) = report.findings.iter().position(is_io_error) {
         report.findings.truncate(first + 1);
     }
 }
@@ -609,8 +596,8 @@ mod tests {
         for end in [0, 4096, 90_000] {
             let file = Memory { name: "0.wal".into(), content: content.clone() };
             let segment = Segment::new(name, Box::new(Failing { file, end }));
-            let mut findings = Vec::new();
-            let mut walk = Walk {
+            let mut findings = Findings::default();
+            let mut walk = DirectoryCheck {
                 findings: &mut findings,
                 database: Some(&database),
                 database_file: directory.database(),
@@ -626,7 +613,8 @@ mod tests {
                 Memory { name: "1.wal".into(), content: content[..frame(frame(0))].to_vec() };
             let next = Segment::new(SegmentName { sequence: 1, index: 719 }, Box::new(file));
             let wal = Wal::new(vec![segment, next]);
-            let facts = walk.all(&directory, &wal, &Snaps::default(), false);
+            let (facts, _) = walk.all(&directory, &wal, &Snaps::default(), false);
+            let findings: Vec<_> = findings.0.into_iter().map(|(finding, _)| finding).collect();
             let said: Vec<_> = findings.iter().map(ToString::to_string).collect();
             assert_eq!(said.len(), 1, "{end}: {said:#?}");
             assert_eq!(findings[0].severity, Severity::Unread, "{said:#?}");

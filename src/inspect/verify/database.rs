@@ -1,73 +1,92 @@
-//! A database by itself: trailer, structure, and what its rows say.
+//! Checks one database file: its SHA-256, its page structure and its rows.
 
 use sha2::{Digest, Sha256};
 
+use super::findings::{Cause, Findings};
 use super::rows::Rows;
-use super::{DatabaseFacts, Finding, Kind, Place, Severity, VerifyError};
+use super::{DatabaseFacts, Kind, Place, Severity, VerifyError};
 use crate::bolt::check::{self, Wrong};
 use crate::bolt::{self, MetaFault, Reader};
-use crate::disk::Image;
-use crate::inspect::open::{OpenError, trailer};
+use crate::disk::{self, Image};
+use crate::inspect::{OpenError, trailer};
 use crate::mvcc::RowKey;
 use crate::schema::{Bucket, StorageVersion};
 
-/// The newest version, of storage or cluster, that this knows.
-pub(super) const NEWEST: (i64, i64) = (3, 7);
+/// The newest supported storage version and cluster version.
+pub(crate) const NEWEST: (i64, i64) = (3, 7);
 
-/// As etcd 3.6 and 3.7: they find no way from an older version of storage to their own.
-const OLDEST: (i64, i64) = (3, 5);
+/// The oldest storage version that etcd 3.6 and 3.7 can migrate from.
+pub(crate) const OLDEST: (i64, i64) = (3, 5);
 
 /// Bytes hashed at once.
 const CHUNK: usize = 1 << 20;
 
-/// Checks one database and says what it holds.
+/// Checks a database and returns what it holds.
 pub(super) fn check(
     image: &dyn Image,
     kind: Kind,
-    findings: &mut Vec<Finding>,
+    findings: &mut Findings,
 ) -> Result<DatabaseFacts, VerifyError> {
-    let file = image.path().to_owned();
-    let mut facts = DatabaseFacts::default();
-    let mut find = |severity, place, what: String| {
-        findings.push(Finding { severity, file: file.clone(), place, what });
-    };
-    facts.trailer = trailer(image).map_err(OpenError::from)?;
-    match (kind, facts.trailer) {
-        (Kind::Snapshot, None) if !image.is_empty() => {
-            find(Severity::Damaged, Place::byte(image.len()), missing_hash(image)?)
-        }
-        (_, Some(stored)) => {
-            let length = image.len() - 32;
-            let what = match hashed_to(image, length)? {
-                Some(computed) if computed == stored => None,
-                Some(computed) => Some(format!(
-                    "the SHA-256 at the end does not match: stored {}, computed {} over {length} \
-                     bytes",
-                    hex(&stored),
-                    hex(&computed),
-                )),
-                None => Some(
-                    "the SHA-256 at the end is not compared: before it lies a hole, or there is no \
-                     valid meta page"
-                        .into(),
-                ),
-            };
-            if let Some(what) = what {
-                find(Severity::Damaged, Place::byte(length), what);
-            }
-        }
-        _ => {}
+    let trailer = trailer(image).map_err(OpenError::from)?;
+    let mut content = Findings::default();
+    // Hashing takes about as long as all other checks together.
+    let (hash_problem, facts) = std::thread::scope(|scope| {
+        let hash = || check_hash(image, kind, trailer);
+        let thread = std::thread::Builder::new().spawn_scoped(scope, hash);
+        let facts = check_content(image, &mut content);
+        let problem = match thread {
+            Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+            Err(_) => hash(),
+        };
+        (problem, facts)
+    });
+    if let Some((byte, what)) = hash_problem? {
+        findings.add(Severity::Damaged, Cause::SnapshotHash, image.path(), Some(byte), what);
     }
+    findings.0.append(&mut content.0);
+    Ok(DatabaseFacts { trailer, ..facts? })
+}
 
+/// Returns the offset and the message of a missing or wrong SHA-256.
+fn check_hash(
+    image: &dyn Image,
+    kind: Kind,
+    trailer: Option<[u8; 32]>,
+) -> Result<Option<(u64, String)>, VerifyError> {
+    let Some(stored) = trailer else {
+        let expected = kind == Kind::Snapshot && !image.is_empty();
+        return Ok(if expected { Some((image.len(), missing_hash(image)?)) } else { None });
+    };
+    let length = image.len() - 32;
+    let what = match hashed_to(image, length)? {
+        Some(computed) if computed == stored => return Ok(None),
+        Some(computed) => format!(
+            "the SHA-256 at the end does not match: stored {}, computed {} over {length} bytes",
+            hex::encode(stored),
+            hex::encode(computed),
+        ),
+        None => "the SHA-256 at the end is not compared, because the file has no valid meta \
+             page or has a hole after its last page"
+            .into(),
+    };
+    Ok(Some((length, what)))
+}
+
+fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseFacts, VerifyError> {
+    let mut facts = DatabaseFacts::default();
+    let mut find = |severity, cause, place: Place, what: String| {
+        findings.add(severity, cause, image.path(), place, what);
+    };
     let structure = check::check(image).map_err(OpenError::from)?;
     facts.pages_in_use = structure.in_use;
     facts.high_water_mark = structure.hwm;
     for finding in &structure.findings {
-        find(Severity::Damaged, finding.into(), check::WithoutByte(finding).to_string());
+        let cause = Cause::Structure(finding.wrong.clone());
+        find(Severity::Damaged, cause, finding.into(), check::WithoutByte(finding).to_string());
     }
     let reader = match Reader::open(image) {
         Ok(reader) => reader,
-        // Said above: no meta page counts.
+        // The structural check has already reported the invalid meta pages.
         Err(bolt::Error::Disk(error)) => return Err(OpenError::from(error).into()),
         Err(_) => {
             let meta = |wrong: &Wrong| matches!(wrong, Wrong::Meta { fault, .. } if !matches!(fault, MetaFault::Missing | MetaFault::Magic { .. }));
@@ -79,12 +98,12 @@ pub(super) fn check(
         }
     };
 
-    let mut rows = Rows::default();
+    let mut rows = Rows::new(image);
     let structure_is_sound = structure.findings.is_empty();
     facts.complete = rows.read(&reader.tx(), structure_is_sound, &mut find);
     facts.exact = facts.complete && structure.findings.iter().all(|found| found.path.is_empty());
     facts.revisions = rows.history.rows;
-    facts.keys = rows.history.live_keys();
+    facts.keys = rows.history.live_keys;
     facts.last_revision = rows.history.last.map(|revision| revision.main);
     facts.consistent_index = rows.meta.consistent_index;
     facts.term = rows.meta.term;
@@ -97,16 +116,16 @@ pub(super) fn check(
     if let StorageVersion::Stored(version) = rows.meta.version() {
         let (known, (major, minor)) = ((version.major, version.minor), NEWEST);
         let what = if known > NEWEST {
-            Some(format!("is newer than any known ({major}.{minor})"))
+            Some(format!("is newer than any known version ({major}.{minor})"))
         } else if known < OLDEST {
             let (from, to) = OLDEST;
-            Some(format!("expected {from}.{to} to {major}.{minor}: servers refuse to start"))
+            Some(format!("is not between {from}.{to} and {major}.{minor}, so etcd rejects it"))
         } else {
             None
         };
         if let Some(what) = what {
-            let what = format!("bucket meta: storageVersion {version}: {what}");
-            find(Severity::Damaged, Place::UNKNOWN, what);
+            let what = format!("bucket meta: storageVersion {version} {what}");
+            find(Severity::Damaged, Cause::Version, Place::UNKNOWN, what);
         }
         facts.storage_version = Some(version);
     }
@@ -118,16 +137,18 @@ pub(super) fn check(
             let last = facts.last_revision.map_or("none".to_owned(), |main| main.to_string());
             find(
                 Severity::Damaged,
+                Cause::Inconsistent(Bucket::Meta),
                 Place::UNKNOWN,
                 format!(
-                    "bucket meta: finishedCompactRev {finished} lies beyond scheduledCompactRev \
-                     {scheduled} (last revision in bucket key: {last})"
+                    "bucket meta: finishedCompactRev {finished} is greater than \
+                     scheduledCompactRev {scheduled} (last revision in bucket key: {last})"
                 ),
             );
         }
         (Some(scheduled), finished) if finished.is_none_or(|finished| finished < scheduled) => {
             find(
                 Severity::Note,
+                Cause::Other,
                 Place::UNKNOWN,
                 format!(
                     "bucket meta: the compaction at revision {scheduled} is not finished; a server \
@@ -139,21 +160,23 @@ pub(super) fn check(
     }
     if facts.complete {
         for loss in rows.history.lost(facts.compacted.unwrap_or(0)) {
-            find(Severity::Damaged, Place { byte: loss.byte, ..Place::UNKNOWN }, loss.what);
+            find(Severity::Damaged, Cause::Inconsistent(Bucket::Key), loss.byte.into(), loss.what);
         }
         for bucket in Bucket::ALL {
             if rows.seen.contains(&bucket) {
                 continue;
             }
-            // Servers create what is missing, but without these two they took the data for new.
+            // Servers create missing buckets. Without these two, they treat the data as new.
             let vital = matches!(bucket, Bucket::Key | Bucket::Meta);
             let severity = if vital { Severity::Damaged } else { Severity::Note };
-            find(severity, Place::UNKNOWN, format!("bucket {} is missing", bucket.name()));
+            let what = format!("bucket {} is missing", bucket.name());
+            find(severity, Cause::MissingBucket(bucket), Place::UNKNOWN, what);
         }
     }
     for (name, at) in &rows.unknown {
         find(
             Severity::Note,
+            Cause::Other,
             Place::from(*at),
             format!("unknown bucket \"{}\": no version of etcd writes it", name.escape_ascii()),
         );
@@ -161,11 +184,10 @@ pub(super) fn check(
     Ok(facts)
 }
 
-/// What to say of a snapshot without its SHA-256.
+/// Explains why a snapshot has no SHA-256.
 fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
     let length = image.len();
-    let expected = "expected the SHA-256 that `snapshot save` puts at the end (32 bytes after the last \
-                    page), found";
+    let expected = "expected the SHA-256 of a saved snapshot (32 bytes after the last page), found";
     let end = match Reader::open(image) {
         Ok(reader) => Some(reader.offset(reader.tx().meta().hwm)),
         Err(bolt::Error::Disk(error)) => return Err(OpenError::from(error).into()),
@@ -173,8 +195,9 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
     };
     Ok(match end {
         Some(end) if length == end => format!(
-            "{expected} none: the file ends with its last page, at byte {end}. A snapshot that was \
-             cut there, or a database that never had one: --as db judges it as that"
+            "{expected} none: the file ends with its last page, at byte {end}. It is either a \
+             truncated snapshot or a copy of member/snap/db, which has no hash. If it is such a \
+             copy, use --as db"
         ),
         Some(end) if length < end => {
             format!("{expected} none: cut short by {} bytes", end.saturating_add(32) - length)
@@ -183,15 +206,14 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
             format!("{expected} {} bytes of it: cut short", length - end)
         }
         Some(end) => format!(
-            "{expected} {} bytes there: a database as a server writes it: --as db judges it as that",
+            "{expected} {} bytes there: this looks like a plain database; check it with --as db",
             length - end
         ),
-        None => format!("{expected} none: cut short, or no snapshot"),
+        None => format!("{expected} none: the file is cut short or is not a snapshot"),
     })
 }
 
-/// The digest of the first `length` bytes. None where computing it says nothing: the file is known
-/// not to be what `snapshot save` wrote, and may be of any length.
+/// Hashes the first `length` bytes, unless the file is clearly not a snapshot and may be huge.
 fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyError> {
     let Ok(reader) = Reader::open(image) else { return Ok(None) };
     // As bbolt writes it: the pages up to the high-water mark and no more.
@@ -199,24 +221,17 @@ fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyE
     if end < length && image.data_from(end) != Some(end) {
         return Ok(None);
     }
-    digest(image, length).map(Some)
+    Ok(Some(digest(image, length).map_err(OpenError::from)?))
 }
 
-fn digest(image: &dyn Image, length: u64) -> Result<[u8; 32], VerifyError> {
+/// Returns the SHA-256 of the first `length` bytes.
+pub(crate) fn digest(image: &dyn Image, length: u64) -> Result<[u8; 32], disk::Error> {
     let mut hash = Sha256::new();
     let mut at = 0;
     while at < length {
         let part = usize::try_from(length - at).unwrap_or(CHUNK).min(CHUNK);
-        hash.update(&image.bytes(at, part).map_err(OpenError::from)?);
+        hash.update(&image.bytes(at, part)?);
         at += part as u64;
     }
     Ok(hash.finalize().into())
-}
-
-fn hex(bytes: &[u8]) -> String {
-    use std::fmt::Write as _;
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
 }

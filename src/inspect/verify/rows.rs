@@ -1,19 +1,21 @@
-//! Every row of every bucket: does it decode, and does it agree with the others?
+//! Decodes every row of every bucket, and checks the references between buckets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::database::NEWEST;
-use super::history::History;
-use super::{Place, Severity};
-use crate::bolt::{self, Entry, Tx};
+use super::history::{History, Previous, is_revision_bump};
+use super::{Cause, LatestRows, Place, Severity};
+use crate::bolt::{self, Cursor, Entry, Tx};
+use crate::disk::{self, Image};
+use crate::mvcc::{KeyValue, RowKey};
 use crate::pb::wire::Wire;
 use crate::schema::{Bucket, Member, Meta, Row, decode};
 
-/// Where a finding goes: severity, byte, words.
-type Find<'f> = dyn FnMut(Severity, Place, String) + 'f;
+/// Receives a finding.
+type Find<'f> = dyn FnMut(Severity, Cause, Place, String) + 'f;
 
-/// Findings of one kind that are told in full; the rest are counted.
-const TOLD: usize = 20;
+/// The number of findings of one kind that are listed. The rest are only counted.
+const MAX_LISTED: usize = 20;
 
 /// A user, and the roles it has with their places in the file.
 #[derive(Debug)]
@@ -22,9 +24,11 @@ struct User {
     roles: Vec<(String, Option<u64>)>,
 }
 
-/// What the rows say.
-#[derive(Debug, Default)]
-pub(super) struct Rows {
+/// The facts collected from all rows.
+pub(super) struct Rows<'i> {
+    image: &'i dyn Image,
+    /// A location is the offset of a leaf element times two, plus one if the row has a lease.
+    latest: LatestRows,
     pub(super) history: History,
     pub(super) meta: Meta,
     pub(super) members: Vec<Member>,
@@ -38,11 +42,30 @@ pub(super) struct Rows {
     users: Vec<User>,
     roles: BTreeSet<Vec<u8>>,
     auth_enabled: bool,
-    /// Names of etcd's own buckets under which rows could not all be taken.
-    torn: BTreeSet<Bucket>,
+    /// Buckets that could not be read to their end.
+    incomplete: BTreeSet<Bucket>,
 }
 
-impl Rows {
+impl<'i> Rows<'i> {
+    pub(super) fn new(image: &'i dyn Image) -> Self {
+        Self {
+            image,
+            latest: LatestRows::new(image.len().saturating_mul(2)),
+            history: History::default(),
+            meta: Meta::default(),
+            members: Vec::new(),
+            members_in_part: false,
+            removed: Vec::new(),
+            seen: BTreeSet::new(),
+            unknown: Vec::new(),
+            leases: BTreeSet::new(),
+            users: Vec::new(),
+            roles: BTreeSet::new(),
+            auth_enabled: false,
+            incomplete: BTreeSet::new(),
+        }
+    }
+
     /// Reads all buckets. False if some could not be read to their end, which a structural check
     /// has said already if `structure_is_sound` is false.
     pub(super) fn read(
@@ -55,7 +78,7 @@ impl Rows {
             Ok(buckets) => buckets,
             Err(error) => {
                 if structure_is_sound {
-                    tell(&error, find);
+                    report_read_error(&error, find);
                 }
                 return false;
             }
@@ -71,18 +94,20 @@ impl Rows {
             self.members_in_part |= known == Some(Bucket::Members) && !matches!(read, Ok(0));
             if let Err(error) = read {
                 complete = false;
-                self.torn.extend(known);
+                self.incomplete.extend(known);
                 if structure_is_sound {
-                    tell(&error, find);
+                    report_read_error(&error, find);
                 }
             }
         }
-        self.leases(find);
+        if let Err(error) = self.leases(find) {
+            report_read_error(&error.into(), find);
+        }
         self.auth(find);
         complete
     }
 
-    /// How many of its rows are wrong.
+    /// Checks one bucket, and returns the number of invalid rows.
     fn bucket(
         &mut self,
         name: &[u8],
@@ -91,11 +116,13 @@ impl Rows {
     ) -> Result<usize, bolt::Error> {
         let mut cursor = bucket.cursor();
         cursor.first()?;
-        let mut wrong = 0;
+        let (known, mut wrong) = (Bucket::named(name), 0);
         while let Some(entry) = cursor.entry()? {
-            if let Err(what) = self.row(name, &entry, cursor.place()) {
+            if let Some(known) = known
+                && let Some((cause, what)) = self.row(known, &entry, &cursor)?
+            {
                 wrong += 1;
-                if wrong <= TOLD {
+                if wrong <= MAX_LISTED {
                     let (page, element) = (entry.page, entry.element);
                     // An inline bucket has no page of its own.
                     let page = Some(page.0).filter(|page| *page != 0);
@@ -103,45 +130,86 @@ impl Rows {
                     let byte = cursor.place().map(|(_, value)| value);
                     let place =
                         Place { byte, page, element: Some(element as u64), ..Place::UNKNOWN };
-                    find(Severity::Damaged, place, format!("{named}: element {element}: {what}"));
+                    let what = format!("{named}: element {element}: {what}");
+                    find(Severity::Damaged, cause, place, what);
                 }
             }
             cursor.forward()?;
         }
-        if wrong > TOLD {
-            let (name, more) = (name.escape_ascii(), wrong - TOLD);
-            let what = format!("bucket {name}: {more} more rows are wrong");
-            find(Severity::Damaged, Place::UNKNOWN, what);
+        if wrong > MAX_LISTED {
+            let (name, more) = (name.escape_ascii(), wrong - MAX_LISTED);
+            let what = format!("bucket {name}: {more} more rows are invalid");
+            find(Severity::Damaged, Cause::Other, Place::UNKNOWN, what);
         }
         Ok(wrong)
     }
 
-    /// Takes a row; `place`: where its key and value start in the file.
+    /// Checks the row under `cursor`, and returns its problem, if any.
+    #[inline]
     fn row(
         &mut self,
-        name: &[u8],
+        bucket: Bucket,
+        entry: &Entry<'_>,
+        cursor: &Cursor<'_>,
+    ) -> Result<Option<(Cause, String)>, disk::Error> {
+        // Nearly all rows take this path, which skips the lookup by bucket name.
+        if bucket == Bucket::Key
+            && let (Ok(row), Ok(kv)) = (RowKey::decode(entry.key), KeyValue::decode(entry.value))
+        {
+            let problem = self.key_value(row, &kv, cursor)?;
+            return Ok(problem.map(|what| (Cause::Inconsistent(bucket), what)));
+        }
+        let checked = if bucket == Bucket::Meta {
+            self.meta.take(entry.key, entry.value).map(Ok)
+        } else {
+            decode(bucket.name().as_bytes(), entry.key, entry.value)
+                .map(|row| self.other_row(row, entry, cursor.place()))
+        };
+        Ok(match checked {
+            Ok(Ok(())) => None,
+            Ok(Err(what)) if bucket == Bucket::Cluster => Some((Cause::Version, what)),
+            Ok(Err(what)) => Some((Cause::Inconsistent(bucket), what)),
+            Err(error) => Some((Cause::Undecodable(bucket), error.to_string())),
+        })
+    }
+
+    fn key_value(
+        &mut self,
+        row: RowKey,
+        kv: &KeyValue<'_>,
+        cursor: &Cursor<'_>,
+    ) -> Result<Option<String>, disk::Error> {
+        let mut previous = None;
+        if !is_revision_bump(row, kv) {
+            let leased = !row.tombstone && kv.lease != 0;
+            let location = cursor.element_offset() << 1 | u64::from(leased);
+            previous = self.latest.replace(kv.key, location, |location| {
+                reread(self.image, location, |row, old| {
+                    (old.key == kv.key).then(|| Previous::of(row, old))
+                })
+            })?;
+        }
+        let problem = self.history.take(row, kv, previous, cursor.place().map(|(key, _)| key));
+        Ok(problem.map(|problem| {
+            let (main, sub, key) = (row.revision.main, row.revision.sub, kv.key.escape_ascii());
+            format!("bucket key, revision {main}/{sub}, key \"{key}\": {problem}")
+        }))
+    }
+
+    /// Records a row outside bucket `key`. `place` holds the offsets of its key and value.
+    fn other_row(
+        &mut self,
+        row: Row<'_>,
         entry: &Entry<'_>,
         place: Option<(u64, u64)>,
     ) -> Result<(), String> {
-        if name == Bucket::Meta.name().as_bytes() {
-            return self.meta.take(entry.key, entry.value).map_err(|error| error.to_string());
-        }
-        match decode(name, entry.key, entry.value).map_err(|error| error.to_string())? {
-            Row::KeyValue(row, kv) => {
-                if let Some(wrong) = self.history.take(row, &kv, place.map(|(key, _)| key)) {
-                    let (main, sub) = (row.revision.main, row.revision.sub);
-                    let key = kv.key.escape_ascii();
-                    return Err(format!(
-                        "bucket key, revision {main}/{sub}, key \"{key}\": {wrong}"
-                    ));
-                }
-            }
+        match row {
             Row::Member(id, member) => {
                 let own = member.id;
                 self.members.push(Member { id, ..member });
                 if id != own {
                     return Err(format!(
-                        "bucket members, key {id:x}: expected a record of that id, found {own:x}"
+                        "bucket members, key {id:x}: expected a member with that ID, found {own:x}"
                     ));
                 }
             }
@@ -154,22 +222,23 @@ impl Rows {
                     (role, at)
                 });
                 self.users.push(User { name: entry.key.to_vec(), roles: roles.collect() });
-                named_as_its_key("authUsers", "user", entry.key, &user.name)?;
+                check_name("authUsers", "user", entry.key, &user.name)?;
             }
             Row::Role(role) => {
                 self.roles.insert(entry.key.to_vec());
-                named_as_its_key("authRoles", "role", entry.key, &role.name)?;
+                check_name("authRoles", "role", entry.key, &role.name)?;
             }
             Row::ClusterVersion(version) if (version.major, version.minor) > NEWEST => {
                 return Err(format!(
-                    "bucket cluster: clusterVersion {version} is newer than any known ({}.{}): servers \
-                     of 3.6 and later refuse to start",
+                    "bucket cluster: clusterVersion {version} is newer than any known version \
+                     ({}.{}), so etcd 3.6 and later reject it",
                     NEWEST.0, NEWEST.1
                 ));
             }
             Row::ClusterVersion(_) => {}
             Row::AuthEnabled(enabled) => self.auth_enabled = enabled,
             Row::Alarm(_)
+            | Row::KeyValue(..)
             | Row::AuthRevision(_)
             | Row::Downgrade(_)
             | Row::ConsistentIndex(_)
@@ -184,42 +253,48 @@ impl Rows {
     }
 
     /// Live keys whose lease is not there. A server only logs it, and the keys never expire.
-    fn leases(&self, find: &mut Find<'_>) {
-        if self.torn.contains(&Bucket::Lease) || self.torn.contains(&Bucket::Key) {
-            return;
+    fn leases(&self, find: &mut Find<'_>) -> Result<(), disk::Error> {
+        if self.incomplete.contains(&Bucket::Lease) || self.incomplete.contains(&Bucket::Key) {
+            return Ok(());
         }
-        let mut missing: BTreeMap<i64, (u64, &[u8])> = BTreeMap::new();
-        for (key, lease) in self.history.leased() {
-            if !self.leases.contains(&lease) {
-                let (count, first) = missing.entry(lease).or_insert((0, key));
+        let mut missing: BTreeMap<i64, (u64, Vec<u8>)> = BTreeMap::new();
+        for location in self.latest.locations().filter(|location| location & 1 == 1) {
+            let orphan = reread(self.image, location, |_, kv| {
+                (!self.leases.contains(&kv.lease)).then(|| (kv.lease, kv.key.to_vec()))
+            })?;
+            if let Some((lease, key)) = orphan {
+                let (count, first) = missing.entry(lease).or_default();
+                if *count == 0 || key < *first {
+                    *first = key;
+                }
                 *count += 1;
-                *first = (*first).min(key);
             }
         }
         for (lease, (count, first)) in missing {
             let first = first.escape_ascii();
-            find(
-                Severity::Note,
-                Place::UNKNOWN,
-                format!(
-                    "lease {lease:016x} is not in bucket lease, but {count} live keys hang on it, \
-                     \"{first}\" first: they will not expire"
-                ),
+            let what = format!(
+                "lease {lease:016x} is not in bucket lease, so the {count} keys attached to it \
+                 will not expire; the first is \"{first}\""
             );
+            find(Severity::Note, Cause::Other, Place::UNKNOWN, what);
         }
+        Ok(())
     }
 
     fn auth(&self, find: &mut Find<'_>) {
-        if self.torn.contains(&Bucket::AuthRoles) || self.torn.contains(&Bucket::AuthUsers) {
+        if self.incomplete.contains(&Bucket::AuthRoles)
+            || self.incomplete.contains(&Bucket::AuthUsers)
+        {
             return;
         }
         let mut missing = 0;
         for user in &self.users {
             let name = user.name.escape_ascii();
             for (role, at) in &user.roles {
-                if !self.roles.contains(role.as_bytes()) {
+                // The root role is built in, so etcd grants it without a record.
+                if role != "root" && !self.roles.contains(role.as_bytes()) {
                     missing += 1;
-                    if missing > TOLD {
+                    if missing > MAX_LISTED {
                         continue;
                     }
                     let range = at.map_or_else(String::new, |at| {
@@ -228,50 +303,63 @@ impl Rows {
                     let role = role.escape_debug();
                     find(
                         Severity::Damaged,
+                        Cause::Inconsistent(Bucket::AuthUsers),
                         Place::from(*at),
                         format!(
-                            "bucket authUsers: user {name} has role {role}{range}, which bucket \
-                             authRoles does not have"
+                            "bucket authUsers: user {name} has role {role}{range}, which does not \
+                             exist in bucket authRoles"
                         ),
                     );
                 }
             }
         }
-        if missing > TOLD {
-            let more = missing - TOLD;
+        if missing > MAX_LISTED {
+            let more = missing - MAX_LISTED;
             let text = format!("bucket authUsers: {more} more roles are not in bucket authRoles");
-            find(Severity::Damaged, Place::UNKNOWN, text);
+            find(Severity::Damaged, Cause::Other, Place::UNKNOWN, text);
         }
         let root = self.users.iter().find(|user| user.name == b"root");
         let is_root = |root: &User| root.roles.iter().any(|(role, _)| role == "root");
         if self.auth_enabled && !root.is_some_and(is_root) {
             find(
                 Severity::Damaged,
+                Cause::Inconsistent(Bucket::AuthUsers),
                 Place::UNKNOWN,
-                "auth is enabled, but no user root with role root can log in to manage it".into(),
+                "auth is enabled, but there is no root user with the root role to manage it".into(),
             );
         }
     }
 }
 
-/// A page that cannot be read, although nothing was wrong with the structure.
-fn tell(error: &bolt::Error, find: &mut Find<'_>) {
+/// Reads an earlier row of bucket `key` again, from its location in `Rows::latest`.
+fn reread<T>(
+    image: &dyn Image,
+    location: u64,
+    visit: impl FnOnce(RowKey, &KeyValue<'_>) -> Option<T>,
+) -> Result<Option<T>, disk::Error> {
+    bolt::with_leaf_element(image, location >> 1, |key, value| {
+        visit(RowKey::decode(key).ok()?, &KeyValue::decode(value).ok()?)
+    })
+}
+
+/// Reports a page that cannot be read, although nothing was wrong with the structure.
+fn report_read_error(error: &bolt::Error, find: &mut Find<'_>) {
     match error {
         bolt::Error::Corrupt(corrupt) => {
             let what = format!("expected {}, found {}", corrupt.expected, corrupt.found);
-            find(Severity::Damaged, Place::byte(corrupt.offset), what);
+            find(Severity::Damaged, Cause::Other, Place::byte(corrupt.offset), what);
         }
-        other => find(Severity::Damaged, Place::UNKNOWN, other.to_string()),
+        other => find(Severity::Damaged, Cause::Other, Place::UNKNOWN, other.to_string()),
     }
 }
 
-/// A row of a user or role is found by its key, and carries the name once more.
-fn named_as_its_key(bucket: &str, what: &str, key: &[u8], name: &[u8]) -> Result<(), String> {
+/// Checks that the name inside a user or role equals the key of its row.
+fn check_name(bucket: &str, what: &str, key: &[u8], name: &[u8]) -> Result<(), String> {
     if key == name {
         return Ok(());
     }
     Err(format!(
-        "bucket {bucket}: expected {what} \"{}\", as the key has it, found the name \"{}\"",
+        "bucket {bucket}: expected {what} \"{}\" to match the row's key, found the name \"{}\"",
         key.escape_ascii(),
         name.escape_ascii()
     ))

@@ -1,21 +1,21 @@
-//! A segment or a `.snap` by itself: what can be told without the files that it belongs to.
+//! Checks one WAL segment or `.snap` file without the rest of its data directory.
 
 use std::path::Path;
 
-use super::cross_check::{forget_behind_unread, read_snap, unread};
-use super::{Finding, LogFacts, Place, Severity, VerifyError};
+use super::cross_check::{drop_after_io_error, is_io_error};
+use super::findings::{Cause, Findings, without_path};
+use super::{LogFacts, Severity, VerifyError};
+use crate::disk;
+use crate::snap::{self, Snap, SnapName};
 use crate::wal::{self, Access, Fault, Listing, SegmentName, Wal};
 
 /// Checks the records of one segment.
-///
-/// # Errors
-/// It cannot be read.
 pub(super) fn segment(
     file: &Path,
-    findings: &mut Vec<Finding>,
+    findings: &mut Findings,
 ) -> Result<Option<LogFacts>, VerifyError> {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
-    // Of a copy with a name of its own nothing is asked that a name tells.
+    // Checks that depend on the file name do not apply to a renamed copy.
     let parsed = SegmentName::parse(&name);
     let first = parsed.is_some_and(|name| name.sequence == 0);
     let listing = Listing {
@@ -27,47 +27,74 @@ pub(super) fn segment(
         Ok(wal) => wal,
         Err(wal::Error::Disk(error)) => return Err(error.into()),
         Err(error) => {
-            let what = error.to_string();
-            let (severity, file, place) = (Severity::Damaged, file.to_owned(), Place::UNKNOWN);
-            findings.push(Finding { severity, file, place, what });
+            findings.damaged(Cause::WalMissing, file, error.to_string());
             return Ok(None);
         }
     };
     let mut report = wal::check(&wal);
-    forget_behind_unread(&mut report);
-    // What a later segment need not have, and entries of an earlier one that are committed here.
+    drop_after_io_error(&mut report);
+    // A later segment needs no snapshot record, and may commit entries of an earlier segment.
     report.findings.retain(|found| match found.fault {
         Fault::NoSnapshotRecord => first,
         Fault::Commit { .. } => first || report.last.is_some(),
         _ => true,
     });
     for found in &report.findings {
-        let severity = if unread(found) { Severity::Unread } else { found.severity.into() };
-        let place = found.into();
-        let (file, what) = (file.to_owned(), found.fault.to_string());
-        findings.push(Finding { severity, file, place, what });
+        let severity = if is_io_error(found) { Severity::Unread } else { found.severity.into() };
+        let cause = Cause::Wal(found.fault.clone());
+        findings.add(severity, cause, file, found, found.fault.to_string());
     }
-    let what =
-        "one segment of a log: `ekutl verify` of the data directory tells whether it goes with \
-                the others and with the database"
-            .into();
-    let (severity, place) = (Severity::Note, Place::UNKNOWN);
-    findings.push(Finding { severity, file: file.to_owned(), place, what });
+    let what = "this is one segment of a log; run `ekutl verify` on the data directory to check \
+         it against the other files";
+    findings.note(file, what.into());
     Ok(Some(LogFacts::of(&report, 1)))
 }
 
-/// Checks one `.snap`.
-///
-/// # Errors
-/// It cannot be read.
-pub(super) fn snap(file: &Path, findings: &mut Vec<Finding>) -> Result<(), VerifyError> {
-    if let Some(snap) = read_snap(file, false, findings)? {
+/// Checks one `.snap` file.
+pub(super) fn snap(file: &Path, findings: &mut Findings) -> Result<(), VerifyError> {
+    if let Some(Snap { term, index, .. }) = read_snap(file, false, findings)? {
         let what = format!(
-            "the snapshot of term {}, index {}: its log and its database are not looked at",
-            snap.term, snap.index
+            "this is the snapshot of term {term}, index {index}; run `ekutl verify` on the data \
+             directory to check it against the other files"
         );
-        let (severity, file, place) = (Severity::Note, file.to_owned(), Place::UNKNOWN);
-        findings.push(Finding { severity, file, place, what });
+        findings.note(file, what);
     }
     Ok(())
+}
+
+/// Reads a `.snap` file, and returns it if a server could start from it.
+///
+/// With `require_name`, a file name that etcd would not use is also a finding.
+pub(super) fn read_snap(
+    file: &Path,
+    require_name: bool,
+    findings: &mut Findings,
+) -> Result<Option<Snap>, disk::Error> {
+    let (cause, error) = match Snap::read(file) {
+        Ok(snap) => {
+            let name = SnapName::parse(&file.file_name().unwrap_or_default().to_string_lossy());
+            let (term, index) = (snap.term, snap.index);
+            if name.map_or(require_name, |name| name != SnapName { term, index }) {
+                let what = format!(
+                    "the snapshot has term {term} and index {index}, which do not match the file \
+                     name"
+                );
+                findings.damaged(Cause::SnapFile, file, what);
+            }
+            match snap.store() {
+                Ok(_) => return Ok(Some(snap)),
+                Err(error) => (Cause::SnapStore(index), error),
+            }
+        }
+        Err(snap::Error::Disk(error)) => return Err(error),
+        Err(error) => (Cause::SnapFile, error),
+    };
+    let (byte, what) = match error {
+        snap::Error::Corrupt(disk::Corrupt { offset, expected, found, .. }) => {
+            (Some(offset), format!("expected {expected}, found {found}"))
+        }
+        other => (other.byte(), without_path(file, &other)),
+    };
+    findings.add(Severity::Damaged, cause, file, byte, what);
+    Ok(None)
 }

@@ -1,4 +1,4 @@
-//! Who may vote, by the database, the `.snap` and the log: does the node come up, and do they agree?
+//! Compares the voters recorded in the database, the `.snap` file and the WAL.
 //!
 //! ```text
 //!                  voters a server starts with           members that it serves
@@ -6,12 +6,13 @@
 //!  3.6             ConfState of the `.snap`, and log     bucket members
 //!  3.7             bucket members                        bucket members
 //! ```
-//! What a server of the version that wrote the database starts with has to name a voter, and this
-//! member: else it panics or never comes up. Where another source says otherwise it is a note.
+//! The source that the database's own etcd version uses must name a voter and this member.
+//! Otherwise the server panics or hangs. A problem in any other source is only a note.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use super::findings::{Cause, Findings};
 use super::{DatabaseFacts, Severity};
 use crate::schema::{Asked, MemberChange, Roster};
 use crate::snap::{Snap, Store};
@@ -33,16 +34,11 @@ pub(super) struct Sources<'s> {
     pub(super) own: u64,
 }
 
-/// Severity, file and words of each finding.
-type Found = Vec<(Severity, PathBuf, String)>;
-
-/// What is wrong with the voters, and what the sources say differently.
-pub(super) fn check(sources: &Sources<'_>) -> Found {
-    let mut found = Vec::new();
-    sources.database(&mut found);
-    sources.configuration(&mut found);
-    sources.store(&mut found);
-    found
+/// Checks that the node can start with its voters, and that all sources agree on them.
+pub(super) fn check(sources: &Sources<'_>, found: &mut Findings) {
+    sources.database(found);
+    sources.configuration(found);
+    sources.store(found);
 }
 
 fn names(roles: &Roles) -> String {
@@ -140,7 +136,7 @@ impl Sources<'_> {
     }
 
     /// 3.7 panics ("removed all voters") or never elects itself.
-    fn database(&self, found: &mut Found) {
+    fn database(&self, found: &mut Findings) {
         let Some(roles) = self.by_database() else { return };
         let applied = self.database.consistent_index.unwrap_or(0);
         let mut roster = Roster::default();
@@ -155,22 +151,19 @@ impl Sources<'_> {
         if roles.is_empty() && !relied_on {
             // Up to 3.5 a server may leave the bucket without any; 3.6 ends when it tells its own name.
             if self.up_to(5) == Severity::Note {
-                let what = "bucket members has no member: servers from 3.6 on do not come up";
-                found.push((Severity::Damaged, self.database_file.to_owned(), what.to_owned()));
+                let what = "bucket members is empty, so etcd 3.6 and later do not start";
+                found.damaged(Cause::Membership(6..=7), self.database_file, what.to_owned());
             }
             return;
         }
         let severity = if relied_on { Severity::Damaged } else { Severity::Note };
-        let what = format!(
-            "bucket members has no voter ({}): servers of 3.7, which take the voters from it, do not \
-             come up",
-            names(&roles)
-        );
-        found.push((severity, self.database_file.to_owned(), what));
+        let what =
+            format!("bucket members has no voter ({}), so etcd 3.7 does not start", names(&roles));
+        found.add(severity, Cause::Membership(7..=7), self.database_file, None, what);
     }
 
     /// The ConfState: without a voter, or without this member, a server up to 3.6 waits for ever.
-    fn configuration(&self, found: &mut Found) {
+    fn configuration(&self, found: &mut Findings) {
         let from = self.snap.map_or(0, |snap| snap.index);
         let first = self.snap.map_or_else(Roles::new, configured);
         let roster = self.roster(self.snap.and_then(|snap| snap.store().ok()).as_ref());
@@ -179,17 +172,17 @@ impl Sources<'_> {
         let missing = if !has_voter(&roles) {
             Some("a voter".to_owned())
         } else if !roles.contains_key(&self.own) && !self.own_is_removed() {
-            Some(format!("member {:x}, whose log this is,", self.own))
+            Some(format!("this member ({:x})", self.own))
         } else {
             None
         };
         if let Some(missing) = missing {
             let what = format!(
-                "expected {missing} in the ConfState of index {from} or in the log after it, found {}: \
-                 servers up to 3.6, which take the voters from there, do not come up",
+                "expected {missing} in the ConfState of index {from} or in later WAL entries, \
+                 found {}: etcd 3.6 and older do not start",
                 names(&roles)
             );
-            found.push((self.up_to(6), file.to_owned(), what));
+            found.add(self.up_to(6), Cause::Membership(4..=6), file, None, what);
             return;
         }
         // Up to 3.5 bucket members is written and not read, and 3.5 does not keep it right.
@@ -199,16 +192,16 @@ impl Sources<'_> {
         };
         if applied >= from {
             let then = self.changed(first, roster, from, applied);
-            let names = ("bucket members", "the ConfState and the log");
+            let names = ("bucket members", "the ConfState and the WAL");
             differences(names, [&database, &then], |what| {
-                found.push((Severity::Note, self.database_file.to_owned(), what));
+                found.note(self.database_file, what);
             });
         }
     }
 
     /// The v2 store: up to 3.5 a server panics over a member that it lacks ("member unknown"), and
     /// serves nothing as a learner.
-    fn store(&self, found: &mut Found) {
+    fn store(&self, found: &mut Findings) {
         let Some(snap) = self.snap else { return };
         let Ok(store) = snap.store() else { return };
         let roles: Roles = store.members.iter().map(|one| (one.id, one.is_learner)).collect();
@@ -223,17 +216,17 @@ impl Sources<'_> {
         let own = self.own;
         if !after.contains_key(&own) && !self.own_is_removed() && !store.removed.contains(&own) {
             let what = format!(
-                "expected member {own:x}, whose log this is, in the v2 store, found {}: servers up to \
-                 3.5, which take the members from there, panic",
+                "expected this member ({own:x}) in the v2 store, found {}: etcd 3.5 and older \
+                 panic",
                 names(&roles)
             );
-            found.push((self.up_to(5), snap.file.clone(), what));
+            found.add(self.up_to(5), Cause::Membership(4..=5), &snap.file, None, what);
         } else if after.get(&own) == Some(&true) && voters.get(&own) == Some(&false) {
             let what = format!(
-                "the v2 store has member {own:x} as a learner, the ConfState as a voter: servers up to \
-                 3.5, which take the members from the store, refuse what a learner does not serve"
+                "the v2 store lists member {own:x} as a learner, but the ConfState lists it as a \
+                 voter: etcd 3.5 and older reject most requests"
             );
-            found.push((self.up_to(5), snap.file.clone(), what));
+            found.add(self.up_to(5), Cause::Membership(4..=5), &snap.file, None, what);
         }
     }
 }
@@ -245,7 +238,7 @@ fn differences(names: (&str, &str), roles: [&Roles; 2], mut find: impl FnMut(Str
     for id in ids {
         let (a, b) = (role(one, id), role(other, id));
         if a != b {
-            find(format!("member {id:x}: {a} by {}, {b} by {}", names.0, names.1));
+            find(format!("member {id:x}: {a} in {}, but {b} in {}", names.0, names.1));
         }
     }
 }

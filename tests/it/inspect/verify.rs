@@ -176,7 +176,7 @@ fn the_index_has_to_lie_within_the_log() {
     assert_found(
         &copy.ask(),
         Severity::Damaged,
-        &["consistent_index 1718", "last entry of the log, 718", DB],
+        &["consistent_index 1718", "last WAL entry, 718", DB],
     );
 }
 
@@ -187,7 +187,7 @@ fn a_torn_tail_is_no_damage_until_it_takes_what_was_applied() {
     copy.edit(SEGMENT, |wal| wal.truncate(length.unwrap() - 2));
     assert_found(&copy.ask(), Severity::Torn, &[SEGMENT, "byte", "end of the file"]);
     copy.edit(SEGMENT, |wal| wal.truncate(90_000));
-    assert_found(&copy.ask(), Severity::Damaged, &["consistent_index 718 lies beyond"]);
+    assert_found(&copy.ask(), Severity::Damaged, &["consistent_index 718 is beyond"]);
 }
 
 #[test]
@@ -214,11 +214,7 @@ fn a_database_of_another_cluster_is_told() {
 fn what_is_missing_is_missed() {
     let copy = Copy::of("data-3.6");
     fs::remove_file(copy.path(SEGMENT)).unwrap();
-    assert_found(
-        &copy.ask(),
-        Severity::Damaged,
-        &["member/wal", "segments of the log, found none"],
-    );
+    assert_found(&copy.ask(), Severity::Damaged, &["member/wal", "no WAL segments found"]);
     let copy = Copy::of("data-3.6");
     fs::remove_file(copy.path(DB)).unwrap();
     assert_found(&copy.ask(), Severity::Damaged, &[DB, "no such file"]);
@@ -344,7 +340,7 @@ fn a_stray_snap_is_noted() {
     assert_found(&copy.ask(), Severity::Note, &["foo.snap", "empty", "set aside"]);
     // One that holds a snapshot would be started from.
     fs::copy(copy.path(NEWEST_SNAP), copy.path("member/snap/foo.snap")).unwrap();
-    assert_found(&copy.ask(), Severity::Damaged, &["foo.snap", "not what the name says"]);
+    assert_found(&copy.ask(), Severity::Damaged, &["foo.snap", "do not match the file name"]);
 }
 
 #[test]
@@ -355,7 +351,7 @@ fn beside_a_server_the_database_may_lag_and_the_log_be_half_written() {
             db[at + 16..at + 24].copy_from_slice(&700u64.to_be_bytes());
         }
     });
-    assert_found(&copy.ask(), Severity::Damaged, &["consistent_index 700 lies below"]);
+    assert_found(&copy.ask(), Severity::Damaged, &["consistent_index 700 is below"]);
     // As a server holds it.
     let held = fs::OpenOptions::new().read(true).write(true).open(copy.path(DB)).unwrap();
     held.lock().unwrap();
@@ -426,7 +422,7 @@ fn what_is_none_of_ours_cannot_be_told() {
         // Whoever says what it is meant to be is told what it is not.
         let (code, stdout, _) = ekutl(&["verify", "--as", "db", path]);
         assert_eq!(code, Some(1), "{stdout}");
-        assert!(stdout.contains("nowhere in its"), "{stdout}");
+        assert!(stdout.contains("contain no leaf page"), "{stdout}");
     }
     // Both metas gone: a database all the same, by its leaves.
     let mut bytes = fs::read(fixture("data-3.6").join(DB)).unwrap();
@@ -434,7 +430,7 @@ fn what_is_none_of_ours_cannot_be_told() {
     fs::write(&file, &bytes).unwrap();
     let (code, stdout, _) = ekutl(&["verify", path]);
     assert_eq!(code, Some(1), "{stdout}");
-    assert!(stdout.contains("leaf pages of 4096 bytes still stand where they belong"), "{stdout}");
+    assert!(stdout.contains("leaf pages of 4096 bytes"), "{stdout}");
 }
 
 /// A flag that would have no effect is refused, with the reason.

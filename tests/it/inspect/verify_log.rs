@@ -267,11 +267,11 @@ fn a_request_that_no_server_applies_is_named() {
     for (fields, words) in [
         (
             vec![Field::Bytes(100, &header), Field::Bytes(2000, b"new")],
-            Some("found one of field 2000, which they do not know, on which servers panic"),
+            Some("found unknown field 2000; etcd panics on this entry"),
         ),
-        (vec![Field::Bytes(2000, b"new")], Some("of field 2000")),
-        (vec![Field::Bytes(100, &header)], Some("found one that asks nothing")),
-        (vec![Field::Bytes(4, &put)], Some("found one without header and id")),
+        (vec![Field::Bytes(2000, b"new")], Some("unknown field 2000")),
+        (vec![Field::Bytes(100, &header)], Some("found an empty request")),
+        (vec![Field::Bytes(4, &put)], Some("a header or an ID, found neither")),
         (vec![Field::Number(1, 7), Field::Bytes(4, &put)], None),
         (vec![Field::Bytes(100, &header), Field::Bytes(4, &put), Field::Bytes(2000, b"new")], None),
         (vec![Field::Bytes(2, &v2)], None),
@@ -298,7 +298,7 @@ fn an_entry_of_index_0_replaces_none() {
     });
     let report = changed.ask();
     let [finding] = &report.findings[..] else { panic!("{:?}", report.findings) };
-    assert!(finding.what.contains("found one of index 0"), "{finding}");
+    assert!(finding.what.contains("found index 0"), "{finding}");
     assert_eq!(report.log.unwrap().last_index, Some(718));
 }
 
@@ -327,7 +327,7 @@ fn an_index_of_0_beside_applied_rows_is_told() {
     let applied = changed.ask().database.unwrap().consistent_index.unwrap();
     let stored = [b"consistent_index", &applied.to_be_bytes()[..]].concat();
     changed.edit_db(&stored, b"consistent_index\0\0\0\0\0\0\0\0");
-    changed.says(Severity::Damaged, &[DB, "consistent_index", "found 0", "once more"]);
+    changed.says(Severity::Damaged, &[DB, "consistent_index", "found 0", "a second time"]);
 }
 
 /// 3.6 and 3.7 panic: "server version is lower than determined cluster version".
@@ -354,11 +354,11 @@ fn what_goes_back_in_a_log_is_named() {
         let at = at(records, 700);
         records[at] = entry(0, 1, 700, b"");
     })
-    .says(Severity::Damaged, &[SEGMENT, "byte ", "entry 700 is of term 1", "of term 2"]);
+    .says(Severity::Damaged, &[SEGMENT, "byte ", "entry 700 has term 1", "than term 2"]);
     let back = change(|records| records.push(state(2, 0, 3)));
-    back.says(Severity::Damaged, &[SEGMENT, "byte ", "of commit 718 or more, found commit 3"]);
+    back.says(Severity::Damaged, &[SEGMENT, "byte ", "from commit 718 to commit 3"]);
     let back = change(|records| records.push(state(1, 0, 718)));
-    back.says(Severity::Damaged, &[SEGMENT, "byte ", "of term 2 or more, found term 1"]);
+    back.says(Severity::Damaged, &[SEGMENT, "byte ", "from term 2 to term 1"]);
     let votes = change(|records| records.push(state(2, 0x7ff, 718)));
     votes.says(Severity::Damaged, &[SEGMENT, "byte ", "a vote for 7ff in term 2"]);
 }
@@ -367,12 +367,12 @@ fn what_goes_back_in_a_log_is_named() {
 #[test]
 fn snapshot_records_are_held_against_the_entries() {
     let beyond = Changed::of("data-3.6", |records| records.push(mark(1718, 2)));
-    beyond.says(Severity::Note, &[SEGMENT, "byte ", "index 1718, beyond the commit 718"]);
+    beyond.says(Severity::Note, &[SEGMENT, "byte ", "index 1718 is above commit index 718"]);
     let other = Changed::of("data-3.6", |records| {
         let at = last(records, 5);
         records[at] = mark(714, 1);
     });
-    let words = [SEGMENT, "byte ", "index 714 and term 1; entry 714 is of term 2"];
+    let words = [SEGMENT, "byte ", "index 714 has term 1, but entry 714 has term 2"];
     other.says(Severity::Damaged, &words);
 }
 
@@ -415,10 +415,10 @@ fn a_snapshot_in_place_of_entries_is_no_gap() {
         records.truncate(at(records, 300));
         records.extend([mark(714, 2), state(2, VOTE, 714)]);
     });
-    let words = ["consistent_index 718 lies beyond the last entry of the log, 714"];
+    let words = ["consistent_index 718 is beyond the last WAL entry, 714"];
     last.says(Severity::Damaged, &words);
     // Servers up to 3.6 begin at an older snapshot without its `.snap`: "wal: slice bounds out of range".
-    let words = [SEGMENT, "came from the leader in place of entries up to 714: ", "need a .snap"];
+    let words = [SEGMENT, "from the leader replaced the entries up to 714: ", "need a .snap"];
     received(&[state(2, VOTE, 714)]).without_snaps().says(Severity::Damaged, &words);
 }
 
@@ -486,11 +486,11 @@ fn a_received_database_that_is_none_is_told() {
     let changed = Changed::of("data-3.6", |_| ());
     let received = changed.folder.path().join("member/snap/00000000000002ca.snap.db");
     fs::copy(changed.folder.path().join(DB), &received).unwrap();
-    changed.says(Severity::Note, &["2ca.snap.db", "not in place yet"]);
+    changed.says(Severity::Note, &["2ca.snap.db", "not installed yet"]);
     fs::write(&received, vec![0x5a; 20_000]).unwrap();
-    changed.says(Severity::Note, &["2ca.snap.db", "that is none", "byte"]);
+    changed.says(Severity::Note, &["2ca.snap.db", "is invalid", "byte"]);
     changed.edit_db(b"consistent_index", b"consistent_index\0\0\0\0\0\0\0\x05");
-    changed.says(Severity::Damaged, &["2ca.snap.db", "that is none", "byte"]);
+    changed.says(Severity::Damaged, &["2ca.snap.db", "is invalid", "byte"]);
 }
 
 #[test]
@@ -545,11 +545,7 @@ fn of_learners(store: String) -> String {
 fn without_any_member_in_the_database_servers_from_3_6_on_do_not_come_up() {
     for (stored, verdict, words) in [
         (&b"storageVersioX3.6.0"[..], Severity::Note, "bucket members is missing"),
-        (
-            b"storageVersion3.6.0",
-            Severity::Damaged,
-            "bucket members has no member: servers from 3.6",
-        ),
+        (b"storageVersion3.6.0", Severity::Damaged, "bucket members is empty, so etcd 3.6"),
     ] {
         let changed = Changed::of("data-3.6", |_| ());
         changed.edit_db(b"storageVersion3.6.0", stored);
@@ -661,7 +657,8 @@ fn a_storage_version_that_no_server_starts_on_is_told() {
 fn roles_that_differ_are_noted() {
     let changed = Changed::of("data-3.6", |_| ());
     changed.edit_db(b"\"name\":\"snapped\"", b"\"isLearner\":true");
-    let words = [DB, "member 9174365267f7af9: learner by bucket members, voter by the ConfState"];
+    let words =
+        [DB, "member 9174365267f7af9: learner in bucket members, but voter in the ConfState"];
     changed.says(Severity::Note, &words);
     let report = members(changed.folder.path(), None, &Default::default()).unwrap();
     assert!(report.disagreements[0].contains("role: the database says learner, the .snap voter"));
@@ -672,8 +669,8 @@ fn roles_that_differ_are_noted() {
         report.disagreements,
         [
             "member 9: role: the store in the .snap says no member, the ConfState beside it voter",
-            "member 9174365267f7af9: role: the store in the .snap says voter, the ConfState beside it \
-             no member",
+            "member 9174365267f7af9: role: the store in the .snap says voter, the ConfState beside \
+             it no member",
         ]
     );
 }

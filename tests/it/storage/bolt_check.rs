@@ -85,8 +85,11 @@ fn each_damage_is_named_with_its_place() {
                 f[at(7, key + 1)] = 11;
             },
             &[
-                "page 2 (bucket key, path 8>7>2): byte 1056: element 1: wrong order: expected a key below \"k\\x0b\", the next of an ancestor, found \"k\\x0b\"",
-                "page 3 (bucket key, path 7>3): byte 1584: element 0: expected the first key to be \"k\\x0b\", by which the branch refers to this page, found \"k\\x0c\": what stood between is lost",
+                "page 2 (bucket key, path 8>7>2): byte 1056: element 1: wrong order: expected a \
+                 key below \"k\\x0b\", the upper bound from the parent page, found \"k\\x0b\"",
+                "page 3 (bucket key, path 7>3): byte 1584: element 0: expected the first key to be \
+                 \"k\\x0b\", as in the parent page, found \"k\\x0c\": the keys between them are \
+                 missing",
             ],
         ),
         (
@@ -99,96 +102,87 @@ fn each_damage_is_named_with_its_place() {
         ),
         (
             |f| f[at(3, 8)] = 6,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1544: expected page flags 0x01, 0x02, 0x04 or 0x10, found flags 0x06",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1544: expected page flags 0x01, 0x02, 0x04 or \
+                 0x10, found flags 0x06"],
         ),
         (
             |f| f[at(3, 8)] = 4,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1544: expected a branch or leaf page, found a meta page",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1544: expected a branch or leaf page, found a \
+                 meta page"],
         ),
         (
             |f| f[at(3, 11)] = 0xff,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1546: expected at most 31 elements, found a count of 65282",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1546: expected at most 31 elements, found a \
+                 count of 65282"],
         ),
         (
             |f| f[at(3, 12)] = 200,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1548: expected a page that ends below the high-water mark 9, found an overflow of 200 pages",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1548: expected a page that ends below the \
+                 high-water mark 9, found an overflow of 200 pages"],
         ),
         (
             |f| f[at(3, 16 + 7)] = 0x40,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1552: element 0: expected element 0 to lie inside the page, 496 bytes from the element on, found pos 1073741856, ksize 2, vsize 5",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1552: element 0: expected element 0 to fit in \
+                 the remaining 496 bytes of the page, found pos 1073741856, ksize 2, vsize 5"],
         ),
         (|f| f[at(3, 16 + 16 + 12)] = 9, &[]),
         (
             |f| f[at(3, 16 + 12)] = 4,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1568: element 1: expected the key at byte 1590, where the bytes before it end, found byte 1591",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1568: element 1: expected the key at byte \
+                 1590, directly after the previous data, found it at byte 1591"],
         ),
         (
             |f| f[at(3, 16 + 32 + 1)] = 14,
             &[
-                "page 3 (bucket key, path 7>3): byte 1584: element 0: expected the first key to be \"k\\x0c\", by which the branch refers to this page, found \"k\\x0e\": what stood between is lost",
-                "page 3 (bucket key, path 7>3): byte 1591: element 1: wrong order: expected a key above \"k\\x0e\", found \"k\\r\"",
+                "page 3 (bucket key, path 7>3): byte 1584: element 0: expected the first key to be \
+                 \"k\\x0c\", as in the parent page, found \"k\\x0e\": the keys between them are \
+                 missing",
+                "page 3 (bucket key, path 7>3): byte 1591: element 1: wrong order: expected a key \
+                 above \"k\\x0e\", found \"k\\r\"",
             ],
         ),
         (
             |f| f[at(3, 16 + 32 + 1)] = 13,
             &[
-                "page 3 (bucket key, path 7>3): byte 1584: element 0: expected the first key to be \"k\\x0c\", by which the branch refers to this page, found \"k\\r\": what stood between is lost",
+                "page 3 (bucket key, path 7>3): byte 1584: element 0: expected the first key to be \
+                 \"k\\x0c\", as in the parent page, found \"k\\r\": the keys between them are \
+                 missing",
                 "page 3 (bucket key, path 7>3): byte 1591: element 1: duplicate key \"k\\r\"",
             ],
         ),
         (
             |f| f[at(3, 16 + 32 + 1)] = 5,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1584: element 0: wrong order: expected a key from \"k\\x0c\" on, by which an ancestor refers here, found \"k\\x05\"",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1584: element 0: wrong order: expected a key \
+                 of at least \"k\\x0c\", the lower bound from the parent page, found \"k\\x05\""],
         ),
         (
             |f| f[at(3, 16 + 32 + 8)] = 80,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1568: element 1: wrong order: expected a key below \"k\\x0e\", the next of an ancestor, found \"kP\"",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1568: element 1: wrong order: expected a key \
+                 below \"k\\x0e\", the upper bound from the parent page, found \"kP\""],
         ),
         (
             |f| f[at(3, 16)] = 4,
-            &[
-                "page 3 (bucket key, path 7>3): byte 1552: element 0: expected flags 0, or 1 for a bucket, found 0x4",
-            ],
+            &["page 3 (bucket key, path 7>3): byte 1552: element 0: expected flags 0, or 1 for a \
+                 bucket, found 0x4"],
         ),
         (
             |f| f[at(7, 16 + 16 + 9)] = 4,
-            &[
-                "page 7 (bucket key, path 7): byte 3624: element 1: expected a reference to a page below the high-water mark 9, found page 1027",
-            ],
+            &["page 7 (bucket key, path 7): byte 3624: element 1: expected a reference to a page \
+                 below the high-water mark 9, found page 1027"],
         ),
         (
             |f| f[at(7, 16 + 16 + 8)] = 7,
-            &[
-                "page 7 (bucket key, path 7): byte 3624: element 1: expected a reference to a page further down, found page 7, an ancestor: a cycle",
-            ],
+            &["page 7 (bucket key, path 7): byte 3624: element 1: the tree has a cycle: expected \
+                 a child page, found ancestor page 7"],
         ),
         (
             |f| f[at(7, 16 + 16 + 8)] = 2,
-            &[
-                "page 7 (bucket key, path 7): byte 3624: element 1: page 2 is reachable twice: another reference leads there too",
-            ],
+            &["page 7 (bucket key, path 7): byte 3624: element 1: page 2 is reachable twice"],
         ),
         (
             |f| f[at(7, 16 + 16 + 8)] = 1,
-            &[
-                "page 7 (bucket key, path 7): byte 3624: element 1: expected a reference to a page of the tree, found meta page 1",
-            ],
+            &["page 7 (bucket key, path 7): byte 3624: element 1: expected a reference to a page \
+                 of the tree, found meta page 1"],
         ),
     ];
     for (number, (damage, want)) in cases.into_iter().enumerate() {
@@ -225,7 +219,7 @@ fn an_inline_bucket_is_checked_too() {
     assert_eq!(lines.len(), 1);
     assert!(
         lines[0].starts_with(
-            "page 8 (bucket a, inline): byte 4177: element 0: expected element 0 to lie inside"
+            "page 8 (bucket a, inline): byte 4177: element 0: expected element 0 to fit in"
         ),
         "{lines:?}"
     );
@@ -238,8 +232,8 @@ fn the_high_water_mark_against_the_file_and_the_tree() {
     let lines = said(file);
     assert_eq!(
         lines[0],
-        "the file ends before the high-water mark: expected 4608 bytes, found 3172: 3 pages missing, \
-         6 to 8, in use at least 1 of them: 8"
+        "the file ends before the high-water mark: expected 4608 bytes, found 3172: 3 pages \
+         missing, 6 to 8, at least 1 of them in use: 8"
     );
     let mut file = small();
     metas(&mut file, u64::MAX, 20);
@@ -298,7 +292,8 @@ fn the_freelist_against_the_tree() {
     assert_eq!(
         list(&[10, 900], 12),
         [
-            "page 9: byte 4632: element 1: the freelist at byte 4608: expected a page from 2 to the high-water mark 12, found page 900",
+            "page 9: byte 4632: element 1: the freelist at byte 4608: expected a page from 2 to \
+             the high-water mark 12, found page 900",
             "page 11: byte 5632: page 11 is neither reachable nor in the freelist",
         ]
     );
@@ -310,7 +305,7 @@ fn the_freelist_against_the_tree() {
     metas(&mut file, 4, 9);
     assert_eq!(
         said(file),
-        ["page 4: byte 2056: the freelist's page: expected a freelist page, found a leaf page"]
+        ["page 4: byte 2056: invalid freelist page: expected a freelist page, found a leaf page"]
     );
 }
 
@@ -320,9 +315,8 @@ fn the_metas_by_themselves() {
     file[..PAGE].fill(0);
     assert_eq!(
         said(file),
-        [
-            "page 0: byte 16: invalid meta page (bytes 0 to 512): expected magic 0xed0cdaed, found 0x00000000"
-        ]
+        ["page 0: byte 16: invalid meta page (bytes 0 to 512): expected magic 0xed0cdaed, found \
+             0x00000000"]
     );
     let mut file = small();
     file[at(1, 75)] ^= 1;
@@ -338,9 +332,7 @@ fn the_metas_by_themselves() {
     file[at(1, 0)] = 3;
     assert_eq!(
         said(file),
-        [
-            "page 1: byte 512: expected the header of a meta page with its own id, found id 3 and flags 0x04"
-        ]
+        ["page 1: byte 512: the meta page has an invalid header: id 3, flags 0x04"]
     );
 }
 

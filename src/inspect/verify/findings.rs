@@ -1,0 +1,86 @@
+//! Collects findings, each with a machine-readable cause for `recovery` to act on.
+
+use std::ops::RangeInclusive;
+use std::path::Path;
+
+use super::{Finding, Place, Severity};
+use crate::bolt::check::Wrong;
+use crate::schema::Bucket;
+use crate::wal::Fault;
+
+/// The kind of problem behind a [`Finding`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Cause {
+    DatabaseMissing,
+    /// The SHA-256 of a saved snapshot is missing or wrong.
+    SnapshotHash,
+    /// The page structure of the database is invalid.
+    Structure(Wrong),
+    /// A row of this bucket cannot be decoded.
+    Undecodable(Bucket),
+    /// Rows of this bucket decode, but contradict other rows.
+    Inconsistent(Bucket),
+    MissingBucket(Bucket),
+    /// No supported release accepts the storage version or the cluster version.
+    Version,
+    WalMissing,
+    Wal(Fault),
+    NoWalMetadata,
+    NoHardState,
+    /// The WAL does not reach back to a snapshot that a server can start from.
+    WalStartsLate,
+    /// A `.snap` file is invalid in a way that makes servers skip it.
+    SnapFile,
+    /// The `.snap` file with this index has a valid checksum and an invalid v2 store.
+    SnapStore(u64),
+    /// A `.snap.db` file that a leader sent is invalid.
+    ReceivedDatabase,
+    IndexBeyondWal,
+    IndexBelowSnapshot,
+    IndexMissing,
+    OtherCluster,
+    MemberRemoved,
+    /// The membership keeps these minor versions of etcd 3 from serving.
+    Membership(RangeInclusive<i64>),
+    /// Nothing depends on the kind of this finding.
+    Other,
+}
+
+/// Findings in the order in which they were made.
+#[derive(Debug, Default)]
+pub(super) struct Findings(pub(super) Vec<(Finding, Cause)>);
+
+impl Findings {
+    pub(super) fn add(
+        &mut self,
+        severity: Severity,
+        cause: Cause,
+        file: &Path,
+        place: impl Into<Place>,
+        what: String,
+    ) {
+        let (file, place) = (file.to_owned(), place.into());
+        self.0.push((Finding { severity, file, place, what }, cause));
+    }
+
+    /// Adds damage that concerns a whole file.
+    pub(super) fn damaged(&mut self, cause: Cause, file: &Path, what: String) {
+        self.add(Severity::Damaged, cause, file, None, what);
+    }
+
+    /// Adds a note that concerns a whole file.
+    pub(super) fn note(&mut self, file: &Path, what: String) {
+        self.add(Severity::Note, Cause::Other, file, None, what);
+    }
+
+    /// Adds that a file could not be read.
+    pub(super) fn unread(&mut self, file: &Path, error: &dyn std::fmt::Display) {
+        self.add(Severity::Unread, Cause::Other, file, None, without_path(file, error));
+    }
+}
+
+/// Returns the message of an error without its leading path, which a finding prints itself.
+pub(super) fn without_path(file: &Path, error: &dyn std::fmt::Display) -> String {
+    let text = error.to_string();
+    text.strip_prefix(&format!("{}: ", file.display())).unwrap_or(&text).to_owned()
+}

@@ -1,0 +1,205 @@
+//! The result of a verification: findings, and facts about the database and the WAL.
+
+use std::fmt;
+use std::path::PathBuf;
+
+use crate::bolt::check;
+use crate::schema::{Member, Version};
+use crate::wal;
+
+/// The severity of a finding, from least to most serious.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// Information about a healthy file.
+    Note,
+    /// A crash interrupted the last write. A server repairs this at its next start.
+    Torn,
+    /// The file could not be read, so its state is unknown.
+    Unread,
+    /// Data is corrupt or missing.
+    Damaged,
+}
+
+impl From<wal::Severity> for Severity {
+    fn from(severity: wal::Severity) -> Self {
+        match severity {
+            wal::Severity::Torn => Self::Torn,
+            wal::Severity::Damaged => Self::Damaged,
+        }
+    }
+}
+
+impl Severity {
+    /// Returns the name that reports use for this severity.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Note => "note",
+            Self::Torn => "torn",
+            Self::Unread => "unread",
+            Self::Damaged => "damaged",
+        }
+    }
+}
+
+/// The location of a finding. The message repeats every field except `byte`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Place {
+    /// The offset from the start of the file.
+    pub byte: Option<u64>,
+    /// The database page.
+    pub page: Option<u64>,
+    /// The element within that page.
+    pub element: Option<u64>,
+    /// The index of the WAL entry.
+    pub entry: Option<u64>,
+}
+
+impl Place {
+    pub(super) const UNKNOWN: Self = Self { byte: None, page: None, element: None, entry: None };
+
+    pub(super) fn byte(byte: u64) -> Self {
+        Self::from(Some(byte))
+    }
+}
+
+impl From<Option<u64>> for Place {
+    fn from(byte: Option<u64>) -> Self {
+        Self { byte, ..Self::UNKNOWN }
+    }
+}
+
+impl From<&wal::Finding> for Place {
+    fn from(finding: &wal::Finding) -> Self {
+        Self { entry: finding.fault.entry(), ..Self::from(finding.offset) }
+    }
+}
+
+impl From<&check::Finding> for Place {
+    fn from(finding: &check::Finding) -> Self {
+        Self {
+            byte: finding.place(),
+            page: finding.page.map(|page| page.0),
+            element: finding.element.map(|element| element as u64),
+            entry: None,
+        }
+    }
+}
+
+/// One problem or note.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Finding {
+    pub severity: Severity,
+    pub file: PathBuf,
+    pub place: Place,
+    pub what: String,
+}
+
+impl fmt::Display for Finding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}: ", self.severity.word(), self.file.display())?;
+        if let Some(byte) = self.place.byte {
+            write!(f, "byte {byte}: ")?;
+        }
+        f.write_str(&self.what)
+    }
+}
+
+/// The detected kind of the input.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Kind {
+    DataDir,
+    Database,
+    Snapshot,
+    /// A single WAL segment.
+    Segment,
+    /// A single `.snap` file.
+    Snap,
+}
+
+/// Overrides the detection of a file's kind.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum As {
+    Database,
+    Snapshot,
+}
+
+/// Facts about the readable part of a database.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct DatabaseFacts {
+    pub pages_in_use: u64,
+    pub high_water_mark: u64,
+    /// Rows of bucket `key`.
+    pub revisions: u64,
+    /// The number of keys at the last revision.
+    pub keys: u64,
+    pub last_revision: Option<i64>,
+    pub compacted: Option<i64>,
+    pub consistent_index: Option<u64>,
+    pub term: Option<u64>,
+    pub storage_version: Option<Version>,
+    pub members: Vec<Member>,
+    /// `members` omits rows that could not be read.
+    pub members_in_part: bool,
+    pub removed: Vec<u64>,
+    pub trailer: Option<[u8; 32]>,
+    /// The file has neither a meta page nor a leaf page, so it is probably not a database.
+    pub foreign: bool,
+    /// Every bucket could be read to its end.
+    pub complete: bool,
+    /// The read was complete and no tree page is damaged, so the counts are exact.
+    pub exact: bool,
+}
+
+/// Facts about the readable part of a WAL.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct LogFacts {
+    pub segments: usize,
+    pub records: u64,
+    pub first_index: Option<u64>,
+    /// The start of the last gapless run of entries. A snapshot from a leader starts a new run.
+    pub whole_from: Option<u64>,
+    pub last_index: Option<u64>,
+    pub commit: u64,
+    /// The newest snapshot a server may start from.
+    pub snapshot_index: u64,
+    /// The WAL is undamaged, so the counts are exact.
+    pub exact: bool,
+}
+
+impl LogFacts {
+    pub(super) fn of(report: &wal::Report, segments: usize) -> Self {
+        let commit = report.hard_state.as_ref().map_or(0, |state| state.commit());
+        let snapshot = report.snapshots.iter().rfind(|snapshot| snapshot.index <= commit);
+        Self {
+            segments,
+            records: report.records,
+            first_index: report.first_index,
+            whole_from: report.whole_from,
+            last_index: report.last.map(|(index, _)| index),
+            commit,
+            snapshot_index: snapshot.map_or(0, |snapshot| snapshot.index),
+            exact: !report.findings.iter().any(|found| found.severity == wal::Severity::Damaged),
+        }
+    }
+}
+
+/// The result of [`verify`](super::verify).
+#[derive(Debug)]
+pub struct Report {
+    pub path: PathBuf,
+    pub kind: Kind,
+    /// The file is a plain database that is not named `db`, so it has no SHA-256 to check.
+    pub without_hash: bool,
+    /// Another process has the database open for writing.
+    pub live: bool,
+    pub database: Option<DatabaseFacts>,
+    pub log: Option<LogFacts>,
+    pub findings: Vec<Finding>,
+}
+
+impl Report {
+    /// Returns the highest severity, or [`Severity::Note`] if there are no findings.
+    pub fn verdict(&self) -> Severity {
+        self.findings.iter().map(|finding| finding.severity).max().unwrap_or(Severity::Note)
+    }
+}

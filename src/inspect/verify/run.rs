@@ -1,0 +1,168 @@
+//! Detects the kind of an input and runs the checks that apply to it.
+
+use std::path::{Path, PathBuf};
+
+use super::cross_check::{self, StartFiles};
+use super::findings::{Cause, Findings};
+use super::{As, DatabaseFacts, Kind, Report, database, single_file};
+use crate::data_dir;
+use crate::inspect::{OpenError, Opening, with_steady_image};
+
+/// An error that prevents verification. Damage is a finding, not an error.
+#[derive(Debug, thiserror::Error)]
+pub enum VerifyError {
+    #[error(transparent)]
+    Kind(#[from] data_dir::Error),
+    #[error(transparent)]
+    Open(#[from] OpenError),
+    /// The path exists but cannot be accessed.
+    #[error("{}: {source}", path.display())]
+    Unreadable { path: PathBuf, source: std::io::Error },
+    #[error(transparent)]
+    Disk(#[from] crate::disk::Error),
+    #[error(
+        "{}: expected a data directory, database, snapshot, WAL segment or .snap file, but the \
+         file is none of them; use --as db to check it as a database", path.display()
+    )]
+    Foreign { path: PathBuf },
+}
+
+impl VerifyError {
+    /// Returns whether this is an I/O error, as opposed to contention with a writer.
+    fn is_io(&self) -> bool {
+        use crate::inspect::{BoltError, DiskError};
+        match self {
+            Self::Open(OpenError::Disk(error) | OpenError::Bolt(BoltError::Disk(error)))
+            | Self::Disk(error) => !matches!(error, DiskError::Locked { .. }),
+            _ => false,
+        }
+    }
+}
+
+/// Returns whether `path` does not exist. An inaccessible path is an error, not a missing file.
+pub(super) fn is_missing(path: &Path) -> Result<bool, VerifyError> {
+    match std::fs::metadata(path) {
+        Ok(_) => Ok(false),
+        Err(source) if source.kind() == std::io::ErrorKind::NotFound => Ok(true),
+        Err(source) => Err(VerifyError::Unreadable { path: path.to_owned(), source }),
+    }
+}
+
+/// A report, plus the details that `recovery` needs to predict a server's start.
+#[derive(Debug)]
+pub(crate) struct Examination {
+    pub(crate) report: Report,
+    /// The cause of each finding in `report`, in the same order.
+    pub(crate) causes: Vec<Cause>,
+    /// Present if the input is a data directory with a readable WAL.
+    pub(crate) start_files: Option<StartFiles>,
+}
+
+/// Verifies a data directory, database, snapshot, WAL segment or `.snap` file.
+///
+/// `taken_for` overrides the detected kind of a file. `wal` is the WAL directory, if it is outside
+/// the data directory.
+///
+/// # Errors
+/// Fails if the path cannot be read, if it is not one of etcd's files, or if a writer prevents a
+/// consistent read. Damage is reported in [`Report::findings`].
+pub fn verify(
+    path: &Path,
+    taken_for: Option<As>,
+    wal: Option<&Path>,
+    opening: &Opening,
+) -> Result<Report, VerifyError> {
+    Ok(examine(path, taken_for, wal, opening)?.report)
+}
+
+/// Runs the same checks as [`verify`], and keeps the details.
+pub(crate) fn examine(
+    path: &Path,
+    taken_for: Option<As>,
+    wal: Option<&Path>,
+    opening: &Opening,
+) -> Result<Examination, VerifyError> {
+    let found = data_dir::Kind::of(path)?;
+    let kind = match (&found, taken_for) {
+        (data_dir::Kind::DataDir(_), _) => Kind::DataDir,
+        (_, Some(As::Database)) | (data_dir::Kind::Database(_), None) => Kind::Database,
+        (_, Some(As::Snapshot)) | (data_dir::Kind::Snapshot(_), None) => Kind::Snapshot,
+        (data_dir::Kind::Segment(_), None) => Kind::Segment,
+        (data_dir::Kind::Snap(_), None) => Kind::Snap,
+    };
+    let mut report = Report {
+        path: path.to_owned(),
+        kind,
+        without_hash: false,
+        live: false,
+        database: None,
+        log: None,
+        findings: Vec::new(),
+    };
+    let (mut findings, mut start_files) = (Findings::default(), None);
+    match (kind, found) {
+        (Kind::Segment, _) => report.log = single_file::segment(path, &mut findings)?,
+        (Kind::Snap, _) => single_file::snap(path, &mut findings)?,
+        (_, data_dir::Kind::DataDir(directory)) => {
+            let directory = directory.with_wal_in(wal);
+            let file = directory.database();
+            if is_missing(&file).is_ok_and(|missing| missing) {
+                let what = "expected the database, found no such file; only etcd 3.6 and later \
+                     rebuild it, and only from a WAL that starts at index 1";
+                findings.damaged(Cause::DatabaseMissing, &file, what.into());
+            } else {
+                match check_database(&file, opening, &mut report, &mut findings) {
+                    // The other files can still be checked.
+                    Err(error) if error.is_io() => findings.unread(&file, &error),
+                    other => other?,
+                }
+            }
+            let facts = report.database.as_ref();
+            (report.log, start_files) =
+                cross_check::check(&directory, facts, report.live, &mut findings).unzip();
+        }
+        _ => {
+            check_database(path, opening, &mut report, &mut findings)?;
+            if taken_for.is_none() && !is_named_db(path) {
+                check_detected_kind(&mut report, &mut findings)?;
+            }
+        }
+    }
+    let causes;
+    (report.findings, causes) = findings.0.into_iter().unzip();
+    Ok(Examination { report, causes, start_files })
+}
+
+fn check_database(
+    file: &Path,
+    opening: &Opening,
+    report: &mut Report,
+    findings: &mut Findings,
+) -> Result<(), VerifyError> {
+    with_steady_image(file, opening, |image, live| {
+        report.database = Some(database::check(image, report.kind, findings)?);
+        report.live = live;
+        Ok(())
+    })
+}
+
+fn is_named_db(path: &Path) -> bool {
+    let named = |path: &Path| path.file_name().is_some_and(|name| name == "db");
+    named(path) || std::fs::canonicalize(path).is_ok_and(|target| named(&target))
+}
+
+/// Handles a file whose kind was detected from its content, and may not be what the user expects.
+fn check_detected_kind(report: &mut Report, findings: &mut Findings) -> Result<(), VerifyError> {
+    if report.database.as_ref().is_some_and(|facts| facts.foreign) {
+        return Err(VerifyError::Foreign { path: report.path.clone() });
+    }
+    let bare = |facts: &DatabaseFacts| facts.trailer.is_none() && facts.pages_in_use > 0;
+    report.without_hash =
+        report.kind == Kind::Database && report.database.as_ref().is_some_and(bare);
+    if report.without_hash {
+        let what = "this is a plain database, not a saved snapshot: it has no SHA-256, so a \
+             changed value cannot be detected; restore it with --skip-hash-check";
+        findings.note(&report.path, what.into());
+    }
+    Ok(())
+}

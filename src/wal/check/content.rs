@@ -1,0 +1,77 @@
+//! Checks that an entry holds a request or a membership change that etcd can apply.
+
+use super::{Fault, Unserved};
+use crate::pb::fields;
+use crate::pb::wire::{self, Wire};
+use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
+
+impl Entry<'_> {
+    /// Returns the reason why etcd cannot apply this entry, if there is one.
+    pub(crate) fn content_fault(&self) -> Option<Fault> {
+        let (index, kind, data) = (self.index, self.kind, self.data());
+        let request = || Fault::Request { entry: index, kind, bytes: data.len() };
+        match kind {
+            EntryKind::Normal => {
+                // etcd falls back to a v2 request if the data is not a v3 request.
+                if wire::check(&fields::ETCDSERVERPB_INTERNALRAFTREQUEST, data).is_ok() {
+                    return unserved(data).map(|why| Fault::Unserved { entry: index, why });
+                }
+                wire::check(&fields::ETCDSERVERPB_REQUEST, data).is_err().then(request)
+            }
+            EntryKind::ConfChange => match ConfChange::decode(data) {
+                Ok(change) => context(index, &change),
+                Err(_) => Some(request()),
+            },
+            EntryKind::ConfChangeV2 | EntryKind::Unknown(_) => {
+                Some(Fault::EntryType { entry: index, kind })
+            }
+        }
+    }
+}
+
+/// Returns why etcd panics on a request that decodes. An empty entry, which a new leader writes, is
+/// valid. So is a v2 request without a header.
+fn unserved(data: &[u8]) -> Option<Unserved> {
+    let message = &fields::ETCDSERVERPB_INTERNALRAFTREQUEST;
+    let (mut asks, mut v2, mut named, mut unknown) = (false, false, false, None);
+    let mut wire = Wire::new(data);
+    while let Ok(Some(tag)) = wire.tag() {
+        match message.field(tag.number).map(|(_, field)| field.name) {
+            None => unknown = unknown.or(Some(tag.number)),
+            Some("header") => named = true,
+            Some("ID") => {
+                named |= wire.number(tag).is_ok_and(|id| id != 0);
+                continue;
+            }
+            Some(name) => {
+                asks = true;
+                v2 |= name == "v2";
+            }
+        }
+        wire.skip(tag).ok()?;
+    }
+    match (data.is_empty() || v2, asks, named) {
+        (true, ..) | (false, true, true) => None,
+        (false, false, _) => Some(Unserved::Nothing { unknown }),
+        (false, true, false) => Some(Unserved::NoHeader),
+    }
+}
+
+/// Checks the member in a membership change. etcd ignores it in a removal.
+fn context(entry: u64, change: &ConfChange<'_>) -> Option<Fault> {
+    if !matches!(
+        change.kind,
+        ConfChangeType::AddNode | ConfChangeType::AddLearnerNode | ConfChangeType::UpdateNode
+    ) {
+        return None;
+    }
+    let bytes = change.context.len();
+    let sentence = match serde_json::from_slice::<serde::de::IgnoredAny>(change.context) {
+        Err(error) => error.to_string(),
+        Ok(_) if change.context.trim_ascii_start().first() != Some(&b'{') => {
+            "not an object".to_owned()
+        }
+        Ok(_) => return None,
+    };
+    Some(Fault::Context { entry, bytes, sentence })
+}

@@ -1,0 +1,311 @@
+//! The findings of a WAL check, and their messages.
+
+use std::fmt;
+use std::path::PathBuf;
+
+use crate::wal::{EntryKind, Metadata, RecordKind, SegmentName};
+
+/// How bad a finding is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// What a crash leaves behind; etcd repairs it by cutting the tail.
+    Torn,
+    /// Bytes that nobody wrote so, or bytes that are gone.
+    Damaged,
+}
+
+/// One thing that is wrong, and where.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Finding {
+    pub file: PathBuf,
+    /// Of the record in question, from the start of the file; none if the file as a whole is meant.
+    pub offset: Option<u64>,
+    pub severity: Severity,
+    pub fault: Fault,
+}
+
+/// What is wrong.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Fault {
+    /// A segment of no bytes.
+    EmptySegment,
+    /// Sequence numbers leave segments out.
+    MissingSegments { first: u64, last: u64 },
+    /// Every segment begins with a length field of 0, and no record was found behind it.
+    NoRecord,
+    /// Two segments of one sequence number.
+    SameSequence { other: SegmentName },
+    /// The name's index is not what the records say.
+    SegmentName { claimed: u64, found: u64 },
+    /// A record is not what its checksum says.
+    Crc {
+        stored: u32,
+        computed: u32,
+        kind: RecordKind,
+        /// The index an entry has to have that stands there.
+        entry: Option<u64>,
+        /// Records after it whose checksums are right.
+        whole_after: u64,
+        /// Where a sector of it begins that was never written.
+        empty: Option<u64>,
+    },
+    /// A crc record does not continue the records before it.
+    Chain { stored: u32, computed: u32 },
+    /// The segment ends inside a record: what a crash leaves, in the last segment.
+    Cut { sentence: String },
+    /// A length field that no record can have; where records go on, if they do.
+    Length { record: u64, left: u64, next_frame: Option<u64> },
+    /// A frame without a record in it.
+    NotARecord { sentence: String },
+    /// What looks torn was synced once: an entry behind it, and behind a hard state, was written later.
+    Synced { entry: u64, byte: u64 },
+    /// A zero length field with records behind it, out of etcd's sight.
+    Hidden { next_frame: u64, records: u64, last_entry: Option<u64> },
+    /// A record type that no version writes.
+    UnknownType { kind: i64 },
+    /// A record whose checksum is right and whose content cannot be decoded.
+    Payload { kind: RecordKind, sentence: String },
+    /// An entry holds no request, or no membership change, that etcd could decode.
+    Request { entry: u64, kind: EntryKind, bytes: usize },
+    /// A request that no etcd from 3.4 to 3.7 applies: it ends every server that comes to it.
+    Unserved { entry: u64, why: Unserved },
+    /// An entry of index 0: there is none, and every reader passes it by.
+    NoIndex,
+    /// An entry of a type that no server applies: it ends every one that comes to it.
+    EntryType { entry: u64, kind: EntryKind },
+    /// The member in a membership change cannot be read: a server that comes to it panics.
+    Context { entry: u64, bytes: usize, sentence: String },
+    /// An entry is of an older term than the one before it.
+    EntryTerm { entry: u64, term: u64, before: u64 },
+    /// A hard state goes back.
+    Back { what: &'static str, before: u64, found: u64 },
+    /// Two votes in one term.
+    Votes { term: u64, votes: [u64; 2] },
+    /// A snapshot record is of another term than the entry that it names.
+    SnapshotTerm { index: u64, term: u64, entry: u64 },
+    /// Entry indexes leave some out.
+    Gap { after: u64, found: u64 },
+    /// Metadata records disagree.
+    Metadata { first: Metadata, found: Metadata },
+    /// No snapshot record at all, not even the one of index 0.
+    NoSnapshotRecord,
+    /// The last hard state commits what is not there.
+    Commit { commit: u64, last: u64 },
+    /// A record with a hole in it.
+    Hollow { sentence: String },
+    /// The bytes cannot be had, which says nothing of what they are.
+    Disk { sentence: String },
+    /// As many findings more.
+    More { count: u64 },
+}
+
+/// Why a request that can be decoded is none.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Unserved {
+    /// It has none of the fields that ask for something; the first of those that nobody knows, if any.
+    Nothing { unknown: Option<u32> },
+    /// It has neither a header nor an id.
+    NoHeader,
+}
+
+impl fmt::Display for Finding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: ", self.file.display())?;
+        if let Some(offset) = self.offset {
+            write!(f, "byte {offset}: ")?;
+        }
+        self.fault.fmt(f)
+    }
+}
+
+impl fmt::Display for Fault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::EmptySegment => write!(f, "the segment is an empty file"),
+            Self::NoRecord => write!(
+                f,
+                "expected the crc record that starts a WAL, found a length field of 0: the segment \
+                 is blank or was zeroed"
+            ),
+            Self::MissingSegments { first, last } if first == last => {
+                write!(f, "the segment before this one, number {first:016x}, is missing")
+            }
+            Self::MissingSegments { first, last } => {
+                write!(f, "the segments before this one, {first:016x} to {last:016x}, are missing")
+            }
+            Self::SameSequence { other } => {
+                write!(f, "the segment has the same sequence number as {other}")
+            }
+            Self::SegmentName { claimed, found } => write!(
+                f,
+                "the file name says that entries begin at index {claimed} ({claimed:#x}), but the \
+                 first entry is {found}"
+            ),
+            Self::Crc { stored, computed, kind, entry, whole_after, empty } => {
+                write!(f, "crc mismatch in ")?;
+                match (kind, entry) {
+                    (RecordKind::Entry, Some(entry)) => write!(f, "the record of entry {entry}")?,
+                    (kind, _) => write!(f, "a record of type {kind}")?,
+                }
+                write!(f, ": expected {stored:08x} as stored, found {computed:08x}; ")?;
+                if let Some(empty) = empty {
+                    write!(f, "{}; ", never_written(*empty))?;
+                }
+                match whole_after {
+                    0 => write!(f, "no valid record follows"),
+                    1 => write!(f, "1 valid record follows"),
+                    count => write!(f, "{count} valid records follow"),
+                }
+            }
+            Self::Chain { stored, computed } => write!(
+                f,
+                "crc mismatch between segments: expected {computed:08x} from the previous records, \
+                 found {stored:08x}"
+            ),
+            Self::Cut { sentence } => write!(f, "torn: {sentence}"),
+            Self::Length { record, left, next_frame } => {
+                write!(f, "a length field of {record} exceeds the {left} bytes left in the file")?;
+                match next_frame {
+                    Some(next) => write!(f, "; records resume at byte {next}"),
+                    None => write!(f, "; no record was found after it"),
+                }
+            }
+            Self::NotARecord { sentence } | Self::Hollow { sentence } | Self::Disk { sentence } => {
+                f.write_str(sentence)
+            }
+            Self::Synced { entry, byte } => write!(
+                f,
+                "this is corruption, not a torn write: entry {entry}, at byte {byte}, was written \
+                 after this part was synced. etcd would truncate the WAL here"
+            ),
+            Self::Hidden { next_frame, records, last_entry } => {
+                write!(
+                    f,
+                    "a length field of 0 ends the segment, but {records} records follow it, \
+                     starting at byte {next_frame}"
+                )?;
+                match last_entry {
+                    Some(entry) => write!(f, ", up to entry {entry}"),
+                    None => Ok(()),
+                }
+            }
+            Self::UnknownType { kind } => write!(f, "a record of unknown type {kind}"),
+            Self::Payload { kind, sentence } => {
+                write!(f, "cannot decode a record of type {kind}: {sentence}")
+            }
+            Self::Request { entry, kind: EntryKind::Normal, bytes } => {
+                write!(f, "entry {entry}: its {bytes} bytes are not a valid request")
+            }
+            Self::Request { entry, bytes, .. } => {
+                write!(f, "entry {entry}: its {bytes} bytes are not a valid membership change")
+            }
+            Self::Unserved { entry, why } => {
+                write!(f, "entry {entry}: ")?;
+                match why {
+                    Unserved::Nothing { unknown: Some(field) } => write!(
+                        f,
+                        "expected a request of etcd 3.4 to 3.7, found unknown field {field}"
+                    )?,
+                    Unserved::Nothing { unknown: None } => {
+                        write!(f, "expected a request of etcd 3.4 to 3.7, found an empty request")?;
+                    }
+                    Unserved::NoHeader => {
+                        write!(f, "expected a request with a header or an ID, found neither")?;
+                    }
+                }
+                write!(f, "; etcd panics on this entry")
+            }
+            Self::NoIndex => {
+                write!(f, "expected an entry index of at least 1, found index 0")
+            }
+            Self::EntryType { entry, kind } => {
+                let kind = match kind {
+                    EntryKind::Normal => 0,
+                    EntryKind::ConfChange => 1,
+                    EntryKind::ConfChangeV2 => 2,
+                    EntryKind::Unknown(kind) => *kind,
+                };
+                write!(
+                    f,
+                    "entry {entry}: expected type 0 or 1, found {kind}; etcd panics on this entry"
+                )
+            }
+            Self::Context { entry, bytes, sentence } => write!(
+                f,
+                "entry {entry}: expected the changed member as JSON, found {bytes} bytes that are \
+                 invalid ({sentence}); etcd panics on this entry"
+            ),
+            Self::EntryTerm { entry, term, before } => write!(
+                f,
+                "entry {entry} has term {term}, which is lower than term {before} of the previous \
+                 entry"
+            ),
+            Self::Back { what, before, found } => {
+                write!(f, "the hard state goes backward, from {what} {before} to {what} {found}")
+            }
+            Self::Votes { term, votes: [one, other] } => write!(
+                f,
+                "a vote for {other:x} in term {term} conflicts with an earlier vote for {one:x}"
+            ),
+            Self::SnapshotTerm { index, term, entry } => write!(
+                f,
+                "the snapshot record at index {index} has term {term}, but entry {index} has term \
+                 {entry}"
+            ),
+            Self::Gap { after, found } => {
+                write!(f, "entry {found} follows entry {after}: {} missing", found - after - 1)
+            }
+            Self::Metadata { first, found } => write!(
+                f,
+                "conflicting metadata: found member {:x} of cluster {:x}, expected member {:x} of \
+                 cluster {:x}",
+                found.node_id, found.cluster_id, first.node_id, first.cluster_id
+            ),
+            Self::More { count } => write!(f, "{count} more findings, not listed"),
+            Self::NoSnapshotRecord => {
+                write!(f, "the WAL has no snapshot record, not even the initial one at index 0")
+            }
+            Self::Commit { commit, last } => {
+                write!(
+                    f,
+                    "the last hard state commits entry {commit}, but the last entry is {last}"
+                )
+            }
+        }
+    }
+}
+
+impl Fault {
+    /// The index of the entry that it is about.
+    pub fn entry(&self) -> Option<u64> {
+        match self {
+            Self::Crc { entry, .. } => *entry,
+            Self::Request { entry, .. }
+            | Self::Unserved { entry, .. }
+            | Self::EntryType { entry, .. }
+            | Self::Context { entry, .. }
+            | Self::EntryTerm { entry, .. }
+            | Self::SnapshotTerm { index: entry, .. }
+            | Self::Gap { found: entry, .. } => Some(*entry),
+            _ => None,
+        }
+    }
+}
+
+/// What a crash leaves where the disk did not come to a sector.
+pub(super) fn never_written(sector: u64) -> String {
+    format!("the sector at byte {sector} is all zeros, as if never written")
+}
+
+impl fmt::Display for RecordKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Metadata => f.write_str("metadata"),
+            Self::Entry => f.write_str("entry"),
+            Self::State => f.write_str("state"),
+            Self::Crc => f.write_str("crc"),
+            Self::Snapshot => f.write_str("snapshot"),
+            Self::Unknown(number) => number.fmt(f),
+        }
+    }
+}
