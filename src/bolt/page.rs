@@ -392,6 +392,32 @@ impl<'i> Page<'i> {
         Ok((start as usize, end as usize, child))
     }
 
+    /// Returns the key of an element of a leaf or a branch.
+    pub(crate) fn key(&self, index: usize) -> Option<&[u8]> {
+        Some(if self.is_leaf() { self.leaf(index).ok()?.key } else { self.branch(index).ok()?.key })
+    }
+
+    /// Returns whether the elements are laid out without gaps and in key order, as bbolt writes them.
+    pub(crate) fn is_well_formed(&self) -> bool {
+        let (mut next, mut previous) = (PageHeader::SIZE * (self.count() + 1), None);
+        for index in 0..self.count() {
+            let range = if self.is_leaf() {
+                self.leaf_range(index)
+            } else {
+                self.branch_range(index).map(|(start, end, _)| (0, start, end, end))
+            };
+            let Ok((0 | 1, start, middle, end)) = range else { return false };
+            let key = self.bytes.get(start..middle);
+            if start != next || key <= previous {
+                return false;
+            }
+            (next, previous) = (end, key);
+        }
+        // An empty leaf has nothing after its header. Otherwise its count was overwritten.
+        let blank = || self.bytes.iter().skip(next).take(PageHeader::SIZE).all(|byte| *byte == 0);
+        self.count() > 0 || self.is_leaf() && blank()
+    }
+
     fn no_element(&self, element: usize) -> Fault {
         Fault::NoElement { element, count: self.count() }
     }

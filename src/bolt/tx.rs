@@ -1,7 +1,7 @@
 //! A view of the database pinned to one meta page: the tree of buckets that it roots.
 
 use super::bucket::{Bucket, Root};
-use super::meta::Meta;
+use super::meta::{MAGIC, Meta, VERSION};
 use super::page::{Fault, Page, Pgid};
 use super::reader::{Error, Reader};
 use crate::disk::Image;
@@ -21,6 +21,24 @@ impl<'i> Tx<'i> {
     /// A view that its writer has pinned; see `Reader::pinned`.
     pub(super) fn pinned(image: &'i dyn Image, meta: Meta) -> Self {
         Self::new(Reader::pinned(image, meta), meta)
+    }
+
+    /// Returns a view of every page in a file, ignoring its meta pages. The view has no root.
+    pub(crate) fn without_meta(image: &'i dyn Image, page_size: u32) -> Self {
+        let hwm = Pgid(image.len().div_ceil(page_size.into()));
+        let meta = Meta {
+            magic: MAGIC,
+            version: VERSION,
+            page_size,
+            flags: 0,
+            root: Pgid(0),
+            sequence: 0,
+            freelist: Meta::NO_FREELIST,
+            hwm,
+            txid: 0,
+            checksum: 0,
+        };
+        Self::pinned(image, meta)
     }
 
     pub fn reader(&self) -> &Reader<'i> {

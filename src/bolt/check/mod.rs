@@ -47,7 +47,7 @@ pub fn check(image: &dyn Image) -> Result<Report, disk::Error> {
     let metas = Metas::read(image)?;
     check_metas(image, &metas, &mut report.findings)?;
     let Ok(reader) = Reader::open(image) else {
-        let (page_size, leaves) = salvage(image)?;
+        let (page_size, leaves) = guess_page_size(image)?;
         report.findings.push(Finding::of_file(Wrong::NoMeta {
             length: image.len(),
             page_size,
@@ -301,10 +301,16 @@ fn check_freelist(
 /// Bytes after which it pays to ask again where the file has a hole.
 const BETWEEN: u64 = 1 << 20;
 
-/// The page size by which most pages stand where they say they do, and how many leaves those are.
-fn salvage(image: &dyn Image) -> Result<(u32, u64), disk::Error> {
+/// The number of leaves that settles the page size, so that other sizes need no scan.
+const CONCLUSIVE_LEAVES: u64 = 1000;
+
+/// Returns the page size at which most leaves have the ID of their position, and their number.
+pub(crate) fn guess_page_size(image: &dyn Image) -> Result<(u32, u64), disk::Error> {
     let mut best = (4096, 0);
-    for shift in 9..=16 {
+    for shift in (12..=16).chain(9..12) {
+        if best.1 >= CONCLUSIVE_LEAVES {
+            break;
+        }
         let (size, mut leaves) = (1u32 << shift, 0);
         let (mut id, mut asked) = (2, 0);
         while id < image.len() / u64::from(size) {

@@ -207,11 +207,7 @@ impl Show for Answer {
             Kind::Snap => "snap",
         };
         json::text(object.member("kind")?, kind.as_bytes())?;
-        let verdict = match report.verdict() {
-            Severity::Note => "sound",
-            Severity::Unread => "unknown",
-            other => other.word(),
-        };
+        let verdict = report.verdict().verdict_name();
         json::text(object.member("verdict")?, verdict.as_bytes())?;
         object.always_flag("live", report.live)?;
         let findings = object.member("findings")?;

@@ -30,6 +30,15 @@ impl From<wal::Severity> for Severity {
 }
 
 impl Severity {
+    /// Returns the name of the verdict of a report whose highest severity this is.
+    pub(crate) fn verdict_name(self) -> &'static str {
+        match self {
+            Self::Note => "sound",
+            Self::Unread => "unknown",
+            other => other.word(),
+        }
+    }
+
     /// Returns the name that reports use for this severity.
     pub fn word(self) -> &'static str {
         match self {

@@ -16,7 +16,7 @@ const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 
 /// One record: its type's number, and its data.
 #[derive(Clone)]
-struct Record {
+pub(crate) struct Record {
     kind: u64,
     data: Vec<u8>,
 }
@@ -63,17 +63,17 @@ fn state(term: u64, vote: u64, commit: u64) -> Record {
     Record { kind: 3, data: message(&[Number(1, term), Number(2, vote), Number(3, commit)]) }
 }
 
-fn mark(index: u64, term: u64) -> Record {
+pub(crate) fn mark(index: u64, term: u64) -> Record {
     Record { kind: 5, data: message(&[Field::Number(1, index), Field::Number(2, term)]) }
 }
 
 /// A copy of a data directory with one segment, whose log is written anew.
-struct Changed {
-    folder: tempfile::TempDir,
+pub(crate) struct Changed {
+    pub(crate) folder: tempfile::TempDir,
 }
 
 impl Changed {
-    fn of(name: &str, change: impl FnOnce(&mut Vec<Record>)) -> Self {
+    pub(crate) fn of(name: &str, change: impl FnOnce(&mut Vec<Record>)) -> Self {
         let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name);
         let folder = tempfile::tempdir().unwrap();
         for part in ["member/snap", "member/wal"] {
@@ -174,7 +174,7 @@ fn decoded(record: &Record) -> Option<Entry<'_>> {
 }
 
 /// The place of the entry of this index.
-fn at(records: &[Record], index: u64) -> usize {
+pub(crate) fn at(records: &[Record], index: u64) -> usize {
     let found = |record: &Record| decoded(record).is_some_and(|entry| entry.index == index);
     records.iter().rposition(found).unwrap()
 }
@@ -184,7 +184,7 @@ fn last(records: &[Record], kind: u64) -> usize {
 }
 
 /// Drops what etcd purges with the segments before: entries and snapshot records.
-fn purge(records: &mut Vec<Record>, to: u64) {
+pub(crate) fn purge(records: &mut Vec<Record>, to: u64) {
     records.retain(|record| match record.kind {
         2 => decoded(record).unwrap().index > to,
         5 => SnapshotRecord::decode(&record.data).unwrap().index >= to,

@@ -240,7 +240,7 @@ fn the_high_water_mark_against_the_file_and_the_tree() {
     assert_eq!(
         said(file),
         ["the file ends before the high-water mark: expected 10240 bytes, found 4608: 11 pages \
-          missing, 9 to 19, none of them in use: all are free"]
+          missing, 9 to 19, all of them free"]
     );
     let mut file = small();
     metas(&mut file, u64::MAX, 8);

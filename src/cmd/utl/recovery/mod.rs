@@ -1,10 +1,53 @@
-//! The recovery commands of `ekutl`.
+//! The recovery commands of `ekutl`: `doctor`, `salvage` and `auth`.
+
+mod auth;
+mod common;
+mod doctor;
+mod salvage;
 
 use super::{Context, Exit, Failure};
+use crate::cmd::compat::cobra;
 
 #[derive(Debug, clap::Subcommand)]
-pub(super) enum Command {}
+pub(super) enum Command {
+    /// Explain why etcd does not start, and what to do about it
+    ///
+    /// Checks a data directory, database or snapshot without changing it. Also reports alarms,
+    /// fragmentation and anything that blocks an upgrade.
+    #[command(
+        override_usage = "doctor [options] <data-dir|file>",
+        next_help_heading = cobra::BEYOND,
+        after_help = "Exit codes: 0 if the data is undamaged and etcd would start, 1 if not, 2 if \
+             the input cannot be read.",
+        after_long_help = "  ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7"
+    )]
+    Doctor(doctor::DoctorArgs),
+    /// Recover the keys of a damaged directory or file into a new snapshot
+    ///
+    /// Combines the readable database pages with the WAL, and keeps leases, users and roles. Never
+    /// changes the input or overwrites a file. Restore the result with "ekutl snapshot restore".
+    #[command(
+        override_usage = "salvage [options] <data-dir|file> --out <file>",
+        next_help_heading = cobra::BEYOND,
+        after_help = "Exit codes: 0 if the result is complete, 1 if it is partial or unverified, \
+             2 if nothing was recovered.",
+        after_long_help = "  ekutl salvage /var/lib/etcd --out recovered.db\n  \
+                           ekutl salvage /var/lib/etcd --to-rev 4711 --out before-delete.db"
+    )]
+    Salvage(salvage::SalvageArgs),
+    /// List users and roles, or reset the root password, without a server
+    #[command(
+        override_usage = "auth <subcommand>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl auth show /var/lib/etcd"
+    )]
+    Auth(auth::AuthArgs),
+}
 
-pub(super) fn run(command: &Command, _context: &mut Context) -> Result<Exit, Failure> {
-    match *command {}
+pub(super) fn run(command: &Command, context: &mut Context) -> Result<Exit, Failure> {
+    match command {
+        Command::Doctor(args) => doctor::run(args, context),
+        Command::Salvage(args) => salvage::run(args, context),
+        Command::Auth(args) => auth::run(args, context),
+    }
 }

@@ -1,0 +1,187 @@
+//! `ekutl auth`: lists users and roles, and resets the root password, without a server.
+
+use std::io::{self, IsTerminal, Write};
+use std::path::{Path, PathBuf};
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use serde_json::json;
+
+use super::common::{self, SourceArgs};
+use super::salvage::Written;
+use super::{Context, Exit, Failure};
+use crate::client::prefix_end;
+use crate::cmd::compat::cobra;
+use crate::cmd::output::{Format, Look, Show, table};
+use crate::cmd::{Progress, password};
+use crate::pb::authpb::Permission;
+use crate::recovery::auth::{self, AuthListing};
+use crate::store::auth::ROOT;
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cmd::utl) struct AuthArgs {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Command {
+    /// List users, roles and permissions
+    ///
+    /// Includes changes that are only in the WAL. Never prints password hashes.
+    #[command(
+        override_usage = "show [options] <data-dir|file>",
+        next_help_heading = cobra::BEYOND,
+        after_help = "Exit codes: 0 on success, 1 if damage makes the list incomplete, 2 if the \
+             input cannot be read.",
+        after_long_help = "  ekutl auth show backup.db"
+    )]
+    Show(SourceArgs),
+    /// Write a snapshot in which root has a new password
+    ///
+    /// Asks for the password, or reads it from the first line of stdin. The input is not changed:
+    /// the password takes effect when you restore the snapshot.
+    #[command(
+        override_usage = "reset-root [options] <data-dir|file> --out <file>",
+        next_help_heading = cobra::BEYOND,
+        after_help = "Exit codes: 0 if the snapshot was written, 2 if not.",
+        after_long_help = "  ekutl auth reset-root /var/lib/etcd --out unlocked.db"
+    )]
+    ResetRoot(ResetRootArgs),
+}
+
+#[derive(Debug, clap::Args)]
+#[command(next_help_heading = cobra::BEYOND)]
+struct ResetRootArgs {
+    /// Snapshot file to create (required)
+    #[arg(long, value_name = "string")]
+    out: Option<PathBuf>,
+    #[command(flatten)]
+    source: SourceArgs,
+}
+
+pub(super) fn run(args: &AuthArgs, context: &mut Context) -> Result<Exit, Failure> {
+    match &args.command {
+        Command::Show(source) => show(source, context),
+        Command::ResetRoot(args) => reset_root(args, context),
+    }
+}
+
+fn show(source: &SourceArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let look = common::look::<AuthListing>(context)?;
+    let path = source.unpack(context)?;
+    let progress = Progress::until_done(context.voice, "reading");
+    let listing = auth::list(source.input(&path, context)).map_err(common::failure)?;
+    drop(progress);
+    context.show(&look, &listing)?;
+    if listing.partial {
+        context.note(
+            "warning: the input is damaged, so this list may be incomplete; run `ekutl doctor`",
+        );
+        return Ok(Exit::Error);
+    }
+    Ok(Exit::Success)
+}
+
+fn reset_root(args: &ResetRootArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let out = common::required_out(args.out.as_deref())?;
+    let look = common::look::<Written>(context)?;
+    if args.source.argument()? == Path::new("-") {
+        return Err(Failure::Args(
+            "the password is read from stdin, so the input must be a file or directory".into(),
+        ));
+    }
+    let path = args.source.unpack(context)?;
+    let password = new_password().map_err(|error| {
+        Failure::new(format!("cannot read the new password: {error}")).with_exit(Exit::CannotTell)
+    })?;
+    let progress = Progress::until_done(context.voice, "copying");
+    let mut report = auth::reset_root(args.source.input(&path, context), out, &password)
+        .map_err(common::failure)?;
+    drop(progress);
+    report.notes.push(
+        "root has the new password in this snapshot; apply it with `ekutl snapshot restore`".into(),
+    );
+    context.show(&look, &Written::new(out, report))?;
+    Ok(Exit::Success)
+}
+
+fn new_password() -> io::Result<Vec<u8>> {
+    if !io::stdin().is_terminal() {
+        let line = password::ask("", &mut io::sink())?;
+        return Ok(line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&line).to_vec());
+    }
+    let first = password::ask("New password for root: ", &mut io::stderr())?;
+    if first != password::ask("Repeat the password: ", &mut io::stderr())? {
+        return Err(io::Error::other("the two passwords differ"));
+    }
+    Ok(first)
+}
+
+impl Show for AuthListing {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
+
+    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        let state = if self.enabled { "enabled" } else { "disabled" };
+        writeln!(out, "Auth is {state} (auth revision {}).", self.revision)?;
+        if self.users.is_empty() && self.roles.is_empty() {
+            return writeln!(out, "There are no users or roles.");
+        }
+        let users = self.users.iter().map(|user| {
+            let password = if user.has_password { "set" } else { "none" };
+            vec![user.name.clone(), password.to_owned(), user.roles.join(", ")]
+        });
+        table::list(out, &["user", "password", "roles"], &users.collect::<Vec<_>>())?;
+        let mut rows = Vec::new();
+        for role in &self.roles {
+            let name = String::from_utf8_lossy(&role.name);
+            let row = |access: &str, keys: &str| {
+                vec![name.to_string(), access.to_lowercase(), keys.to_owned()]
+            };
+            if name == ROOT {
+                rows.push(row("admin", "all keys"));
+            } else if role.key_permission.is_empty() {
+                rows.push(row("none", ""));
+            }
+            rows.extend(
+                role.key_permission
+                    .iter()
+                    .map(|grant| row(grant.perm_type().as_str_name(), &describe_keys(grant))),
+            );
+        }
+        table::list(out, &["role", "access", "keys"], &rows)
+    }
+
+    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        let permission = |grant: &Permission| {
+            json!({
+                "type": grant.perm_type().as_str_name(),
+                "key": BASE64_STANDARD.encode(&grant.key),
+                "rangeEnd": BASE64_STANDARD.encode(&grant.range_end),
+            })
+        };
+        let roles = self.roles.iter().map(|role| {
+            let permissions: Vec<_> = role.key_permission.iter().map(permission).collect();
+            json!({ "name": String::from_utf8_lossy(&role.name), "permissions": permissions })
+        });
+        let listing = json!({
+            "enabled": self.enabled,
+            "authRevision": self.revision,
+            "complete": !self.partial,
+            "users": self.users,
+            "roles": roles.collect::<Vec<_>>(),
+        });
+        Ok(serde_json::to_writer(out, &listing)?)
+    }
+}
+
+fn describe_keys(grant: &Permission) -> String {
+    let key = grant.key.escape_ascii();
+    match (&grant.key[..], &grant.range_end[..]) {
+        (_, []) => format!("key {key}"),
+        ([] | [0], [0]) => "all keys".to_owned(),
+        (_, [0]) => format!("from {key}"),
+        (start, end) if prefix_end(start) == end => format!("prefix {key}"),
+        (_, end) => format!("range [{key}, {})", end.escape_ascii()),
+    }
+}

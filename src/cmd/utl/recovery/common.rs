@@ -1,0 +1,106 @@
+//! Arguments, errors and text layout that the recovery commands share.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use super::{Context, Exit, Failure};
+use crate::cmd::output::{Look, Show, legible};
+use crate::recovery::{Error, Input};
+
+const LINE_WIDTH: usize = 100;
+
+#[derive(Debug, clap::Args)]
+pub(super) struct SourceArgs {
+    /// WAL directory, if it is outside the data directory
+    #[arg(long, value_name = "string")]
+    wal_dir: Option<PathBuf>,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+impl SourceArgs {
+    /// Returns the path as the user gave it.
+    pub(super) fn argument(&self) -> Result<&Path, Failure> {
+        match &self.args[..] {
+            [path] if !path.is_empty() => Ok(Path::new(path)),
+            _ => Err(Failure::Args("expected one data directory, database or snapshot".into())),
+        }
+    }
+
+    /// Returns the path to read, after unpacking an archive.
+    pub(super) fn unpack(&self, context: &Context) -> Result<PathBuf, Failure> {
+        let path = context
+            .input(self.argument()?)
+            .map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+        match &self.wal_dir {
+            Some(_) if path.is_file() => Err(Failure::Args(format!(
+                "--wal-dir is for a data directory, and {} is a file",
+                path.display()
+            ))),
+            Some(wal) if !wal.is_dir() => {
+                Err(Failure::Args(format!("--wal-dir {} is not a directory", wal.display())))
+            }
+            _ => Ok(path),
+        }
+    }
+
+    pub(super) fn input<'a>(&'a self, path: &'a Path, context: &'a Context) -> Input<'a> {
+        Input { path, wal_dir: self.wal_dir.as_deref(), opening: &context.opening }
+    }
+}
+
+/// Returns the value of `--out`.
+pub(super) fn required_out(out: Option<&Path>) -> Result<&Path, Failure> {
+    out.filter(|path| path.file_name().is_some() && *path != Path::new("-"))
+        .ok_or_else(|| Failure::Args("--out must name the snapshot file to create".into()))
+}
+
+/// Returns the output format, and rejects an unsupported one before any work is done.
+pub(super) fn look<T: Show>(context: &Context) -> Result<Look, Failure> {
+    // Exit code 1 is a result of these commands, so no failure may use it.
+    let look = context.look().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
+    look.allows::<T>().map_err(Failure::Format)?;
+    Ok(look)
+}
+
+pub(super) fn failure(error: Error) -> Failure {
+    let failure = Failure::new(&error).with_exit(Exit::CannotTell);
+    match error.hint() {
+        Some(hint) => failure.with_hint(hint),
+        None => failure,
+    }
+}
+
+/// Writes `text` after `prefix`, escaped and wrapped with a hanging indent.
+pub(super) fn paragraph(out: &mut dyn Write, prefix: &str, text: &str) -> io::Result<()> {
+    let mut line = prefix.to_owned();
+    for word in legible(text).split(' ') {
+        if line.len() > prefix.len() && line.len() + word.len() > LINE_WIDTH {
+            writeln!(out, "{}", line.trim_end())?;
+            line = " ".repeat(prefix.len());
+        }
+        line.push_str(word);
+        line.push(' ');
+    }
+    writeln!(out, "{}", line.trim_end())
+}
+
+/// Writes a heading and its items, unless there are none.
+pub(super) fn section(out: &mut dyn Write, heading: &str, items: &[String]) -> io::Result<()> {
+    if !items.is_empty() {
+        writeln!(out, "\n{heading}:")?;
+    }
+    let prefix = if items.len() == 1 { "  " } else { "  - " };
+    items.iter().try_for_each(|item| paragraph(out, prefix, item))
+}
+
+/// Returns the first `limit` of `total` items, and a last one that points to the rest.
+pub(super) fn abridge(
+    items: impl Iterator<Item = String>,
+    total: usize,
+    limit: usize,
+) -> Vec<String> {
+    let rest = (total > limit).then(|| format!("and {} more (see -w json)", total - limit));
+    items.take(limit).chain(rest).collect()
+}

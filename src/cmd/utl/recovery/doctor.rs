@@ -1,0 +1,87 @@
+//! `ekutl doctor`: explains whether etcd starts on a data directory, and what to do if not.
+
+use std::io::{self, Write};
+
+use super::common::{self, SourceArgs, abridge, paragraph, section};
+use super::{Context, Exit, Failure};
+use crate::cmd::Progress;
+use crate::cmd::compat::cobra;
+use crate::cmd::output::{Format, Look, Show, humanize, legible};
+use crate::recovery::{Diagnosis, EtcdVersion, Start, diagnose};
+
+/// Keeps the report to one screen.
+const MAX_ITEMS: usize = 3;
+
+#[derive(Debug, clap::Args)]
+#[command(next_help_heading = cobra::BEYOND)]
+pub(in crate::cmd::utl) struct DoctorArgs {
+    /// etcd version to check for, 3.4 to 3.7 (default: the version that wrote the data)
+    #[arg(long, value_name = "string")]
+    etcd_version: Option<String>,
+    #[command(flatten)]
+    source: SourceArgs,
+}
+
+pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let parse = |text: &str| {
+        EtcdVersion::parse(text).ok_or_else(|| {
+            Failure::Args(format!("--etcd-version must be 3.4, 3.5, 3.6 or 3.7, found {text:?}"))
+        })
+    };
+    let version = args.etcd_version.as_deref().map(parse).transpose()?;
+    let look = common::look::<Diagnosis>(context)?;
+    let path = args.source.unpack(context)?;
+    let archive = context.is_unpacked(&path).then_some(args.source.argument()?);
+    let progress = Progress::until_done(context.voice, "diagnosing");
+    let diagnosis =
+        diagnose(args.source.input(&path, context), version, archive).map_err(common::failure)?;
+    drop(progress);
+    context.show(&look, &diagnosis)?;
+    Ok(match (diagnosis.damaged, diagnosis.start) {
+        (false, Start::Starts) => Exit::Success,
+        (false, Start::Unknown) => Exit::CannotTell,
+        _ => Exit::Error,
+    })
+}
+
+impl Show for Diagnosis {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
+
+    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        writeln!(out, "{}: {}", legible(&self.path), self.verdict)?;
+        let outcome = match self.start {
+            Start::Starts if self.damaged => "would start, despite the damage",
+            Start::Starts => "would start",
+            Start::Unknown => "may or may not start",
+            Start::Hangs => "would not start: it would hang without serving clients",
+            Start::Fails => "would not start",
+        };
+        let condition = if self.is_directory { "" } else { "Restored from this file, " };
+        writeln!(out, "{condition}etcd {} {outcome}.", self.etcd_version)?;
+        if self.size_bytes > 0 && !self.damaged {
+            let (size, free) = (humanize(self.size_bytes), humanize(self.free_bytes));
+            writeln!(out, "The database takes {size}, of which {free} is free space.")?;
+        }
+        let first = |items: &[String]| abridge(items.iter().cloned(), items.len(), MAX_ITEMS);
+        if !self.causes.is_empty() {
+            section(out, "Cause", &first(&self.causes))?;
+            section(out, "Data at risk", std::slice::from_ref(&self.risk))?;
+        }
+        section(out, "Warnings", &self.warnings)?;
+        section(out, "Before an upgrade", &first(&self.upgrade_blockers))?;
+        if !self.steps.is_empty() {
+            writeln!(out, "\nWhat to do, safest first:")?;
+        }
+        for (number, step) in (1..).zip(&self.steps) {
+            paragraph(out, &format!("  {number}. "), &step.description)?;
+            for command in &step.commands {
+                writeln!(out, "       {}", legible(command))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        Ok(serde_json::to_writer(out, self)?)
+    }
+}

@@ -1,0 +1,130 @@
+//! `ekutl salvage`: recovers the keys of a damaged input into a new snapshot.
+
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use super::common::{self, SourceArgs, abridge, section};
+use super::{Context, Exit, Failure};
+use crate::cmd::Progress;
+use crate::cmd::compat::cobra;
+use crate::cmd::output::{Format, Look, Show, legible};
+use crate::recovery::{KeyList, Revisions, SalvageReport, salvage};
+
+const MAX_ITEMS: usize = 10;
+
+#[derive(Debug, clap::Args)]
+#[command(next_help_heading = cobra::BEYOND)]
+pub(in crate::cmd::utl) struct SalvageArgs {
+    /// Snapshot file to create (required)
+    #[arg(long, value_name = "string")]
+    out: Option<PathBuf>,
+    /// Recover the keys as they were at this revision
+    #[arg(long, value_name = "revision")]
+    to_rev: Option<String>,
+    #[command(flatten)]
+    source: SourceArgs,
+}
+
+pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let out = common::required_out(args.out.as_deref())?;
+    let parse = |text: &str| {
+        let revision = text.parse::<i64>().ok().filter(|revision| *revision > 0);
+        revision.ok_or_else(|| {
+            Failure::Args(format!("--to-rev must be a positive integer, found {text:?}"))
+        })
+    };
+    let revision = args.to_rev.as_deref().map(parse).transpose()?;
+    let look = common::look::<Written>(context)?;
+    let path = args.source.unpack(context)?;
+    let progress = Progress::until_done(context.voice, "salvaging");
+    let report =
+        salvage(args.source.input(&path, context), out, revision).map_err(common::failure)?;
+    drop(progress);
+    let written = Written::new(out, report);
+    context.show(&look, &written)?;
+    Ok(if written.complete { Exit::Success } else { Exit::Error })
+}
+
+/// A snapshot that was written, and what it holds.
+#[derive(serde::Serialize)]
+pub(super) struct Written {
+    out: String,
+    complete: bool,
+    #[serde(flatten)]
+    report: SalvageReport,
+}
+
+impl Written {
+    pub(super) fn new(out: &Path, report: SalvageReport) -> Self {
+        Self { out: out.display().to_string(), complete: report.is_complete(), report }
+    }
+}
+
+impl Show for Written {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
+
+    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        let report = &self.report;
+        let SalvageReport { revision, keys, leases, users, roles, rows, .. } = report;
+        let status = if self.complete { "complete" } else { "partial or unverified" };
+        let auth = if report.auth_enabled { "enabled" } else { "disabled" };
+        writeln!(out, "{}: {status}", legible(&self.out))?;
+        writeln!(
+            out,
+            "revision {revision}, keys {keys}, leases {leases}, users {users}, roles {roles}, auth \
+             {auth}"
+        )?;
+        writeln!(
+            out,
+            "\nKey revisions: {}, of which the WAL confirms {}",
+            rows.total, rows.confirmed_by_wal
+        )?;
+        for (count, source) in [
+            (rows.tree, "the database tree"),
+            (rows.older_tree, "the tree of the other meta page"),
+            (rows.orphaned_pages, "orphaned pages"),
+            (rows.damaged_pages, "damaged pages"),
+            (rows.wal, "WAL replay"),
+            (rows.inferred, "WAL writes that are assumed to have succeeded"),
+        ] {
+            if count > 0 {
+                writeln!(out, "  {count} from {source}")?;
+            }
+        }
+        section(out, "Missing revisions", &ranges(&report.missing_revisions))?;
+        section(out, "Unverified revisions", &ranges(&report.unverified_revisions))?;
+        section(
+            out,
+            "Taken from the WAL, which disagrees with the database",
+            &names(&report.corrected_keys),
+        )?;
+        section(
+            out,
+            "Keys that may be wrong, outdated or deleted",
+            &names(&report.uncertain_keys),
+        )?;
+        section(out, "Problems", &report.problems)?;
+        section(out, "Notes", &report.notes)
+    }
+
+    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        Ok(serde_json::to_writer(out, self)?)
+    }
+}
+
+fn ranges(ranges: &[Revisions]) -> Vec<String> {
+    let texts = ranges.iter().map(|Revisions { from, to }| match to {
+        Some(to) if to == from => from.to_string(),
+        Some(to) => format!("{from} to {to}"),
+        None => format!("{from} and later, if any"),
+    });
+    abridge(texts, ranges.len(), MAX_ITEMS)
+}
+
+fn names(list: &KeyList) -> Vec<String> {
+    let texts = list
+        .keys
+        .iter()
+        .map(|listed| format!("{} (revision {})", listed.key.escape_ascii(), listed.revision));
+    abridge(texts, list.count as usize, MAX_ITEMS)
+}

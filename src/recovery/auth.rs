@@ -1,0 +1,99 @@
+//! Lists the users and roles of a stopped member, and replaces a lost root password.
+
+use std::path::Path;
+
+use prost::Message;
+
+use super::database::read_buckets;
+use super::log::Tail;
+use super::salvage::{ensure_root, infer_auth_flag, salvage_with};
+use super::scratch::replay_without_keys;
+use super::{Error, Input, SalvageReport};
+use crate::pb::authpb::{Role, UserAddOptions};
+use crate::schema::{Bucket, keys};
+use crate::store::auth::{DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, ROOT, hash_password};
+
+/// The auth configuration of a member. It holds no password hashes.
+#[derive(Debug)]
+pub(crate) struct AuthListing {
+    pub(crate) enabled: bool,
+    pub(crate) revision: u64,
+    pub(crate) users: Vec<User>,
+    pub(crate) roles: Vec<Role>,
+    /// Damage may have hidden some changes.
+    pub(crate) partial: bool,
+}
+
+#[derive(Debug, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct User {
+    pub(crate) name: String,
+    pub(crate) roles: Vec<String>,
+    pub(crate) has_password: bool,
+}
+
+/// Reads the auth configuration, including changes that are only in the WAL.
+pub(crate) fn list(input: Input<'_>) -> Result<AuthListing, Error> {
+    input.open(|image, log| {
+        let (mut buckets, mut partial) = (read_buckets(image), false);
+        if let Some(mut log) = log {
+            log.drop_uncommitted(&buckets)?;
+            let (mut applied, last) =
+                (buckets.meta().consistent_index.unwrap_or(0), log.last_index());
+            if buckets.auth_is_damaged() && log.initial_run_end() == Some(last) && last >= applied {
+                (buckets, applied) = (buckets.initial(), 0);
+            }
+            if applied < last {
+                partial = log.run_end(applied + 1) != Some(last);
+                buckets = replay_without_keys(
+                    &input.opening.temporary,
+                    buckets,
+                    &log,
+                    applied + 1..=last,
+                )?;
+            }
+            partial |= log.summary.tail == Tail::Damaged;
+            infer_auth_flag(&mut buckets, Some(&log))?;
+        }
+        infer_auth_flag(&mut buckets, None)?;
+        if buckets.auth_is_damaged() && buckets.get(Bucket::Auth).is_empty() {
+            return Err(Error::NoAuthData(input.path.to_owned()));
+        }
+        let users = buckets.users().into_iter().map(|user| User {
+            name: String::from_utf8_lossy(&user.name).into_owned(),
+            has_password: !user.password.is_empty(),
+            roles: user.roles,
+        });
+        Ok(AuthListing {
+            enabled: buckets.auth_enabled(),
+            revision: buckets.auth_revision(),
+            users: users.collect(),
+            roles: buckets.roles(),
+            partial: partial || buckets.auth_is_damaged(),
+        })
+    })
+}
+
+/// Writes a snapshot of `input` in which root has a new password. Auth stays enabled or disabled.
+pub(crate) fn reset_root(
+    input: Input<'_>,
+    out: &Path,
+    password: &[u8],
+) -> Result<SalvageReport, Error> {
+    if !(1..=MAX_PASSWORD_BYTES).contains(&password.len()) {
+        return Err(Error::PasswordLength);
+    }
+    let hash = hash_password(password, DEFAULT_BCRYPT_COST)?;
+    salvage_with(input, out, None, |buckets, report| {
+        if let Some(problem) = report.problems.first() {
+            return Err(Error::Incomplete(problem.clone()));
+        }
+        let mut root = ensure_root(buckets);
+        (root.password, root.options) = (hash.into(), Some(UserAddOptions { no_password: false }));
+        buckets.set(Bucket::AuthUsers, ROOT.as_bytes(), root.encode_to_vec());
+        // As with any password change, a new auth revision makes earlier JWTs outdated.
+        let revision = buckets.auth_revision() + 1;
+        buckets.set(Bucket::Auth, keys::AUTH_REVISION, revision.to_be_bytes());
+        Ok(())
+    })
+}

@@ -1,0 +1,162 @@
+//! All buckets except `key`, held in memory: leases, auth, membership and metadata.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use prost::Message;
+
+use crate::inspect::verify::{NEWEST, OLDEST};
+use crate::mvcc::Revision;
+use crate::pb::{authpb, leasepb};
+use crate::schema::{self, Bucket, Member, Meta, Row, keys};
+
+/// The buckets that hold the auth flag, the users and the roles.
+pub(super) const AUTH: [Bucket; 3] = [Bucket::Auth, Bucket::AuthUsers, Bucket::AuthRoles];
+
+/// The keys and values of one bucket.
+pub(super) type Rows = BTreeMap<Vec<u8>, Vec<u8>>;
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Buckets {
+    rows: [Rows; Bucket::ALL.len()],
+    /// Buckets that may lack rows or hold outdated ones.
+    pub(super) damaged: BTreeSet<Bucket>,
+    /// The names of buckets that etcd does not use.
+    pub(super) unknown: Vec<Vec<u8>>,
+}
+
+impl Buckets {
+    pub(super) fn get(&self, bucket: Bucket) -> &Rows {
+        &self.rows[bucket as usize]
+    }
+
+    pub(super) fn get_mut(&mut self, bucket: Bucket) -> &mut Rows {
+        &mut self.rows[bucket as usize]
+    }
+
+    pub(super) fn set(&mut self, bucket: Bucket, key: &[u8], value: impl Into<Vec<u8>>) {
+        self.get_mut(bucket).insert(key.to_vec(), value.into());
+    }
+
+    pub(super) fn decoded(&self, bucket: Bucket) -> impl Iterator<Item = Row<'_>> {
+        let name = bucket.name().as_bytes();
+        self.get(bucket)
+            .iter()
+            .filter_map(move |(key, value)| schema::decode(name, key, value).ok())
+    }
+
+    pub(super) fn meta(&self) -> Meta {
+        let mut meta = Meta::default();
+        for (key, value) in self.get(Bucket::Meta) {
+            // Only valid rows are stored.
+            let _ = meta.take(key, value);
+        }
+        meta
+    }
+
+    /// Returns the compacted revision, or 0.
+    pub(super) fn compacted(&self) -> i64 {
+        let meta = self.meta();
+        meta.scheduled_compact.or(meta.finished_compact).map_or(0, |mark| mark.revision.main)
+    }
+
+    /// Records a finished compaction. Revision 0 means that there was none.
+    pub(super) fn set_compacted(&mut self, revision: i64) {
+        for key in [keys::SCHEDULED_COMPACT, keys::FINISHED_COMPACT] {
+            if revision > 0 {
+                self.set(Bucket::Meta, key, Revision::new(revision, 0).encode());
+            } else {
+                self.get_mut(Bucket::Meta).remove(key);
+            }
+        }
+    }
+
+    pub(super) fn members(&self) -> impl Iterator<Item = Member> {
+        self.decoded(Bucket::Members).filter_map(|row| match row {
+            Row::Member(_, member) => Some(member),
+            _ => None,
+        })
+    }
+
+    pub(super) fn users(&self) -> Vec<authpb::User> {
+        self.messages(Bucket::AuthUsers)
+    }
+
+    pub(super) fn roles(&self) -> Vec<authpb::Role> {
+        self.messages(Bucket::AuthRoles)
+    }
+
+    fn messages<M: Message + Default>(&self, bucket: Bucket) -> Vec<M> {
+        self.get(bucket).values().filter_map(|value| M::decode(&value[..]).ok()).collect()
+    }
+
+    pub(super) fn auth_enabled(&self) -> bool {
+        self.decoded(Bucket::Auth).any(|row| row == Row::AuthEnabled(true))
+    }
+
+    pub(super) fn set_auth_enabled(&mut self, enabled: bool) {
+        self.set(Bucket::Auth, keys::AUTH_ENABLED, [u8::from(enabled)]);
+    }
+
+    pub(super) fn auth_revision(&self) -> u64 {
+        let revision = self.decoded(Bucket::Auth).find_map(|row| match row {
+            Row::AuthRevision(revision) => Some(revision),
+            _ => None,
+        });
+        revision.unwrap_or(0)
+    }
+
+    pub(super) fn auth_is_damaged(&self) -> bool {
+        AUTH.iter().any(|bucket| self.damaged.contains(bucket))
+    }
+
+    pub(super) fn has_lease(&self, id: i64) -> bool {
+        self.get(Bucket::Lease).contains_key(&id.to_be_bytes()[..])
+    }
+
+    pub(super) fn set_lease(&mut self, id: i64, ttl: i64) {
+        let lease = leasepb::Lease { id, ttl, remaining_ttl: 0 };
+        self.set(Bucket::Lease, &id.to_be_bytes(), lease.encode_to_vec());
+    }
+
+    /// Returns the buckets of the same cluster before its first request.
+    pub(super) fn initial(&self) -> Self {
+        let mut initial = self.clone();
+        for bucket in AUTH.into_iter().chain([Bucket::Lease, Bucket::Alarm]) {
+            initial.get_mut(bucket).clear();
+            initial.damaged.remove(&bucket);
+        }
+        initial.set_compacted(0);
+        initial.set(Bucket::Auth, keys::AUTH_REVISION, 1_u64.to_be_bytes());
+        initial
+    }
+}
+
+/// Returns whether etcd could have written this row to `bucket`.
+pub(super) fn is_valid(bucket: Bucket, key: &[u8], value: &[u8]) -> bool {
+    const MAX_KEY_BYTES: usize = 32_768;
+    if key.is_empty() || key.len() > MAX_KEY_BYTES {
+        return false;
+    }
+    match schema::decode(bucket.name().as_bytes(), key, value) {
+        // A key that etcd does not use is most likely a corrupt known key, such as `authEnabled`.
+        Err(_) | Ok(Row::Unknown) => false,
+        // Users and roles have similar encodings. These checks also tell their pages apart.
+        Ok(Row::User(user)) => {
+            let is_hash = user.password.first().is_none_or(|first| *first == b'$');
+            user.name == key && is_hash && user.encoded_len() == value.len()
+        }
+        Ok(Row::Role(role)) => role.name == key && role.encoded_len() == value.len(),
+        Ok(Row::Member(id, member)) => id == member.id,
+        Ok(Row::ClusterVersion(version)) => {
+            ((3, 0)..=NEWEST).contains(&(version.major, version.minor))
+        }
+        Ok(Row::StorageVersion(version)) => {
+            (OLDEST..=NEWEST).contains(&(version.major, version.minor))
+        }
+        Ok(Row::ScheduledCompact(mark) | Row::FinishedCompact(mark)) => {
+            mark.revision.main < Revision::LAST / 2
+        }
+        Ok(Row::ConsistentIndex(number) | Row::AuthRevision(number)) => number < 1 << 63,
+        Ok(_) => true,
+    }
+}

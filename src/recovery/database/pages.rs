@@ -1,0 +1,117 @@
+//! Walks trees and scans pages without trusting the meta pages or any reference.
+
+use std::borrow::Cow;
+use std::collections::HashSet;
+
+use crate::bolt::{Metas, Page, Pgid, Root, Tx, check};
+use crate::disk::Image;
+
+const USUAL_PAGE_SIZE: u32 = 4096;
+/// Deeper than any tree that fits in a file.
+const MAX_DEPTH: usize = 64;
+
+/// What a walk finds next, in key order.
+pub(super) enum Step<'p, 'i> {
+    /// A well-formed leaf whose keys agree with its ancestors.
+    Leaf(&'p Page<'i>),
+    /// A page that is unreadable, malformed or misplaced. The walk skips its subtree.
+    Lost(Pgid, Option<&'p Page<'i>>),
+}
+
+/// The pages of a database file. A page that cannot be read counts as damaged.
+pub(super) struct Pages<'i> {
+    pub(super) tx: Tx<'i>,
+    /// The root pages that valid meta pages name, newest first.
+    pub(super) meta_roots: Vec<Pgid>,
+}
+
+impl<'i> Pages<'i> {
+    pub(super) fn open(image: &'i dyn Image) -> Self {
+        let mut metas: Vec<_> =
+            Metas::read(image).into_iter().flat_map(|metas| metas.pages).flatten().collect();
+        metas.sort_by_key(|meta| std::cmp::Reverse(meta.txid));
+        let confirmed = metas
+            .iter()
+            .find(|meta| Tx::without_meta(image, meta.page_size).tree_page(meta.root).is_ok());
+        let page_size = match confirmed {
+            Some(meta) => meta.page_size,
+            None => check::guess_page_size(image).map_or(USUAL_PAGE_SIZE, |(size, _)| size),
+        };
+        let meta_roots = metas.iter().map(|meta| meta.root).collect();
+        Self { tx: Tx::without_meta(image, page_size), meta_roots }
+    }
+
+    pub(super) fn count(&self) -> u64 {
+        self.tx.reader().file_pages()
+    }
+
+    /// Returns a branch or a leaf with a valid header.
+    pub(super) fn get(&self, id: Pgid) -> Option<Page<'i>> {
+        self.tx.tree_page_or_fault(id).ok()?.ok()
+    }
+
+    /// Returns whether a page starts at `id`, as opposed to overflow data or damage.
+    pub(super) fn has_header(&self, id: Pgid) -> bool {
+        matches!(self.tx.reader().header(id), Ok(Ok(header)) if header.id == id && header.kind().is_some())
+    }
+
+    /// Returns the offset and the bytes of `count` pages, as far as the file has them.
+    pub(super) fn raw(&self, first: Pgid, count: u64) -> (u64, Cow<'i, [u8]>) {
+        let reader = self.tx.reader();
+        let offset = reader.offset(first);
+        let length = reader.offset(Pgid(count)).min(reader.image().len().saturating_sub(offset));
+        (offset, reader.image().bytes(offset, length as usize).unwrap_or_default())
+    }
+
+    /// Returns all page IDs after the meta pages, except those in large holes of a sparse file.
+    pub(super) fn ids(&self) -> impl Iterator<Item = Pgid> {
+        let reader = self.tx.reader();
+        let next = move |id: &u64| match id + 1 {
+            next if next % 1024 != 0 => Some(next),
+            next => Some(
+                reader.image().data_from(reader.offset(Pgid(next)))?
+                    / u64::from(reader.page_size()),
+            ),
+        };
+        std::iter::successors(Some(2), next).take_while(move |id| *id < self.count()).map(Pgid)
+    }
+
+    /// Visits the leaves of a tree in key order.
+    pub(super) fn walk(&self, root: &Root<'i>, visit: &mut dyn FnMut(Step<'_, 'i>)) {
+        match root {
+            Root::Inline(page) if page.is_well_formed() => visit(Step::Leaf(page)),
+            Root::Inline(page) => visit(Step::Lost(page.id(), Some(page))),
+            Root::Page(id) => self.descend(*id, [None, None], 0, &mut HashSet::new(), visit),
+        }
+    }
+
+    /// The page must start with the key `first`, and all its keys must be below `limit`.
+    fn descend(
+        &self,
+        id: Pgid,
+        [first, limit]: [Option<&[u8]>; 2],
+        depth: usize,
+        branches: &mut HashSet<Pgid>,
+        visit: &mut dyn FnMut(Step<'_, 'i>),
+    ) {
+        let Some(page) = self.get(id) else { return visit(Step::Lost(id, None)) };
+        let last = page.key(page.count().saturating_sub(1));
+        let in_bounds =
+            (first.is_none() || page.key(0) == first) && (limit.is_none() || last < limit);
+        if !in_bounds || !page.is_well_formed() {
+            return visit(Step::Lost(id, Some(&page)));
+        }
+        if page.is_leaf() {
+            return visit(Step::Leaf(&page));
+        }
+        if depth == MAX_DEPTH || !branches.insert(id) {
+            return visit(Step::Lost(id, None));
+        }
+        for index in 0..page.count() {
+            if let Ok(element) = page.branch(index) {
+                let bounds = [Some(element.key), page.key(index + 1).or(limit)];
+                self.descend(element.child, bounds, depth + 1, branches, visit);
+            }
+        }
+    }
+}

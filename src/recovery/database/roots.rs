@@ -1,0 +1,164 @@
+//! Finds the root pages of a database, and reads all buckets except `key` from the newest ones.
+//!
+//! Every commit writes a new root page, and old ones stay in the file until their space is reused.
+//! The consistent index in bucket `meta` orders them when the meta pages cannot.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use super::carve;
+use super::pages::{Pages, Step};
+use crate::bolt::{self, Page, Pgid, Root};
+use crate::disk::Image;
+use crate::recovery::buckets::{Buckets, is_valid};
+use crate::schema::Bucket;
+
+/// The buckets of one commit.
+#[derive(Default)]
+pub(super) struct Commit<'i> {
+    pub(super) buckets: BTreeMap<Bucket, Root<'i>>,
+    unknown: Vec<Vec<u8>>,
+    pub(super) damaged: bool,
+    /// A valid meta page names this root.
+    pub(super) has_meta_page: bool,
+}
+
+impl<'i> Commit<'i> {
+    fn read(pages: &Pages<'i>, root: Pgid) -> Self {
+        let mut commit =
+            Self { has_meta_page: pages.meta_roots.contains(&root), ..Self::default() };
+        pages.walk(&Root::Page(root), &mut |step| match step {
+            Step::Leaf(page) => (0..page.count()).for_each(|index| commit.add(pages, page, index)),
+            Step::Lost(id, _) => {
+                commit.damaged = true;
+                let (offset, bytes) = pages.raw(id, 1);
+                for bucket in Bucket::ALL {
+                    let found =
+                        carve::bucket(&bytes, offset, bucket.name().as_bytes(), pages.count());
+                    if let Some(root) = found {
+                        commit.buckets.entry(bucket).or_insert(root);
+                    }
+                }
+            }
+        });
+        commit.damaged |=
+            [Bucket::Key, Bucket::Meta].iter().any(|vital| !commit.buckets.contains_key(vital));
+        commit
+    }
+
+    fn add(&mut self, pages: &Pages<'i>, page: &Page<'i>, index: usize) {
+        let name = page.key(index).unwrap_or_default();
+        match (Bucket::named(name), bolt::Bucket::of_element(pages.tx, page, index)) {
+            (Some(bucket), Ok(found)) => drop(self.buckets.insert(bucket, found.root().clone())),
+            (None, Ok(_)) if page.leaf(index).is_ok_and(|element| element.is_bucket()) => {
+                self.unknown.push(name.to_vec());
+            }
+            _ => self.damaged = true,
+        }
+    }
+
+    /// Adds the rows of `bucket` that `into` lacks. Returns whether the bucket is intact.
+    fn copy_bucket(&self, pages: &Pages<'i>, bucket: Bucket, into: &mut Buckets) -> bool {
+        let Some(root) = self.buckets.get(&bucket) else {
+            // An unknown bucket may be this one with a corrupt name.
+            return self.has_meta_page && !self.damaged && self.unknown.is_empty();
+        };
+        let mut intact = true;
+        pages.walk(root, &mut |step| match step {
+            Step::Leaf(page) => intact &= copy_rows(page, bucket, into),
+            Step::Lost(_, page) => {
+                intact = false;
+                if let Some(page) = page {
+                    copy_rows(page, bucket, into);
+                }
+            }
+        });
+        intact
+    }
+
+    /// Returns a value that is greater for a later commit.
+    fn recency(&self, pages: &Pages<'i>) -> impl Ord + use<> {
+        let mut buckets = Buckets::default();
+        self.copy_bucket(pages, Bucket::Meta, &mut buckets);
+        self.copy_bucket(pages, Bucket::Auth, &mut buckets);
+        let meta = buckets.meta();
+        let progress = (meta.consistent_index, meta.scheduled_compact, meta.finished_compact);
+        (progress, buckets.auth_revision(), buckets.auth_enabled(), self.buckets.len())
+    }
+}
+
+/// Adds the valid rows of a leaf that `into` lacks. Returns whether all rows are valid.
+fn copy_rows(page: &Page<'_>, bucket: Bucket, into: &mut Buckets) -> bool {
+    let rows = (0..page.count()).filter_map(|index| page.leaf(index).ok());
+    let mut valid = 0;
+    for row in rows.filter(|row| is_valid(bucket, row.key, row.value)) {
+        into.get_mut(bucket).entry(row.key.to_vec()).or_insert_with(|| row.value.to_vec());
+        valid += 1;
+    }
+    valid == page.count()
+}
+
+/// Reads all buckets except `key`, as far as they are readable.
+pub(in crate::recovery) fn read_buckets(image: &dyn Image) -> Buckets {
+    let pages = Pages::open(image);
+    let (_, mut buckets) = read_commits(&pages);
+    if pages.meta_roots.len() < 2 {
+        // A later commit may be lost.
+        buckets.damaged.extend(Bucket::ALL);
+    }
+    buckets
+}
+
+/// Returns the known commits, newest first, and the newest readable content of each bucket.
+pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) {
+    let mut commits: Vec<_> =
+        pages.meta_roots.iter().map(|root| Commit::read(pages, *root)).collect();
+    let ordered = if commits.len() == 2 { 2 } else { 0 };
+    if ordered > 0 && !commits[0].damaged {
+        let (buckets, _) = combine(pages, &commits);
+        if buckets.damaged.is_empty() {
+            return (commits, buckets);
+        }
+    }
+    let all_pages = || pages.ids().filter_map(|id| pages.get(id));
+    for page in all_pages().filter(|page| !pages.meta_roots.contains(&page.id())) {
+        let names_buckets = !page.is_leaf() || page.leaf(0).is_ok_and(|first| first.is_bucket());
+        if names_buckets && page.key(0).and_then(Bucket::named).is_some() {
+            commits.push(Commit::read(pages, page.id()));
+        }
+    }
+    commits[ordered..].sort_by_cached_key(|commit| Reverse(commit.recency(pages)));
+    let (mut buckets, lost) = combine(pages, &commits);
+    // Only these buckets outgrow the root page and have rows that identify their bucket.
+    for bucket in [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles] {
+        if lost.contains(&bucket) {
+            let belongs = |page: &Page<'_>| {
+                let valid =
+                    |index| page.leaf(index).is_ok_and(|row| is_valid(bucket, row.key, row.value));
+                page.is_leaf() && (0..page.count()).all(valid)
+            };
+            for page in all_pages().filter(belongs) {
+                copy_rows(&page, bucket, &mut buckets);
+            }
+        }
+    }
+    (commits, buckets)
+}
+
+/// Reads each bucket from ever older commits until one has it intact. Also returns the buckets for
+/// which no commit with a meta page does.
+fn combine<'i>(pages: &Pages<'i>, commits: &[Commit<'i>]) -> (Buckets, Vec<Bucket>) {
+    let (mut buckets, mut lost) = (Buckets::default(), Vec::new());
+    buckets.unknown = commits.first().map(|commit| commit.unknown.clone()).unwrap_or_default();
+    for bucket in Bucket::ALL.into_iter().filter(|bucket| *bucket != Bucket::Key) {
+        let intact =
+            commits.iter().position(|commit| commit.copy_bucket(pages, bucket, &mut buckets));
+        if intact != Some(0) {
+            buckets.damaged.insert(bucket);
+            if intact.is_none_or(|number| !commits[number].has_meta_page) {
+                lost.push(bucket);
+            }
+        }
+    }
+    (buckets, lost)
+}

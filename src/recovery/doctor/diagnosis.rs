@@ -1,0 +1,249 @@
+//! Assembles a diagnosis: the outcome of a start, its cause, the data at risk and warnings.
+
+use std::cmp::Reverse;
+use std::path::Path;
+
+use serde::Serialize;
+
+use super::advice::{Advisor, Step};
+use super::evidence::Evidence;
+use super::start::{Boot, EtcdVersion, Start};
+use crate::bolt::check::Wrong;
+use crate::inspect::verify::{Cause, Finding, Severity};
+use crate::pb::etcdserverpb::AlarmType;
+use crate::recovery::{Error, Input};
+use crate::schema::{Bucket, Row};
+
+/// Fragmentation is reported if half of the file is free, and at least this many bytes.
+const MIN_FREE_BYTES: u64 = 1 << 20;
+
+/// The result of `doctor`. Its serialized form is the `-w json` output.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Diagnosis {
+    pub(crate) path: String,
+    /// The verdict of `verify`.
+    pub(crate) verdict: &'static str,
+    pub(crate) etcd_version: EtcdVersion,
+    pub(crate) start: Start,
+    /// The damage and the version conflicts. Those that prevent a start come first.
+    pub(crate) causes: Vec<String>,
+    pub(crate) risk: String,
+    pub(crate) size_bytes: u64,
+    pub(crate) free_bytes: u64,
+    pub(crate) alarms: Vec<&'static str>,
+    pub(crate) upgrade_blockers: Vec<String>,
+    pub(crate) warnings: Vec<String>,
+    /// What to do, safest first.
+    pub(crate) steps: Vec<Step>,
+    #[serde(skip)]
+    pub(crate) damaged: bool,
+    #[serde(skip)]
+    pub(crate) is_directory: bool,
+}
+
+/// Diagnoses `input` for one etcd version, by default the version that wrote it.
+///
+/// If `input` is a temporary copy, `archive` is the path that the user gave.
+pub(crate) fn diagnose(
+    input: Input<'_>,
+    version: Option<EtcdVersion>,
+    archive: Option<&Path>,
+) -> Result<Diagnosis, Error> {
+    let evidence = Evidence::gather(input)?;
+    let version = version.unwrap_or_else(|| evidence.written_by());
+    let boot = Boot::new(&evidence, version);
+    let mut causes = Vec::new();
+    for (finding, cause) in evidence.findings() {
+        let effect = boot.effect(finding, cause);
+        if effect != Start::Starts || finding.severity > Severity::Note {
+            causes.push((effect, describe(finding, input.path)));
+        }
+    }
+    let worst = |causes: &[(Start, String)]| {
+        causes.iter().map(|cause| cause.0).max().unwrap_or(Start::Starts)
+    };
+    let by_findings = worst(&causes);
+    // After a fatal finding, a blocker is usually just its consequence.
+    let blockers = if by_findings == Start::Starts { boot.blockers() } else { Vec::new() };
+    causes.extend(blockers.iter().map(|blocker| (Start::Fails, blocker.reason.clone())));
+    let start = worst(&causes);
+    causes.sort_by_key(|cause| Reverse(cause.0));
+
+    let verdict = evidence.report.verdict();
+    let damaged = verdict == Severity::Damaged;
+    let alarms = alarms(&evidence);
+    let (size_bytes, free_bytes) = sizes(&evidence);
+    let mut warnings = warnings(&evidence, &alarms);
+    let mut advisor = Advisor::new(&evidence, input, archive);
+    for blocker in &blockers {
+        advisor.add(&blocker.remedy, []);
+    }
+    if start == Start::Unknown {
+        advisor.add(
+            "Make all files readable, for example by running as etcd's user, and try again.",
+            [],
+        );
+    }
+    if damaged || by_findings >= Start::Hangs || alarms.contains(&AlarmType::Corrupt) {
+        advisor.recover();
+    } else if alarms.contains(&AlarmType::Nospace) {
+        advisor.free_space();
+    } else if free_bytes >= MIN_FREE_BYTES.max(size_bytes / 2) {
+        warnings.push("the database is fragmented: at least half of it is free space".to_owned());
+        advisor.defragment();
+    }
+    Ok(Diagnosis {
+        path: input.path.display().to_string(),
+        verdict: verdict.verdict_name(),
+        etcd_version: version,
+        start,
+        causes: causes.into_iter().map(|(_, text)| text).collect(),
+        risk: risk(&evidence),
+        size_bytes,
+        free_bytes,
+        alarms: alarms.iter().map(AlarmType::as_str_name).collect(),
+        upgrade_blockers: if damaged { Vec::new() } else { upgrade_blockers(&evidence, version) },
+        warnings,
+        steps: advisor.steps,
+        damaged,
+        is_directory: evidence.directory.is_some(),
+    })
+}
+
+/// Formats a finding with its path relative to the input.
+fn describe(finding: &Finding, input: &Path) -> String {
+    let file = finding.file.strip_prefix(input).unwrap_or(&finding.file).display().to_string();
+    let byte = finding.place.byte.map(|byte| format!("byte {byte}")).unwrap_or_default();
+    let parts = [file, byte, finding.what.clone()];
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(": ")
+}
+
+fn alarms(evidence: &Evidence) -> Vec<AlarmType> {
+    let raised = |kind: &AlarmType| {
+        evidence
+            .buckets
+            .decoded(Bucket::Alarm)
+            .any(|row| matches!(row, Row::Alarm(alarm) if alarm.alarm == *kind as i32))
+    };
+    [AlarmType::Nospace, AlarmType::Corrupt].into_iter().filter(raised).collect()
+}
+
+/// Returns the size of the database and of its free pages, or zeros if the tree is damaged.
+fn sizes(evidence: &Evidence) -> (u64, u64) {
+    let Some(facts) = evidence.report.database.as_ref().filter(|facts| facts.exact) else {
+        return (0, 0);
+    };
+    let bytes = |pages: u64| pages.saturating_mul(evidence.page_size);
+    (bytes(facts.high_water_mark), bytes(facts.high_water_mark.saturating_sub(facts.pages_in_use)))
+}
+
+fn warnings(evidence: &Evidence, alarms: &[AlarmType]) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if evidence.report.live {
+        warnings.push(
+            "a running process has locked the database, so a second etcd would wait for it"
+                .to_owned(),
+        );
+    }
+    if evidence.report.without_hash {
+        warnings
+            .push("the file has no SHA-256, so restoring it needs --skip-hash-check".to_owned());
+    }
+    for alarm in alarms {
+        let rejected = if *alarm == AlarmType::Nospace { "puts" } else { "reads and writes" };
+        warnings.push(format!(
+            "the {} alarm is active, so etcd rejects {rejected}",
+            alarm.as_str_name()
+        ));
+    }
+    if !evidence.other_voters().is_empty() {
+        let voters = evidence.members.values().filter(|member| !member.is_learner).count();
+        warnings.push(format!(
+            "this member serves only while {} of the cluster's {voters} voters are running",
+            voters / 2 + 1
+        ));
+    }
+    for row in evidence.buckets.decoded(Bucket::Cluster) {
+        if let Row::Downgrade(job) = row
+            && job.enabled
+        {
+            warnings.push(format!(
+                "a downgrade to {} is in progress, and etcd may accept only that version",
+                job.target_version
+            ));
+        }
+    }
+    warnings
+}
+
+/// Lists what would keep each later version from starting.
+fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
+    let mut seen = Boot::new(evidence, current).blockers();
+    let mut lines = Vec::new();
+    for version in (current.0 + 1..=EtcdVersion::NEWEST.0).map(EtcdVersion) {
+        let boot = Boot::new(evidence, version);
+        for blocker in boot.blockers() {
+            if !seen.contains(&blocker) {
+                lines.push(format!(
+                    "etcd {version} would not start: {}. {}",
+                    blocker.reason, blocker.remedy
+                ));
+                seen.push(blocker);
+            }
+        }
+        let applies_from_here = |cause: &Cause| matches!(cause, Cause::Membership(minors) if *minors.start() == version.0);
+        lines.extend(
+            evidence
+                .findings()
+                .filter(|(_, cause)| applies_from_here(cause))
+                .map(|(finding, _)| finding.what.clone()),
+        );
+    }
+    lines.extend(
+        evidence.disagreements.iter().map(|text| format!("the files disagree about {text}")),
+    );
+    lines
+}
+
+/// Says which data the damage may have destroyed.
+fn risk(evidence: &Evidence) -> String {
+    let has = |matches: fn(&Cause) -> bool| evidence.damage().any(|(_, cause)| matches(cause));
+    let database_is_damaged = has(|cause| match cause {
+        Cause::Structure(Wrong::Short { in_use, .. }) => !in_use.is_empty(),
+        Cause::Structure(_)
+        | Cause::DatabaseMissing
+        | Cause::Undecodable(_)
+        | Cause::Inconsistent(_)
+        | Cause::MissingBucket(_) => true,
+        _ => false,
+    });
+    let revision =
+        evidence.report.database.as_ref().and_then(|facts| facts.last_revision).unwrap_or(1);
+    let text = match evidence.report.verdict() {
+        Severity::Note => "None.",
+        Severity::Torn => {
+            "None. etcd discards the incomplete last write, which it never acknowledged."
+        }
+        Severity::Unread => "Unknown, because some files could not be read.",
+        _ if evidence.only_snap_files_damaged() => "None. A .snap file holds no v3 keys.",
+        _ if has(|cause| *cause == Cause::OtherCluster) => {
+            "All keys: either the database or the WAL does not belong to this member."
+        }
+        _ if evidence.wal.is_full_history => {
+            "Probably none. The WAL reaches back to the cluster's first write, so salvage can \
+             rebuild the database from it."
+        }
+        _ if database_is_damaged && evidence.directory.is_some() => {
+            "The data in the damaged part of the database. The WAL can replace only some of it."
+        }
+        _ if database_is_damaged => "The data in the damaged part of the file.",
+        _ if evidence.directory.is_none() => {
+            "All keys are readable, but a changed value cannot be ruled out."
+        }
+        _ => &format!(
+            "Any writes after revision {revision}. The database is readable up to that revision."
+        ),
+    };
+    text.to_owned()
+}

@@ -1,0 +1,247 @@
+//! Predicts whether a given etcd version starts on the data.
+//!
+//! etcd opens the database, picks a snapshot, reads the WAL from there, and then applies the
+//! entries. Damage only matters if one of these steps reads the damaged bytes.
+
+use std::fmt;
+
+use serde::{Serialize, Serializer};
+
+use super::evidence::Evidence;
+use crate::bolt::check::Wrong;
+use crate::inspect::verify::{self, Cause, Finding, Severity};
+use crate::schema::{Bucket, MAX_LEARNERS, Version};
+use crate::wal::Fault;
+
+/// A supported minor version of etcd 3.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct EtcdVersion(pub(super) i64);
+
+impl EtcdVersion {
+    pub(super) const NEWEST: Self = Self(verify::NEWEST.1);
+
+    /// Parses `3.6`, `3.6.14` or `v3.6.14`.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let text = text.strip_prefix('v').unwrap_or(text);
+        Self::of(&Version::parse(text).or_else(|| Version::parse(&format!("{text}.0")))?)
+    }
+
+    pub(super) fn of(version: &Version) -> Option<Self> {
+        ((3, 4)..=verify::NEWEST)
+            .contains(&(version.major, version.minor))
+            .then_some(Self(version.minor))
+    }
+}
+
+impl fmt::Display for EtcdVersion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "3.{}", self.0)
+    }
+}
+
+impl Serialize for EtcdVersion {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+/// What happens when etcd is started, from best to worst.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Start {
+    Starts,
+    /// A file could not be read.
+    Unknown,
+    /// The process runs, but does not serve clients.
+    Hangs,
+    /// The process exits or panics.
+    Fails,
+}
+
+/// A reason why one etcd version rejects data that may be undamaged.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Blocker {
+    pub(super) reason: String,
+    pub(super) remedy: String,
+}
+
+/// One etcd version starting on the data.
+pub(super) struct Boot<'e> {
+    evidence: &'e Evidence,
+    minor: i64,
+    /// The index of the snapshot that this version starts from.
+    snapshot: u64,
+}
+
+impl<'e> Boot<'e> {
+    pub(super) fn new(evidence: &'e Evidence, EtcdVersion(minor): EtcdVersion) -> Self {
+        // etcd 3.7 needs only the snapshot record in the WAL. Older versions need its `.snap` file.
+        let snapshot = match (&evidence.report.log, &evidence.start_files) {
+            (Some(log), _) if minor >= 7 => log.snapshot_index,
+            (_, Some(files)) => files.snap_index,
+            _ => 0,
+        };
+        Self { evidence, minor, snapshot }
+    }
+
+    /// Returns how a finding affects this start.
+    pub(super) fn effect(&self, finding: &Finding, cause: &Cause) -> Start {
+        let (minor, damaged) = (self.minor, finding.severity == Severity::Damaged);
+        let fails = match cause {
+            _ if finding.severity == Severity::Unread => return Start::Unknown,
+            Cause::Membership(minors) => minors.contains(&minor),
+            Cause::MemberRemoved => true,
+            _ if !damaged => false,
+            Cause::IndexBeyondWal | Cause::WalMissing => return Start::Hangs,
+            Cause::NoHardState if minor <= 6 => return Start::Hangs,
+            Cause::SnapshotHash | Cause::NoWalMetadata | Cause::ReceivedDatabase => true,
+            Cause::DatabaseMissing => minor <= 5 || self.database_is_behind(),
+            Cause::Structure(wrong) => self.rejects_page(wrong),
+            Cause::Undecodable(Bucket::Meta | Bucket::Auth) => false,
+            Cause::Undecodable(Bucket::Members | Bucket::MembersRemoved | Bucket::Cluster)
+            | Cause::Inconsistent(Bucket::Members)
+            | Cause::Version
+            | Cause::OtherCluster => minor >= 6,
+            Cause::Undecodable(_) => true,
+            // Restore needs the buckets that a server would create.
+            Cause::MissingBucket(_) => self.evidence.directory.is_none(),
+            // etcd 3.6 applies the first membership change again, and panics.
+            Cause::IndexMissing => minor == 6,
+            Cause::IndexBelowSnapshot => self.database_is_behind(),
+            Cause::WalStartsLate => self.wal_starts_late(),
+            Cause::SnapStore(index) => minor <= 6 && *index > self.snapshot,
+            Cause::Wal(fault) => self.rejects_record(finding, fault),
+            Cause::Inconsistent(_) | Cause::SnapFile | Cause::NoHardState | Cause::Other => false,
+        };
+        if fails { Start::Fails } else { Start::Starts }
+    }
+
+    /// bbolt walks the whole tree when it opens a file, to find the free pages.
+    fn rejects_page(&self, wrong: &Wrong) -> bool {
+        match wrong {
+            Wrong::Empty => self.evidence.directory.is_none() || self.database_is_behind(),
+            Wrong::Short { in_use, .. } => !in_use.is_empty(),
+            Wrong::Order { .. }
+            | Wrong::Duplicate { .. }
+            | Wrong::BelowAncestor { .. }
+            | Wrong::AboveAncestor { .. } => self.minor >= 6,
+            Wrong::Meta { .. }
+            | Wrong::PageSizes { .. }
+            | Wrong::NotAsReferred { .. }
+            | Wrong::Layout { .. }
+            | Wrong::ElementFlags { .. }
+            | Wrong::NoElements
+            | Wrong::FreeOrder { .. }
+            | Wrong::Unreachable { .. } => false,
+            _ => true,
+        }
+    }
+
+    /// etcd checks the checksums of all segments, but only uses the records after its snapshot.
+    fn rejects_record(&self, finding: &Finding, fault: &Fault) -> bool {
+        let segments = self.evidence.start_files.as_ref().map_or(&[][..], |files| &files.segments);
+        let number = segments.iter().position(|name| finding.file.ends_with(name.to_string()));
+        match fault {
+            // etcd truncates the last segment here. Another finding reports lost applied entries.
+            Fault::Cut { .. }
+            | Fault::Length { .. }
+            | Fault::Hidden { .. }
+            | Fault::Synced { .. } => number != segments.len().checked_sub(1),
+            Fault::UnknownType { .. } | Fault::Metadata { .. } | Fault::Payload { .. } => {
+                number >= segments.iter().rposition(|name| name.index <= self.snapshot)
+            }
+            Fault::Request { entry, .. }
+            | Fault::Unserved { entry, .. }
+            | Fault::EntryType { entry, .. }
+            | Fault::Context { entry, .. } => *entry > self.snapshot,
+            Fault::Gap { found, .. } => found - 1 > self.snapshot,
+            Fault::EmptySegment => segments.len() == 1,
+            Fault::SegmentName { .. } => self.wal_starts_late(),
+            Fault::NoSnapshotRecord => self.minor >= 7,
+            Fault::NoIndex
+            | Fault::EntryTerm { .. }
+            | Fault::Back { .. }
+            | Fault::Votes { .. }
+            | Fault::SnapshotTerm { .. }
+            | Fault::More { .. } => false,
+            _ => true,
+        }
+    }
+
+    fn database_is_behind(&self) -> bool {
+        let Evidence { report, start_files, .. } = self.evidence;
+        let applied = report.database.as_ref().and_then(|facts| facts.consistent_index);
+        let replaced =
+            start_files.as_ref().is_some_and(|files| files.received.contains(&self.snapshot));
+        applied.unwrap_or(0) < self.snapshot && !replaced && !report.live
+    }
+
+    fn wal_starts_late(&self) -> bool {
+        let Evidence { report, start_files, .. } = self.evidence;
+        let by_entries = report.log.as_ref().and_then(|log| log.whole_from?.checked_sub(1));
+        let by_name = start_files.as_ref().and_then(|files| Some(files.segments.first()?.index));
+        by_entries.max(by_name) > Some(self.snapshot) && !report.live
+    }
+
+    /// Returns the reasons, other than findings, why this version does not start.
+    pub(super) fn blockers(&self) -> Vec<Blocker> {
+        let Self { evidence, minor, snapshot } = *self;
+        let mut blockers = Vec::new();
+        let mut block = |reason: String, remedy: String| blockers.push(Blocker { reason, remedy });
+        if let Some(required) = evidence.required_version().filter(|version| version.0 > minor) {
+            block(
+                format!(
+                    "the storage or cluster version is {required}, which is newer than 3.{minor}"
+                ),
+                format!(
+                    "Start etcd {required}. To downgrade, first run `ekctl downgrade enable` on \
+                     the running cluster."
+                ),
+            );
+        }
+        let Some(files) = &evidence.start_files else { return blockers };
+        let take_snapshot = format!(
+            "Run etcd {} once with --snapshot-count=1, so that it writes a new snapshot.",
+            evidence.written_by()
+        );
+        let v2_entry =
+            if minor == 6 { evidence.wal.last_unconvertible_v2 } else { evidence.wal.last_v2 };
+        if minor >= 6 && v2_entry > snapshot {
+            block(
+                format!("WAL entry {v2_entry} is a v2 request, and no snapshot follows it"),
+                take_snapshot.clone(),
+            );
+        }
+        if minor == 6 && files.v2_keys > 0 {
+            block(
+                format!("the v2 store holds user data (keys: {})", files.v2_keys),
+                "Copy the v2 keys to v3 and delete them while the cluster runs etcd 3.5. `ekutl \
+                 snap` lists them."
+                    .to_owned(),
+            );
+        }
+        let learners = evidence.buckets.members().filter(|member| member.is_learner).count();
+        let actual = evidence.members.values().filter(|member| member.is_learner).count();
+        if minor >= 6 && learners > MAX_LEARNERS.max(actual) {
+            block(
+                format!(
+                    "the database lists {learners} learners, although the cluster has {actual}"
+                ),
+                "Upgrade to the latest etcd 3.5 patch release first, which updates these records."
+                    .to_owned(),
+            );
+        }
+        if self.wal_starts_late() {
+            block(
+                format!("the WAL does not reach back to the usable snapshot at index {snapshot}"),
+                take_snapshot,
+            );
+        } else if self.database_is_behind() {
+            block(
+                format!("the database is older than the snapshot at index {snapshot}"),
+                take_snapshot,
+            );
+        }
+        blockers
+    }
+}

@@ -1,0 +1,68 @@
+//! Errors that stop a recovery command. Damage that can be skipped is reported instead.
+
+use std::io;
+use std::path::PathBuf;
+
+use crate::inspect::OpenError;
+use crate::inspect::verify::VerifyError;
+use crate::{bolt, data_dir, disk, store};
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Error {
+    #[error(transparent)]
+    Input(#[from] data_dir::Error),
+    #[error(transparent)]
+    Open(#[from] OpenError),
+    #[error(transparent)]
+    Verify(#[from] VerifyError),
+    #[error(transparent)]
+    Disk(#[from] disk::Error),
+    #[error(transparent)]
+    Write(#[from] bolt::WriteError),
+    #[error(transparent)]
+    Store(#[from] store::Error),
+    #[error("cannot apply WAL entry {index}: {source}")]
+    Replay { index: u64, source: Box<store::ReplayError> },
+    #[error("cannot hash the password: {0}")]
+    Hash(#[from] bcrypt::BcryptError),
+    #[error("the password must be 1 to {} bytes long", store::auth::MAX_PASSWORD_BYTES)]
+    PasswordLength,
+    #[error("cannot read {}: {source}", path.display())]
+    Read { path: PathBuf, source: io::Error },
+    #[error("cannot write to {}: {source}", path.display())]
+    Output { path: PathBuf, source: io::Error },
+    #[error("{} already exists", .0.display())]
+    OutputExists(PathBuf),
+    #[error("{} is inside the input directory", .0.display())]
+    OutputInsideInput(PathBuf),
+    #[error("{} changed while it was being read", .0.display())]
+    Changed(PathBuf),
+    #[error("found no recoverable keys in {}", .0.display())]
+    NothingRecovered(PathBuf),
+    #[error("found no readable auth data in {}", .0.display())]
+    NoAuthData(PathBuf),
+    #[error("cannot recover revision {wanted}: the input holds revisions {oldest} to {newest}")]
+    RevisionUnavailable { wanted: i64, oldest: i64, newest: i64 },
+    #[error("cannot make a complete copy of the input: {0}")]
+    Incomplete(String),
+}
+
+impl Error {
+    /// Returns what the user can do next.
+    pub(crate) fn hint(&self) -> Option<&'static str> {
+        Some(match self {
+            Self::OutputExists(_) | Self::OutputInsideInput(_) | Self::Output { .. } => {
+                "choose another path with --out"
+            }
+            Self::NoAuthData(_) => "run `ekutl doctor` on it",
+            Self::Changed(_) => "stop etcd and try again",
+            Self::NothingRecovered(_) => "restore a backup, or salvage another member's directory",
+            Self::RevisionUnavailable { wanted, oldest, .. } if wanted < oldest => {
+                "older revisions were compacted; look for them in a backup"
+            }
+            Self::RevisionUnavailable { .. } => "omit --to-rev to recover the newest revision",
+            Self::Incomplete(_) => "run `ekutl salvage` first, then use its output as the input",
+            _ => return None,
+        })
+    }
+}

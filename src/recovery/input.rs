@@ -1,0 +1,71 @@
+//! Opens the database and the WAL of an input, either of which may be missing.
+
+use std::path::{Path, PathBuf};
+
+use super::Error;
+use super::database::read_buckets;
+use super::log::Log;
+use crate::data_dir::{DataDir, Kind};
+use crate::disk::{Image, Memory};
+use crate::inspect::{Opening, with_steady_image};
+use crate::snap::{self, FileKind};
+
+/// A data directory, database or snapshot, and how to read it.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Input<'a> {
+    pub(crate) path: &'a Path,
+    /// The WAL directory, if it is outside the data directory.
+    pub(crate) wal_dir: Option<&'a Path>,
+    pub(crate) opening: &'a Opening,
+}
+
+impl Input<'_> {
+    /// Returns the data directory, or `None` if the input is a file.
+    pub(super) fn directory(&self) -> Result<Option<DataDir>, Error> {
+        Ok(match Kind::with_database(self.path)? {
+            Kind::DataDir(directory) => Some(directory.with_wal_in(self.wal_dir)),
+            _ => None,
+        })
+    }
+
+    /// Calls `read` with the database and, for a data directory, its WAL.
+    ///
+    /// A missing database is passed as an empty one. The WAL is read second, so the WAL of a
+    /// running server is never behind the database.
+    pub(super) fn open<T>(
+        &self,
+        read: impl FnOnce(&dyn Image, Option<Log>) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        let Some(directory) = self.directory()? else {
+            return self.with_image(self.path, |image| read(image, None));
+        };
+        self.with_image(&self.newest_database(&directory)?, |image| {
+            read(image, Some(Log::read(&directory, self.opening.no_mmap)?))
+        })
+    }
+
+    fn with_image<T>(
+        &self,
+        file: &Path,
+        read: impl FnOnce(&dyn Image) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        if matches!(file.try_exists(), Ok(false)) {
+            return read(&Memory { name: file.to_owned(), content: Vec::new() });
+        }
+        with_steady_image(file, self.opening, |image, _| read(image))
+    }
+
+    /// Returns `db`, unless the leader sent a newer database that is not installed yet.
+    fn newest_database(&self, directory: &DataDir) -> Result<PathBuf, Error> {
+        let index = |file: &Path| {
+            self.with_image(file, |image| Ok(read_buckets(image).meta().consistent_index))
+        };
+        let mut newest = directory.database();
+        for (file, kind) in snap::list(&directory.snap()).unwrap_or_default() {
+            if matches!(kind, FileKind::SnapDb(_)) && index(&file)? > index(&newest)? {
+                newest = file;
+            }
+        }
+        Ok(newest)
+    }
+}

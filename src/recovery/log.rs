@@ -1,0 +1,344 @@
+//! Finds every WAL entry with a valid checksum, including those after damage.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use super::buckets::Buckets;
+use super::{Error, requests};
+use crate::data_dir::DataDir;
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::snap::{self, FileKind};
+use crate::wal::{
+    self, Access, Break, BreakKind, ConfChange, ConfChangeType, Cursor, Entry, EntryKind, Listing,
+    Located, Metadata, Position, RecordKind, SnapshotRecord, Wal,
+};
+
+/// What follows the last valid entry.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tail {
+    #[default]
+    Clean,
+    /// A write that a crash interrupted, and that was therefore never acknowledged.
+    Torn,
+    /// Damage that may have destroyed further entries.
+    Damaged,
+}
+
+/// Entries with consecutive indexes. A run is never empty.
+#[derive(Debug)]
+struct Run {
+    first: u64,
+    positions: Vec<Position>,
+}
+
+impl Run {
+    fn last(&self) -> u64 {
+        self.first + (self.positions.len() as u64 - 1)
+    }
+}
+
+/// An index of the usable entries of a WAL.
+#[derive(Debug)]
+pub(super) struct Log {
+    wal: Wal,
+    pub(super) summary: Summary,
+}
+
+/// What one pass over all records found.
+#[derive(Debug, Default)]
+pub(super) struct Summary {
+    runs: Vec<Run>,
+    pub(super) metadata: Option<Metadata>,
+    pub(super) commit: u64,
+    /// The term of the last entry.
+    pub(super) term: u64,
+    pub(super) tail: Tail,
+    /// Some record is damaged. A torn tail does not count.
+    pub(super) damaged: bool,
+    /// The last segment has no preallocated space left, as if another segment had followed it.
+    pub(super) closed: bool,
+    /// The cluster may have been restored from a snapshot, whose keys are not in the WAL.
+    restored: bool,
+    snapshots: Vec<SnapshotRecord>,
+    /// The index, kind and member of each membership change.
+    changes: Vec<(u64, ConfChangeType, u64)>,
+    /// A segment that another member wrote.
+    foreign_segment: Option<usize>,
+}
+
+impl Log {
+    /// Scans the WAL of a data directory. A missing WAL has no entries and a damaged tail.
+    pub(super) fn read(directory: &DataDir, no_mmap: bool) -> Result<Self, Error> {
+        let access = if no_mmap { Access::Positioned } else { Access::Mapped };
+        let wal = match Listing::read(directory.wal()) {
+            Ok(listing) => Wal::open_each(&listing, access),
+            Err(wal::Error::Folder { folder, source })
+                if source.kind() != std::io::ErrorKind::NotFound =>
+            {
+                return Err(Error::Read { path: folder, source });
+            }
+            Err(_) => Wal::new(Vec::new()),
+        };
+        let mut summary = Summary::scan(&wal);
+        let snaps = snap::list(&directory.snap()).unwrap_or_default();
+        summary.restored |= snaps
+            .iter()
+            .any(|(_, kind)| matches!(kind, FileKind::Snap(Some(name)) if name.term == 1));
+        Ok(Self { wal, summary })
+    }
+
+    /// Returns the index ranges of consecutive usable entries, in ascending order.
+    pub(super) fn runs(&self) -> impl DoubleEndedIterator<Item = RangeInclusive<u64>> {
+        self.summary.runs.iter().map(|run| run.first..=run.last())
+    }
+
+    /// Returns the last index of the run that contains `index`.
+    pub(super) fn run_end(&self, index: u64) -> Option<u64> {
+        self.runs().find(|run| run.contains(&index)).map(|run| *run.end())
+    }
+
+    pub(super) fn last_index(&self) -> u64 {
+        self.summary.last_index()
+    }
+
+    /// Returns the end of the run that starts from an empty key space, if the WAL has one.
+    pub(super) fn initial_run_end(&self) -> Option<u64> {
+        self.run_end(1).filter(|_| !self.summary.restored)
+    }
+
+    /// Returns the index of the newest committed snapshot record, or 0.
+    pub(super) fn snapshot_index(&self) -> u64 {
+        self.summary.snapshot().map_or(0, |snapshot| snapshot.index)
+    }
+
+    /// Drops the entries that the cluster is not known to have committed, and returns how many of
+    /// them are writes. A sole voter commits everything in its WAL.
+    pub(super) fn drop_uncommitted(&mut self, buckets: &Buckets) -> Result<u64, Error> {
+        let own = self.summary.metadata.map(|metadata| metadata.node_id);
+        let voters = self.voters(buckets);
+        if voters.len() == 1 && own.is_none_or(|own| voters.contains(&own)) {
+            return Ok(0);
+        }
+        let committed = self.summary.commit.max(buckets.meta().consistent_index.unwrap_or(0));
+        let mut writes = 0;
+        self.each_request(committed.saturating_add(1)..=u64::MAX, |_, request| {
+            let mut is_write = requests::changes_auth(request);
+            requests::each_access(request, requests::Branches::Both, &mut |_| is_write = true);
+            writes += u64::from(is_write);
+        })?;
+        self.summary.truncate(committed);
+        Ok(writes)
+    }
+
+    /// Returns the voting members at the end of the WAL.
+    pub(super) fn voters(&self, buckets: &Buckets) -> BTreeSet<u64> {
+        let mut voters: BTreeSet<u64> =
+            buckets.members().filter(|member| !member.is_learner).map(|member| member.id).collect();
+        let mut known_at = buckets.meta().consistent_index.unwrap_or(0);
+        // etcd 3.4 and 3.5 do not keep bucket `members` current, so the WAL takes precedence.
+        if let Some(SnapshotRecord { index, conf_state: Some(state), .. }) = self.summary.snapshot()
+        {
+            (voters, known_at) = (state.voters.iter().copied().collect(), *index);
+        } else if self.run_end(1).is_some() {
+            (voters, known_at) = (BTreeSet::new(), 0);
+        }
+        for (_, kind, member) in self.summary.changes.iter().filter(|change| change.0 > known_at) {
+            match kind {
+                ConfChangeType::AddNode => drop(voters.insert(*member)),
+                ConfChangeType::RemoveNode => drop(voters.remove(member)),
+                _ => {}
+            }
+        }
+        voters
+    }
+
+    /// Visits the usable entries with an index in `range`, in order.
+    pub(super) fn each_entry(
+        &self,
+        range: RangeInclusive<u64>,
+        mut visit: impl FnMut(&Entry<'_>) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        for run in &self.summary.runs {
+            let (from, to) = (run.first.max(*range.start()), run.last().min(*range.end()));
+            if from > to {
+                continue;
+            }
+            let positions = &run.positions[(from - run.first) as usize..=(to - run.first) as usize];
+            let mut cursor = Cursor::unchecked(&self.wal, positions[0]);
+            for &at in positions {
+                // Reading on is cheaper than seeking, but fails if damage lies in between.
+                if !read_on(&mut cursor, at, &mut visit)? {
+                    cursor = Cursor::unchecked(&self.wal, at);
+                    if !read_on(&mut cursor, at, &mut visit)? {
+                        return Err(Error::Changed(self.wal.path(at.segment).to_owned()));
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Visits the v3 requests with an index in `range`, in order.
+    pub(super) fn each_request(
+        &self,
+        range: RangeInclusive<u64>,
+        mut visit: impl FnMut(u64, &InternalRaftRequest),
+    ) -> Result<(), Error> {
+        self.each_entry(range, |entry| {
+            if let Some(request) = requests::decode(entry) {
+                visit(entry.index, &request);
+            }
+            Ok(())
+        })
+    }
+}
+
+/// Advances to the entry at `at` and visits it. Returns false if the cursor does not get there.
+fn read_on(
+    cursor: &mut Cursor<'_>,
+    at: Position,
+    visit: &mut impl FnMut(&Entry<'_>) -> Result<(), Error>,
+) -> Result<bool, Error> {
+    while let Some(Ok(located)) = cursor.next() {
+        if located.at >= at {
+            return match Entry::decode(located.record.data()) {
+                Ok(entry) if located.at == at => visit(&entry).map(|()| true),
+                _ => Ok(false),
+            };
+        }
+    }
+    Ok(false)
+}
+
+impl Summary {
+    fn scan(wal: &Wal) -> Self {
+        let (mut summary, mut end) = (Self::default(), None);
+        let count = wal.segments().len();
+        let mut cursor = Cursor::looking_ahead(wal);
+        while let Some(event) = cursor.next() {
+            match event {
+                // The preceding break accounts for a record whose checksum was not confirmed.
+                Ok(located) if !located.checked => {}
+                Ok(located) => {
+                    end = Some((located.at.segment, located.at.offset + located.length));
+                    if summary.record(&located).is_none() {
+                        summary.mark(Tail::Damaged);
+                    }
+                }
+                Err(stop) if stop.at.segment + 1 == count && is_torn(&stop) => {
+                    summary.mark(Tail::Torn)
+                }
+                Err(_) => summary.mark(Tail::Damaged),
+            }
+        }
+        match (end, wal.segments().last()) {
+            (Some((segment, offset)), Some(last)) if segment + 1 == count => {
+                summary.closed = offset == last.image().len();
+            }
+            _ => summary.mark(Tail::Damaged),
+        }
+        summary
+    }
+
+    fn mark(&mut self, tail: Tail) {
+        self.tail = self.tail.max(tail);
+        self.damaged |= tail == Tail::Damaged;
+        // A restore writes its snapshot record right after the entries of term 1.
+        self.restored |= self.term == 1;
+    }
+
+    /// Takes a record, or returns `None` if it is invalid. The checksum does not cover the record's
+    /// type, so the content must also be plausible for that type.
+    fn record(&mut self, located: &Located<'_>) -> Option<()> {
+        if self.foreign_segment == Some(located.at.segment) {
+            return None;
+        }
+        let data = located.record.data();
+        match located.record.kind {
+            RecordKind::Crc => {}
+            RecordKind::Metadata => {
+                let found = Metadata::decode(data).ok()?;
+                if *self.metadata.get_or_insert(found) != found {
+                    // Real metadata comes directly after the crc record, within 24 bytes.
+                    self.foreign_segment =
+                        Some(located.at.segment).filter(|_| located.at.offset <= 24);
+                    return None;
+                }
+            }
+            RecordKind::State => {
+                let state = wal::hard_state(data).ok().filter(|state| state.term() >= self.term)?;
+                let received = self.last_index() + 1..=state.commit();
+                if self.snapshots.last().is_some_and(|snapshot| received.contains(&snapshot.index))
+                {
+                    // A snapshot from the leader replaces this member's uncommitted entries.
+                    self.truncate(self.commit);
+                }
+                self.commit = self.commit.max(state.commit());
+            }
+            RecordKind::Snapshot => {
+                let snapshot = SnapshotRecord::decode(data).ok()?;
+                self.restored |= snapshot.term == 1;
+                self.snapshots.push(snapshot);
+            }
+            RecordKind::Entry => self.entry(located.at, &Entry::decode(data).ok()?)?,
+            RecordKind::Unknown(_) => return None,
+        }
+        Some(())
+    }
+
+    fn entry(&mut self, at: Position, entry: &Entry<'_>) -> Option<()> {
+        // Raft never replaces a committed entry. The upper limit keeps index arithmetic safe.
+        let possible = self.commit.min(self.last_index()) + 1..1 << 63;
+        if !possible.contains(&entry.index) || entry.content_fault().is_some() {
+            return None;
+        }
+        let after_damage = std::mem::take(&mut self.tail) != Tail::Clean;
+        self.damaged |= after_damage;
+        if (after_damage || entry.index > self.last_index() + 1) && entry.term != self.term {
+            // The missing records may have replaced the uncommitted entries before them.
+            self.truncate(self.commit);
+        }
+        self.truncate(entry.index - 1);
+        match self.runs.last_mut() {
+            Some(run) if run.last() + 1 == entry.index => run.positions.push(at),
+            _ => self.runs.push(Run { first: entry.index, positions: vec![at] }),
+        }
+        self.term = entry.term;
+        if entry.kind == EntryKind::ConfChange {
+            let change = ConfChange::decode(entry.data()).ok()?;
+            self.changes.push((entry.index, change.kind, change.node_id));
+        }
+        Some(())
+    }
+
+    fn last_index(&self) -> u64 {
+        self.runs.last().map_or(0, Run::last)
+    }
+
+    fn snapshot(&self) -> Option<&SnapshotRecord> {
+        self.snapshots.iter().rfind(|snapshot| snapshot.index <= self.commit)
+    }
+
+    /// Drops the entries after index `last`.
+    fn truncate(&mut self, last: u64) {
+        if last >= self.last_index() {
+            return;
+        }
+        self.changes.retain(|change| change.0 <= last);
+        self.runs.retain(|run| run.first <= last);
+        if let Some(run) = self.runs.last_mut() {
+            run.positions.truncate((last - run.first + 1) as usize);
+        }
+    }
+}
+
+/// Returns whether a crash can leave this break in the last segment.
+fn is_torn(stop: &Break) -> bool {
+    matches!(
+        stop.kind,
+        BreakKind::CutLength { .. }
+            | BreakKind::CutRecord { canonical: true, next_frame: None, .. }
+            | BreakKind::NotARecord { torn: Some(_), next_frame: None, .. }
+            | BreakKind::Crc { torn: Some(_), .. }
+    )
+}

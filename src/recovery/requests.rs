@@ -1,0 +1,82 @@
+//! Lists the keys and leases that a logged request refers to, without applying it.
+
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{InternalRaftRequest, PutRequest, TxnRequest};
+use crate::store::entry::Payload;
+use crate::store::{KeyRange, Op};
+use crate::wal::Entry;
+
+/// One use of a key or a lease.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Access<'r> {
+    Put(&'r PutRequest),
+    Delete(KeyRange<'r>),
+    Compare(KeyRange<'r>),
+    Grant { lease: i64 },
+    Revoke { lease: i64 },
+}
+
+/// Which branches of a transaction to visit.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Branches {
+    Both,
+    Success,
+}
+
+/// Decodes the v3 request in an entry, if it has one.
+pub(super) fn decode(entry: &Entry<'_>) -> Option<InternalRaftRequest> {
+    match Payload::decode(entry) {
+        Ok(Payload::V3(request)) => Some(request),
+        _ => None,
+    }
+}
+
+pub(super) fn each_access<'r>(
+    request: &'r InternalRaftRequest,
+    branches: Branches,
+    visit: &mut impl FnMut(Access<'r>),
+) {
+    match Op::of(request) {
+        Op::Put(put) => visit(Access::Put(put)),
+        Op::DeleteRange(delete) => {
+            visit(Access::Delete(KeyRange::new(&delete.key, &delete.range_end)))
+        }
+        Op::Txn(txn) => each_in_txn(txn, branches, visit),
+        Op::LeaseGrant(grant) => visit(Access::Grant { lease: grant.id }),
+        Op::LeaseRevoke(revoke) => visit(Access::Revoke { lease: revoke.id }),
+        Op::Compact(_) | Op::LeaseCheckpoint(_) | Op::Alarm(_) | Op::Elsewhere => {}
+    }
+}
+
+/// The decoder bounds the nesting depth, and so this recursion.
+fn each_in_txn<'r>(txn: &'r TxnRequest, branches: Branches, visit: &mut impl FnMut(Access<'r>)) {
+    for compare in &txn.compare {
+        visit(Access::Compare(KeyRange::new(&compare.key, &compare.range_end)));
+    }
+    let failure = txn.failure.iter().filter(|_| branches == Branches::Both);
+    for op in txn.success.iter().chain(failure) {
+        match &op.request {
+            Some(Request::RequestPut(put)) => visit(Access::Put(put)),
+            Some(Request::RequestDeleteRange(delete)) => {
+                visit(Access::Delete(KeyRange::new(&delete.key, &delete.range_end)));
+            }
+            Some(Request::RequestTxn(nested)) => each_in_txn(nested, branches, visit),
+            Some(Request::RequestRange(_)) | None => {}
+        }
+    }
+}
+
+/// Returns whether a request changes a user, a role or whether auth is enabled.
+pub(super) fn changes_auth(request: &InternalRaftRequest) -> bool {
+    request.auth_enable.is_some()
+        || request.auth_disable.is_some()
+        || request.auth_user_add.is_some()
+        || request.auth_user_delete.is_some()
+        || request.auth_user_change_password.is_some()
+        || request.auth_user_grant_role.is_some()
+        || request.auth_user_revoke_role.is_some()
+        || request.auth_role_add.is_some()
+        || request.auth_role_delete.is_some()
+        || request.auth_role_grant_permission.is_some()
+        || request.auth_role_revoke_permission.is_some()
+}

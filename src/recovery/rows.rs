@@ -1,0 +1,200 @@
+//! The recovered rows of bucket `key`, as references into files, and the ranges that may lack rows.
+
+use std::borrow::Cow;
+use std::ops::Range;
+use std::sync::Arc;
+
+use prost::encoding::encoded_len_varint;
+
+use super::Error;
+use crate::disk::{Image, Window};
+use crate::mvcc::{KeyValue, Revision, RowKey};
+
+/// A revision below all rows.
+pub(super) const START: Revision = Revision { main: 0, sub: 0 };
+/// A revision above all rows.
+pub(super) const END: Revision = Revision { main: i64::MAX, sub: 0 };
+
+/// Where a row was found, from most to least reliable.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Source {
+    /// Replayed from the WAL, and absent from the database or different there.
+    Wal,
+    /// The newest readable tree.
+    Tree,
+    /// The tree of the other meta page.
+    OlderTree,
+    /// An intact leaf that no tree refers to.
+    OrphanPage,
+    /// Found by its byte pattern in a page that is not a valid leaf.
+    DamagedPage,
+    /// A WAL write that could not be replayed in order, and is assumed to have succeeded.
+    Inferred,
+}
+
+/// One revision of one key. The value stays on disk, so a row takes 32 bytes of memory.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Row {
+    pub(super) main: i64,
+    pub(super) sub: u32,
+    pub(super) tombstone: bool,
+    pub(super) source: Source,
+    /// A checksummed WAL entry has the same content.
+    pub(super) confirmed: bool,
+    /// 0 is the database, and `n` is `Table::spills[n - 1]`.
+    pub(super) file: u16,
+    pub(super) offset: u64,
+    pub(super) length: u32,
+}
+
+impl Row {
+    /// Returns the database row whose value is at `offset`, if etcd could have written it.
+    #[inline]
+    pub(super) fn validate(key: RowKey, value: &[u8], offset: u64, source: Source) -> Option<Self> {
+        let RowKey { revision: Revision { main, sub }, tombstone } = key;
+        let kv = KeyValue::decode(value).ok()?;
+        let valid = if kv.key.is_empty() {
+            // `snapshot restore --bump-revision` writes an empty row.
+            value.is_empty() && !tombstone
+        } else if tombstone {
+            kv == KeyValue { key: kv.key, ..KeyValue::default() }
+        } else {
+            kv.modified == main
+                && (1..=main).contains(&kv.create)
+                && (1..=main).contains(&kv.version)
+                && (kv.version == 1) == (kv.create == main)
+        };
+        let sub = i32::try_from(sub).ok()?.cast_unsigned();
+        let length = u32::try_from(value.len()).ok()?;
+        // Half of the range leaves room for the revisions that replay adds.
+        (valid && (1..Revision::LAST / 2).contains(&main) && encoded_length(&kv) == value.len())
+            .then_some(Self {
+                main,
+                sub,
+                tombstone,
+                source,
+                confirmed: false,
+                file: 0,
+                offset,
+                length,
+            })
+    }
+
+    pub(super) fn revision(&self) -> Revision {
+        Revision::new(self.main, self.sub.into())
+    }
+
+    /// Returns the lowest revision after this row.
+    pub(super) fn successor(&self) -> Revision {
+        Revision::new(self.main, i64::from(self.sub) + 1)
+    }
+}
+
+/// Returns the size of a row as etcd encodes it. Any other size means a corrupt field tag.
+fn encoded_length(kv: &KeyValue<'_>) -> usize {
+    let field = |number: u64| if number == 0 { 0 } else { 1 + encoded_len_varint(number) };
+    let numbers = [kv.create, kv.modified, kv.version, kv.lease].map(|n| field(n.cast_unsigned()));
+    let bytes = [kv.key, kv.value].map(|bytes| field(bytes.len() as u64) + bytes.len());
+    numbers.iter().chain(&bytes).sum()
+}
+
+/// Sorted, disjoint revision ranges whose true set of rows is unknown.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Holes(pub(super) Vec<Range<Revision>>);
+
+impl Holes {
+    pub(super) fn add(&mut self, holes: impl IntoIterator<Item = Range<Revision>>) {
+        self.0.extend(holes.into_iter().filter(|hole| !hole.is_empty()));
+        self.0.sort_by_key(|hole| hole.start);
+        self.0.dedup_by(|next, kept| {
+            let overlaps = next.start <= kept.end;
+            if overlaps {
+                kept.end = kept.end.max(next.end);
+            }
+            overlaps
+        });
+    }
+
+    /// Adds a hole for all revisions above `main`.
+    pub(super) fn add_after(&mut self, main: i64) {
+        self.add(Some(Revision::new(main + 1, 0)..END));
+    }
+
+    pub(super) fn remove(&mut self, range: Range<Revision>) {
+        let rest = |hole: &Range<Revision>| {
+            [hole.start..hole.end.min(range.start), hole.start.max(range.end)..hole.end]
+        };
+        self.0 = self.0.iter().flat_map(rest).filter(|hole| !hole.is_empty()).collect();
+    }
+
+    pub(super) fn contains(&self, row: &Row) -> bool {
+        let next = self.0.partition_point(|hole| hole.end <= row.revision());
+        self.0.get(next).is_some_and(|hole| hole.start <= row.revision())
+    }
+
+    /// Returns whether the last revision is unknown.
+    pub(super) fn is_open_ended(&self) -> bool {
+        self.0.last().is_some_and(|hole| hole.end == END)
+    }
+}
+
+/// The recovered rows in revision order, and the files that hold their values.
+pub(super) struct Table<'i> {
+    pub(super) rows: Vec<Row>,
+    pub(super) holes: Holes,
+    pub(super) database: &'i dyn Image,
+    /// Temporary files with the values that came from the WAL.
+    pub(super) spills: Vec<Arc<dyn Window>>,
+}
+
+impl Table<'_> {
+    /// Returns the encoded `KeyValue` of a row.
+    pub(super) fn bytes(&self, row: &Row) -> Result<Cow<'_, [u8]>, Error> {
+        Ok(match usize::from(row.file).checked_sub(1) {
+            None => self.database.bytes(row.offset, row.length as usize)?,
+            Some(spill) => self.spills[spill].bytes(row.offset, row.length as usize)?,
+        })
+    }
+
+    /// Passes the decoded row to `visit`.
+    #[inline]
+    pub(super) fn read<T>(
+        &self,
+        row: &Row,
+        visit: impl FnOnce(KeyValue<'_>) -> T,
+    ) -> Result<T, Error> {
+        let bytes = self.bytes(row)?;
+        let changed = |_| Error::Changed(self.database.path().to_owned());
+        KeyValue::decode(&bytes).map(visit).map_err(changed)
+    }
+
+    /// Returns the number of rows with a revision of at most `main`.
+    pub(super) fn count_through(&self, main: i64) -> usize {
+        self.rows.partition_point(|row| row.main <= main)
+    }
+
+    /// Adds rows in any order. Of several rows with one revision, the most reliable one stays.
+    pub(super) fn merge(&mut self, mut rows: Vec<Row>) {
+        if rows.len() > self.rows.len() {
+            std::mem::swap(&mut rows, &mut self.rows);
+        }
+        self.rows.append(&mut rows);
+        self.rows.sort_unstable_by_key(|row| (row.main, row.sub, !row.confirmed, row.source));
+        self.rows.dedup_by_key(|row| row.revision());
+    }
+
+    /// Returns the ranges above `compacted` in which revisions are provably missing.
+    pub(super) fn gaps(&self, compacted: i64) -> Vec<Range<Revision>> {
+        // A new store is at revision 1, which has no row.
+        let base = compacted.max(1);
+        let (mut main, mut next) = (base, Revision::new(base + 1, 0));
+        let mut gaps = Vec::new();
+        for row in &self.rows[self.count_through(base)..] {
+            if row.revision() != next && row.revision() != Revision::new(main + 1, 0) {
+                gaps.push(next..row.revision());
+            }
+            (main, next) = (row.main, row.successor());
+        }
+        gaps
+    }
+}

@@ -1,0 +1,55 @@
+//! Writes the snapshot. It gets its name only when it is complete and durable.
+
+use std::fs::File;
+use std::io::ErrorKind;
+use std::path::Path;
+
+use crate::data_dir::DataDir;
+use crate::disk::{OnDisk, Storage, parent_of};
+use crate::inspect::verify::digest;
+use crate::recovery::Error;
+use crate::recovery::database::Database;
+use crate::recovery::scratch::{temporary_file, write_database, write_row};
+
+/// Fails early if `out` exists, cannot be created, or would change the input directory.
+pub(super) fn check_destination(out: &Path, input: Option<&DataDir>) -> Result<(), Error> {
+    if out.symlink_metadata().is_ok() {
+        return Err(Error::OutputExists(out.to_owned()));
+    }
+    let parent = parent_of(out)
+        .canonicalize()
+        .map_err(|source| Error::Output { path: out.to_owned(), source })?;
+    let contains_out =
+        |directory: &Path| directory.canonicalize().is_ok_and(|path| parent.starts_with(path));
+    if input
+        .is_some_and(|input| contains_out(parent_of(&input.snap())) || contains_out(input.wal()))
+    {
+        return Err(Error::OutputInsideInput(out.to_owned()));
+    }
+    temporary_file(parent_of(out)).map(drop)
+}
+
+pub(super) fn write_snapshot(database: &Database<'_>, out: &Path) -> Result<(), Error> {
+    let failed = |source| Error::Output { path: out.to_owned(), source };
+    let (file, temporary) = temporary_file(parent_of(out))?;
+    let durable = File::open(&temporary).map_err(failed)?;
+    let table = &database.table;
+    write_database(&file, &database.buckets, |bulk| {
+        table.rows.iter().try_for_each(|row| write_row(bulk, table, row))
+    })?;
+    let length = file.length()?;
+    let image = file.window(length)?;
+    // The disk writes the pages while they are hashed.
+    let (hash, synced) = std::thread::scope(|scope| {
+        let sync = std::thread::Builder::new().spawn_scoped(scope, || durable.sync_data());
+        (digest(&image, length), sync.ok().and_then(|thread| thread.join().ok()))
+    });
+    synced.transpose().map_err(failed)?;
+    file.write_at(&hash?, length)?;
+    durable.sync_all().map_err(failed)?;
+    temporary.persist_noclobber(out).map_err(|failure| match failure.error.kind() {
+        ErrorKind::AlreadyExists => Error::OutputExists(out.to_owned()),
+        _ => failed(failure.error),
+    })?;
+    Ok(OnDisk::default().sync_dir(parent_of(out))?)
+}

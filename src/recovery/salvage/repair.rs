@@ -1,0 +1,142 @@
+//! Makes leases, auth and metadata consistent with the recovered keys, and reports each change.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use prost::Message;
+
+use super::SalvageReport;
+use crate::pb::authpb::User;
+use crate::recovery::Error;
+use crate::recovery::buckets::Buckets;
+use crate::recovery::database::Database;
+use crate::recovery::log::Log;
+use crate::schema::{Bucket, keys};
+use crate::store::auth::ROOT;
+
+/// The TTL in seconds of a lease whose record and grant are both lost.
+pub(super) const FALLBACK_TTL: i64 = 3600;
+
+/// Recreates the leases in `used` that are missing. Their keys would otherwise never expire.
+pub(super) fn restore_leases(
+    buckets: &mut Buckets,
+    used: BTreeSet<i64>,
+    log: Option<&Log>,
+    report: &mut SalvageReport,
+) -> Result<(), Error> {
+    let missing = used.into_iter().filter(|id| !buckets.has_lease(*id));
+    let mut ttls: BTreeMap<_, _> = missing.map(|id| (id, FALLBACK_TTL)).collect();
+    if ttls.is_empty() {
+        return Ok(());
+    }
+    if let Some(log) = log {
+        log.each_request(0..=u64::MAX, |_, request| {
+            if let Some(grant) = &request.lease_grant {
+                ttls.entry(grant.id).and_modify(|ttl| *ttl = grant.ttl);
+            }
+        })?;
+    }
+    report.notes.push(format!(
+        "leases recreated for recovered keys: {}; each has the TTL from the WAL, or else \
+         {FALLBACK_TTL} seconds",
+        ttls.len()
+    ));
+    for (id, ttl) in ttls {
+        buckets.set_lease(id, ttl);
+    }
+    Ok(())
+}
+
+/// Enables auth if its flag is damaged and anything suggests that auth was in use.
+pub(in crate::recovery) fn infer_auth_flag(
+    buckets: &mut Buckets,
+    log: Option<&Log>,
+) -> Result<(), Error> {
+    if !buckets.damaged.contains(&Bucket::Auth) || buckets.auth_enabled() {
+        return Ok(());
+    }
+    let mut in_use =
+        !buckets.get(Bucket::AuthUsers).is_empty() || !buckets.get(Bucket::AuthRoles).is_empty();
+    if let Some(log) = log {
+        log.each_request(0..=u64::MAX, |_, request| {
+            in_use |= request.header.as_ref().is_some_and(|header| !header.username.is_empty());
+        })?;
+    }
+    if in_use {
+        buckets.set_auth_enabled(true);
+    }
+    Ok(())
+}
+
+/// Gives the root user the root role, and creates the user if it is missing. Returns the user.
+pub(in crate::recovery) fn ensure_root(buckets: &mut Buckets) -> User {
+    let found = buckets.users().into_iter().find(|user| user.name == ROOT);
+    // No password matches an empty hash.
+    let mut root = found.unwrap_or_else(|| User { name: ROOT.into(), ..User::default() });
+    if !root.roles.iter().any(|role| role == ROOT) {
+        root.roles.push(ROOT.to_owned());
+        // etcd finds a role by binary search.
+        root.roles.sort();
+    }
+    buckets.set(Bucket::AuthUsers, ROOT.as_bytes(), root.encode_to_vec());
+    root
+}
+
+pub(super) fn repair_auth(
+    buckets: &mut Buckets,
+    log: Option<&Log>,
+    report: &mut SalvageReport,
+) -> Result<(), Error> {
+    infer_auth_flag(buckets, log)?;
+    if buckets.auth_is_damaged() {
+        report.problems.push(if buckets.auth_enabled() {
+            "the auth data is damaged; auth is enabled in the snapshot, but users and roles may be \
+             missing or outdated, so review them with `ekutl auth show`"
+                .to_owned()
+        } else {
+            "the auth data is damaged, and auth is DISABLED in the snapshot; if the cluster used \
+             auth, set it up again before clients can connect"
+                .to_owned()
+        });
+    }
+    let is_root = |user: &User| user.name == ROOT && user.roles.iter().any(|role| role == ROOT);
+    if buckets.auth_enabled() && !buckets.users().iter().any(is_root) {
+        ensure_root(buckets);
+        report.problems.push(
+            "the root user was damaged and has been recreated; set its password with `ekutl auth \
+             reset-root`"
+                .to_owned(),
+        );
+    }
+    if buckets.auth_enabled() && buckets.auth_revision() == 0 {
+        // etcd rejects every request at auth revision 0.
+        buckets.set(Bucket::Auth, keys::AUTH_REVISION, 1_u64.to_be_bytes());
+    }
+    for mut user in buckets.users() {
+        let exists = |role: &String| {
+            role == ROOT || buckets.get(Bucket::AuthRoles).contains_key(role.as_bytes())
+        };
+        let lost: Vec<_> = user.roles.extract_if(.., |role| !exists(role)).collect();
+        if !lost.is_empty() {
+            let (name, lost) = (user.name.escape_ascii(), lost.join(", "));
+            report.problems.push(format!("user {name} lost roles that no longer exist: {lost}"));
+            buckets.set(Bucket::AuthUsers, &user.name, user.encode_to_vec());
+        }
+    }
+    Ok(())
+}
+
+/// Updates the raft position, and drops what a restored cluster must not inherit.
+pub(super) fn repair_metadata(database: &mut Database<'_>, report: &mut SalvageReport) {
+    let buckets = &mut database.buckets;
+    buckets.set(Bucket::Meta, keys::CONSISTENT_INDEX, database.index.unwrap_or(0).to_be_bytes());
+    if !std::mem::take(buckets.get_mut(Bucket::Alarm)).is_empty() {
+        report.notes.push(
+            "active alarms were cleared, because they would block writes after a restore"
+                .to_owned(),
+        );
+    }
+    for name in &buckets.unknown {
+        let name = name.escape_ascii();
+        report.notes.push(format!("bucket \"{name}\" was left out, because etcd does not use it"));
+    }
+}

@@ -1,0 +1,179 @@
+//! Temporary files and stores for WAL replay. They have no name, so nothing is left behind.
+
+use std::ops::RangeInclusive;
+use std::path::Path;
+use std::sync::Arc;
+
+use tempfile::TempPath;
+
+use super::buckets::{AUTH, Buckets};
+use super::log::Log;
+use super::rows::{Row, Source, Table};
+use super::{Error, requests};
+use crate::bolt::{self, Bulk, Db};
+use crate::disk::{Handle, OnDisk, Open, Storage, Unsynced, Window};
+use crate::mvcc::Revision;
+use crate::schema::Bucket;
+use crate::store::{self, FreshRow, Replayer};
+use crate::wal::Entry;
+
+const PAGE_SIZE: u32 = 4096;
+const SPILL_BUFFER_BYTES: usize = 1 << 20;
+
+/// Creates a private file in `directory` that ignores fsync. Dropping the path unlinks it.
+pub(super) fn temporary_file(directory: &Path) -> Result<(Arc<dyn Handle>, TempPath), Error> {
+    let file = tempfile::Builder::new().prefix("ekutl-").suffix(".part").tempfile_in(directory);
+    let failed = |source: std::io::Error| Error::Output {
+        path: directory.to_owned(),
+        source: source.kind().into(),
+    };
+    let path = file.map_err(failed)?.into_temp_path();
+    Ok((Unsynced(OnDisk::default()).open(&path, Open::Write)?, path))
+}
+
+/// Writes a database to an empty file. `keys` writes the rows of bucket `key`.
+pub(super) fn write_database(
+    file: &Arc<dyn Handle>,
+    buckets: &Buckets,
+    mut keys: impl FnMut(&mut Bulk) -> Result<(), Error>,
+) -> Result<(), Error> {
+    let mut bulk = Bulk::new(Arc::clone(file), PAGE_SIZE);
+    for bucket in Bucket::ALL {
+        bulk.bucket(bucket.name().as_bytes(), 0)?;
+        if bucket == Bucket::Key {
+            keys(&mut bulk)?;
+        }
+        for (key, value) in buckets.get(bucket) {
+            bulk.put(key, value)?;
+        }
+    }
+    // An even transaction ID puts the newer meta on page 0, as in a saved snapshot.
+    bulk.finish(2)?;
+    Ok(())
+}
+
+pub(super) fn write_row(bulk: &mut Bulk, table: &Table<'_>, row: &Row) -> Result<(), Error> {
+    let mut key = [b't'; Revision::LENGTH + 1];
+    key[..Revision::LENGTH].copy_from_slice(&row.revision().encode());
+    Ok(bulk.put(&key[..Revision::LENGTH + usize::from(row.tombstone)], &table.bytes(row)?)?)
+}
+
+/// A store that applies WAL entries exactly as a server does.
+pub(super) struct ScratchStore {
+    pub(super) replayer: Replayer,
+    buckets: Buckets,
+    /// Auth is enabled, but was turned off for this replay.
+    auth_suspended: bool,
+}
+
+impl ScratchStore {
+    /// Without `check_permissions`, every request counts as permitted. That is the best guess when
+    /// the users and roles at the time of a request are unknown.
+    pub(super) fn new(
+        directory: &Path,
+        mut buckets: Buckets,
+        check_permissions: bool,
+        keys: impl FnMut(&mut Bulk) -> Result<(), Error>,
+    ) -> Result<Self, Error> {
+        let auth_suspended = buckets.auth_enabled() && !check_permissions;
+        if auth_suspended {
+            buckets.set_auth_enabled(false);
+        }
+        let (file, _) = temporary_file(directory)?;
+        write_database(&file, &buckets, keys)?;
+        let (path, options) = (file.path().to_owned(), bolt::Options::default());
+        let loaded = store::load(Db::of_handle(file, &options)?, options)?;
+        Ok(Self { replayer: Replayer::new(loaded, path)?, buckets, auth_suspended })
+    }
+
+    pub(super) fn apply(&mut self, entry: &Entry<'_>) -> Result<(), Error> {
+        self.replayer
+            .apply(entry)
+            .map_err(|error| Error::Replay { index: entry.index, source: Box::new(error) })
+    }
+
+    /// Returns the buckets as the applied entries left them.
+    pub(super) fn finish(mut self) -> Result<Buckets, Error> {
+        self.replayer.commit()?;
+        let writer = &self.replayer.loaded.writer;
+        let view = writer.shared().view();
+        for bucket in AUTH.into_iter().chain([Bucket::Lease, Bucket::Alarm]) {
+            self.buckets.get_mut(bucket).clear();
+            copy_bucket(&view.base().tx(), bucket, &mut self.buckets)
+                .map_err(store::Error::from)?;
+        }
+        self.buckets.set_compacted(writer.compacted());
+        if self.auth_suspended {
+            self.buckets.set_auth_enabled(true);
+        }
+        Ok(self.buckets)
+    }
+}
+
+fn copy_bucket(tx: &bolt::Tx<'_>, bucket: Bucket, into: &mut Buckets) -> Result<(), bolt::Error> {
+    let Some(source) = tx.bucket(bucket.name().as_bytes())? else { return Ok(()) };
+    let parts = source.parts()?;
+    parts.each(0..parts.len(), |entry| {
+        into.set(bucket, entry.key, entry.value);
+        Ok(())
+    })
+}
+
+/// Applies only the auth and lease entries in `range`, which need no keys.
+pub(super) fn replay_without_keys(
+    directory: &Path,
+    buckets: Buckets,
+    log: &Log,
+    range: RangeInclusive<u64>,
+) -> Result<Buckets, Error> {
+    let check_permissions = !buckets.auth_is_damaged();
+    let mut store = ScratchStore::new(directory, buckets, check_permissions, |_| Ok(()))?;
+    log.each_entry(range, |entry| {
+        let relevant = requests::decode(entry).is_some_and(|request| {
+            requests::changes_auth(&request)
+                || request.lease_grant.is_some()
+                || request.lease_revoke.is_some()
+        });
+        if relevant { store.apply(entry) } else { Ok(()) }
+    })?;
+    store.finish()
+}
+
+/// A temporary file for rows that the database does not hold.
+pub(super) struct Spill {
+    file: Arc<dyn Handle>,
+    number: u16,
+    written: u64,
+    buffer: Vec<u8>,
+}
+
+impl Spill {
+    /// Creates the file that will be the next element of `table.spills`.
+    pub(super) fn new(directory: &Path, table: &Table<'_>) -> Result<Self, Error> {
+        let (file, _) = temporary_file(directory)?;
+        Ok(Self { file, number: table.spills.len() as u16 + 1, written: 0, buffer: Vec::new() })
+    }
+
+    pub(super) fn push(&mut self, row: FreshRow<'_>, source: Source) -> Result<Row, Error> {
+        let FreshRow { main, sub, tombstone, encoded } = row;
+        let (offset, length) = (self.written + self.buffer.len() as u64, encoded.len() as u32);
+        self.buffer.extend_from_slice(encoded);
+        if self.buffer.len() >= SPILL_BUFFER_BYTES {
+            self.flush()?;
+        }
+        let confirmed = source == Source::Wal;
+        Ok(Row { main, sub, tombstone, source, confirmed, file: self.number, offset, length })
+    }
+
+    fn flush(&mut self) -> Result<(), Error> {
+        self.file.write_at(&self.buffer, self.written)?;
+        self.written += self.buffer.len() as u64;
+        self.buffer.clear();
+        Ok(())
+    }
+
+    pub(super) fn finish(mut self) -> Result<Arc<dyn Window>, Error> {
+        self.flush()?;
+        Ok(self.file.window(self.written)?)
+    }
+}

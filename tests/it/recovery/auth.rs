@@ -1,0 +1,71 @@
+//! `ekutl auth show` and `ekutl auth reset-root`.
+
+use serde_json::json;
+
+use super::workspace::{DB, PAGE, Workspace};
+use crate::server::recover::{files, set};
+
+#[test]
+fn show_lists_users_and_permissions_without_hashes() {
+    let work = Workspace::fixture("data-3.7");
+    let listing = work.json(0, "ekutl auth show data");
+    assert_eq!(listing["enabled"], true);
+    assert_eq!(
+        listing["users"][3],
+        json!({"name": "root", "roles": ["root"], "hasPassword": true})
+    );
+    assert_eq!(listing["users"][2]["hasPassword"], false);
+    let text = work.expect(0, "ekutl auth show data").stdout;
+    for part in ["Auth is enabled", "alice", "reader", "prefix pub/", "key one"] {
+        assert!(text.contains(part), "{text}");
+    }
+    assert!(!format!("{text}{listing}").contains("$2a$"));
+}
+
+#[test]
+fn show_reads_a_damaged_database_and_says_so() {
+    let work = Workspace::fixture("data-3.7");
+    let healthy = work.json(0, "ekutl auth show data");
+    work.edit(DB, |db| db[..2 * PAGE].fill(0));
+    assert_eq!(work.json(0, "ekutl auth show data"), healthy, "the WAL has every change");
+    assert_eq!(work.json(1, &format!("ekutl auth show {DB}"))["users"], healthy["users"]);
+    work.expect(2, "echo text > notes.txt; ekutl auth show notes.txt");
+}
+
+#[test]
+fn reset_root_changes_only_the_root_password() {
+    let work = Workspace::fixture("data-3.7");
+    let before = files(&work.path("data"));
+    work.expect(0, r"printf 'fresh\r\n' | ekutl auth reset-root data --out out.db");
+    assert!(before == files(&work.path("data")));
+    assert_eq!(work.keys("out.db"), work.keys("data"));
+    for (login, accepted) in [("root:fresh", true), ("root:rootpw", false), ("alice:newpw", true)] {
+        let user = login.split(':').next().unwrap();
+        let ran = work.run(&format!(
+            "ekd run --from out.db -- ekctl --dial-timeout 60s --command-timeout 60s --user \
+             {login} user get {user}"
+        ));
+        assert_eq!(
+            (ran.code == 0, ran.stderr.contains("authentication failed")),
+            (accepted, !accepted),
+            "{login}: {ran:?}"
+        );
+    }
+}
+
+#[test]
+fn reset_root_rejects_an_empty_password_and_a_partial_copy() {
+    let work = Workspace::fixture("data-3.7");
+    work.expect(2, "echo | ekutl auth reset-root data --out out.db");
+    work.edit(DB, |db| db[..2 * PAGE].fill(0));
+    let ran = work.expect(2, &format!("echo fresh | ekutl auth reset-root {DB} --out out.db"));
+    assert!(ran.stderr.contains("ekutl salvage"), "{ran:?}");
+    assert!(!work.path("out.db").exists());
+}
+
+#[test]
+fn root_role_needs_no_record() {
+    let work = Workspace::fixture("data-3.7");
+    set(&work.path(DB), "authRoles", b"root", None);
+    assert_eq!(work.json(0, &format!("ekutl verify {DB}"))["findings"], json!([]));
+}

@@ -1,0 +1,123 @@
+//! `ekutl doctor`: its predictions, and the effect of the commands that it recommends.
+
+use std::fs;
+
+use etcdkit::pb::etcdserverpb::AlarmRequest;
+use etcdkit::server::Checked;
+use serde_json::{Value, json};
+
+use super::workspace::{DB, PAGE, WAL, Workspace};
+use crate::server::node::put;
+use crate::server::recover::set;
+
+const SNAP: &str = "data/member/snap/0000000000000002-00000000000002ca.snap";
+
+fn commands(diagnosis: &Value, step: usize) -> Vec<&str> {
+    let commands = diagnosis["steps"][step]["commands"].as_array().unwrap();
+    commands.iter().map(|command| command.as_str().unwrap()).collect()
+}
+
+#[test]
+fn healthy_directories_need_nothing() {
+    for name in ["data-3.4", "data-3.5", "data-3.6", "data-3.7", "killed-3.5", "killed-3.7"] {
+        let diagnosis = Workspace::fixture(name).json(0, "ekutl doctor data");
+        assert_eq!([&diagnosis["verdict"], &diagnosis["start"]], ["sound", "starts"], "{name}");
+        assert_eq!(diagnosis["etcdVersion"], name[name.len() - 3..]);
+        assert_eq!(diagnosis["steps"], json!([]), "{name}");
+    }
+}
+
+#[test]
+fn recommended_salvage_yields_a_working_directory() {
+    type Damage = fn(&mut Vec<u8>);
+    let cases: [(&str, Damage, &str, i32); 4] = [
+        (DB, |db| db[..2 * PAGE].fill(0), "fails", 0),
+        (DB, |db| db[..PAGE].fill(0), "starts", 0),
+        (WAL, |wal| wal[3090] ^= 1, "fails", 1),
+        (WAL, |wal| wal.truncate(90_000), "hangs", 1),
+    ];
+    for (file, damage, start, worst_exit) in cases {
+        let work = Workspace::fixture("data-3.6");
+        let keys = work.keys("data");
+        work.edit(file, damage);
+        fs::rename(work.path("data"), work.path("it's; data")).unwrap();
+        let diagnosis = work.json(1, "ekutl doctor it*data");
+        assert_eq!(diagnosis["start"], start, "{diagnosis}");
+        let [salvage, restore] = commands(&diagnosis, 0)[..] else { panic!("{diagnosis}") };
+        assert!(work.run(salvage).code <= worst_exit, "{salvage}");
+        work.expect(0, restore);
+        work.expect(0, "ekutl doctor *.restored");
+        assert_eq!(
+            work.json(0, "ekd run --from *.restored -- ekctl get '' --from-key")["kvs"],
+            keys
+        );
+    }
+}
+
+#[test]
+fn damaged_snap_file_is_set_aside() {
+    let work = Workspace::fixture("data-3.6");
+    work.edit(SNAP, |snap| snap[3000] ^= 4);
+    let diagnosis = work.json(1, "ekutl doctor data");
+    assert_eq!(commands(&diagnosis, 0), [format!("mv {SNAP} {SNAP}.broken")]);
+    work.expect(0, commands(&diagnosis, 0)[0]);
+    work.expect(0, "ekutl doctor data");
+}
+
+#[test]
+fn cluster_member_is_replaced_before_it_is_salvaged() {
+    let work = Workspace::fixture("data-3.5");
+    work.edit(DB, Vec::clear);
+    let diagnosis = work.json(1, "ekutl doctor data");
+    let [remove, rename, add] = commands(&diagnosis, 0)[..] else { panic!("{diagnosis}") };
+    assert!(
+        remove.starts_with("ekctl --endpoints http://") && remove.contains(" member remove "),
+        "{remove}"
+    );
+    assert_eq!(rename, "mv data/member data.damaged");
+    assert!(add.contains(" member add m0 --peer-urls http://"), "{add}");
+    assert_eq!(commands(&diagnosis, 1)[0], "ekutl salvage data --out data.salvaged.db");
+}
+
+#[test]
+fn versions_and_v2_entries_block_a_start() {
+    let work = Workspace::fixture("killed-3.5");
+    let blockers = work.json(0, "ekutl doctor data")["upgradeBlockers"].to_string();
+    assert!(
+        blockers.contains("etcd 3.7 would not start: WAL entry 4 is a v2 request"),
+        "{blockers}"
+    );
+    work.expect(0, "ekutl doctor data --etcd-version v3.6.14");
+    for version in ["3.4", "3.7"] {
+        let diagnosis = work.json(1, &format!("ekutl doctor data --etcd-version {version}"));
+        assert_eq!([&diagnosis["verdict"], &diagnosis["start"]], ["sound", "fails"]);
+    }
+    work.expect(128, "ekutl doctor data --etcd-version 2.3");
+    work.expect(2, "ekutl doctor missing");
+}
+
+#[test]
+fn recommended_commands_clear_nospace() {
+    let alarm = Checked::Alarm(AlarmRequest { action: 1, member_id: 1, alarm: 1 });
+    let work = Workspace::serving([put("a", "1"), put("a", "2"), alarm]);
+    let diagnosis = work.json(0, "ekutl doctor data");
+    assert_eq!(diagnosis["alarms"], json!(["NOSPACE"]));
+    // The test server listens on another port than the recorded one.
+    let mut script = String::from("if ekctl put b 1; then exit 9; fi\n");
+    for command in commands(&diagnosis, 0) {
+        script += &format!("ekctl {}\n", command.splitn(4, ' ').last().unwrap());
+    }
+    fs::write(work.path("script"), script + "ekctl put b 1").unwrap();
+    work.expect(0, "ekd run --data-dir data -- sh -e script");
+    assert_eq!(work.json(0, "ekutl doctor data")["alarms"], json!([]));
+}
+
+#[test]
+fn recommended_defrag_removes_fragmentation() {
+    let work = Workspace::fixture("data-3.6");
+    set(&work.path(DB), "meta", b"filler", Some(&vec![1; 2 << 20]));
+    set(&work.path(DB), "meta", b"filler", None);
+    let diagnosis = work.json(0, "ekutl doctor data");
+    work.expect(0, commands(&diagnosis, 0)[0]);
+    assert_eq!(work.json(0, "ekutl doctor data")["freeBytes"], 0);
+}

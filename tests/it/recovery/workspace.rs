@@ -1,0 +1,193 @@
+//! A temporary directory with a data directory to damage, and the commands to run on it.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use etcdkit::pb::etcdserverpb::compare::{CompareTarget, TargetUnion};
+use etcdkit::pb::etcdserverpb::request_op::Request;
+use etcdkit::pb::etcdserverpb::{
+    CompactionRequest, Compare, DeleteRangeRequest, LeaseGrantRequest, LeaseRevokeRequest,
+    PutRequest, RequestOp, TxnRequest,
+};
+use etcdkit::pb::write::Release;
+use etcdkit::server::Checked;
+use serde_json::Value;
+
+use crate::inspect::verify_log::{Changed, mark, purge};
+use crate::server::node::{block, serve};
+use crate::server::recover::{files, small};
+use crate::support::fixtures::fixture;
+
+pub(super) const DB: &str = "data/member/snap/db";
+pub(super) const WAL: &str = "data/member/wal/0000000000000000-0000000000000000.wal";
+pub(super) const PAGE: usize = 4096;
+
+pub(super) struct Workspace(tempfile::TempDir);
+
+#[derive(Debug)]
+pub(super) struct Ran {
+    pub(super) code: i32,
+    pub(super) stdout: String,
+    pub(super) stderr: String,
+}
+
+impl Workspace {
+    /// Copies a data directory to `data`.
+    pub(super) fn copy_of(source: &Path) -> Self {
+        let workspace = Self(tempfile::tempdir().unwrap());
+        for (path, bytes) in files(source) {
+            let target = workspace.path("data").join(path.strip_prefix(source).unwrap());
+            fs::create_dir_all(target.parent().unwrap()).unwrap();
+            fs::write(target, bytes).unwrap();
+        }
+        workspace
+    }
+
+    pub(super) fn fixture(name: &str) -> Self {
+        Self::copy_of(&fixture(name))
+    }
+
+    /// Runs a server that takes these requests.
+    pub(super) fn serving(requests: impl IntoIterator<Item = Checked>) -> Self {
+        let workspace = Self(tempfile::tempdir().unwrap());
+        let (node, running) = serve(&small(workspace.0.path(), Release::V3_7));
+        for request in requests {
+            block(node.propose(request)).unwrap();
+        }
+        drop(node);
+        running.stop().unwrap();
+        workspace
+    }
+
+    /// Creates a directory with conditional transactions, leases, range deletes and a compaction
+    /// at revision 60. Each value starts with `value-N-`, where N counts from 0 to 199.
+    pub(super) fn mixed_workload() -> Self {
+        let mut requests = Vec::new();
+        for step in 0..200_i64 {
+            let lease = 1 + step / 50;
+            if step % 50 == 0 {
+                requests.push(Checked::LeaseGrant(LeaseGrantRequest { id: lease, ttl: 9000 }));
+            }
+            let key =
+                if step % 2 == 0 { format!("once/{step:03}") } else { format!("hot/{}", step % 7) };
+            let put = PutRequest {
+                key: key.into(),
+                value: format!("value-{step}-{}", "x".repeat(200)).into(),
+                lease: if step % 10 == 4 { lease } else { 0 },
+                ..PutRequest::default()
+            };
+            requests.push(if step % 3 == 0 { create_if_absent(put) } else { Checked::Put(put) });
+            requests.extend(match step {
+                90 => Some(compact(60)),
+                120 => Some(Checked::LeaseRevoke(LeaseRevokeRequest { id: 1 })),
+                30 => Some(delete("once/000", "once/010")),
+                150 => Some(delete("once/050", "once/060")),
+                _ => None,
+            });
+        }
+        Self::serving(requests)
+    }
+
+    /// Returns a copy whose WAL starts after a snapshot at `index`.
+    pub(super) fn purged(&self, index: u64) -> Self {
+        let changed = Changed::of(self.path("data").to_str().unwrap(), |records| {
+            purge(records, index);
+            records.insert(2, mark(index, 2));
+        });
+        Self::copy_of(changed.folder.path())
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    pub(super) fn edit(&self, file: &str, change: impl FnOnce(&mut Vec<u8>)) {
+        let mut bytes = fs::read(self.path(file)).unwrap();
+        change(&mut bytes);
+        fs::write(self.path(file), bytes).unwrap();
+    }
+
+    /// Calls `change` with each offset at which `pattern` occurs in a file.
+    pub(super) fn edit_at(&self, file: &str, pattern: &[u8], change: impl Fn(&mut [u8], usize)) {
+        self.edit(file, |bytes| {
+            let offsets: Vec<_> =
+                (0..bytes.len()).filter(|at| bytes[*at..].starts_with(pattern)).collect();
+            assert!(!offsets.is_empty(), "{file} lacks {}", pattern.escape_ascii());
+            for at in offsets {
+                change(bytes, at);
+            }
+        });
+    }
+
+    /// Zeroes every database page that contains `pattern`, including free pages.
+    pub(super) fn zero_pages_with(&self, pattern: &[u8]) {
+        self.edit_at(DB, pattern, |bytes, at| bytes[at / PAGE * PAGE..][..PAGE].fill(0));
+    }
+
+    /// Runs a shell command with our binaries in `PATH`.
+    pub(super) fn run(&self, line: &str) -> Ran {
+        let binaries = Path::new(env!("CARGO_BIN_EXE_ekutl")).parent().unwrap();
+        let path = format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap());
+        let output = Command::new("sh")
+            .args(["-c", line])
+            .env("PATH", path)
+            .current_dir(self.0.path())
+            .output()
+            .unwrap();
+        let [stdout, stderr] = [output.stdout, output.stderr]
+            .map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+        Ran { code: output.status.code().unwrap(), stdout, stderr }
+    }
+
+    #[track_caller]
+    pub(super) fn expect(&self, code: i32, line: &str) -> Ran {
+        let ran = self.run(line);
+        assert_eq!(ran.code, code, "{line}\n{}{}", ran.stdout, ran.stderr);
+        ran
+    }
+
+    #[track_caller]
+    pub(super) fn json(&self, code: i32, line: &str) -> Value {
+        serde_json::from_str(&self.expect(code, &format!("{line} -w json")).stdout).unwrap()
+    }
+
+    /// Returns all keys with their values, revisions and leases.
+    #[track_caller]
+    pub(super) fn keys(&self, arguments: &str) -> Value {
+        self.json(0, &format!("ekutl get '' --from-key {arguments}"))["kvs"].take()
+    }
+
+    /// Salvages to `out.db`, checks that the result verifies, and returns the report.
+    #[track_caller]
+    pub(super) fn salvage(&self, code: i32, arguments: &str) -> Value {
+        let before = files(&self.path("data"));
+        let report = self.json(code, &format!("ekutl salvage {arguments} --out out.db"));
+        assert!(before == files(&self.path("data")), "the input changed");
+        self.expect(0, "ekutl verify out.db");
+        report
+    }
+}
+
+fn create_if_absent(put: PutRequest) -> Checked {
+    let compare = Compare {
+        key: put.key.clone(),
+        target: CompareTarget::Mod.into(),
+        target_union: Some(TargetUnion::ModRevision(0)),
+        ..Compare::default()
+    };
+    let success = vec![RequestOp { request: Some(Request::RequestPut(put)) }];
+    Checked::Txn(Box::new(TxnRequest { compare: vec![compare], success, failure: Vec::new() }))
+}
+
+pub(super) fn delete(key: &'static str, end: &'static str) -> Checked {
+    Checked::DeleteRange(DeleteRangeRequest {
+        key: key.into(),
+        range_end: end.into(),
+        prev_kv: false,
+    })
+}
+
+pub(super) fn compact(revision: i64) -> Checked {
+    Checked::Compact(CompactionRequest { revision, physical: true })
+}
