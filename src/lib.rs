@@ -1,27 +1,53 @@
-//! etcdkit: read, check and control etcd.
+//! A client, offline inspectors and an embeddable server for [etcd](https://etcd.io).
 //!
-//! The modules are floors: each uses those below it and never its neighbours or those above.
-//! docs/ARCHITECTURE.md draws them; `tests/it/tidy.rs` keeps them.
+//! | To do this | Use |
+//! |---|---|
+//! | Call a cluster, with round-robin balancing and safe retries | [`client`] |
+//! | Start a server inside a program or test | [`server::embedded`] |
+//! | Read or verify a snapshot or data directory | [`inspect`] |
+//! | Restore, defragment or migrate one | [`maintain`] |
+//! | Work with the file formats | [`bolt`], [`wal`], [`snap`], [`schema`] |
 //!
-//! ```text
-//!  5  cmd        words: flags, help, output formats, exit codes
-//!  4  server     a request's way through, one file a step
-//!  3  inspect    facts: paths in, typed reports out, every file opened read-only
-//!     maintain   the offline writers: restore; and how fast a disk syncs
-//!     client     endpoints, TLS, tokens, retries; one method per RPC
-//!  2  schema  data_dir
-//!  1  bolt  wal  snap  mvcc
-//!  0  disk  pb  calendar  framing
+//! Requests and responses are the protobuf types in [`pb`].
+//!
+//! # Examples
+//!
+//! Start a temporary server, write a key and read it back:
+//!
 //! ```
+//! use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
+//! use etcdkit::server::embedded::Server;
+//!
+//! # #[tokio::main(flavor = "current_thread")]
+//! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
+//! let server = Server::start()?;
+//! let client = server.client();
+//!
+//! client.put(PutRequest { key: "color".into(), value: "blue".into(), ..Default::default() }).await?;
+//! let reply = client.range(RangeRequest { key: "color".into(), ..Default::default() }).await?;
+//! assert_eq!(reply.kvs[0].value, "blue");
+//! # Ok(())
+//! # }
+//! ```
+//!
+//! # Feature flags
+//!
+//! `test-util` is on by default. It adds a fault-injecting file system and the fuzzing entry points.
 
 mod analysis;
 pub mod bolt;
+#[doc(hidden)]
 pub mod calendar;
 pub mod client;
+#[doc(hidden)]
 pub mod cmd;
 pub mod data_dir;
 pub mod disk;
+#[doc(hidden)]
 pub mod framing;
+#[cfg(feature = "test-util")]
+#[doc(hidden)]
+pub mod fuzzing;
 mod input;
 pub mod inspect;
 mod kubernetes;
@@ -33,6 +59,7 @@ mod recovery;
 pub mod schema;
 pub mod server;
 pub mod snap;
+#[doc(hidden)]
 pub mod store;
 mod tls;
 pub mod wal;

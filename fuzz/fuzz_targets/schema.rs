@@ -1,8 +1,5 @@
-//! Any bytes as rows of every bucket: an error or findings are fine, a panic is not.
+//! Fuzzes the bucket row decoders.
 
 #![no_main]
 
-#[path = "../../tests/it/support/fuzz_targets.rs"]
-mod bodies;
-
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| bodies::schema(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::schema(bytes));

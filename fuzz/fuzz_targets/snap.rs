@@ -1,8 +1,5 @@
-//! Any bytes as a .snap file: an error or findings are fine, a panic is not.
+//! Fuzzes the `.snap` reader.
 
 #![no_main]
 
-#[path = "../../tests/it/support/fuzz_targets.rs"]
-mod bodies;
-
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| bodies::snap(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::snap(bytes));

@@ -1,8 +1,5 @@
-//! Any bytes as a segment of the log: an error or findings are fine, a panic is not.
+//! Fuzzes the WAL reader.
 
 #![no_main]
 
-#[path = "../../tests/it/support/fuzz_targets.rs"]
-mod bodies;
-
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| bodies::wal(bytes));
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::wal(bytes));

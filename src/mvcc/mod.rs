@@ -1,13 +1,8 @@
-//! Revisions without files: what the rows of bucket `key` mean.
+//! etcd's revision model, independent of files.
 //!
-//! ```text
-//!  bucket key, in file order           one user key's rows          what is asked of them
-//!  +----------------------------+
-//!  | (main, sub)[t] | KeyValue  |  ->  put put tombstone | put   ->  KeyIndex::get(key, at)
-//!  +----------------------------+      generation 0        gen. 1    KeyIndex::keep(at), compact(at)
-//!        RowKey      KeyValue                                        HashKv: CRC-32C of what is kept
-//! ```
-//! Rows are given in, never fetched: nothing here knows a file.
+//! Each row of the `key` bucket is a [`RowKey`] and a [`KeyValue`]. A [`KeyIndex`] holds the rows of
+//! one user key, in generations that each end with a tombstone. [`HashKv`] selects the rows that
+//! etcd includes in its history checksum.
 
 mod hash;
 mod index;

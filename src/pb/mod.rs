@@ -1,4 +1,6 @@
-//! Generated protobuf types, one module a package, and the table of their fields.
+//! etcd's protobuf messages, with one module per package.
+//!
+//! The requests and responses of the API are in [`etcdserverpb`].
 
 #![allow(
     clippy::all,
@@ -8,13 +10,21 @@
     reason = "generated"
 )]
 
+#[doc(hidden)]
 pub mod base64;
+#[doc(hidden)]
 pub mod fields;
+#[doc(hidden)]
 pub mod json;
+#[doc(hidden)]
 pub mod nested;
+#[doc(hidden)]
 pub mod quote;
+#[doc(hidden)]
 pub mod text;
+#[doc(hidden)]
 pub mod wire;
+#[doc(hidden)]
 pub mod write;
 
 macro_rules! package {

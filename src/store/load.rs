@@ -124,7 +124,7 @@ pub fn read_meta(tx: Tx<'_>) -> Result<schema::Meta, Error> {
     each(tx, Bucket::Meta, |key, value| {
         // As etcd: a storage version that is none is an unknown one.
         match meta.take(key, value) {
-            Err(_) if key == b"storageVersion" => Ok(()),
+            Err(_) if key == schema::keys::STORAGE_VERSION => Ok(()),
             Err(source) => Err(schema_error(tx, source)),
             Ok(()) => Ok(()),
         }

@@ -5,6 +5,5 @@ pub(crate) mod channel;
 pub(crate) mod conn;
 pub(crate) mod dial;
 pub(crate) mod endpoint;
-pub(crate) mod pinned;
 pub(crate) mod proxy;
 pub(crate) mod tls;

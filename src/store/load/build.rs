@@ -79,14 +79,15 @@ impl Partition {
 
 /// Returns the records ordered by key and then by revision, with their ordinals in the file.
 fn sorted(runs: &[Run]) -> impl Iterator<Item = Record<'_>> {
-    let key_of = |mut packed| Record::unpack_key(&mut packed);
+    let key_of = |packed| Record::split(packed).0;
     let mut order = Vec::new();
     let mut common_prefix = None;
     for (packed, first_ordinal) in runs {
         let mut rest = packed.as_slice();
         while !rest.is_empty() {
             order.push((0, rest, *first_ordinal));
-            let key = Record::unpack(&mut rest).key;
+            let key;
+            (key, _, rest) = Record::split(rest);
             let prefix = common_prefix.get_or_insert(key);
             *prefix = &key[..prefix.iter().zip(key).take_while(|(a, b)| a == b).count()];
         }
@@ -100,8 +101,8 @@ fn sorted(runs: &[Run]) -> impl Iterator<Item = Record<'_>> {
     for ties in order.chunk_by_mut(|a, b| a.0 == b.0) {
         ties.sort_by_key(|item| key_of(item.1));
     }
-    order.into_iter().map(|(_, mut packed, first_ordinal)| {
-        let record = Record::unpack(&mut packed);
+    order.into_iter().map(|(_, packed, first_ordinal)| {
+        let record = Record::unpack(packed);
         Record { ordinal: first_ordinal + record.ordinal, ..record }
     })
 }

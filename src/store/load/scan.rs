@@ -5,11 +5,10 @@
 
 use std::ops::Range;
 
-use prost::encoding::decode_varint;
-
 use crate::bolt::{self, Parts, Tx};
 use crate::mvcc::{KeyValue, Revision, RowKey};
 use crate::parallel;
+use crate::pb::wire::Wire;
 use crate::pb::write::varint;
 use crate::store::Error;
 use crate::store::history::RowId;
@@ -31,34 +30,43 @@ pub(super) struct Record<'a> {
 }
 
 impl<'a> Record<'a> {
-    /// Appends the record as varints, which keeps the peak memory of a start low.
+    /// Appends the record in a compact form, which keeps the peak memory of a start low.
+    ///
+    /// ```text
+    /// key length: u32 | key | length of the numbers: u8 | six varints
+    /// ```
     fn pack(&self, out: &mut Vec<u8>) {
-        varint(out, self.key.len() as u64);
+        out.extend_from_slice(&(self.key.len() as u32).to_le_bytes());
         out.extend_from_slice(self.key);
+        out.push(0);
+        let start = out.len();
         varint(out, self.ordinal);
         varint(out, u64::from(self.row.sub) << 1 | u64::from(self.row.tombstone));
         for number in [self.row.main, self.created, self.version, self.lease] {
             varint(out, number.cast_unsigned());
         }
+        out[start - 1] = (out.len() - start) as u8;
     }
 
-    /// Removes the key of the first record from `packed`.
-    pub(super) fn unpack_key(packed: &mut &'a [u8]) -> &'a [u8] {
-        let length = number(packed) as usize;
-        packed.split_off(..length).expect("`pack` wrote the key")
+    /// Splits packed records into the first one's key, its numbers, and the other records.
+    #[inline]
+    pub(super) fn split(packed: &[u8]) -> (&[u8], &[u8], &[u8]) {
+        let (length, rest) = packed.split_first_chunk().expect("`pack` wrote the length");
+        let (key, rest) = rest.split_at(u32::from_le_bytes(*length) as usize);
+        let (numbers, rest) = rest[1..].split_at(rest[0].into());
+        (key, numbers, rest)
     }
 
-    /// Removes the first record from `packed`.
-    pub(super) fn unpack(packed: &mut &'a [u8]) -> Self {
-        let (key, ordinal, sub) = (Self::unpack_key(packed), number(packed), number(packed));
-        let [main, created, version, lease] = [(); 4].map(|()| number(packed).cast_signed());
+    /// Decodes the first record of `packed`.
+    #[inline]
+    pub(super) fn unpack(packed: &'a [u8]) -> Self {
+        let (key, numbers, _) = Self::split(packed);
+        let mut numbers = Wire::new(numbers);
+        let [ordinal, sub, main, created, version, lease] =
+            [(); 6].map(|()| numbers.varint().expect("`pack` wrote six varints").cast_signed());
         let row = RowId { main, sub: (sub >> 1) as u32, tombstone: sub & 1 == 1 };
-        Self { key, ordinal, row, created, version, lease }
+        Self { key, ordinal: ordinal.cast_unsigned(), row, created, version, lease }
     }
-}
-
-fn number(packed: &mut &[u8]) -> u64 {
-    decode_varint(packed).expect("`pack` wrote a varint")
 }
 
 /// Returns the first eight bytes of a key. If two heads differ, the keys compare as the heads do.

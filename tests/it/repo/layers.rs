@@ -86,7 +86,10 @@ fn a_module_uses_only_the_layers_below() {
     for (path, text) in sources("src") {
         let module = module_of(&path);
         let Some(here) = layer(&module) else {
-            assert!(matches!(module.as_str(), "lib" | "bin"), "{module} is in no layer");
+            assert!(
+                matches!(module.as_str(), "lib" | "bin" | "fuzzing"),
+                "{module} is in no layer"
+            );
             continue;
         };
         for (line, used) in crate_paths(&text) {

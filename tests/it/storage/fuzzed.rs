@@ -1,9 +1,9 @@
 //! The fuzzers' bodies, a bounded number of times: on noise, and on changed copies of real files.
 
+use etcdkit::fuzzing;
 use proptest::prelude::*;
 
 use crate::support::fixtures::read_fixture;
-use crate::support::fuzz_targets;
 
 /// A change of a file: bytes set, a stretch zeroed, one copied over another, the end cut off.
 #[derive(Debug, Clone)]
@@ -63,8 +63,12 @@ fn apply(bytes: &mut Vec<u8>, change: &Change) {
 }
 
 /// Runs `body` on changed copies of `files`.
-fn hammer(files: &[&str], cases: u32, body: fn(&[u8])) {
+fn mutate_fixtures(files: &[&str], cases: u32, body: fn(&[u8])) {
     let files: Vec<Vec<u8>> = files.iter().map(|name| read_fixture(name)).collect();
+    mutate(&files, cases, body);
+}
+
+fn mutate(files: &[Vec<u8>], cases: u32, body: fn(&[u8])) {
     let config = ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() };
     let mut runner = proptest::test_runner::TestRunner::new(config);
     let input = (0..files.len(), prop::collection::vec(change(), 1..6));
@@ -80,26 +84,44 @@ fn hammer(files: &[&str], cases: u32, body: fn(&[u8])) {
 
 #[test]
 fn databases() {
-    hammer(
+    mutate_fixtures(
         &["bolt/compacted-3.6.14.snapshot.db", "data-3.7/member/snap/db"],
         3000,
-        fuzz_targets::bolt,
+        fuzzing::bolt,
     );
 }
 
 #[test]
 fn segments() {
     let first = "member/wal/0000000000000000-0000000000000000.wal";
-    hammer(&[&format!("data-3.7/{first}"), &format!("data-3.5/{first}")], 1500, fuzz_targets::wal);
+    mutate_fixtures(
+        &[&format!("data-3.7/{first}"), &format!("data-3.5/{first}")],
+        1500,
+        fuzzing::wal,
+    );
 }
 
 #[test]
 fn snaps() {
-    hammer(
+    mutate_fixtures(
         &["data-3.6/member/snap/0000000000000002-00000000000002ca.snap"],
         300,
-        fuzz_targets::snap,
+        fuzzing::snap,
     );
+}
+
+#[test]
+fn transactions() {
+    let lines = b"mod(\"a\\x00\") > \"0\"\n\nput a \"b c\" --lease=1f\n\nget a --prefix\n\n";
+    mutate(&[lines.to_vec()], 500, fuzzing::txn);
+}
+
+#[test]
+fn kubernetes_values() {
+    let pod =
+        b"k8s\0\x0a\x09\x0a\x02v1\x12\x03Pod\x12\x0c\x0a\x03\x0a\x01a\x12\x05\x12\x03\x0a\x01c";
+    let cbor = b"\xd9\xd9\xf7\xa2\x44kind\x41A\x44spec\x82\x01\xf9\x3e\x00";
+    mutate(&[pod.to_vec(), cbor.to_vec()], 500, fuzzing::kubernetes);
 }
 
 proptest! {
@@ -107,9 +129,14 @@ proptest! {
 
     #[test]
     fn noise(bytes in prop::collection::vec(any::<u8>(), 0..600)) {
-        fuzz_targets::bolt(&bytes);
-        fuzz_targets::wal(&bytes);
-        fuzz_targets::snap(&bytes);
-        fuzz_targets::schema(&bytes);
+        fuzzing::bolt(&bytes);
+        fuzzing::wal(&bytes);
+        fuzzing::snap(&bytes);
+        fuzzing::schema(&bytes);
+        fuzzing::grpc_framing(&bytes);
+        fuzzing::hpack(&bytes);
+        fuzzing::txn(&bytes);
+        fuzzing::kubernetes(&bytes);
+        fuzzing::export(&bytes);
     }
 }

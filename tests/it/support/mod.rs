@@ -5,7 +5,6 @@ pub(crate) mod etcd;
 pub(crate) mod fake_server;
 pub(crate) mod faulty_fs;
 pub(crate) mod fixtures;
-pub(crate) mod fuzz_targets;
 pub(crate) mod linearizability;
 pub(crate) mod process;
 pub(crate) mod proxy;

@@ -1,19 +1,17 @@
-//! What the fuzzers run, and `cargo test` a bounded number of times: each takes any bytes.
+//! Entry points for the fuzzers and for `cargo test`. Each must accept any bytes without panicking.
 
-#![allow(dead_code, clippy::allow_attributes_without_reason, reason = "each target runs one")]
-
-use etcdkit::bolt::{Metas, Reader, check};
-use etcdkit::disk::Memory;
-use etcdkit::schema;
-use etcdkit::snap::{self, Snap};
-use etcdkit::wal::{self, Cursor, Segment, SegmentName, Start, Wal};
+use crate::bolt::{Metas, Reader, check};
+use crate::disk::Memory;
+use crate::schema;
+use crate::snap::{self, Snap};
+use crate::wal::{self, Cursor, Segment, SegmentName, Start, Wal};
 
 fn memory(bytes: &[u8]) -> Memory {
     Memory { name: "input".into(), content: bytes.to_vec() }
 }
 
 /// A database: check it, walk every bucket both ways, decode every row.
-pub(crate) fn bolt(bytes: &[u8]) {
+pub fn bolt(bytes: &[u8]) {
     let image = memory(bytes);
     let _ = check::check(&image);
     let _ = Metas::read(&image).map(|metas| metas.copied_pages());
@@ -50,7 +48,7 @@ pub(crate) fn bolt(bytes: &[u8]) {
 }
 
 /// One segment: walk it both ways of looking, check it, read it as a server would.
-pub(crate) fn wal(bytes: &[u8]) {
+pub fn wal(bytes: &[u8]) {
     let name = SegmentName { sequence: 0, index: 0 };
     let _ = wal::begins(&memory(bytes));
     let log = Wal::new(vec![Segment::new(name, Box::new(memory(bytes)))]);
@@ -69,7 +67,7 @@ pub(crate) fn wal(bytes: &[u8]) {
 
 /// A `.snap` file, and the store in it; and the same bytes in an envelope whose checksum is right, which
 /// a fuzzer does not find by itself.
-pub(crate) fn snap(bytes: &[u8]) {
+pub fn snap(bytes: &[u8]) {
     let mut sealed = vec![8];
     varint(&mut sealed, crc32c::crc32c(bytes).into());
     sealed.push(0x12);
@@ -92,10 +90,35 @@ fn varint(out: &mut Vec<u8>, mut value: u64) {
 }
 
 /// The first byte chooses a bucket, the second how much is the key.
-pub(crate) fn schema(bytes: &[u8]) {
+pub fn schema(bytes: &[u8]) {
     let [bucket, key, row @ ..] = bytes else { return };
     let buckets = schema::Bucket::ALL;
     let bucket = buckets[usize::from(*bucket) % buckets.len()];
     let (key, value) = row.split_at(usize::from(*key).min(row.len()));
     let _ = schema::decode(bucket.name().as_bytes(), key, value);
+}
+
+/// Runs the server's gRPC framing.
+pub fn grpc_framing(bytes: &[u8]) {
+    crate::server::grpc::transport::fuzz::grpc_framing(bytes);
+}
+
+/// Runs the server's HPACK rewriter.
+pub fn hpack(bytes: &[u8]) {
+    crate::server::grpc::transport::fuzz::hpack_rewriter(bytes);
+}
+
+/// Runs the parsers of `ekctl txn`.
+pub fn txn(bytes: &[u8]) {
+    crate::cmd::ctl::parse::fuzz_txn(bytes);
+}
+
+/// Runs the Kubernetes decoder.
+pub fn kubernetes(bytes: &[u8]) {
+    crate::kubernetes::fuzz(bytes);
+}
+
+/// Runs the export file reader.
+pub fn export(bytes: &[u8]) {
+    crate::analysis::export::fuzz(bytes);
 }

@@ -1,0 +1,5 @@
+//! Fuzzes the export file reader.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::export(bytes));

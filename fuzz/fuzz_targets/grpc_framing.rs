@@ -1,0 +1,5 @@
+//! Fuzzes the server's gRPC framing.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::grpc_framing(bytes));

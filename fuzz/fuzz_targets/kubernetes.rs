@@ -1,0 +1,5 @@
+//! Fuzzes the Kubernetes decoder.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::kubernetes(bytes));

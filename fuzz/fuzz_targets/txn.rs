@@ -1,0 +1,5 @@
+//! Fuzzes the parsers of `ekctl txn`.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| etcdkit::fuzzing::txn(bytes));

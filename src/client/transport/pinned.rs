@@ -1,1 +1,0 @@
-//! Unused; certificate verification is in the `tls` module.
