@@ -60,19 +60,7 @@ impl<'a> Reader<'a> {
         NotKeyValue { offset: self.at(), expected }
     }
 
-    #[inline]
     fn varint(&mut self) -> Result<u64, NotKeyValue> {
-        // Most tags, lengths and versions are one byte.
-        match self.fields.rest().first() {
-            Some(&byte) if byte < 0x80 => {
-                let _ = self.fields.u8();
-                Ok(u64::from(byte))
-            }
-            _ => self.long_varint(),
-        }
-    }
-
-    fn long_varint(&mut self) -> Result<u64, NotKeyValue> {
         let mut value = 0;
         for shift in (0..64).step_by(7) {
             let byte = self.fields.u8().map_err(|_| self.bad("the rest of a varint"))?;
@@ -138,10 +126,48 @@ impl<'a> Reader<'a> {
 }
 
 impl<'a> KeyValue<'a> {
+    /// Decodes a stored row without copying it.
+    ///
     /// # Errors
-    /// The bytes are no protobuf message, or a field of `KeyValue` has another type. etcd up to
-    /// 3.6 refuses the latter too; 3.7 passes over it.
+    /// Fails on invalid protobuf, or if a known field has the wrong type. etcd 3.7 skips such a field.
+    #[inline]
     pub fn decode(bytes: &'a [u8]) -> Result<Self, NotKeyValue> {
+        Self::decode_in_order(bytes).map_or_else(|| Self::decode_any(bytes), Ok)
+    }
+
+    /// The fast path for rows as etcd writes them: known fields, in order, with nonnegative numbers.
+    #[inline]
+    fn decode_in_order(mut rest: &'a [u8]) -> Option<Self> {
+        /// Reads a field's number or length. An absent field is 0.
+        #[inline(always)]
+        fn field(rest: &mut &[u8], tag: u8) -> Option<i64> {
+            if rest.first() != Some(&tag) {
+                return Some(0);
+            }
+            let mut value = 0;
+            for at in 1..10 {
+                let byte = *rest.get(at)?;
+                value |= i64::from(byte & 0x7f) << (7 * (at - 1));
+                if byte < 0x80 {
+                    *rest = &rest[at + 1..];
+                    return Some(value);
+                }
+            }
+            None
+        }
+        let rest = &mut rest;
+        let length = usize::try_from(field(rest, 0x0a)?).ok()?;
+        let key = rest.split_off(..length)?;
+        let (create, modified, version) =
+            (field(rest, 0x10)?, field(rest, 0x18)?, field(rest, 0x20)?);
+        let length = usize::try_from(field(rest, 0x2a)?).ok()?;
+        let value = rest.split_off(..length)?;
+        let lease = field(rest, 0x30)?;
+        rest.is_empty().then_some(Self { key, create, modified, version, value, lease })
+    }
+
+    #[cold]
+    fn decode_any(bytes: &'a [u8]) -> Result<Self, NotKeyValue> {
         let mut reader = Reader { fields: Fields::new(bytes), length: bytes.len() };
         let mut kv = Self::default();
         while !reader.fields.rest().is_empty() {

@@ -8,6 +8,7 @@
 
 use super::history::{History, HistoryError, Place, Row};
 use crate::inspect::Database;
+use crate::mvcc::range_order;
 use crate::pb::mvccpb;
 
 /// The keys to read.
@@ -22,15 +23,10 @@ pub enum Keys {
 impl Keys {
     /// Selects all keys that start with `prefix`.
     pub fn prefix(prefix: &[u8]) -> Self {
-        let mut end = prefix.to_vec();
-        while let Some(last) = end.last_mut() {
-            if let Some(next) = last.checked_add(1) {
-                *last = next;
-                return Self::Range(prefix.to_vec(), end);
-            }
-            end.pop();
+        match range_order::prefix_end(prefix) {
+            Some(end) => Self::Range(prefix.to_vec(), end),
+            None => Self::From(prefix.to_vec()),
         }
-        Self::From(prefix.to_vec())
     }
 
     pub(crate) fn contain(&self, key: &[u8]) -> bool {
@@ -76,7 +72,7 @@ impl Between {
     }
 
     pub(crate) fn contains(self, revision: i64) -> bool {
-        (self.least == 0 || self.least <= revision) && (self.most == 0 || revision <= self.most)
+        range_order::within(revision, self.least, self.most)
     }
 }
 
@@ -94,14 +90,6 @@ pub struct GetRequest {
     pub count_only: bool,
     pub created: Between,
     pub modified: Between,
-}
-
-impl GetRequest {
-    /// As etcd: without a filter and an order that was asked for no more keys are looked at than the
-    /// limit and one, by key; then they are sorted.
-    fn looks_no_further(&self) -> bool {
-        self.order == Order::Unsaid && !self.created.filters() && !self.modified.filters()
-    }
 }
 
 /// The result of [`get`]. Values stay in the file until [`Found::each`] visits them.
@@ -147,15 +135,11 @@ pub fn get<'i>(database: &Database<'i>, request: &GetRequest) -> Result<Found<'i
     });
     found.map_err(|error| history.first_fault(error))?;
     hits.sort_unstable_by(|a, b| a.key.cmp(&b.key));
-    let limit = usize::try_from(request.limit).unwrap_or(0);
-    if limit > 0 && request.looks_no_further() {
-        hits.truncate(limit.saturating_add(1));
-    }
-    sort(&history, request, &mut hits)?;
-    let more = limit > 0 && hits.len() > limit;
-    if more {
-        hits.truncate(limit);
-    }
+    let filtered = request.created.filters() || request.modified.filters();
+    let examined =
+        range_order::scan_limit(request.limit, filtered || request.order != Order::Unsaid);
+    hits.truncate(usize::try_from(examined).unwrap_or(usize::MAX));
+    let more = sort_and_limit(&history, request, &mut hits)?;
     Ok(Found {
         places: hits.iter().map(|hit| hit.place).collect(),
         keys_only: request.keys_only,
@@ -204,30 +188,23 @@ fn collect(
     })
 }
 
-/// As etcd sorts: what stands by key, by what is asked for.
-fn sort(history: &History<'_>, request: &GetRequest, hits: &mut [Hit]) -> Result<(), HistoryError> {
+/// Applies the request's order and limit. Returns whether the limit removed any hit.
+fn sort_and_limit(
+    history: &History<'_>,
+    request: &GetRequest,
+    hits: &mut Vec<Hit>,
+) -> Result<bool, HistoryError> {
     let descending = request.order == Order::Descending;
     let mut failed = None;
-    match request.sort_by {
-        SortBy::Key => {}
-        SortBy::Value => {
-            let value = |hit: &Hit| value(history, hit.place);
-            hits.sort_by(|a, b| match (value(a), value(b)) {
-                (Ok(a), Ok(b)) if descending => b.cmp(&a),
-                (Ok(a), Ok(b)) => a.cmp(&b),
-                (Err(error), _) | (_, Err(error)) => {
-                    failed = Some(error);
-                    std::cmp::Ordering::Equal
-                }
-            });
+    let mut value = |hit: &Hit| value(history, hit.place).map_err(|error| failed = Some(error));
+    let more = range_order::sort_and_limit(hits, descending, request.limit, |a, b| {
+        match request.sort_by {
+            SortBy::Key => a.key.cmp(&b.key),
+            SortBy::Value => value(a).cmp(&value(b)),
+            SortBy::Version | SortBy::Create | SortBy::Modified => a.number.cmp(&b.number),
         }
-        _ if descending => hits.sort_by_key(|hit| std::cmp::Reverse(hit.number)),
-        _ => hits.sort_by_key(|hit| hit.number),
-    }
-    if request.sort_by == SortBy::Key && descending {
-        hits.reverse();
-    }
-    failed.map_or(Ok(()), Err)
+    });
+    failed.map_or(Ok(more), Err)
 }
 
 fn value(history: &History<'_>, place: u64) -> Result<Vec<u8>, HistoryError> {

@@ -180,6 +180,7 @@ impl<'i> History<'i> {
         self.leaves.as_ref().map_or(Ok(()), |leaves| leaves.pages(part, visit))
     }
 
+    #[inline]
     pub(crate) fn row<'p>(
         &self,
         page: &'p Page<'_>,

@@ -1,122 +1,87 @@
-//! Live keys and the checksum of bucket `key` in one pass, by as many threads as there are cores.
+//! Counts live keys and checksums the `key` bucket in one parallel pass.
 //!
-//! ```text
-//!  leaves, any range by any thread  -> sum of the range                  joined by their lengths
-//!                                   -> (key, place, tombstone) of rows   into one `Newest`
-//!  place = number of the leaf << 16 | element: greater is newer
-//! ```
-//! Rows are taken in a handful of pages at a time, so that what their keys' earlier rows lie in,
-//! anywhere in the file, is waited for together.
+//! Comparing a row's key with an earlier row would need a random read of the file. The count
+//! compares 127-bit fingerprints instead. They come from SipHash with a random key, so no input can
+//! force a collision, and the chance of one among a billion keys is below 2^-67.
 
+use std::hash::{BuildHasher as _, Hasher as _, RandomState};
 use std::ops::Range;
-use std::sync::atomic::{AtomicBool, Ordering};
 
-use super::history::{ELEMENT_BITS, History, HistoryError, Row};
+use super::history::{History, HistoryError, Row};
 use super::leaves::Leaves;
-use crate::bolt::{Page, Pgid};
-use crate::mvcc::{Checksum, Found, KeyAt, Newest};
+use crate::mvcc::Checksum;
+use crate::parallel;
 
-/// Rows, and bytes of pages, that are looked at together.
-const ROWS: usize = 192;
-const BYTES: usize = 256 * 1024;
+/// Fingerprints are partitioned by their first byte, so that each partition sorts within the cache.
+const PARTITIONS: usize = 256;
 
-/// The count of one history, while it goes on.
-#[derive(Debug)]
-pub(crate) struct Counting<'h, 'i> {
-    history: &'h History<'i>,
-    leaves: &'h Leaves<'i>,
-    newest: Newest,
-    unnamed: AtomicBool,
+/// What `snapshot status` reports about the `key` bucket.
+#[derive(Debug, Default)]
+pub(super) struct KeyCount {
+    pub(super) checksum: Checksum,
+    /// The number of keys whose newest row is not a tombstone.
+    pub(super) live: u64,
+    pub(super) has_empty_key: bool,
 }
 
-impl<'h, 'i> Counting<'h, 'i> {
-    /// None without a bucket `key`.
-    pub(crate) fn new(history: &'h History<'i>) -> Option<Self> {
-        let leaves = history.leaves.as_ref()?;
-        let limit = (leaves.len() as u64).saturating_mul(1 << ELEMENT_BITS);
-        let (newest, unnamed) = (Newest::new(limit), AtomicBool::new(false));
-        Some(Self { history, leaves, newest, unnamed })
-    }
-
-    /// Takes in the leaves in `range`: their checksum, as [`Leaves::sum`] gives it. None if the tree
-    /// is of uneven depth, as none of bbolt's is: then a place here does not tell a row.
-    pub(crate) fn take(&self, range: Range<usize>) -> Result<Option<Checksum>, HistoryError> {
-        let mut sum = Checksum::default();
-        let mut parts = range.peekable();
-        while parts.peek().is_some() {
-            let (mut pages, mut rows, mut bytes) = (Vec::new(), 0, 0);
-            while rows < ROWS && bytes < BYTES {
-                let Some(part) = parts.next() else { break };
-                let Some(page) = self.leaves.leaf(part)? else { return Ok(None) };
-                self.leaves.sum_page(&page, &mut sum, |_| false)?;
-                rows += page.count();
-                bytes += page.bytes().len();
-                pages.push((part, page));
-            }
-            let mut found = Vec::with_capacity(rows);
-            for (part, page) in &pages {
-                for element in 0..page.count() {
-                    let Row { row, kv, .. } = self.history.row(page, element)?;
-                    if kv.key.is_empty() {
-                        self.unnamed.store(true, Ordering::Relaxed);
-                    }
-                    let place = (*part as u64) << ELEMENT_BITS | element as u64;
-                    let hash = self.newest.hash(kv.key);
-                    found.push(Found { key: kv.key, hash, place, tombstone: row.tombstone });
-                }
-            }
-            self.newest.take(&found, self)?;
-        }
-        Ok(Some(sum))
-    }
-
-    /// Whether a row has no key.
-    pub(crate) fn unnamed(&self) -> bool {
-        self.unnamed.load(Ordering::Relaxed)
-    }
-
-    /// User keys whose newest row is no tombstone.
-    pub(crate) fn live(self) -> u64 {
-        self.newest.live()
-    }
-
-    fn page_of(&self, place: u64) -> Option<Pgid> {
-        let part = usize::try_from(place >> ELEMENT_BITS).ok()?;
-        self.leaves.ids().get(part).copied()
-    }
+/// The rows of consecutive leaves.
+struct Stripe {
+    checksum: Checksum,
+    has_empty_key: bool,
+    /// Fingerprints in revision order. The lowest bit marks a tombstone.
+    partitions: Vec<Vec<u128>>,
 }
 
-impl KeyAt for Counting<'_, '_> {
-    type Error = HistoryError;
+pub(super) fn count_keys<'i>(
+    history: &History<'i>,
+    leaves: &Leaves<'i>,
+) -> Result<KeyCount, HistoryError> {
+    let seed = RandomState::new();
+    let stripes = parallel::in_ranges(leaves.len(), |range| scan(history, leaves, range, &seed))
+        .map_err(|error| history.first_fault(error))?;
+    let live = parallel::map(0..PARTITIONS, |at| {
+        let runs: Vec<_> = stripes.iter().map(|stripe| &stripe.partitions[at][..]).collect();
+        let mut rows = runs.concat();
+        // The sort is stable, so each key's newest row stays last.
+        rows.sort_by_key(|row| row | 1);
+        let keys = rows.chunk_by(|a, b| a | 1 == b | 1);
+        keys.filter(|rows| rows.last().is_some_and(|newest| newest & 1 == 0)).count() as u64
+    });
+    Ok(KeyCount {
+        checksum: stripes.iter().fold(Checksum::default(), |sum, stripe| sum.then(stripe.checksum)),
+        live: live.into_iter().sum(),
+        has_empty_key: stripes.iter().any(|stripe| stripe.has_empty_key),
+    })
+}
 
-    fn key_at<R>(&self, place: u64, look: impl FnOnce(&[u8]) -> R) -> Result<R, HistoryError> {
-        let element = (place & ((1 << ELEMENT_BITS) - 1)) as usize;
-        match (self.leaves.inline(), self.page_of(place)) {
-            (Some(page), _) => Ok(look(self.history.row(page, element)?.kv.key)),
-            (None, page) => {
-                let page = self.history.tx.tree_page(page.expect("a place that was seen"))?;
-                Ok(look(self.history.row(&page, element)?.kv.key))
+fn scan<'i>(
+    history: &History<'i>,
+    leaves: &Leaves<'i>,
+    range: Range<usize>,
+    seed: &RandomState,
+) -> Result<Stripe, HistoryError> {
+    let partitions = vec![Vec::new(); PARTITIONS];
+    let mut stripe = Stripe { checksum: Checksum::default(), has_empty_key: false, partitions };
+    for leaf in range {
+        leaves.pages::<HistoryError>(leaf, |page| {
+            leaves.sum_page(page, &mut stripe.checksum, |_| false)?;
+            for element in 0..page.count() {
+                let Row { row, kv, .. } = history.row(page, element)?;
+                stripe.has_empty_key |= kv.key.is_empty();
+                let marked = fingerprint(seed, kv.key) << 1 | u128::from(row.tombstone);
+                stripe.partitions[usize::from(marked.to_be_bytes()[0])].push(marked);
             }
-        }
+            Ok(())
+        })?;
     }
+    stripe.partitions.iter_mut().for_each(Vec::shrink_to_fit);
+    Ok(stripe)
+}
 
-    fn warm(&self, places: &[u64]) {
-        let reader = self.history.tx.reader();
-        let element = |place: u64| (place & ((1 << ELEMENT_BITS) - 1)) as usize;
-        let mut all =
-            places.iter().filter_map(|&place| Some((self.page_of(place)?, element(place))));
-        let in_memory = all.clone().all(|(page, element)| {
-            let offset = reader.offset(page);
-            reader.image().warm(offset)
-                && reader.image().warm(offset.saturating_add(16 * (element as u64 + 1)))
-        });
-        if in_memory {
-            // Headers and elements are there now; the keys follow.
-            let _ = all.all(|(id, element)| {
-                let page: Option<Page<'_>> = self.history.tx.tree_page(id).ok();
-                let at = page.and_then(|page| Some(page.leaf_range(element).ok()?.2));
-                at.is_some_and(|at| reader.image().warm(reader.offset(id) + at as u64))
-            });
-        }
-    }
+fn fingerprint(seed: &RandomState, key: &[u8]) -> u128 {
+    let mut hasher = seed.build_hasher();
+    hasher.write(key);
+    let high = hasher.finish();
+    hasher.write_u8(0xff);
+    u128::from(high) << 64 | u128::from(hasher.finish())
 }

@@ -1,5 +1,4 @@
-//! The leaves of a bucket as work for several threads: whether their keys are in order, and their bytes as
-//! checksums take them.
+//! Splits a bucket into leaf pages, so that several threads can check and checksum it.
 
 use std::ops::Range;
 
@@ -29,11 +28,6 @@ impl<'i> Leaves<'i> {
 
     pub(crate) fn len(&self) -> usize {
         self.parts.len()
-    }
-
-    /// Where each part starts; none for an inline bucket.
-    pub(crate) fn ids(&self) -> &[Pgid] {
-        self.parts.pages()
     }
 
     pub(crate) fn inline(&self) -> Option<&Page<'i>> {

@@ -10,11 +10,10 @@ use etcdkit::pb::{fields, json, text, wire};
 use etcdkit::wal::{Fault, Segment, SegmentName, Start, Wal, check};
 
 use crate::support::fixtures::read_fixture;
-use crate::support::fuzz_targets;
 
 /// Everything that the log dump does with a segment, its text thrown away.
 fn dump(bytes: &[u8]) {
-    fuzz_targets::wal(bytes);
+    etcdkit::fuzzing::wal(bytes);
     let name = SegmentName { sequence: 0, index: 0 };
     let image = Memory { name: "input".into(), content: bytes.to_vec() };
     let log = Log::of(Wal::new(vec![Segment::new(name, Box::new(image))]));
