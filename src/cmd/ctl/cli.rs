@@ -6,8 +6,8 @@ use clap::Args as _;
 
 use super::commands::{
     alarm, auth, bench, check, compaction, context, defrag, del, doctor, downgrade, elect,
-    endpoint, get, history, lease, lock, make_mirror, member, move_leader, put, role, snapshot,
-    tree, txn, user, watch,
+    endpoint, export, get, history, import, lease, lock, make_mirror, member, move_leader, put,
+    role, snapshot, top, tree, txn, user, watch,
 };
 use super::globals::Globals;
 use super::parse::txn_file;
@@ -185,6 +185,15 @@ commands! {
         /// Check the health of a cluster and suggest fixes
         "doctor" Doctor(doctor::DoctorArgs)
             .next_help_heading(BEYOND);
+        /// Show which keys use the most space or change most often
+        "top" Top(top::TopArgs)
+            .next_help_heading(BEYOND);
+        /// Write keys and their leases to a portable file
+        "export" Export(export::ExportArgs)
+            .next_help_heading(BEYOND);
+        /// Load keys from an export file
+        "import" Import(import::ImportArgs)
+            .next_help_heading(BEYOND);
         /// Save connection settings and switch between clusters
         "context" Context(context::ClusterContexts)
             .next_help_heading(BEYOND);
@@ -316,6 +325,9 @@ pub const STYLE: Style = Style {
         ("role get", "write-out", Here::Formats(AUTH_FORMATS)),
         ("bench watch", "write-out", Here::Formats(REPORT_FORMATS)),
         ("doctor", "write-out", Here::Formats(&["json", "simple", "table", "ndjson", "yaml"])),
+        ("top", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("export", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("import", "write-out", Here::Formats(REPORT_FORMATS)),
         ("tree", "write-out", Here::Formats(REPORT_FORMATS)),
     ],
 };

@@ -7,8 +7,8 @@ use std::process::ExitCode;
 use super::cli::{Command, Ctl, STYLE};
 use super::commands::{
     alarm, auth, bench, check, compaction, completion, context, defrag, del, doctor, downgrade,
-    elect, endpoint, get, history, lease, lock, make_mirror, member, move_leader, put, role,
-    snapshot, tree, txn, user, watch,
+    elect, endpoint, export, get, history, import, lease, lock, make_mirror, member, move_leader,
+    put, role, snapshot, top, tree, txn, user, watch,
 };
 use super::failure::Failure;
 use super::log;
@@ -80,6 +80,9 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
         Command::Tree(args) => tree::run(args, context),
         Command::History(args) => history::run(args, context),
         Command::Doctor(args) => doctor::run(args, context),
+        Command::Top(args) => top::run(args, context),
+        Command::Export(args) => export::run(args, context),
+        Command::Import(args) => import::run(args, context),
         Command::Context(args) => context::run(&args.command, context),
         Command::Check(args) => check::run(&args.command, context),
         Command::Bench(args) => bench::run(&args.command, context),

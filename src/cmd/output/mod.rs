@@ -27,4 +27,5 @@ pub use note::{Headed, Note, Noted};
 pub use range::RangeWriter;
 pub(crate) use range::write_count;
 pub use stdout::Output;
+pub(crate) use text::printable_bytes;
 pub use text::{humanize, legible};

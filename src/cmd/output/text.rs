@@ -2,6 +2,8 @@
 
 use std::borrow::Cow;
 
+use crate::cmd::{printable, quote_open};
+
 /// Escapes control characters other than newline and tab, so that a terminal cannot act on them.
 pub fn legible(text: &str) -> Cow<'_, str> {
     let commands = |c: char| c.is_control() && c != '\n' && c != '\t';
@@ -16,6 +18,19 @@ pub fn legible(text: &str) -> Cow<'_, str> {
         }
     }
     Cow::Owned(out)
+}
+
+/// Bytes as text, with what a terminal would act on escaped.
+pub(crate) fn printable_bytes(bytes: &[u8]) -> String {
+    match std::str::from_utf8(bytes) {
+        // Backslashes are escaped too, so that different bytes never print alike.
+        Ok(text) if text.chars().all(|c| c != '\\' && printable(c)) => text.to_owned(),
+        _ => {
+            let mut quoted = Vec::new();
+            quote_open(&mut quoted, bytes);
+            String::from_utf8_lossy(&quoted).into_owned()
+        }
+    }
 }
 
 /// Formats a size as etcdctl does: in powers of 1000, with one decimal below ten.

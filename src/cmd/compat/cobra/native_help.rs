@@ -14,6 +14,7 @@ use super::{Grammar, Style, usage};
 
 const TEMPLATE: &str =
     "{about-with-newline}\nUsage: {usage}\n\n{before-help}{all-args}{after-help}";
+const COMMANDS_MARKER: &str = "%COMMANDS%";
 const GLOBAL_HEADING: &str = "Global options";
 const EXTENSION_HEADING: &str = "Options added by etcdkit";
 
@@ -35,6 +36,7 @@ impl<'c> Grammar<'c> {
         };
         let mut page = self
             .with_flags(path)
+            .mut_args(with_go_bool_syntax)
             .mut_subcommands(|child| child.hide(true))
             .disable_help_subcommand(true)
             .override_usage(format!("{name}{usage}"))
@@ -42,7 +44,7 @@ impl<'c> Grammar<'c> {
             .max_term_width(100)
             .styles(Styles::plain());
         if command.has_subcommands() {
-            page = page.before_help(self.command_list(path));
+            page = page.before_help(COMMANDS_MARKER);
         }
         if path.len() == 1 {
             page = page.version(env!("CARGO_PKG_VERSION"));
@@ -51,8 +53,9 @@ impl<'c> Grammar<'c> {
             Detail::Short => page.after_help(None),
             Detail::Long => with_long_texts(page),
         };
-        let mut text = page.render_help().to_string();
-        // Examples bypass clap, because a wrapped command line cannot be pasted.
+        // The command list and the examples bypass clap, which would wrap them into the wrong column.
+        let mut text =
+            page.render_help().to_string().replacen(COMMANDS_MARKER, &self.command_list(path), 1);
         if let Some(examples) = examples(command) {
             text.push_str(&format!("\nExamples:\n{examples}\n"));
         }
@@ -107,6 +110,16 @@ impl<'c> Grammar<'c> {
             }
         }
         text.trim_start().to_owned()
+    }
+}
+
+/// Shows a boolean flag as `--flag[=<bool>]`, because pflag does not accept `--flag false`.
+fn with_go_bool_syntax(arg: Arg) -> Arg {
+    match arg.get_value_names() {
+        Some([name]) if name.as_str() == "bool" => {
+            arg.require_equals(true).hide_possible_values(true)
+        }
+        _ => arg,
     }
 }
 

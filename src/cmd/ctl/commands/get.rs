@@ -19,7 +19,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
 pub struct GetArgs {
-    /// l reads through the leader; s reads locally and may be stale
+    /// Read mode: l is linearizable; s is local and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
     /// Sort direction: ASCEND (default) or DESCEND

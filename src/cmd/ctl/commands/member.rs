@@ -95,7 +95,7 @@ pub struct UpdateArgs {
 
 #[derive(Debug, clap::Args)]
 pub struct ListArgs {
-    /// l reads through the leader; s reads locally and may be stale
+    /// Read mode: l is linearizable; s is local and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
     #[arg(hide = true)]

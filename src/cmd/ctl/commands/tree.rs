@@ -5,11 +5,10 @@ use std::ffi::OsString;
 use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 
-use super::lock::list::printable_bytes;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
-use crate::cmd::output::{Format, Look, Show, json};
+use crate::cmd::output::{Format, Look, Show, json, printable_bytes};
 use crate::pb::etcdserverpb::RangeRequest;
 
 #[derive(Debug, clap::Args)]

@@ -65,7 +65,10 @@ fn every_command_has_short_help_and_valid_examples() {
 #[test]
 fn sections_come_in_order() {
     for (line, parts) in [
-        ("--help", &["\nKeys:\n  get ", "\nCluster:\n", "\nTools:\n", "--cacert"][..]),
+        (
+            "--help",
+            &["\nKeys:\n  get ", "\nCluster:\n", "\nTools:\n", "--insecure-transport[=<bool>]"][..],
+        ),
         ("history --help", &["\nOptions:\n", "--diff", "\nGlobal options:\n", "--cacert"]),
         ("get --help", &["--prefix", "added by etcdkit:", "--no-paging", "k8s-json", "Examples:"]),
         ("txn --help", &["three sections", "- del: {key: stale/", "ekctl txn --file"]),

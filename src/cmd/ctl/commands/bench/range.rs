@@ -25,7 +25,7 @@ pub struct RangeArgs {
     /// Requests to send
     #[arg(long, value_name = "uint", default_value = "10000")]
     pub total: u64,
-    /// l reads through the leader; s reads locally and may be stale
+    /// Read mode: l is linearizable; s is local and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
     /// Most keys to return per read; 0 means all

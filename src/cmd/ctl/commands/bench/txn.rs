@@ -66,7 +66,7 @@ pub struct TxnMixedArgs {
     /// Number of distinct keys to choose from
     #[arg(long, value_name = "uint", default_value = "1")]
     pub key_space_size: u64,
-    /// l reads through the leader; s reads locally and may be stale
+    /// Read mode: l is linearizable; s is local and may be stale
     #[arg(long, value_name = "string", default_value = "l")]
     pub consistency: String,
     /// Reads per write

@@ -8,8 +8,8 @@ use crate::client::{Client, Error};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
+pub(crate) use crate::cmd::output::printable_bytes;
 use crate::cmd::output::{Format, Look, Show, json, table};
-use crate::cmd::printable;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
@@ -121,19 +121,6 @@ impl Contender {
             self.since.to_string(),
             printable_bytes(&self.proposal),
         ]
-    }
-}
-
-/// Bytes as text, with what a terminal would act on escaped.
-pub(crate) fn printable_bytes(bytes: &[u8]) -> String {
-    match std::str::from_utf8(bytes) {
-        // A backslash stands for more than itself in what is quoted.
-        Ok(text) if text.chars().all(|c| c != '\\' && printable(c)) => text.to_owned(),
-        _ => {
-            let mut quoted = Vec::new();
-            crate::cmd::quote_open(&mut quoted, bytes);
-            String::from_utf8_lossy(&quoted).into_owned()
-        }
     }
 }
 

@@ -101,7 +101,8 @@ async fn context_selects_the_cluster() {
     let add = "context add four --endpoints=127.0.0.1:1 --user=root --password-file=";
     assert_eq!(at(words(&format!("{add}Cargo.toml"))).await.code, 0);
     let shown = at(words("context show four")).await.stdout;
-    assert!(shown.contains(concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml")), "{shown}");
+    let absolute = std::env::current_dir().unwrap().join("Cargo.toml");
+    assert!(shown.contains(absolute.to_str().unwrap()), "{shown}");
     let missing = at(words(&format!("{add}Cargo.none --force"))).await;
     assert!(missing.code == 128 && missing.stderr.contains("Cargo.none: No such"), "{missing:?}");
     assert_eq!(at(words("context remove two")).await.code, 0);
