@@ -91,7 +91,9 @@ fn lag(survey: &Survey) -> Finding {
             .hint("check its disk, CPU and network");
     }
     let largest = survey.reachable().map(|(_, state)| state.lag).max().unwrap_or(0);
-    Finding::new("lag", Severity::Ok, format!("at most {largest} entries"))
+    let message =
+        if largest == 0 { "none".to_owned() } else { format!("at most {largest} behind") };
+    Finding::new("lag", Severity::Ok, message)
 }
 
 fn versions(survey: &Survey) -> Finding {
@@ -160,7 +162,7 @@ fn alarms(survey: &Survey) -> Vec<Finding> {
         findings.push(if corrupt {
             full.hint("resolve the CORRUPT alarm first")
         } else {
-            full.hint("these commands discard old revisions; if that frees too little, delete keys or raise --quota-backend-bytes")
+            full.hint("discard old revisions as follows; if that frees too little, delete keys")
                 .fixes([reclaim_space(survey), vec![Fix::DisarmAlarms]].concat())
         });
     }

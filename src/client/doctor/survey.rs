@@ -9,7 +9,7 @@ use super::prometheus;
 use crate::client::transport::endpoint::Endpoint;
 use crate::client::{Client, Error, rpc_errors};
 use crate::pb::etcdserverpb::{self as pb, HashKvRequest, MemberListRequest, StatusResponse};
-use tokio_rustls::rustls::pki_types::{CertificateDer, pem::PemObject};
+use crate::tls::{CertificateInfo, read_certificates};
 
 const FSYNC_METRIC: &str = "etcd_disk_wal_fsync_duration_seconds";
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
@@ -236,11 +236,7 @@ async fn key_hash(client: &Client, revision: i64) -> Result<KeyHash, Error> {
 
 fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {
     let expiries = |path: Option<&Path>| {
-        let certificates = path
-            .and_then(|path| {
-                CertificateDer::pem_file_iter(path).ok()?.collect::<Result<Vec<_>, _>>().ok()
-            })
-            .unwrap_or_default();
+        let certificates = path.and_then(|path| read_certificates(path).ok()).unwrap_or_default();
         certificates.into_iter().filter_map(|der| expiry(&der))
     };
     let tls = &client.core.config.tls;
@@ -251,7 +247,7 @@ fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {
 }
 
 fn expiry(der: &[u8]) -> Option<i64> {
-    Some(x509_parser::parse_x509_certificate(der).ok()?.1.validity().not_after.timestamp())
+    CertificateInfo::parse(der).map(|info| info.not_after)
 }
 
 fn unlisted_member(status: &StatusResponse) -> pb::Member {

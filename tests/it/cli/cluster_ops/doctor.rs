@@ -39,11 +39,16 @@ async fn start(binary: &std::path::Path, flags: &[&str]) -> Cluster {
     let cluster = Cluster::start(binary, 3, flags);
     cluster.ready().await;
     wait_for(&cluster, &[0, 1, 2], |status| status.leader != 0).await;
+    catch_up(&cluster).await;
+    cluster
+}
+
+/// Waits until every member has applied all committed entries.
+async fn catch_up(cluster: &Cluster) {
     for endpoint in cluster.endpoints() {
         let read = RangeRequest { key: "ready".into(), ..Default::default() };
         cluster.client().at(&endpoint).range(read).await.unwrap();
     }
-    cluster
 }
 
 /// Asserts that the report has such a finding, and returns it.
@@ -121,6 +126,7 @@ async fn suggested_commands_clear_nospace() {
         for command in commands {
             let output = shell(directory.path(), command.as_str().unwrap()).await;
             assert!(output.status.success(), "etcd {version}: {command}: {}", stderr(&output));
+            catch_up(&cluster).await;
         }
         wait_for(&cluster, &[0, 1, 2], |status| status.errors.is_empty()).await;
         let (code, report) = doctor(&flags).await;
