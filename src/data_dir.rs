@@ -1,14 +1,16 @@
-//! Where things lie in a data directory, and what kind of thing a path is.
+//! The layout of a data directory, and detection of what a path contains.
 //!
 //! ```text
-//!  <data-dir>/member/snap/db                             the database
-//!                         0000000000000002-0000000000000064.snap   term and index, hex
-//!                         0000000000000064.snap.db       a database received from the leader
-//!                         tmp..., db.tmp..., *.broken    left behind, read by nobody
-//!                    wal/0000000000000000-0000000000000000.wal     sequence and first index, hex
-//!                        0.tmp, 1.tmp                    preallocated, empty
+//!  <data-dir>/member/snap/db                        the database
+//!                         <term>-<index>.snap       a raft snapshot
+//!                         <index>.snap.db           a database received from the leader
+//!                         tmp*, db.tmp*, *.broken   leftovers that no server reads
+//!                    wal/<sequence>-<index>.wal     a WAL segment
+//!                        0.tmp, 1.tmp               preallocated segments
 //! ```
-//! The log may lie elsewhere (`--wal-dir`). There is no lock file: the database is locked itself.
+//!
+//! Numbers have 16 hexadecimal digits. `--wal-dir` can place the WAL elsewhere. There is no lock
+//! file, because a server locks the database itself.
 
 use std::fmt;
 use std::io;
@@ -40,9 +42,9 @@ pub enum Error {
     #[error(transparent)]
     Disk(#[from] disk::Error),
     #[error(
-        "{}: expected a data directory, with a folder member in it, found a folder without{}",
+        "{}: expected a data directory, but it has no `member` subdirectory{}",
         path.display(), above.as_ref().map_or(String::new(), |above| format!(
-            ": it lies in one, {}", above.display()
+            "; did you mean {}?", above.display()
         ))
     )]
     NoDataDir { path: PathBuf, above: Option<PathBuf> },
@@ -89,24 +91,19 @@ impl fmt::Display for Found {
         match &self.kind {
             Kind::Segment(file) => {
                 let file = file.display();
-                write!(
-                    f,
-                    "a segment of a write-ahead log: `ekutl verify {file}` checks it, \
-                     `ek-dump-logs --all {directory}` shows the log"
-                )
+                write!(f, "a WAL segment; print it with `ek-dump-logs {file}`")
             }
             Kind::Snap(file) => {
                 let file = file.display();
                 write!(
                     f,
-                    "a raft snapshot (.snap), which holds members and no keys: `ekutl verify {file}` \
-                     checks it, `ekutl members {directory}` shows the members"
+                    "a raft snapshot (.snap), which has no keys; print it with `ekutl snap {file}`"
                 )
             }
             Kind::Database(_) | Kind::Snapshot(_) if self.directory.is_some() => {
-                write!(f, "the database in one: give {directory}")
+                write!(f, "its database file; use {directory}")
             }
-            Kind::Snapshot(_) => f.write_str("a file, a saved snapshot"),
+            Kind::Snapshot(_) => f.write_str("a snapshot file"),
             Kind::Database(_) | Kind::DataDir(_) => f.write_str("a file"),
         }
     }
@@ -314,9 +311,9 @@ mod tests {
         std::fs::write(&saved, [8, 5, 0x12, 3, 1, 2, 3]).unwrap();
         assert_eq!(Kind::of(&saved).unwrap(), Kind::Snap(saved));
         let found = DataDir::open(&database).unwrap_err().to_string();
-        assert!(found.ends_with(&format!("the database in one: give {}", data.display())));
+        assert!(found.ends_with(&format!("its database file; use {}", data.display())));
         let found = DataDir::open(&data.join("member/snap")).unwrap_err().to_string();
-        assert!(found.contains("it lies in one"), "{found}");
+        assert!(found.contains("did you mean"), "{found}");
         assert_eq!(Kind::of(&root.join("link")).unwrap(), Kind::Database(root.join("link")));
         assert!(matches!(Kind::of(root), Err(Error::NoDataDir { .. })));
         assert!(matches!(Kind::of(&root.join("none")), Err(Error::Io { .. })));

@@ -1,21 +1,17 @@
-//! `.snap` files: the envelope, the raft snapshot in it, and the v2 store in that.
+//! Reads and writes raft snapshot (`.snap`) files.
 //!
 //! ```text
 //!  snap/0000000000000002-00000000000002ca.snap       term - index
-//!       snappb.Snapshot    1 crc   2 data            CRC-32C of data, from 0
+//!       snappb.Snapshot    1 crc   2 data            CRC-32C of data
 //!         raftpb.Snapshot  1 data  2 metadata        metadata: conf state, index, term
-//!           JSON           {"Root":{..},"WatcherHub":..,"CurrentIndex":..,"Stats":..,"CurrentVersion":2}
-//!  beside it: db, <index>.snap.db (a database received from a leader), tmp* (one half received),
-//!  db.tmp.* (a defragmentation that did not end), *.snap.broken (set aside by etcd)
+//!           JSON           {"Root":{..},..}          the v2 store
 //! ```
 //!
-//! As etcd: the newest file is the last by name; one that is empty, holds nothing, fails its
-//! checksum or cannot be decoded is passed over for the next older one. Unlike etcd: it is not
-//! renamed, and `db.tmp.*` is not deleted.
+//! [`Snap::read`] decodes a file, and [`list`] classifies the files of a `snap` directory. The
+//! newest file is the last by name. Unlike etcd, reading never renames or deletes a file.
 //!
-//! Written by the same rules: [`generate`] or [`carry`] makes the JSON, [`encode`] the file's bytes,
-//! [`save`] the file; the log's snapshot record comes after it. These stand on a
-//! [`Storage`](crate::disk::Storage); the reading half never names them.
+//! To write a file, build the JSON with [`generate`] or [`carry`], then call [`encode`] and
+//! [`save`]. The file must be durable before its snapshot record is added to the WAL.
 
 #![cfg_attr(
     not(test),
@@ -35,6 +31,7 @@ use crate::disk::{self, Image};
 use crate::pb::raftpb::ConfState;
 use crate::pb::wire::{BYTES, Bad, Wire, conf_state, low_32};
 
+pub(crate) use store::Node;
 pub use store::{Attributes, Key, Member, Store};
 pub use v2::{Membership, carry, generate};
 pub use write::{Chosen, Saved, choose, encode, purge, release_databases, remove_leftovers, save};
@@ -55,7 +52,7 @@ pub enum Error {
     Hollow { file: PathBuf, length: u64 },
     #[error("{}: expected a snapshot envelope, found {bad}", file.display())]
     Envelope { file: PathBuf, bad: Bad },
-    #[error("{}: expected a raft snapshot in the envelope, found {bad} of it", file.display())]
+    #[error("{}: expected a raft snapshot in the envelope, found {bad}", file.display())]
     Raft { file: PathBuf, bad: Bad },
     #[error(transparent)]
     Corrupt(#[from] disk::Corrupt),
@@ -204,6 +201,12 @@ impl Snap {
 
     /// Decodes an open file.
     pub fn from_image(image: &dyn Image) -> Result<Self, Error> {
+        let (snap, errors) = Self::decode_leniently(image)?;
+        errors.into_iter().next().map_or(Ok(snap), Err)
+    }
+
+    /// Decodes as much as possible after a checksum mismatch, and returns what was wrong.
+    pub(crate) fn decode_leniently(image: &dyn Image) -> Result<(Self, Vec<Error>), Error> {
         let file = || image.path().to_owned();
         if image.len() > LONGEST {
             return Err(Error::Long { file: file(), length: image.len() });
@@ -221,13 +224,16 @@ impl Snap {
             return Err(Error::NoData { file: file(), length: data.len(), crc });
         }
         let computed = crc32c::crc32c(data);
+        let mut errors = Vec::new();
         if computed != crc {
-            return Err(Error::Crc { file: file(), stored: crc, computed, length: data.len() });
+            errors.push(Error::Crc { file: file(), stored: crc, computed, length: data.len() });
         }
-        let raft = Raft::decode(data).map_err(|bad| Error::Raft { file: file(), bad })?;
+        let mut raft = Raft::default();
+        errors.extend(raft.merge(data).err().map(|bad| Error::Raft { file: file(), bad }));
         let data_at = offset_in(&bytes, raft.data);
         let (index, term, data) = (raft.index, raft.term, raft.data.to_vec());
-        Ok(Self { file: file(), crc, index, term, conf_state: raft.conf_state, data, data_at })
+        let conf_state = raft.conf_state;
+        Ok((Self { file: file(), crc, index, term, conf_state, data, data_at }, errors))
     }
 
     /// The v2 store's JSON.
@@ -269,17 +275,16 @@ struct Raft<'a> {
 }
 
 impl<'a> Raft<'a> {
-    fn decode(bytes: &'a [u8]) -> Result<Self, Bad> {
-        let mut found = Self::default();
+    fn merge(&mut self, bytes: &'a [u8]) -> Result<(), Bad> {
         let mut wire = Wire::new(bytes);
         while let Some(tag) = wire.tag()? {
             match tag.number {
-                1 => found.data = wire.bytes(tag)?,
-                2 => found.metadata(wire.bytes(tag)?)?,
+                1 => self.data = wire.bytes(tag)?,
+                2 => self.metadata(wire.bytes(tag)?)?,
                 _ => drop(wire.skip(tag)?),
             }
         }
-        Ok(found)
+        Ok(())
     }
 
     fn metadata(&mut self, bytes: &[u8]) -> Result<(), Bad> {

@@ -11,11 +11,13 @@ mod fields;
 mod image;
 mod lockable;
 mod mapped;
+#[cfg(any(test, feature = "test-util"))]
 mod memory;
 mod open;
 mod positioned;
 mod real;
 mod signals;
+#[cfg(any(test, feature = "test-util"))]
 pub mod simulator;
 mod sparse;
 mod storage;
@@ -26,12 +28,14 @@ pub use fields::{Fields, Short};
 pub use image::{Image, Memory, is_hollow};
 pub use lockable::Lockable;
 pub use mapped::Mapped;
+#[cfg(any(test, feature = "test-util"))]
 pub use memory::InMemory;
 pub use open::{image, open_read_only};
 pub use positioned::Positioned;
 pub use real::OnDisk;
 pub(crate) use signals::TerminationHook;
 pub use signals::{ignore_signal, outlive_signals, tell_of_lost_bytes};
+#[cfg(any(test, feature = "test-util"))]
 pub use simulator::Simulator;
 pub use sparse::copy_sparse;
 pub use storage::{Handle, Lock, Name, Open, Storage, Window, beside, clean, parent_of};

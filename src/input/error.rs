@@ -58,6 +58,11 @@ pub(super) enum ErrorKind {
 impl Error {
     /// Returns what the user can do next.
     pub(crate) fn hint(&self) -> Option<String> {
+        self.next_step().map(str::to_owned)
+    }
+
+    /// Like [`Error::hint`], without allocating.
+    pub(crate) fn next_step(&self) -> Option<&'static str> {
         let hint = match &self.kind {
             ErrorKind::Foreign(foreign) => foreign.hint,
             ErrorKind::Empty => "check the command that produced it",
@@ -81,7 +86,7 @@ impl Error {
             ErrorKind::Ambiguous(_) => "choose one with --archive-path",
             ErrorKind::Read(_) | ErrorKind::Cancelled => return None,
         };
-        Some(hint.to_owned())
+        Some(hint)
     }
 }
 

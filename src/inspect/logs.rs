@@ -1,15 +1,25 @@
-//! What a log holds, for whoever prints it: where to start, what was read, and its records.
+//! Reads the write-ahead log of a member.
 //!
-//! ```text
-//!  find_snapshot -> open -> summarize            one walk: checksums, and which entries stand
-//!                             -> each_entry      a second one: entries in blocks, on all cores
-//!                  open_all -> survey -> each    every record, damaged logs too
+//! To read what a server would replay, call [`Log::open`], [`Log::summarize`] and [`each_entry`].
+//! This takes two passes, because a later entry can replace an earlier one. To see every record of
+//! a log that may be damaged, call [`Log::open_all`], [`Log::survey`] and [`Log::each`]. Memory
+//! use does not grow with the number of entries.
+//!
+//! # Examples
+//!
 //! ```
+//! use std::path::Path;
+//! use etcdkit::inspect::logs::Log;
 //!
-//! Two walks, since etcd's output begins with what only the end of the log can tell; between them
-//! nothing is kept but marks to start from and the places where entries were replaced.
+//! let listing = Log::list(Path::new("tests/fixtures/data-3.6/member/wal"))?;
+//! let report = Log::open_all(&listing, false)?.survey();
+//! assert_eq!(report.first_index, Some(1));
+//! assert!(report.findings.is_empty());
+//! # Ok::<(), etcdkit::inspect::logs::OpenError>(())
+//! ```
 
 mod blocks;
+mod superseded;
 mod touches;
 
 use std::io;
@@ -20,37 +30,39 @@ use crate::disk;
 use crate::pb::raftpb::HardState;
 use crate::pb::wire::Bad;
 use crate::snap::{self, FileKind};
-use crate::wal::{self, Access, Listing, Wal};
+use crate::wal::{self, Access, Wal};
 
 pub use crate::disk::Error as DiskError;
 pub use crate::snap::{Error as SnapError, Snap};
+pub(crate) use crate::wal::Listing;
 pub use crate::wal::{
     Break, BreakKind, ConfChange, ConfChangeType, Entry, EntryKind, Error as OpenError, Fault,
     Finding, Live, Located, Metadata, Position, ReadAllError, Record, RecordKind, Report, Segment,
     SegmentName, Severity, SnapshotRecord, Start, Summary, describe,
 };
 pub use blocks::each_entry;
+pub(crate) use superseded::Superseded;
 pub use touches::KeyFilter;
 
-/// A `.snap` that was passed over.
+/// A `.snap` file that could not be read.
 #[derive(Debug)]
 pub struct Skipped {
     pub file: PathBuf,
     pub error: SnapError,
 }
 
-/// What was found in a snap folder.
+/// The result of [`find_snapshot`].
 #[derive(Debug, Default)]
 pub struct Found {
     /// The newest snapshot that can be read.
     pub snapshot: Option<Snap>,
-    /// Newer ones that cannot, newest first.
+    /// Newer files that could not be read, newest first.
     pub skipped: Vec<Skipped>,
-    /// Files that have no business there.
+    /// Files that etcd does not expect in this directory.
     pub unexpected: Vec<PathBuf>,
 }
 
-/// The newest `.snap` of a folder that can be read. Unlike etcd: the others stay as they are.
+/// Finds the newest readable `.snap` file. Unlike etcd, it does not rename unreadable ones.
 pub fn find_snapshot(folder: &Path) -> io::Result<Found> {
     let mut found = Found::default();
     let mut names = Vec::new();
@@ -73,11 +85,13 @@ pub fn find_snapshot(folder: &Path) -> io::Result<Found> {
     Ok(found)
 }
 
-/// An open log and the names beside it that do not belong to it.
+/// A write-ahead log that is open for reading.
 #[derive(Debug)]
 pub struct Log {
     wal: Wal,
-    /// Files of the folder that are no segments, but for etcd's own `.tmp`.
+    /// The log is one segment, opened without its neighbors.
+    is_fragment: bool,
+    /// Files in the directory that are neither segments nor `.tmp` files.
     pub ignored: Vec<PathBuf>,
 }
 
@@ -91,55 +105,87 @@ fn access(no_mmap: bool) -> Access {
 }
 
 impl Log {
-    /// The names in a WAL folder; [`Log::open`] is next.
+    /// Lists the segments in a WAL directory.
     pub fn list(folder: &Path) -> Result<Listing, OpenError> {
         Listing::read(folder)
     }
 
-    /// Files of a listing that are no segments, but for etcd's own `.tmp`.
+    /// Returns a listing of one segment file, which may have any name.
+    pub fn list_segment(file: &Path) -> Listing {
+        let name = file.file_name().and_then(|name| SegmentName::parse(name.to_str()?));
+        let segments =
+            vec![(name.unwrap_or(SegmentName { sequence: 0, index: 0 }), file.to_owned())];
+        Listing { folder: file.to_owned(), segments, ignored: Vec::new() }
+    }
+
+    /// Returns the listed files that are neither segments nor `.tmp` files.
     pub fn ignored(listing: &Listing) -> Vec<PathBuf> {
         ignored(listing)
     }
 
-    /// Opens the segments that a reader needs who starts after `index`.
+    /// Opens the segments that can contain entries after `index`.
     pub fn open(listing: &Listing, index: u64, no_mmap: bool) -> Result<Self, OpenError> {
         let part = listing.select(index)?;
         let wal = Wal::open(listing, part, access(no_mmap))?;
-        Ok(Self { wal, ignored: ignored(listing) })
+        Ok(Self { wal, is_fragment: listing.folder.is_file(), ignored: ignored(listing) })
     }
 
-    /// Opens all segments, whether their names go together or not. One that cannot be opened is
-    /// told of by [`Log::survey`].
+    /// Opens all segments. [`Log::survey`] reports those that are missing or unreadable.
     pub fn open_all(listing: &Listing, no_mmap: bool) -> Result<Self, OpenError> {
         if listing.segments.is_empty() {
             return Err(OpenError::NoSegment { folder: listing.folder.clone() });
         }
         let wal = Wal::open_each(listing, access(no_mmap));
-        Ok(Self { wal, ignored: ignored(listing) })
+        Ok(Self { wal, is_fragment: listing.folder.is_file(), ignored: ignored(listing) })
     }
 
-    /// From segments that are open already.
+    /// Wraps segments that are already open.
     pub fn of(wal: Wal) -> Self {
-        Self { wal, ignored: Vec::new() }
+        Self { wal, is_fragment: false, ignored: Vec::new() }
     }
 
-    /// Reads the log through as a server starting there would.
+    /// Reads the log as a server that starts from the snapshot `start` would.
     pub fn summarize(&self, start: Start) -> Result<Summary, ReadAllError> {
         wal::read_all(&self.wal, start)
     }
 
-    /// The same of all that stands after an index: see [`wal::read_across`].
+    /// Like [`Log::summarize`], but starts after any index. See [`wal::read_across`].
     pub fn summarize_across(&self, index: u64) -> Result<Summary, ReadAllError> {
         wal::read_across(&self.wal, index)
     }
 
-    /// Reads the log through whatever is wrong with it.
+    /// Checks the whole log and returns every finding.
     pub fn survey(&self) -> Report {
-        wal::check(&self.wal)
+        let mut report = wal::check(&self.wal);
+        if self.is_fragment {
+            // What these findings miss may be in an earlier segment.
+            let has_entries = report.first_index.is_some();
+            report.findings.retain(|finding| match finding.fault {
+                Fault::NoSnapshotRecord => false,
+                Fault::Commit { .. } => has_entries,
+                _ => true,
+            });
+        }
+        report
     }
 
-    /// Hands out every record and break, those that etcd would not see included, until `each`
-    /// says to stop.
+    /// Returns the index of the first entry written, and the lowest index of any entry.
+    ///
+    /// They differ if a new leader rewrote entries of an earlier segment.
+    pub(crate) fn first_and_lowest_index(&self) -> Option<(u64, u64)> {
+        let mut found = None;
+        let mut cursor = wal::Cursor::new(&self.wal);
+        while let Some(Ok(located)) = cursor.next() {
+            if let Ok(Content::Entry(entry)) = Content::of(&located.record) {
+                let (_, lowest) = found.get_or_insert((entry.index, entry.index));
+                *lowest = entry.index.min(*lowest);
+            }
+        }
+        found
+    }
+
+    /// Calls `each` for every record and decoding failure, including those that etcd would not
+    /// reach. Stops at the first error that `each` returns.
     pub fn each<E>(
         &self,
         mut each: impl FnMut(Result<Located<'_>, Break>) -> Result<(), E>,
@@ -151,7 +197,7 @@ impl Log {
         Ok(())
     }
 
-    /// The same, but only what etcd sees: a segment ends at a zero length field.
+    /// Like [`Log::each`], but ends a segment at a zero length field, as etcd does.
     pub fn each_seen<E>(
         &self,
         mut each: impl FnMut(Result<Located<'_>, Break>) -> Result<(), E>,
@@ -163,18 +209,18 @@ impl Log {
         Ok(())
     }
 
-    /// The file that a position is in.
+    /// Returns the segment file that contains a position.
     pub fn file(&self, at: Position) -> &Path {
         self.wal.path(at.segment)
     }
 
-    /// The length of that file.
+    /// Returns the length of the segment file that contains a position.
     pub fn file_length(&self, at: Position) -> u64 {
         self.wal.segments().get(at.segment).map_or(0, |segment| segment.image().len())
     }
 }
 
-/// What a record of a known type carries.
+/// The decoded payload of a record.
 #[derive(Debug)]
 pub enum Content<'a> {
     Metadata(Metadata),
@@ -202,16 +248,15 @@ impl<'a> Content<'a> {
 
 /// The segments of a raw dump.
 pub struct RawLog {
-    /// Those up to the first that cannot be opened.
+    /// The segments before the first one that cannot be opened.
     pub log: Log,
-    /// Why that one cannot.
+    /// The error for the first segment that cannot be opened.
     pub unopened: Option<DiskError>,
-    /// Files that are no segments.
+    /// Files that are not segments.
     pub others: Vec<PathBuf>,
 }
 
-/// Opens every file of a folder whose name ends in `.wal`, whatever comes before, as the raw dump
-/// of etcd does.
+/// Opens every `*.wal` file in a directory, as `etcd-dump-logs -raw` does.
 pub fn open_raw(folder: &Path, no_mmap: bool) -> Result<RawLog, OpenError> {
     let mut listing = Listing::read(folder)?;
     let (named, others) =
@@ -231,10 +276,14 @@ pub fn open_raw(folder: &Path, no_mmap: bool) -> Result<RawLog, OpenError> {
     };
     let count = listing.segments.iter().take_while(opened).count();
     let wal = Wal::open(&listing, 0..count, access(no_mmap))?;
-    Ok(RawLog { log: Log { wal, ignored: Vec::new() }, unopened, others: listing.ignored })
+    Ok(RawLog {
+        log: Log { wal, is_fragment: false, ignored: Vec::new() },
+        unopened,
+        others: listing.ignored,
+    })
 }
 
-/// Which entries are wanted, by index and by the keys they touch.
+/// A filter on the index and the keys of an entry.
 #[derive(Debug, Clone, Default)]
 pub struct Wanted {
     pub indexes: Option<RangeInclusive<u64>>,

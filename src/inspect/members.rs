@@ -1,16 +1,14 @@
-//! Membership as the database, the newest `.snap` and the log of a data directory tell it.
+//! Compares the three records of cluster membership in a data directory.
 //!
-//! ```text
-//!  database   buckets members, members_removed          as of the consistent index
-//!  .snap      the v2 store in the newest readable one    as of its index
-//!  log        the changes, from the first entry or from   as of the commit index
-//!             the first snapshot record that has a ConfState;
-//!             of a purged log of 3.4, which has none, from the `.snap`
-//! ```
-//! Which of them a server believes depends on its version: 3.4 and 3.5 take `.snap` and log, 3.6 and
-//! 3.7 the database. A difference is a disagreement unless the log has a change of that member
-//! between the two indexes. What etcd refuses of the log's changes has made nobody a member: see
-//! [`Roster`].
+//! | Source | Content | Current as of |
+//! |---|---|---|
+//! | Database | The `members` and `members_removed` buckets | The consistent index |
+//! | `.snap` | The v2 store of the newest readable file | That file's index |
+//! | WAL | The changes since its first entry or first conf state | The commit index |
+//!
+//! A purged 3.4 WAL has no conf state, so it starts from the `.snap` file. A difference is reported
+//! unless the WAL changes that member between the two indexes. [`Roster`] skips the changes that
+//! etcd rejects.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -32,7 +30,7 @@ use crate::wal::{
     valid_snapshots,
 };
 
-/// A member as one source has it. Of what a source does not tell, nothing is given.
+/// A member according to one source. Attributes that the source lacks are `None`.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct MemberFacts {
     pub name: Option<String>,
@@ -41,11 +39,11 @@ pub struct MemberFacts {
     pub is_learner: bool,
 }
 
-/// What one source says.
+/// The membership according to one source.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Membership {
     pub file: PathBuf,
-    /// Of the last entry that it reflects.
+    /// The index of the last entry that the source includes.
     pub index: u64,
     pub members: BTreeMap<u64, MemberFacts>,
     pub removed: Vec<u64>,
@@ -53,29 +51,29 @@ pub struct Membership {
     pub unread: Vec<u64>,
 }
 
-/// Of every source what it says, or why it says nothing.
+/// The result of [`members`]: each source's membership, or why it could not be read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MembersReport {
     pub database: Result<Membership, String>,
     pub snap: Result<Membership, String>,
     pub log: Result<Membership, String>,
-    /// Who wrote the log, if a record of it says so.
+    /// The member and cluster IDs in the WAL.
     pub writer: Option<Metadata>,
-    /// A source that is there cannot be read, or not all of it. That there is no `.snap` is no damage.
+    /// Whether a source exists but is not fully readable.
     pub damaged: bool,
-    /// What of a source could not be read beside the rest: records, and newer `.snap` files.
+    /// The records and newer `.snap` files that were skipped as unreadable.
     pub left_out: Vec<String>,
     /// Differences that no change in the log explains.
     pub disagreements: Vec<String>,
 }
 
 impl MembersReport {
-    /// The sources with their names, in the order of the report.
+    /// Returns the sources and their names.
     pub fn sources(&self) -> [(&'static str, &Result<Membership, String>); 3] {
         [("database", &self.database), (".snap", &self.snap), ("log", &self.log)]
     }
 
-    /// Every id that any source knows, as a member or as one removed.
+    /// Returns the ID of every current or removed member in any source.
     pub fn ids(&self) -> Vec<u64> {
         let mut ids: Vec<u64> = Vec::new();
         for (_, source) in self.sources() {
@@ -91,10 +89,13 @@ impl MembersReport {
     }
 }
 
-/// Reads all three, the log from `wal` if it lies elsewhere.
+/// Reads the membership from the database, the newest `.snap` file and the WAL.
+///
+/// `wal` overrides the WAL directory.
 ///
 /// # Errors
-/// There is no data directory. A source that cannot be read is part of the report.
+///
+/// Fails if the path is not a data directory. An unreadable source is part of the report.
 pub fn members(
     path: &Path,
     wal: Option<&Path>,
@@ -118,7 +119,7 @@ pub fn members(
     let read = read.and_then(|()| match (applied, log.torn.take()) {
         (Some(applied), torn) if log.last < applied => Err(torn.unwrap_or_else(|| {
             let (folder, last) = (directory.wal().display(), log.last);
-            format!("{folder}: its last entry is {last}, entry {applied} was applied")
+            format!("{folder}: the WAL ends at entry {last}, but entry {applied} was applied")
         })),
         _ => Ok(()),
     });
@@ -246,7 +247,7 @@ fn of_snap(
             let (a, b) = (role(members.get(&id)), role(configured.get(&id)));
             if a != b {
                 within.push(format!(
-                    "member {id:x}: role: the store in the .snap says {a}, the ConfState beside it {b}"
+                    "member {id:x}: role: the .snap file has {a} in its store but {b} in its conf state"
                 ));
             }
         }
@@ -255,7 +256,7 @@ fn of_snap(
         return (Ok(found), false);
     }
     if passed_over.is_empty() {
-        return (Err(format!("there is none in {}", folder.display())), false);
+        return (Err(format!("no .snap file in {}", folder.display())), false);
     }
     (Err(passed_over.join("; ")), true)
 }

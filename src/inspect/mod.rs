@@ -1,4 +1,58 @@
-//! Facts about data directories and snapshots: paths in, typed reports out, nothing written.
+//! Reads etcd snapshots and data directories without a server.
+//!
+//! Nothing in this module modifies its input. A path can name a snapshot, a `db` file or a data
+//! directory of etcd 3.4 to 3.7, and the server may be running.
+//!
+//! | Task | Start with |
+//! |---|---|
+//! | Open a database | [`with_database`], [`with_steady_database`] |
+//! | Read keys at a revision | [`get`] |
+//! | Get the revision, size and hashes | [`status`], [`hashkv`] |
+//! | Check for damage | [`verify::verify`] |
+//! | List members | [`members()`] |
+//! | Read buckets and pages | [`db`] |
+//! | Read the write-ahead log | [`logs`] |
+//!
+//! # Examples
+//!
+//! Summarize a snapshot:
+//!
+//! ```
+//! use std::path::Path;
+//! use etcdkit::inspect::{self, Opening};
+//!
+//! let path = Path::new("tests/fixtures/bolt/compacted-3.6.14.snapshot.db");
+//! let status = inspect::with_database(path, &Opening::default(), inspect::status)?;
+//! assert_eq!((status.revision, status.total_key), (703, 26));
+//! # Ok::<(), inspect::StatusError>(())
+//! ```
+//!
+//! Print the first ten keys of a data directory:
+//!
+//! ```
+//! use std::path::Path;
+//! use etcdkit::inspect::{self, Between, GetRequest, HistoryError, Keys, Opening, Order, SortBy};
+//!
+//! let request = GetRequest {
+//!     keys: Keys::prefix(b""),
+//!     revision: 0,
+//!     limit: 10,
+//!     sort_by: SortBy::Key,
+//!     order: Order::Ascending,
+//!     keys_only: false,
+//!     count_only: false,
+//!     created: Between::default(),
+//!     modified: Between::default(),
+//! };
+//! let path = Path::new("tests/fixtures/data-3.6");
+//! inspect::with_steady_database(path, &Opening::default(), |database| {
+//!     inspect::get(database, &request)?.each(|pair| {
+//!         println!("{}: {} bytes", pair.key.escape_ascii(), pair.value.len());
+//!         Ok::<_, HistoryError>(())
+//!     })
+//! })?;
+//! # Ok::<(), HistoryError>(())
+//! ```
 
 pub(crate) mod analysis;
 pub mod db;
@@ -7,10 +61,12 @@ mod live;
 pub mod logs;
 mod members;
 mod open;
+pub(crate) mod snap;
 mod unapplied;
 pub mod verify;
 
 pub use crate::bolt::Error as BoltError;
+pub(crate) use crate::data_dir::Kind as PathKind;
 pub use crate::data_dir::{DataDir, Error as DataDirError};
 pub(crate) use crate::disk::TerminationHook;
 pub use crate::disk::{Error as DiskError, clean, outlive_signals, tell_of_lost_bytes};
@@ -24,4 +80,6 @@ pub use open::{
     Database, OpenError, Opening, Physical, database_path, expect_data_dir, expect_database,
     trailer, with_database, with_image, with_steady_database, with_steady_image,
 };
+pub(crate) use open::{consistent_copy, truncation};
+pub(crate) use unapplied::corrupt_wal_tail;
 pub use unapplied::{Ahead, Beyond, BeyondError, applied, beyond};

@@ -148,6 +148,17 @@ pub fn trailer(image: &dyn Image) -> Result<Option<[u8; 32]>, disk::Error> {
     Ok(image.bytes(image.len() - 32, 32)?.first_chunk().copied())
 }
 
+/// Returns the expected and the actual length of a database file that is too short.
+pub(crate) fn truncation(file: &Path) -> Option<(u64, u64)> {
+    let image = disk::Positioned::new(file, disk::open_read_only(file).ok()?).ok()?;
+    let reader = Reader::open(&image).ok()?;
+    let pages = reader.offset(reader.tx().meta().hwm);
+    let hash = if reader.metas().copied_pages().is_some() { 32 } else { 0 };
+    let expected = pages.saturating_add(hash);
+    // A file that ends at its last page is a complete database without a hash.
+    (image.len() < expected && image.len() != pages).then_some((expected, image.len()))
+}
+
 /// Calls `read` on one consistent commit of a database, snapshot or data directory.
 ///
 /// If a server is using the database, `read` may run several times and may see inconsistent pages

@@ -1,4 +1,4 @@
-//! How far the log of a data directory is ahead of its database.
+//! Compares a data directory's WAL with what its database has applied.
 
 use std::path::{Path, PathBuf};
 
@@ -12,36 +12,36 @@ use crate::wal::{
     self, Access, Cursor, Entry, Listing, Metadata, Position, RecordKind, SnapshotRecord, Wal,
 };
 
-/// What the log holds beyond the database.
+/// The result of [`beyond`].
 #[derive(Debug)]
 pub struct Beyond {
     pub ahead: Result<Ahead, BeyondError>,
-    /// Who wrote the log, if a record of it says so.
+    /// The member and cluster IDs in the WAL.
     pub metadata: Option<Metadata>,
 }
 
-/// Entries above the database's index.
+/// The number of WAL entries that the database has not applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Ahead {
     pub entries: u64,
-    /// Those of them that are known to be committed: a server applies them at start. It may have
-    /// acknowledged the others, too: a commit index comes to the disk with the entries after it.
+    /// The entries known to be committed. The others may have been acknowledged too, because the
+    /// commit index reaches the disk later.
     pub committed: u64,
 }
 
-/// Why it is not known.
+/// The WAL could not be compared with the database.
 #[derive(Debug, thiserror::Error)]
 pub enum BeyondError {
     #[error(transparent)]
     Directory(#[from] data_dir::Error),
     #[error(transparent)]
     Segments(wal::Error),
-    /// No folder, or no segment in it.
+    /// The WAL directory is missing or has no segments.
     #[error(
-        "{}: no log is there; one that lies elsewhere has to be named (--wal-dir)", folder.display()
+        "{}: no WAL found; if it is stored elsewhere, use --wal-dir", folder.display()
     )]
     NoLog { folder: PathBuf },
-    #[error("{}: its last entry is {last}, the database stands at entry {index}", folder.display())]
+    #[error("{}: the WAL ends at entry {last}, but the database is at entry {index}", folder.display())]
     Ends { folder: PathBuf, last: u64, index: u64 },
     #[error("{}: byte {offset}: {reason}", file.display())]
     Read { file: PathBuf, offset: u64, reason: String },
@@ -56,9 +56,9 @@ impl From<wal::Error> for BeyondError {
     }
 }
 
-/// Of a data directory, how far its log, or the one in `wal`, is ahead of `index`; none of a file.
-/// Reads the segments that may hold entries above that index, which of a server that was stopped or
-/// killed is the last one.
+/// Counts the WAL entries of a data directory after `index`. Returns `None` for a file.
+///
+/// `wal` overrides the WAL directory. Only segments that can hold such entries are read.
 pub fn beyond(path: &Path, wal: Option<&Path>, index: u64) -> Option<Beyond> {
     if !path.is_dir() {
         return None;
@@ -68,11 +68,18 @@ pub fn beyond(path: &Path, wal: Option<&Path>, index: u64) -> Option<Beyond> {
     Some(Beyond { ahead, metadata })
 }
 
-/// Index of the last entry that a database reflects; 0 if it does not tell.
+/// Returns the index of the last entry that a database has applied, or 0 if it is unknown.
 pub fn applied(database: &Database<'_>) -> u64 {
     // Damage in the way of it is told by whoever reads the rows.
     let found = super::keyspace::history::read_meta(&database.tx()).ok();
     found.and_then(|(meta, _)| meta.consistent_index).unwrap_or(0)
+}
+
+/// Returns the corruption that would make a replay of this data directory's WAL end early.
+pub(crate) fn corrupt_wal_tail(path: &Path, wal: Option<&Path>) -> Option<wal::Finding> {
+    let listing = Listing::read(DataDir::open(path).ok()?.with_wal_in(wal).wal()).ok()?;
+    let last = listing.segments.len().checked_sub(1)?;
+    wal::corrupt_tail(&Wal::open(&listing, last..last + 1, Access::Positioned).ok()?)
 }
 
 fn read(

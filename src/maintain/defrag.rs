@@ -1,4 +1,4 @@
-//! `defrag`: the database of a data directory, written anew without its free pages.
+//! Rewrites a data directory's database without its free pages.
 //!
 //! ```text
 //!  lock db -> copy all buckets into db.tmp.defrag -> sync -> lock the copy -> rename -> sync the folder
@@ -69,7 +69,9 @@ pub fn defrag(
     wait: Duration,
 ) -> Result<Defragmented, DefragError> {
     let old = lock_database(&**storage, &directory.database(), Access::Write, wait)?;
-    let path = old.path().to_owned();
+    // Replace the target of a link, so that the database stays on its own volume.
+    let path =
+        if old.path().is_symlink() { storage.resolve(old.path()) } else { old.path().into() };
     let before = old.length()?;
     let image = old.window(before)?;
     let reader = Reader::open(&*image)?;

@@ -37,7 +37,7 @@ pub struct Pace {
 /// Why there is no measurement.
 #[derive(Debug, thiserror::Error)]
 pub enum SpeedError {
-    #[error("{}: is in the way: remove it if no other check is running", .0.display())]
+    #[error("{}: already exists; remove it if no other check is running", .0.display())]
     InTheWay(PathBuf),
     #[error(transparent)]
     Disk(#[from] disk::Error),
@@ -141,7 +141,7 @@ mod tests {
         let path = Path::new("/d/etcd-disk-check.tmp");
         storage.open(path, Open::New(0o600)).unwrap().write_at(b"mine", 0).unwrap();
         let error = measure_on(&storage, Path::new("/d"), PROBE, &|| false).unwrap_err();
-        assert!(error.to_string().contains("is in the way"), "{error}");
+        assert!(error.to_string().contains("already exists"), "{error}");
         assert_eq!(storage.open(path, Open::Read).unwrap().length().unwrap(), 4);
     }
 

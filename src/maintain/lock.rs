@@ -1,4 +1,4 @@
-//! The database of a data directory, and its lock.
+//! Opens and locks the database of a data directory.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

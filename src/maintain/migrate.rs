@@ -1,4 +1,4 @@
-//! `migrate`: the storage version of a data directory, raised or lowered.
+//! Raises or lowers the storage version of a data directory.
 //!
 //! ```text
 //!  bucket meta                3.5                3.6                    3.7
@@ -23,7 +23,7 @@ use crate::data_dir::DataDir;
 use crate::disk::{self, Storage};
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::pb::nested::Deep;
-use crate::schema::{Bucket, Meta, StorageVersion, Undecodable, Version};
+use crate::schema::{Bucket, Meta, StorageVersion, Undecodable, Version, keys};
 use crate::wal::{self, Entry, EntryKind, Start};
 
 /// The newest version that is known, and the oldest that can be asked for.
@@ -51,14 +51,13 @@ pub enum MigrateError {
     #[error("failed to open wal: {0}")]
     OpenLog(wal::Error),
     /// By their names all segments begin above the snapshot that the log is read from.
-    #[error("failed to open wal: no WAL segment begins at or before index {index}, by their names")]
+    #[error("failed to open wal: no WAL segment begins at or before index {index}")]
     NoSegment { index: u64 },
     #[error("failed to read wal: {}: byte {offset}: {problem}", file.display())]
     ReadLog { file: PathBuf, offset: u64, problem: String },
     /// The log does not say where it begins.
     #[error(
-        "failed to read wal: {}: expected a snapshot record of entry {index}, from which the log is \
-         read, found none", folder.display()
+        "failed to read wal: {}: the snapshot record at index {index} is missing", folder.display()
     )]
     NoStart { folder: PathBuf, index: u64 },
 }
@@ -106,11 +105,9 @@ impl fmt::Display for Obstacle {
                 "cannot downgrade storage, WAL contains newer entries, as the target version \
                  ({target}) is lower than the version ({needs}) detected from WAL logs"
             ),
-            Self::NoRequest { index } => write!(
-                f,
-                "entry {index} of the log is no request: what it needs is not known, and no server \
-                 starts on it"
-            ),
+            Self::NoRequest { index } => {
+                write!(f, "WAL entry {index} is not a valid request, so no server can apply it")
+            }
         }
     }
 }
@@ -172,9 +169,9 @@ pub fn migrate(
     let mut tx = db.begin()?;
     let meta = tx.bucket_or_create(Bucket::Meta.name().as_bytes())?;
     if (target.major, target.minor) < (3, 6) {
-        tx.delete(meta, b"storageVersion")?;
+        tx.delete(meta, keys::STORAGE_VERSION)?;
     } else {
-        tx.put(meta, b"storageVersion", target.to_string().as_bytes())?;
+        tx.put(meta, keys::STORAGE_VERSION, target.to_string().as_bytes())?;
     }
     tx.commit()?;
     Ok(Migrated { plan, changed: true })
@@ -188,7 +185,7 @@ fn current(tx: Tx<'_>) -> Result<Version, MigrateError> {
         cursor.first()?;
         while let Some(entry) = cursor.entry()? {
             if let Err(source) = meta.take(entry.key, entry.value)
-                && entry.key != b"storageVersion"
+                && entry.key != keys::STORAGE_VERSION
             {
                 let file = tx.reader().image().path().to_owned();
                 return Err(MigrateError::Schema { file, source });
@@ -253,8 +250,8 @@ fn made(
     }
     if let Some(index) = log.v2_request.filter(|_| to >= (3, 7)) {
         plan.warnings.push(format!(
-            "entry {index} of the log is a v2 request: servers of 3.7 do not start on it until one \
-             of 3.6 has written a snapshot (--snapshot-count 1)"
+            "WAL entry {index} is a v2 request, which etcd 3.7 cannot apply; run etcd 3.6 with \
+             --snapshot-count 1 first"
         ));
     }
     Ok(plan)

@@ -1,15 +1,15 @@
-//! The offline writers: what makes or changes files of a cluster that is not running.
+//! Creates and modifies data directories while no server is running.
 //!
-//! ```text
-//!  restore     a saved snapshot -> a data directory of a member of a new cluster
-//!  cluster     names and peer URLs -> member ids and the cluster id, as etcd computes them
-//!  peer_url    a URL as etcd takes one
-//!  defrag      a directory's database without its free pages
-//!  migrate     the storage version of a directory
-//!  lock        the database, taken before anything is looked at
-//!  disk_speed  writes and syncs a scratch file as the log does, and times it
-//! ```
-//! Whatever is interrupted leaves the old state, or something that is plainly marked unfinished.
+//! | Function | Purpose |
+//! |---|---|
+//! | [`restore()`] | Create one member of a new cluster from a snapshot |
+//! | [`defrag()`] | Rewrite a database without its free pages |
+//! | [`migrate()`], [`plan`] | Change the storage version, or preview the change |
+//! | [`member_id`], [`cluster_id`] | Derive IDs as etcd does |
+//! | [`measure`] | Time WAL-style writes on a disk |
+//!
+//! An interrupted operation leaves the old data intact. Partial results have names that end in
+//! `.unfinished` or `.tmp.defrag`.
 
 mod cluster;
 mod defrag;
@@ -28,4 +28,5 @@ pub use disk_speed::{Pace, Probe, SpeedError, measure};
 pub use lock::LockError;
 pub use migrate::{MigrateError, Migrated, OLDEST, Obstacle, Plan, migrate, plan};
 pub use peer_url::PeerUrl;
+pub(crate) use restore::RestoreOptions;
 pub use restore::{Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_place, restore};

@@ -1,5 +1,4 @@
-//! A saved snapshot to the data directory of one member of a new cluster, as `etcdutl snapshot
-//! restore` does it.
+//! Creates one member of a new cluster from a snapshot, as `etcdutl snapshot restore` does.
 //!
 //! ```text
 //!  snapshot --copy, SHA-256 on the way--> <data-dir>/member.unfinished/snap/db      (place, copy)
@@ -13,17 +12,18 @@
 //! Unlike etcd's, what is interrupted is called unfinished, and what fails is taken away again.
 
 mod copy;
+mod owner;
 mod place;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::bolt::{self, Db};
-use crate::disk::{self, Handle, Storage, parent_of};
+use crate::disk::{self, Handle, Image, Storage, parent_of};
 use crate::mvcc::{BadRowKey, Revision, RowKey};
 use crate::pb::raftpb::{ConfState, HardState};
 use crate::pb::write::Release;
-use crate::schema::{Bucket, Member};
+use crate::schema::{Bucket, Member, keys};
 use crate::snap::{self, Membership, SnapName};
 use crate::wal::{
     self, Ahead, ConfChange, ConfChangeType, Entry, EntryKind, Metadata, SnapshotRecord,
@@ -31,7 +31,7 @@ use crate::wal::{
 
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
 
-use copy::Source;
+use copy::{SnapshotFile, Source};
 pub use place::Occupant;
 use place::Place;
 
@@ -63,6 +63,42 @@ pub struct Restore<'a> {
     pub segment_bytes: u64,
 }
 
+/// The parts of a restore that etcdutl does not have.
+#[derive(Default)]
+pub(crate) struct RestoreOptions {
+    /// The database to restore in place of the file [`Restore::snapshot`]. It has no hash.
+    pub(crate) image: Option<Arc<dyn Image>>,
+    /// Treat an existing data directory as prepared for the server: ignore `lost+found` in it,
+    /// and give the new files to its owner when running as root.
+    pub(crate) adopt_directory: bool,
+}
+
+impl RestoreOptions {
+    /// Like [`check_place`], with these options.
+    pub(crate) fn check_place(
+        &self,
+        storage: &dyn Storage,
+        plan: &Restore<'_>,
+    ) -> Result<(), RestoreError> {
+        Place::find(storage, plan, self.adopt_directory).map(drop)
+    }
+
+    /// Like [`restore`], with these options.
+    pub(crate) fn restore(
+        &self,
+        storage: &Arc<dyn Storage>,
+        plan: &Restore<'_>,
+    ) -> Result<Restored, RestoreError> {
+        let mut place = Place::find(&**storage, plan, self.adopt_directory)?;
+        let source = match &self.image {
+            _ if plan.placed => None,
+            Some(image) => Some(Source::Image(image.clone())),
+            None => Some(Source::File(SnapshotFile::open(&**storage, plan)?)),
+        };
+        make(storage, plan, source.as_ref(), &mut place).inspect_err(|_| place.undo())
+    }
+}
+
 /// What etcd claims for a segment of its log.
 pub const SEGMENT_BYTES: u64 = 64_000_000;
 
@@ -91,12 +127,12 @@ pub enum RestoreError {
     WalUnfinished { wal_dir: PathBuf, unfinished: PathBuf },
     /// Only the place that it has by itself is one there.
     #[error(
-        "wal-dir {:?} lies in {:?}, which is made last: give it a place outside, or none",
+        "wal-dir {:?} is inside {:?}; choose a path outside it, or omit --wal-dir",
         wal_dir.display().to_string(), member.display().to_string()
     )]
     WalInside { wal_dir: PathBuf, member: PathBuf },
     #[error(
-        "wal-dir {:?} is data-dir {:?}, or above it: give it a folder of its own, or none",
+        "wal-dir {:?} is or contains data-dir {:?}; choose a separate directory",
         wal_dir.display().to_string(), data_dir.display().to_string()
     )]
     WalAbove { wal_dir: PathBuf, data_dir: PathBuf },
@@ -112,15 +148,15 @@ pub enum RestoreError {
     Short { file: PathBuf, length: u64 },
     #[error("snapshot missing hash but --skip-hash-check=false")]
     NoHash,
-    #[error("{}: expected SHA-256 {}, found {}", file.display(), hex(expected), hex(found))]
+    #[error("{}: expected SHA-256 {}, found {}", file.display(), hex::encode(expected), hex::encode(found))]
     Hash { file: PathBuf, expected: Vec<u8>, found: Vec<u8> },
     /// A server would take the data for new, and what was compacted for there.
-    #[error("{}: expected a bucket {bucket}, as every server makes one, found none", file.display())]
+    #[error("{}: the required bucket {bucket} is missing", file.display())]
     NoBucket { file: PathBuf, bucket: &'static str },
     /// A key of bucket `key` that is none; found where the newest revision was looked for.
     #[error("{}: cannot parse revision key: {key:02x?} err: {source}", file.display())]
     RowKey { file: PathBuf, key: Vec<u8>, source: BadRowKey },
-    #[error("--bump-revision {bump}: revision {revision} cannot be lifted that far")]
+    #[error("--bump-revision {bump}: revision {revision} would overflow")]
     TooFar { bump: u64, revision: i64 },
     #[error(transparent)]
     Db(#[from] bolt::WriteError),
@@ -136,28 +172,18 @@ impl From<bolt::Error> for RestoreError {
     }
 }
 
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
 /// Looks whether the place of a restore is free, as [`restore`] does before anything else.
 ///
 /// # Errors
 /// It is not.
 pub fn check_place(storage: &dyn Storage, plan: &Restore<'_>) -> Result<(), RestoreError> {
-    Place::find(storage, plan).map(drop)
+    RestoreOptions::default().check_place(storage, plan)
 }
 
 /// Makes the data directory. When it returns, all of it is durable; after an error nothing is left
 /// that was not there before.
 pub fn restore(storage: &Arc<dyn Storage>, plan: &Restore<'_>) -> Result<Restored, RestoreError> {
-    let mut place = Place::find(&**storage, plan)?;
-    let source = if plan.placed { None } else { Some(Source::open(&**storage, plan)?) };
-    let done = make(storage, plan, source.as_ref(), &mut place);
-    if done.is_err() {
-        place.undo();
-    }
-    done
+    RestoreOptions::default().restore(storage, plan)
 }
 
 fn make(
@@ -251,14 +277,14 @@ fn change(
         let main = main.filter(|main| *main <= Revision::LAST);
         newest = Revision::new(main.ok_or(too_far)?, 0);
         tx.put(rows, &newest.encode(), &[])?;
-        tx.put(meta, b"scheduledCompactRev", &newest.encode())?;
+        tx.put(meta, keys::SCHEDULED_COMPACT, &newest.encode())?;
     }
     let list = tx.bucket_or_create(Bucket::Members.name().as_bytes())?;
     for member in members {
         tx.put(list, format!("{:x}", member.id).as_bytes(), member.encode().as_bytes())?;
     }
-    tx.put(meta, b"consistent_index", &(members.len() as u64).to_be_bytes())?;
-    tx.put(meta, b"term", &1_u64.to_be_bytes())?;
+    tx.put(meta, keys::CONSISTENT_INDEX, &(members.len() as u64).to_be_bytes())?;
+    tx.put(meta, keys::TERM, &1_u64.to_be_bytes())?;
     tx.commit()?;
     Ok(newest.main)
 }

@@ -31,19 +31,28 @@ struct Top {
     current_index: u64,
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "PascalCase")]
-struct Node {
-    #[serde(default)]
-    path: String,
-    #[serde(default)]
-    modified_index: u64,
-    #[serde(default)]
+/// A key or directory of the v2 store.
+#[derive(Debug, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(crate) struct Node {
+    pub(crate) path: String,
+    pub(crate) created_index: u64,
+    pub(crate) modified_index: u64,
     expire_time: String,
-    #[serde(default)]
-    value: String,
-    #[serde(default)]
-    children: Option<BTreeMap<String, Node>>,
+    pub(crate) value: String,
+    /// `None` for a key.
+    pub(crate) children: Option<BTreeMap<String, Node>>,
+}
+
+impl Node {
+    /// Decodes the tree without interpreting it. The JSON parser limits its depth.
+    pub(crate) fn root(json: &[u8]) -> Option<Self> {
+        serde_json::from_str::<Top>(&String::from_utf8_lossy(json)).ok().map(|top| top.root)
+    }
+
+    pub(crate) fn expires(&self) -> Option<&str> {
+        Some(self.expire_time.as_str()).filter(|time| !time.is_empty() && *time != NO_EXPIRY)
+    }
 }
 
 #[derive(Deserialize, Default)]
@@ -162,8 +171,7 @@ impl Store {
         while let Some((node, top)) = stack.pop() {
             let is_directory = node.children.is_some();
             if !(top && is_directory) {
-                let expires =
-                    Some(node.expire_time).filter(|time| !time.is_empty() && time != NO_EXPIRY);
+                let expires = node.expires().map(str::to_owned);
                 self.user_keys.push(Key {
                     path: node.path,
                     value: node.value,

@@ -24,7 +24,7 @@ pub enum Refusal {
     #[error("entry {index} does not follow the last one, {last}")]
     Gap { index: u64, last: u64 },
     /// As etcd since 3.5.
-    #[error("a snapshot record above index 0 needs a conf state, that at index {index} has none")]
+    #[error("the snapshot record at index {index} needs a conf state")]
     NoConfState { index: u64 },
     /// Who starts from a snapshot passes by all entries up to it, and with them the one that says
     /// that those above were replaced. An entry after it, any, puts that right.

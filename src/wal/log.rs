@@ -1,4 +1,4 @@
-//! What a server would start from: the log after a snapshot, by the rules of etcd 3.6.
+//! Works out which entries a server would replay after a snapshot, following etcd 3.6.
 //!
 //! ```text
 //!  written    1 2 3 4 5 6 | 4 5 | 5          three leaders, one log
@@ -391,7 +391,7 @@ impl ReadAllError {
                 (*at, format!("expected entry {}, found entry {index}", start.index + entries + 1))
             }
             Self::Metadata { at } => {
-                (*at, "expected the metadata of the segments before, found another".to_owned())
+                (*at, "the member or cluster ID differs from earlier segments".to_owned())
             }
             Self::SnapshotMismatch { at, term } => (
                 *at,
@@ -401,7 +401,7 @@ impl ReadAllError {
                 (*at, format!("expected a record of type 1 to 5, found type {kind}"))
             }
             Self::Payload { at, kind, bad } => {
-                (*at, format!("expected the data of a record of kind {kind:?}, found {bad} of it"))
+                (*at, format!("cannot decode the {kind} record: {bad}"))
             }
         }
     }
@@ -425,12 +425,12 @@ pub fn describe(kind: &BreakKind) -> String {
         BreakKind::CutRecord { record, padding, file_length, .. } => format!(
             "expected a record of {record} bytes and {padding} of padding, found the end of the file at byte {file_length}"
         ),
-        BreakKind::NotARecord { bad, .. } => format!("expected a WAL record, found {bad} of it"),
+        BreakKind::NotARecord { bad, .. } => format!("expected a WAL record, found {bad}"),
         BreakKind::Crc { stored, computed, .. } => {
             format!("expected checksum {stored:08x} as stored, found {computed:08x}")
         }
         BreakKind::Chain { stored, computed } => format!(
-            "expected the checksum of the records before, {computed:08x}, found {stored:08x}"
+            "expected the checksum of the preceding records, {computed:08x}, found {stored:08x}"
         ),
         BreakKind::Hidden { next_frame, .. } => format!(
             "expected a length field, found 0, which ends the segment, though records follow at byte {next_frame}"

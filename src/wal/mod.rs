@@ -1,4 +1,4 @@
-//! The write-ahead log: segments, frames, records, and the rolling checksum over them.
+//! Reads and writes etcd's write-ahead log.
 //!
 //! ```text
 //!  wal/0000000000000000-0000000000000000.wal    sequence - index of the first entry written to it
@@ -8,19 +8,16 @@
 //!          metadata   member and cluster id
 //!          entry      index, term, and a request or a membership change
 //!          state      term, vote, commit index
-//!          crc        heads a segment: the checksum so far
-//!          snapshot   a disk snapshot stands at this index and term
+//!          crc        starts a segment: the checksum so far
+//!          snapshot   a disk snapshot exists at this index and term
 //! ```
 //!
-//! [`Wal::open`] lists and opens the segments; [`Cursor`] walks their records and reports what is
-//! wrong on the way; [`read_all`] draws from them what a server would start from, by the rules of
-//! etcd 3.6; [`check`] lists every finding. Memory does not grow with the log. docs/formats/wal.md
-//! has the history and an example. All of that only reads.
+//! To read a log, open it with [`Wal::open`]. [`Cursor`] walks its records, [`read_all`] works out
+//! what a server would replay, and [`check`] lists all damage.
 //!
-//! The writing half stands on a [`Storage`](crate::disk::Storage): [`create`] makes a log, [`open`] takes
-//! up one that is there (repairing what a crash tore), and both give a [`Writer`], which is an
-//! [`Encoder`] (records to bytes, no file) and an [`Appender`] (bytes to disk). The reading half
-//! never names it.
+//! To write a log, call [`create`], or [`open`], which also repairs a torn tail. Both provide a
+//! [`Writer`]. It combines an [`Encoder`], which produces bytes, and an [`Appender`], which stores
+//! them. `docs/formats/wal.md` describes the format.
 
 #![cfg_attr(
     not(test),
@@ -33,6 +30,7 @@ mod frame;
 mod log;
 mod payload;
 mod segment;
+mod tail;
 
 mod encode;
 mod open;
@@ -56,4 +54,5 @@ pub use payload::{
 };
 pub use prepare::Ahead;
 pub use segment::{Access, Error, Listing, Segment, SegmentName, Wal, begins, is_named_segment};
+pub(crate) use tail::corrupt_tail;
 pub use writer::{Appender, Options, WriteError, Writer, create, unfinished};

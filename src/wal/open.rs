@@ -1,15 +1,12 @@
-//! Opens a log that is there, to go on writing it.
+//! Opens an existing WAL for appending.
 //!
-//! ```text
-//!   lock   every segment from the start on            held by another process: refused
-//!   read   all of them, by the rules of `read_all`    ends below what the database has: refused
-//!   repair torn at the end, or bytes behind it         copied aside, then cut off
-//!   settle the last segment is written again as it is, zeros behind its end, sync
-//! ```
+//! 1. Lock each segment from the starting snapshot on.
+//! 2. Read the log. Fail if it ends before the database's last entry.
+//! 3. If the tail is torn, save a copy of the segment and truncate it. Fail if it is corrupt.
+//! 4. Rewrite the last segment and fsync it.
 //!
-//! Settling is what makes the replayed tail true: after a failed sync, or a power loss that the
-//! page cache outlived in part, reading may show bytes that are not on the disk. Nobody may act on
-//! them before they are (ENGINE rule 3).
+//! After a failed fsync, the page cache can return bytes that are not on disk. The last step makes
+//! them durable before anything is replayed from them.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -21,6 +18,7 @@ use super::encode::Encoder;
 use super::log::{Start, Summary, read_all};
 use super::repair::{pieces, repair};
 use super::segment::{self, Listing, Segment, SegmentName, Wal};
+use super::tail::corrupt_tail;
 use super::writer::{ABOVE, Appender, Options, Writer};
 
 /// Why a log cannot be opened for writing.
@@ -36,7 +34,9 @@ pub enum OpenError {
     Unreadable { file: PathBuf, offset: u64, problem: String },
     /// What has been applied was in the log: it is damaged where it seems to end.
     #[error(
-        "{}: byte {offset}: the log ends here, at entry {last}, and the database holds all up to entry {least}: what follows is damaged or gone, or the two do not belong together. Nothing was changed. `ekutl snapshot restore --skip-hash-check` makes a new directory of the database",
+        "{}: byte {offset}: the log ends here, at entry {last}, but the database has applied entry \
+         {least}. The WAL is damaged, incomplete or from another member. Nothing was changed. Run \
+         `ekutl doctor` on the data directory",
         file.display()
     )]
     Short { file: PathBuf, offset: u64, last: u64, least: u64 },
@@ -164,12 +164,21 @@ pub fn open(
     let mut end = if in_last(summary.end) { summary.end.offset } else { 0 };
     if end == 0 && summary.metadata_bytes.is_none() {
         let at = Position { segment: held.len() - 1, offset: 0 };
-        return Err(unreadable(&wal, at, "expected the head of a segment, found none".to_owned()));
+        return Err(unreadable(&wal, at, "the segment has no header".to_owned()));
     }
     let mut repaired = None;
     // A write that a crash cut short may have left bytes behind a length field of 0, too. Or they
     // are what somebody will want back.
     if summary.torn.is_some() || !is_zero(&*last, end, length)? {
+        if let Some(finding) = corrupt_tail(&images(&vec![(name, last.clone())])?) {
+            let problem = format!(
+                "{}. Truncating the WAL here could lose acknowledged writes, so nothing was \
+                 changed. Run `ekutl doctor` on the data directory",
+                finding.fault
+            );
+            let (file, offset) = (finding.file, finding.offset.unwrap_or(end));
+            return Err(OpenError::Unreadable { file, offset, problem });
+        }
         repaired = Some(repair(&**storage, &last, end)?);
         summary = read(&images(&held)?, start)?;
         if let Some(torn) = &summary.torn {

@@ -93,7 +93,7 @@ impl Plan {
             Some(prepared) => prepared.step(),
         };
         outcome.unwrap_or_else(|error| {
-            tracing::warn!(%error, "the next segment of the log is not ready ahead of its time");
+            tracing::warn!(%error, "failed to preallocate the next WAL segment");
             if let Some(prepared) = next.take() {
                 self.discard(&prepared.path);
             }

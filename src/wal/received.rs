@@ -1,4 +1,4 @@
-//! Where a log goes on behind a snapshot that a leader sent: entries are missing there, and none is lost.
+//! Recognizes gaps in the log that a snapshot from the leader explains.
 //!
 //! ```text
 //!  written    1 .. 208 | snapshot 912 | commit 912 | 913 ..     209 to 912 came as a snapshot

@@ -1,5 +1,4 @@
-//! Puts a log whose last segment ends in a torn record right: what a crash left half written was
-//! never acknowledged.
+//! Truncates a torn record at the end of the last segment. Such a record was never acknowledged.
 //!
 //! ```text
 //!   before   | record | record | rec 00 00 ..        torn: a sector of it never reached the disk

@@ -55,7 +55,7 @@ pub enum WriteError {
     #[error(transparent)]
     Disk(#[from] disk::Error),
     /// `create` where there is something that it would destroy.
-    #[error("{}: expected no log, found {found}", folder.display())]
+    #[error("{}: contains {found}; a new WAL needs an empty directory", folder.display())]
     Exists { folder: PathBuf, found: String },
     /// The records asked for make no log; nothing was written, and the writer goes on.
     #[error(transparent)]
@@ -287,29 +287,25 @@ pub fn unfinished(folder: &Path) -> PathBuf {
     beside(folder, ".tmp")
 }
 
-/// Makes a log of no entries. Its folder appears whole or not at all; one that is there must hold
-/// no more than leftovers (`*.tmp`).
+/// Creates an empty WAL atomically.
+///
+/// If `folder` exists, it may contain only `lost+found` and `*.tmp` files.
 pub fn create(
     storage: &Arc<dyn Storage>,
     folder: &Path,
     metadata: Metadata,
     options: &Options,
 ) -> Result<Writer, WriteError> {
-    // Unlike etcd: it refuses only if there is a segment, and removes all else.
-    if storage.kind(folder)? == Some(true) {
-        for entry in storage.list(folder)? {
-            let name = entry.name.to_string_lossy();
-            if entry.is_dir || !name.ends_with(".tmp") {
-                let found = name.into_owned();
-                return Err(WriteError::Exists { folder: folder.to_owned(), found });
-            }
-        }
-    }
-    let parent = parent_of(folder);
-    storage.create_dir_all(parent, FOLDER_MODE)?;
+    // An existing directory may be a mount point or a link, so it must not be replaced.
+    let in_place = storage.kind(folder)? == Some(true);
     let making = unfinished(folder);
-    storage.remove_all(&making)?;
-    storage.create_dir(&making, FOLDER_MODE)?;
+    if in_place {
+        remove_leftovers(&**storage, folder)?;
+    } else {
+        storage.create_dir_all(parent_of(folder), FOLDER_MODE)?;
+        storage.remove_all(&making)?;
+        storage.create_dir(&making, FOLDER_MODE)?;
+    }
 
     let mut encoder = Encoder::new(options.release, options.segment_bytes, metadata.encode());
     let (mut bytes, mut mark) = (Vec::new(), Batch::new());
@@ -319,7 +315,8 @@ pub fn create(
     encoder.offset = bytes.len() as u64;
 
     let name = encoder.segment;
-    let path = making.join(name.to_string());
+    let segment = folder.join(name.to_string());
+    let path = if in_place { unfinished(&segment) } else { making.join(name.to_string()) };
     let file = storage.open(&path, Open::New(MODE))?;
     if !file.try_lock(Lock::Segment)? {
         return Err(disk::Error::Locked { file: path }.into());
@@ -327,11 +324,29 @@ pub fn create(
     file.allocate(options.segment_bytes)?;
     file.write_at(&bytes, 0)?;
     file.sync_all()?;
-    storage.sync_dir(&making)?;
-    storage.remove_all(folder)?;
-    storage.rename(&making, folder)?;
+    if in_place {
+        storage.rename(&path, &segment)?;
+        storage.sync_dir(folder)?;
+    } else {
+        storage.sync_dir(&making)?;
+        storage.remove_all(folder)?;
+        storage.rename(&making, folder)?;
+    }
     storage.sync_above(folder, ABOVE)?;
-    let held = vec![(name, file.named(&folder.join(name.to_string())))];
+    let held = vec![(name, file.named(&segment))];
     let appender = Appender::new(storage.clone(), folder, held, encoder.offset, options)?;
     Ok(Writer::new(encoder, appender))
+}
+
+/// Removes the `*.tmp` files of an interrupted `create`. Fails if the directory has other content.
+fn remove_leftovers(storage: &dyn Storage, folder: &Path) -> Result<(), WriteError> {
+    let mut entries = storage.list(folder)?;
+    entries.retain(|entry| entry.name != "lost+found");
+    for entry in &entries {
+        let found = entry.name.to_string_lossy();
+        if entry.is_dir || !found.ends_with(".tmp") {
+            return Err(WriteError::Exists { folder: folder.to_owned(), found: found.into() });
+        }
+    }
+    Ok(entries.iter().try_for_each(|entry| storage.remove(&folder.join(&entry.name)))?)
 }

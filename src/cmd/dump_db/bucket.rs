@@ -9,7 +9,7 @@ use super::cli::{CheckArgs, GetArgs, KeysArgs};
 use super::format::raw;
 use super::record::{json_bytes, json_name, json_number};
 use super::row::quoted;
-use super::{Fail, Form, Job, Name, words};
+use super::{Fail, Form, Job, Name, failure};
 use crate::cmd::Output;
 use crate::cmd::number::hex;
 use crate::cmd::output::json as go_json;
@@ -83,7 +83,7 @@ pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut Output) -> Result<(), F
 /// Shows the value of one key.
 pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Fail> {
     let Some((key, names)) = args.args.get(1..).and_then(<[_]>::split_last) else {
-        return Err(words("key is required: key required"));
+        return Err(failure("key is required: key required"));
     };
     let key = match args.parse_format.as_str() {
         "ascii-encoded" => key.as_bytes().to_vec(),
@@ -98,7 +98,7 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Fai
         }
     };
     if key.is_empty() {
-        let ours = || "the key is empty: expected the name of one".to_owned();
+        let ours = || "the key is empty".to_owned();
         return Err(job.fail("key is required: key required", ours));
     }
     let format = job.format("format", &args.format);
@@ -311,14 +311,14 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(),
             let hwm = tx.meta().hwm;
             if from.0 < 2 || from >= hwm {
                 return Err(job.fail_of_file(format!("page ID ({from}) out of range [2, {hwm})"), || {
-                    format!("--from-page {from}: expected a page from 2 on, below the high-water mark {hwm}")
+                    format!("--from-page {from}: the page must be at least 2 and below the high-water mark {hwm}")
                 }));
             }
             Ok(db::check_below(&tx, from).map_err(crate::inspect::OpenError::from)?)
         });
         match found {
             // As bbolt, for which that is a finding.
-            Err(Fail::Words(text)) if job.name == Name::Bbolt => {
+            Err(Fail::Message(text)) if job.name == Name::Bbolt => {
                 writeln!(out, "{text}\n1 errors found")?;
                 return Err(Fail::Found("invalid value".to_owned()));
             }
@@ -330,7 +330,7 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(),
             Form::Text => writeln!(out, "{finding}")?,
             Form::Json => {
                 let mut text = Vec::new();
-                finding_json(&mut text, &job.path, finding)?;
+                finding_json(&mut text, &job.shown_path(), finding)?;
                 out.write_all(&text)?;
             }
         }
@@ -346,8 +346,8 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(),
     }
     Err(Fail::Found(match (job.name, findings.len()) {
         (Name::Bbolt, _) => "invalid value".to_owned(),
-        (_, 1) => format!("{}: one thing is wrong, see above", job.path.display()),
-        (_, count) => format!("{}: {count} things are wrong, see above", job.path.display()),
+        (_, 1) => format!("{}: 1 problem found", job.path.display()),
+        (_, count) => format!("{}: {count} problems found", job.path.display()),
     }))
 }
 

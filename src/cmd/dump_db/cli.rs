@@ -1,11 +1,13 @@
-//! The commands and flags of `ek-dump-db`, in each of the three names it answers to.
+//! The commands, flags and help text of `ek-dump-db` under each of its three names.
 
 use std::ffi::OsString;
 
+use super::kubernetes::DecodeArgs;
 use crate::cmd::compat::cobra::{Style, Tree};
 use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::input::InputArgs;
 
-const NONE: Style = Style {
+const BASE: Style = Style {
     name: "ek-dump-db",
     our_name: "ek-dump-db",
     groups: &[],
@@ -21,13 +23,27 @@ const NONE: Style = Style {
     values: &[],
     here: &[],
 };
-pub(super) const OURS: Style = NONE;
-pub(super) const DUMP_DB: Style = Style { name: "etcd-dump-db", whole_names: true, ..NONE };
-pub(super) const BBOLT: Style = Style { name: "bbolt", whole_names: true, ..NONE };
+pub(super) const OURS: Style = Style {
+    groups: &[
+        (
+            "Buckets and rows",
+            &["list-bucket", "buckets", "inspect", "iterate-bucket", "keys", "get", "hash"],
+        ),
+        ("Pages", &["check", "info", "stats", "pages", "page", "page-item", "dump", "scan-keys"]),
+    ],
+    ..BASE
+};
+pub(super) const DUMP_DB: Style = Style { name: "etcd-dump-db", whole_names: true, ..BASE };
+pub(super) const BBOLT: Style = Style { name: "bbolt", whole_names: true, ..BASE };
 
-/// Everything that `ek-dump-db` can be asked, by its own name.
+/// The command line of `ek-dump-db`.
 #[derive(Debug, clap::Parser)]
-#[command(name = "ek-dump-db", about = "Shows what is in an etcd database, and never writes to it")]
+#[command(
+    name = "ek-dump-db",
+    about = "Print the buckets, rows and pages of an etcd database",
+    after_help = "Inputs may be gzip, zstd, xz, zip or tar files. The file name - reads stdin.",
+    after_long_help = "  ek-dump-db iterate-bucket backup.db key --decode --limit 10"
+)]
 pub struct DumpDb {
     #[command(flatten)]
     pub(super) globals: Globals,
@@ -39,18 +55,20 @@ impl Tree for DumpDb {}
 
 #[derive(Debug, Clone, Default, clap::Args)]
 pub(super) struct Globals {
-    /// wait this long for a writer to let go of the file, 0 for ever; without it, read beside the writer
+    /// Wait this long for the lock instead of reading a database in use
     #[arg(long, global = true, value_name = "duration")]
     pub(super) timeout: Option<GoDuration>,
-    /// read by position instead of mapping the file
+    /// Read the file with pread instead of mapping it
     #[arg(long, global = true)]
     pub(super) no_mmap: bool,
-    /// output format: text or json, one object a line
+    /// Output format: text, or json with one object per line
     #[arg(short = 'w', long, global = true, value_name = "format", default_value = "text")]
     pub(super) write_out: String,
+    #[command(flatten)]
+    pub(super) input: InputArgs,
 }
 
-/// A data directory, a db file or a saved snapshot; then what the command asks for.
+/// The input, followed by the command's own arguments.
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct Args {
     #[arg(hide = true)]
@@ -59,19 +77,29 @@ pub(super) struct Args {
 
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct IterateArgs {
-    /// true to decode Protocol Buffer encoded data
+    /// Decode each row instead of printing its bytes
     #[arg(long)]
     pub(super) decode: bool,
-    /// max number of key-value pairs to iterate (0< to iterate all)
+    /// Print at most this many rows; 0 prints all
     #[arg(long, value_name = "uint", default_value = "0", hide_default_value = true)]
     pub(super) limit: u64,
+    #[command(flatten)]
+    pub(super) kubernetes: DecodeArgs,
+    #[arg(hide = true)]
+    pub(super) args: Vec<OsString>,
+}
+
+#[derive(Debug, Clone, clap::Args)]
+pub(super) struct ScanArgs {
+    #[command(flatten)]
+    pub(super) kubernetes: DecodeArgs,
     #[arg(hide = true)]
     pub(super) args: Vec<OsString>,
 }
 
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct CheckArgs {
-    /// check db integrity starting from the given page ID
+    /// Check only the subtree under this page
     #[arg(long, value_name = "uint", default_value = "0", hide_default_value = true)]
     pub(super) from_page: u64,
     #[arg(hide = true)]
@@ -80,10 +108,10 @@ pub(super) struct CheckArgs {
 
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct GetArgs {
-    /// Output format one of: auto|ascii-encoded|hex|bytes|redacted (default: auto)
+    /// Encoding to print: auto, ascii-encoded, hex, bytes or redacted
     #[arg(long, value_name = "string", default_value = "auto")]
     pub(super) format: String,
-    /// Input format one of: ascii-encoded|hex
+    /// Encoding of the key argument: ascii-encoded or hex
     #[arg(long, value_name = "string", default_value = "ascii-encoded")]
     pub(super) parse_format: String,
     #[arg(hide = true)]
@@ -92,7 +120,7 @@ pub(super) struct GetArgs {
 
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct KeysArgs {
-    /// Output format one of: auto|ascii-encoded|hex|bytes|redacted
+    /// Encoding to print: auto, ascii-encoded, hex, bytes or redacted
     #[arg(short, long, value_name = "string", default_value = "auto")]
     pub(super) format: String,
     #[arg(hide = true)]
@@ -101,14 +129,11 @@ pub(super) struct KeysArgs {
 
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct PageArgs {
-    #[arg(help = "List all pages.", long)]
+    /// Show every page
+    #[arg(long)]
     pub(super) all: bool,
-    #[arg(
-        help = "Output format one of: auto|ascii-encoded|hex|bytes|redacted. Applies to values on the leaf page.",
-        long,
-        value_name = "string",
-        default_value = "auto"
-    )]
+    /// Encoding of leaf values: auto, ascii-encoded, hex, bytes or redacted
+    #[arg(long, value_name = "string", default_value = "auto")]
     pub(super) format_value: String,
     #[arg(hide = true)]
     pub(super) args: Vec<OsString>,
@@ -116,83 +141,123 @@ pub(super) struct PageArgs {
 
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct PageItemArgs {
-    /// Output format one of: auto|ascii-encoded|hex|bytes|redacted
+    /// Encoding to print: auto, ascii-encoded, hex, bytes or redacted
     #[arg(long, value_name = "string", default_value = "auto")]
     pub(super) format: String,
-    /// Print only the key
+    /// Omit the value
     #[arg(long)]
     pub(super) key_only: bool,
-    /// Print only the value
+    /// Omit the key
     #[arg(long)]
     pub(super) value_only: bool,
     #[arg(hide = true)]
     pub(super) args: Vec<OsString>,
 }
 
-/// Every command; the two originals have a part of them each.
+/// The commands of both upstream tools.
 #[derive(Debug, Clone, clap::Subcommand)]
 pub(super) enum Command {
     /// List the buckets
-    #[command(override_usage = "list-bucket [data dir or db file path]")]
-    ListBucket(Args),
-    /// List the rows of a bucket, last key first
     #[command(
-        override_usage = "iterate-bucket [data dir or db file path] [bucket name]",
-        mut_arg("decode", |arg| arg.help("show what the rows mean, not their bytes")),
-        mut_arg("limit", |arg| arg.help("show at most this many rows, 0 for all"))
+        override_usage = "list-bucket <file|data-dir>",
+        after_long_help = "  ek-dump-db list-bucket backup.db"
+    )]
+    ListBucket(Args),
+    /// Print the rows of a bucket, last key first
+    #[command(
+        override_usage = "iterate-bucket <file|data-dir> <bucket>",
+        after_long_help = "  ek-dump-db iterate-bucket backup.db key --decode --limit 10\n  \
+            ek-dump-db iterate-bucket backup.db key --k8s -w json"
     )]
     IterateBucket(IterateArgs),
-    /// List the rows of bucket key page by page, freed ones too, from a revision on
-    #[command(override_usage = "scan-keys [data dir or db file path] [start revision]")]
-    ScanKeys(Args),
-    /// Show the hash of the whole database
-    #[command(override_usage = "hash [data dir or db file path]")]
-    Hash(Args),
-    /// List the buckets, as list-bucket; bbolt's name for it
-    #[command(override_usage = "buckets [data dir or db file path]")]
-    Buckets(Args),
-    /// Check the structure and list everything that is wrong
-    #[command(override_usage = "check [data dir or db file path]")]
-    Check(CheckArgs),
-    /// Show pages in hexadecimal
-    #[command(override_usage = "dump [data dir or db file path] [page id]...")]
-    Dump(Args),
-    /// Show the value of a key
+    /// Search every page for revisions, including freed pages
     #[command(
-        override_usage = "get [data dir or db file path] [bucket]... [key]",
-        mut_arg("format", |arg| arg.help("Output format one of: auto|ascii-encoded|hex|bytes|redacted"))
+        override_usage = "scan-keys <file|data-dir> <start-revision>",
+        after_long_help = "  ek-dump-db scan-keys backup.db 1200"
+    )]
+    ScanKeys(ScanArgs),
+    /// Compute the checksum of all buckets
+    #[command(
+        override_usage = "hash <file|data-dir>",
+        after_long_help = "  ek-dump-db hash backup.db"
+    )]
+    Hash(Args),
+    /// List the top-level buckets
+    #[command(
+        override_usage = "buckets <file|data-dir>",
+        after_long_help = "  ek-dump-db buckets backup.db"
+    )]
+    Buckets(Args),
+    /// Check the page structure and list every problem
+    #[command(
+        override_usage = "check <file|data-dir>",
+        after_long_help = "  ek-dump-db check backup.db"
+    )]
+    Check(CheckArgs),
+    /// Show the bytes of pages in hexadecimal
+    #[command(
+        override_usage = "dump <file|data-dir> <page-id>...",
+        after_long_help = "  ek-dump-db dump backup.db 0 1"
+    )]
+    Dump(Args),
+    /// Show the value stored under a key
+    #[command(
+        override_usage = "get <file|data-dir> <bucket>... <key>",
+        after_long_help = "  ek-dump-db get backup.db meta consistent_index --format hex"
     )]
     Get(GetArgs),
     /// Show the page size
-    #[command(override_usage = "info [data dir or db file path]")]
+    #[command(
+        override_usage = "info <file|data-dir>",
+        after_long_help = "  ek-dump-db info backup.db -w json"
+    )]
     Info(Args),
-    /// Show the tree of buckets
-    #[command(override_usage = "inspect [data dir or db file path]")]
+    /// Show the bucket tree with key counts
+    #[command(
+        override_usage = "inspect <file|data-dir>",
+        after_long_help = "  ek-dump-db inspect backup.db"
+    )]
     Inspect(Args),
     /// List the keys of a bucket
-    #[command(override_usage = "keys [data dir or db file path] [bucket]...")]
+    #[command(
+        override_usage = "keys <file|data-dir> <bucket>...",
+        after_long_help = "  ek-dump-db keys backup.db members"
+    )]
     Keys(KeysArgs),
-    /// Show pages
-    #[command(override_usage = "page [data dir or db file path] [page id]...")]
+    /// Decode the header and items of pages
+    #[command(
+        override_usage = "page <file|data-dir> [page-id]...",
+        after_long_help = "  ek-dump-db page backup.db 0"
+    )]
     Page(PageArgs),
-    /// Show one item of a page
-    #[command(override_usage = "page-item [data dir or db file path] [page id] [item]")]
+    /// Show one item of a leaf page
+    #[command(
+        override_usage = "page-item <file|data-dir> <page-id> <item>",
+        after_long_help = "  ek-dump-db page-item backup.db 4 0 --value-only"
+    )]
     PageItem(PageItemArgs),
-    /// List the pages
-    #[command(override_usage = "pages [data dir or db file path]")]
+    /// List each page with its type and item count
+    #[command(
+        override_usage = "pages <file|data-dir>",
+        after_long_help = "  ek-dump-db pages backup.db"
+    )]
     Pages(Args),
-    /// Show how full the pages are
-    #[command(override_usage = "stats [data dir or db file path] [bucket prefix]")]
+    /// Show page counts and how full the pages are
+    #[command(
+        override_usage = "stats <file|data-dir> [bucket-prefix]",
+        after_long_help = "  ek-dump-db stats backup.db key"
+    )]
     Stats(Args),
     /// Show the version
+    #[command(override_usage = "version", after_long_help = "  ek-dump-db version")]
     Version(Args),
 }
 
-/// As etcd-dump-db knows them.
+/// The command line under the name `etcd-dump-db`.
 #[derive(Debug, clap::Parser)]
-#[command(name = "etcd-dump-db", about = "etcd-dump-db inspects etcd db files.")]
+#[command(name = "etcd-dump-db", about = "Print the buckets and rows of an etcd database")]
 pub(super) struct EtcdDumpDb {
-    /// time to wait to obtain a file lock on db file, 0 to block indefinitely
+    /// How long to wait for the database lock; 0 waits forever
     #[arg(long, global = true, value_name = "duration", default_value = "10s")]
     pub(super) timeout: GoDuration,
     #[command(subcommand)]
@@ -203,33 +268,25 @@ impl Tree for EtcdDumpDb {}
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum EtcdCommand {
-    #[command(
-        about = "bucket lists all buckets.",
-        override_usage = "list-bucket [data dir or db file path]"
-    )]
+    /// List the buckets
+    #[command(override_usage = "list-bucket [data dir or db file path]")]
     ListBucket(Args),
-    #[command(
-        about = "iterate-bucket lists key-value pairs in reverse order.",
-        override_usage = "iterate-bucket [data dir or db file path] [bucket name]"
-    )]
+    /// Print the rows of a bucket, last key first
+    #[command(override_usage = "iterate-bucket [data dir or db file path] [bucket name]")]
     IterateBucket(IterateArgs),
-    #[command(
-        about = "scan-keys scans all the key-value pairs starting from a specific revision in the key space.",
-        override_usage = "scan-keys [data dir or db file path] [start revision]"
-    )]
-    ScanKeys(Args),
-    #[command(
-        about = "hash computes the hash of db file.",
-        override_usage = "hash [data dir or db file path]"
-    )]
+    /// Search every page for revisions, including freed pages
+    #[command(override_usage = "scan-keys [data dir or db file path] [start revision]")]
+    ScanKeys(ScanArgs),
+    /// Compute the checksum of all buckets
+    #[command(override_usage = "hash [data dir or db file path]")]
     Hash(Args),
 }
 
-/// As bbolt knows them.
+/// The command line under the name `bbolt`.
 #[derive(Debug, clap::Parser)]
-#[command(name = "bbolt", about = "A simple command line tool for inspecting bbolt databases")]
+#[command(name = "bbolt", about = "Print the buckets, keys and pages of a bbolt file")]
 pub(super) struct Bbolt {
-    /// version for bbolt
+    /// Show the version
     #[arg(long, short = 'v')]
     version: bool,
     #[command(subcommand)]
@@ -240,46 +297,40 @@ impl Tree for Bbolt {}
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum BboltCommand {
-    /// print a list of buckets in bbolt database
+    /// List the top-level buckets
     #[command(override_usage = "buckets <bbolt-file>")]
     Buckets(Args),
-    /// verify integrity of bbolt database data
+    /// Check the page structure and list every problem
     #[command(override_usage = "check <bbolt-file>")]
     Check(CheckArgs),
-    #[command(
-        about = "prints a hexadecimal dump of one or more pages of bbolt database.",
-        override_usage = "dump <bbolt-file> pageid [pageid...]"
-    )]
+    /// Show the bytes of pages in hexadecimal
+    #[command(override_usage = "dump <bbolt-file> pageid [pageid...]")]
     Dump(Args),
-    /// get the value of a key from a (sub)bucket in a bbolt database
+    /// Show the value stored under a key
     #[command(override_usage = "get PATH [BUCKET..] KEY")]
     Get(GetArgs),
-    #[command(
-        about = "prints basic information about the bbolt database.",
-        override_usage = "info <bbolt-file>"
-    )]
+    /// Show the page size
+    #[command(override_usage = "info <bbolt-file>")]
     Info(Args),
-    /// inspect the structure of the database
+    /// Show the bucket tree with key counts
     #[command(override_usage = "inspect <bbolt-file>")]
     Inspect(Args),
-    /// print a list of keys in the given (sub)bucket in bbolt database
+    /// List the keys of a bucket
     #[command(override_usage = "keys <bbolt-file> <buckets>")]
     Keys(KeysArgs),
-    #[command(
-        about = "page prints one or more pages in human readable format.",
-        override_usage = "page <bbolt-file> [pageid...]"
-    )]
+    /// Decode the header and items of pages
+    #[command(override_usage = "page <bbolt-file> [pageid...]")]
     Page(PageArgs),
-    /// print a page item key and value in a bbolt database
+    /// Show one item of a leaf page
     #[command(override_usage = "page-item [options] <bbolt-file> pageid itemid")]
     PageItem(PageItemArgs),
-    /// print a list of pages in bbolt database
+    /// List each page with its type and item count
     #[command(override_usage = "pages <bbolt-file>")]
     Pages(Args),
-    /// print stats of bbolt database
+    /// Show page counts and how full the pages are
     #[command(override_usage = "stats <bbolt-file>")]
     Stats(Args),
-    /// print the current version of bbolt
+    /// Show the version
     Version(Args),
 }
 
@@ -340,7 +391,7 @@ impl Command {
     pub(super) fn args(&self) -> &[OsString] {
         match self {
             Self::ListBucket(Args { args })
-            | Self::ScanKeys(Args { args })
+            | Self::ScanKeys(ScanArgs { args, .. })
             | Self::Hash(Args { args })
             | Self::Buckets(Args { args })
             | Self::Dump(Args { args })

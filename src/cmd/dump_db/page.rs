@@ -8,7 +8,7 @@ use super::cli::{PageArgs, PageItemArgs};
 use super::format::{Format, key};
 use super::record::{json_bytes, json_name, json_number};
 use super::row::quoted;
-use super::{Fail, Form, Job, words};
+use super::{Fail, Form, Job, failure};
 use crate::cmd::Output;
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
@@ -90,7 +90,7 @@ fn column(text: &mut Vec<u8>, width: usize, write: impl FnOnce(&mut Vec<u8>)) {
 fn number(job: &Job, what: &str, text: &OsString) -> Result<u64, Fail> {
     go_flags::uint(text.as_bytes(), 10).map_err(|theirs| {
         job.fail(theirs, || {
-            format!("{what} {}: expected a number from 0 on", quoted(text.as_bytes()))
+            format!("{what} {}: expected a non-negative number", quoted(text.as_bytes()))
         })
     })
 }
@@ -151,14 +151,15 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
                     let fail = told(job, reader, id, fail);
                     match form {
                         Form::Text if free => {
-                            writeln!(text, "Page ID:    {id}\nFree, and no page of its own\n")?;
+                            writeln!(text, "Page ID:    {id}\nFree page without a header\n")?;
                         }
                         Form::Text => {
                             out.write_all(text)?;
                             text.clear();
                             out.flush()?;
                             // Where stderr cannot be written, the exit code says it.
-                            let _ = writeln!(std::io::stderr(), "ek-dump-db: {fail}");
+                            let _ =
+                                writeln!(std::io::stderr(), "ek-dump-db: {}", job.display(&fail));
                         }
                         Form::Json => {
                             text.truncate(before);
@@ -208,7 +209,7 @@ fn fault(reader: &Reader<'_>, page: &Page<'_>) -> impl Fn(Fault) -> Fail {
     let file = reader.image().path().to_owned();
     move |fault| {
         let (byte, expected, found) = fault.describe();
-        words(format!(
+        failure(format!(
             "{}: byte {}: expected {expected}, found {found} (page {id})",
             file.display(),
             offset + byte
@@ -236,7 +237,7 @@ fn page_text(
     )?;
     match header.kind() {
         Some(Kind::Meta) => {
-            let meta = page.meta().ok_or_else(|| words("EOF"))?;
+            let meta = page.meta().ok_or_else(|| failure("EOF"))?;
             write!(
                 text,
                 "Version:    {}\nPage Size:  {} bytes\nFlags:      {:08x}\nRoot:       <pgid={}>\n\
@@ -261,7 +262,7 @@ fn page_text(
                     let (root, sequence) = page.bucket_header(index).map_err(&wrong)?;
                     write!(text, "<pgid={root},seq={sequence}>")?;
                 } else {
-                    let format = Format::named(format).map_err(words)?;
+                    let format = Format::named(format).map_err(failure)?;
                     format.write(text, element.value, terminal);
                 }
                 text.push(b'\n');
@@ -304,7 +305,7 @@ fn page_json(reader: &Reader<'_>, id: Pgid, text: &mut Vec<u8>) -> Result<u64, F
     json_number(text, "count", header.count);
     match header.kind() {
         Some(Kind::Meta) => {
-            let meta = page.meta().ok_or_else(|| words("EOF"))?;
+            let meta = page.meta().ok_or_else(|| failure("EOF"))?;
             meta_json(text, &meta);
         }
         Some(Kind::Leaf) => {
@@ -376,7 +377,7 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(
     let id = Pgid(number(job, "page id", page)?);
     let item = number(job, "item", item)?;
     if args.key_only && args.value_only {
-        return Err(words("the --key-only or --value-only flag may be set, but not both"));
+        return Err(failure("the --key-only or --value-only flag may be set, but not both"));
     }
     let format = job.format("format", &args.format)?;
     let terminal = out.is_terminal();

@@ -1,4 +1,4 @@
-//! A row of any bucket as a line: as etcd-dump-db prints it, or as a JSON object.
+//! Formats a row as etcd-dump-db's text or as a JSON object.
 
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::output::json as go_json;

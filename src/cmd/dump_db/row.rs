@@ -1,13 +1,12 @@
-//! `iterate-bucket`, `scan-keys`, `hash`: rows, and what they add up to.
+//! The commands that read rows: `iterate-bucket`, `scan-keys` and `hash`.
 
 use std::collections::BTreeSet;
-use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::sync::Mutex;
 
-use super::cli::IterateArgs;
-use super::{Fail, Form, Job, record};
+use super::cli::{IterateArgs, ScanArgs};
+use super::{Fail, Form, Job, failure, kubernetes, record};
 use crate::cmd::compat::go_flags;
 use crate::cmd::number::{decimal, hex};
 use crate::cmd::{Output, quote::quote};
@@ -44,7 +43,7 @@ impl Undecoded {
         let rows = if count == 1 { "row is" } else { "rows are" };
         (count > 0).then(|| {
             format!(
-                "{count} {rows} not what the bucket holds, shown raw:\n{}{more}",
+                "{count} {rows} invalid for this bucket and shown raw:\n{}{more}",
                 said.join("\n")
             )
         })
@@ -54,6 +53,10 @@ impl Undecoded {
 /// Lists the rows of a bucket, last key first.
 pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result<(), Fail> {
     let name = args.args.get(1).map(|name| name.as_bytes()).unwrap_or_default();
+    let printer = args.kubernetes.printer().map_err(failure)?;
+    if printer.is_some() && name != b"key" {
+        return Err(failure("--k8s applies only to the bucket \"key\""));
+    }
     let undecoded = Undecoded::default();
     let walked = with_steady_database(&job.path, &job.opening, |db| {
         let Some(rows) = Rows::of(&db.tx(), name)? else {
@@ -62,7 +65,10 @@ pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result
             return Err(job.fail_of_file(theirs, ours));
         };
         let line = |row: &Row<'_>, text: &mut Vec<u8>| {
-            let done = match (job.form, args.decode) {
+            let split =
+                printer.as_ref().and_then(|printer| kubernetes::split_row(printer, row.value));
+            let row = &Row { value: split.as_ref().map_or(row.value, |(rest, _)| rest), ..*row };
+            let done = match (job.form, args.decode || printer.is_some()) {
                 (Form::Json, decode) => {
                     let place = rows.is_inline().then(|| rows.place(row));
                     record::json(text, name, row, place, decode)
@@ -73,6 +79,9 @@ pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result
                     Ok(())
                 }
             };
+            if let Some((_, object)) = &split {
+                kubernetes::append(text, job.form == Form::Json, "object", object);
+            }
             if let Err(error) = done {
                 undecoded.add(rows.place(row), &error);
             }
@@ -204,8 +213,9 @@ fn complaint(scanned: Scanned<'_>) -> String {
 }
 
 /// Lists what looks like a row of bucket `key` on any leaf of the file.
-pub(super) fn scan(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), Fail> {
-    let given = args.get(1).map(|arg| arg.as_bytes()).unwrap_or_default();
+pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), Fail> {
+    let printer = args.kubernetes.printer().map_err(failure)?;
+    let given = args.args.get(1).map(|arg| arg.as_bytes()).unwrap_or_default();
     let start = go_flags::int(given, 10).map_err(|theirs| {
         job.fail(theirs, || format!("start revision {}: expected a number", quoted(given)))
     })?;
@@ -221,11 +231,11 @@ pub(super) fn scan(job: &Job, args: &[OsString], out: &mut Output) -> Result<(),
             && let Some(rows) = Rows::of(&tx, b"key")?
             && rows.is_inline()
         {
-            let file = job.path.display();
+            let file = job.display(job.path.display());
             writeln!(
                 errors,
-                "ek-dump-db: {file}: the rows of bucket key are stored inline, in no page of their own; \
-                 they are not listed here: iterate-bucket shows them, and -w json"
+                "ek-dump-db: {file}: the key bucket is stored inline, so its rows are not listed; \
+                 use iterate-bucket or -w json"
             )?;
         }
         scan_keys::<Fail>(&tx, inline, |scanned| {
@@ -233,8 +243,13 @@ pub(super) fn scan(job: &Job, args: &[OsString], out: &mut Output) -> Result<(),
                 if start != 0 && row.revision.main < start {
                     return Ok(());
                 }
-                if let Ok(kv) = KeyValue::decode(value) {
+                let split =
+                    printer.as_ref().and_then(|printer| kubernetes::split_row(printer, value));
+                if let Ok(kv) = KeyValue::decode(split.as_ref().map_or(*value, |(rest, _)| rest)) {
                     line(job.form, &mut text, place, *row, &kv);
+                    if let Some((_, object)) = &split {
+                        kubernetes::append(&mut text, job.form == Form::Json, "object", object);
+                    }
                     if text.len() >= 128 * 1024 {
                         out.write_all(&text)?;
                         text.clear();
@@ -251,15 +266,15 @@ pub(super) fn scan(job: &Job, args: &[OsString], out: &mut Output) -> Result<(),
             out.write_all(&text)?;
             text.clear();
             out.flush()?;
-            writeln!(errors, "{told}").map_err(Fail::Write)
+            writeln!(errors, "{}", job.display(told)).map_err(Fail::Write)
         })?;
         out.write_all(&text)?;
         match known.map_or(0, |known| known.failed) {
             0 => Ok(()),
-            1 => Err(Fail::Found(format!("{}: one thing is wrong, see above", job.path.display()))),
+            1 => Err(Fail::Found(format!("{}: 1 problem found", job.path.display()))),
             count => {
                 let file = job.path.display();
-                Err(Fail::Found(format!("{file}: {count} things are wrong, see above")))
+                Err(Fail::Found(format!("{file}: {count} problems found")))
             }
         }
     })
@@ -288,11 +303,11 @@ pub(super) fn hash(job: &Job, out: &mut Output) -> Result<(), Fail> {
     match job.form {
         Form::Text => {
             out.write_all(b"db path: ")?;
-            out.write_all(job.path.as_os_str().as_bytes())?;
+            out.write_all(job.shown_path().as_os_str().as_bytes())?;
             writeln!(out, "\nHash: {hash}")?;
         }
         Form::Json => {
-            let path = serde_json::Value::from(job.path.to_string_lossy());
+            let path = serde_json::Value::from(job.shown_path().to_string_lossy());
             writeln!(out, "{{\"path\":{path},\"hash\":{hash}}}")?;
         }
     }

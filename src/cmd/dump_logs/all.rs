@@ -1,25 +1,20 @@
-//! Every record with its place and its state, and what is damaged where it is.
+//! `--all`: prints every record with its position and state, and any damage between records.
 //!
-//! ```text
-//!  place                                     record    term  index  state      data
-//!  0000000000000000-0000000000000000.wal:80  entry     1     1      committed  conf  method=..
-//!  0000000000000000-0000000000000000.wal:200 state     1                       vote=0 commit=1
-//! ```
-//! Columns are parted by tabs. States of an entry: `committed`, `uncommitted` (above the commit index
-//! of the last hard state, or of the one before a snapshot came from the leader in place of entries), `overridden` (a later one replaced it), `unread` (behind the place where
-//! etcd stops reading, or of index 0, which it passes by).
+//! The output is tab-separated. `docs/ek-dump-logs.md` defines the states.
 
 use std::collections::BTreeMap;
 use std::io::Write;
 
 use crate::cmd::{Exit, Voice};
-use crate::inspect::logs::{Content, Entry, Finding, Located, Log, Position, Report, Severity};
+use crate::inspect::logs::{
+    Content, Entry, Finding, Located, Log, Position, Report, Severity, Superseded,
+};
 
 use super::args::{Format, Options};
 use super::errors::Failure;
 use super::normal::{Notes, conf_state_json, entry_types};
 use super::row::{self, Shape, Types};
-use super::{Folders, base, json, plain};
+use super::{Paths, base, json, kubernetes, plain};
 
 /// What has become of an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,19 +39,20 @@ impl State {
 pub(super) fn dump(
     options: &Options,
     voice: Voice,
-    folders: &Folders,
+    paths: &Paths,
     out: &mut dyn Write,
-    complaints: &mut dyn Write,
+    errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    let listing = Log::list(&folders.wal).map_err(Failure::Open)?;
+    let listing = paths.list_wal()?;
     let log = Log::open_all(&listing, options.no_mmap).map_err(Failure::Open)?;
-    Notes { voice: Voice::Ours, out, complaints }.segments(&log.ignored)?;
+    Notes { voice: Voice::Ours, out, errors }.segments(&log.ignored)?;
     let report = log.survey();
-    let types = entry_types(options, voice, complaints)?;
+    let types = entry_types(options, voice, errors)?;
     let mut all = All {
         log: &log,
         report: &report,
         damage: Damage::of(&report),
+        superseded: Superseded::find(&log),
         types,
         options,
         wanted: options.wanted(),
@@ -107,6 +103,7 @@ struct All<'a> {
     log: &'a Log,
     report: &'a Report,
     damage: Damage<'a>,
+    superseded: Superseded,
     types: Types,
     options: &'a Options,
     wanted: crate::inspect::logs::Wanted,
@@ -160,7 +157,10 @@ impl All<'_> {
             State::Unread
         } else if !self.report.live.contains(located.at, entry.index) {
             State::Overridden
-        } else if entry.index <= commit && !self.report.live.is_passed(located.at, entry.index) {
+        } else if entry.index <= commit
+            && !self.report.live.is_passed(located.at, entry.index)
+            && !self.superseded.contains(located.at, entry.index)
+        {
             State::Committed
         } else {
             State::Uncommitted
@@ -174,7 +174,7 @@ impl All<'_> {
         if let Content::Entry(entry) = &content {
             shape = Shape::of(entry);
             state = Some(self.state(located, entry));
-            let shown = super::shown(self.options, &self.types, shape, entry);
+            let shown = row::shown(self.options, &self.types, shape, entry);
             let before = self.start.is_some_and(|start| entry.index <= start);
             if !shown || before || !self.wanted.has(entry) {
                 return Ok(());
@@ -184,13 +184,23 @@ impl All<'_> {
         }
         let file = base(self.log.file(located.at));
         self.line.clear();
-        if self.json {
-            json::record(&mut self.line, &file, located.at.offset, &content, shape, state);
-        } else {
-            let place = format!("{file}:{}\t", located.at.offset);
-            let place = if self.options.terminal { plain(&place) } else { place };
-            self.line.extend_from_slice(place.as_bytes());
-            text(&mut self.line, &content, shape, state, self.options.terminal);
+        let write_line = |content: &Content<'_>, line: &mut Vec<u8>| {
+            if self.json {
+                json::record(line, &file, located.at.offset, content, shape, state);
+            } else {
+                let place = format!("{file}:{}\t", located.at.offset);
+                let place = if self.options.terminal { plain(&place) } else { place };
+                line.extend_from_slice(place.as_bytes());
+                text(line, content, shape, state, self.options.terminal);
+            }
+        };
+        match &content {
+            Content::Entry(entry) => {
+                kubernetes::write_entry(self.options, entry, &mut self.line, |entry, line| {
+                    write_line(&Content::Entry(*entry), line)
+                })
+            }
+            other => write_line(other, &mut self.line),
         }
         out.write_all(&self.line)?;
         Ok(())

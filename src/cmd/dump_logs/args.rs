@@ -1,5 +1,5 @@
-//! Flags. The original's parser is Go's: one dash or two, and none after the first argument that
-//! is no flag. Ours is clap's, which also takes the long flags with one dash, anywhere.
+//! Parses the flags of `ek-dump-logs`. Compatibility mode follows Go's `flag` package, which stops
+//! at the first positional argument. Native mode accepts flags anywhere.
 
 use std::ffi::{OsStr, OsString};
 use std::fmt::Write as _;
@@ -9,59 +9,65 @@ use std::path::PathBuf;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgAction, Parser, ValueEnum};
 
+use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::compat::go_flags;
+use crate::cmd::dump_db::kubernetes::DecodeArgs;
+use crate::cmd::input::InputArgs;
 use crate::cmd::{Exit, Voice};
 use crate::inspect::logs::{KeyFilter, Wanted};
 
 /// What entry types are shown if nobody says.
 pub(super) const DEFAULT_TYPES: &str = "Normal,ConfigChange";
 
-/// Show what a write-ahead log holds
+/// Print the entries of an etcd write-ahead log
 ///
-/// Reads a data directory of etcd 3.4 to 3.7, live or not, and writes nothing to it. What is shown begins
-/// after the newest `.snap`, as a server does, unless a flag says from where, which entries or --all.
-/// Every long flag may have one dash.
+/// The input is never modified, and its server may be running. The output starts after the newest
+/// .snap file unless a flag selects other entries.
 #[derive(Debug, Parser)]
 #[command(name = "ek-dump-logs", version, disable_version_flag = true)]
-#[command(override_usage = USAGE_OURS)]
+#[command(override_usage = USAGE_OURS, after_help = EXAMPLES)]
+// Shared flags carry a heading that only the cobra-style tools interpret.
+#[command(mut_args = |arg| arg.help_heading(None::<&str>))]
 pub struct Cli {
-    /// The data directory, or the folder `member` in it
-    #[arg(value_name = "DATA_DIR", required_unless_present = "wal_dir")]
+    /// Data directory, .wal or .snap file, an archive of one, or - for stdin
+    #[arg(value_name = "DATA_DIR|FILE", required_unless_present = "wal_dir")]
     data_dir: Option<PathBuf>,
-    /// Read the WAL of this folder instead of DATA_DIR/member/wal
+    /// Read the WAL from this directory
     ///
-    /// Without DATA_DIR what is shown begins with the first entry.
+    /// Without a data directory, the output starts at the first entry.
     #[arg(long, value_name = "DIR")]
     wal_dir: Option<PathBuf>,
-    /// Start after the `.snap` of this name in DATA_DIR/member/snap instead of the newest
+    /// Start after this .snap file instead of the newest
     #[arg(long, value_name = "NAME", requires = "data_dir")]
     start_snap: Option<OsString>,
-    /// Start after this index, whether a snapshot stands there or not; for --raw, at it
+    /// Start after this index, or at it with --raw
     #[arg(long, value_name = "INDEX", value_parser = uint)]
     start_index: Option<u64>,
-    /// Show entries below this index only
+    /// Stop before this index
     #[arg(long, value_name = "INDEX", value_parser = uint)]
     end_index: Option<u64>,
-    /// Entries to show, by a list of: ConfigChange, Normal, Request, InternalRaftRequest, IRRRange,
-    /// IRRPut, IRRDeleteRange, IRRTxn, IRRCompaction, IRRLeaseGrant, IRRLeaseRevoke,
-    /// IRRLeaseCheckpoint
-    /// [default: Normal,ConfigChange]
+    /// Show only these comma-separated entry types
+    ///
+    /// The types are ConfigChange, Normal, Request, InternalRaftRequest, IRRRange, IRRPut,
+    /// IRRDeleteRange, IRRTxn, IRRCompaction, IRRLeaseGrant, IRRLeaseRevoke and IRRLeaseCheckpoint.
+    /// The default is Normal,ConfigChange.
     #[arg(long, value_name = "TYPES")]
     entry_type: Option<OsString>,
-    /// A program that gets each entry's data as a line of hex and answers with a line
-    /// `status|text`
+    /// Decode each entry with this program
+    ///
+    /// The program reads one line of hexadecimal per entry, and replies with `status|text`.
     #[arg(long, value_name = "COMMAND")]
     stream_decoder: Option<OsString>,
-    /// Show every record as it was written, overridden ones too, up to the first that cannot be read
+    /// Show records as written, including overwritten ones
     #[arg(long, value_parser = boolean, num_args = 0..=1, require_equals = true,
         default_missing_value = "true", default_value = "false", action = ArgAction::Set,
         hide_possible_values = true, hide_default_value = true)]
     raw: bool,
-    /// Show every record with its file, offset and state, and what is damaged in between
+    /// Show every record with its offset and state, and any damage
     ///
-    /// Of an entry: committed; uncommitted, above the commit of the last hard state, which a server
-    /// writes after the entry, so that the last write of a running or killed one always looks so;
-    /// overridden by a later entry; unread, where etcd reads no more.
+    /// An entry is committed, uncommitted, overridden by a later entry, or unread because etcd
+    /// stops before it. The commit index is written after the entry, so the last write of a running
+    /// or killed server appears as uncommitted.
     #[arg(long, conflicts_with_all = ["raw", "start_snap", "stream_decoder"])]
     all: bool,
     /// Show entries from this index on
@@ -70,27 +76,36 @@ pub struct Cli {
     /// Show entries up to this index
     #[arg(long, value_name = "INDEX", value_parser = uint, conflicts_with = "raw")]
     to: Option<u64>,
-    /// Show entries whose request names this key, or a range that holds it
+    /// Show entries that read or write this key
     #[arg(long, value_name = "KEY", conflicts_with_all = ["raw", "prefix"])]
     key: Option<OsString>,
-    /// Show entries whose request names a key that begins so
+    /// Show entries that read or write keys with this prefix
     #[arg(long, value_name = "KEY", conflicts_with = "raw")]
     prefix: Option<OsString>,
-    /// Text, or a JSON object a line
+    /// Output format
     #[arg(short = 'w', long, value_name = "FORMAT", default_value = "simple",
         conflicts_with_all = ["raw", "stream_decoder"])]
     write_out: Format,
-    /// Read files by position instead of mapping them
+    /// Read files with pread instead of mapping them
     #[arg(long)]
     no_mmap: bool,
+    #[command(flatten)]
+    kubernetes: DecodeArgs,
+    #[command(flatten)]
+    input: InputArgs,
     /// Print version
     #[arg(short = 'V', short_alias = 'v', long, action = ArgAction::Version)]
     version: Option<bool>,
 }
 
-/// How it is called.
+const EXAMPLES: &str = "\
+Examples:
+  ek-dump-logs /var/lib/etcd
+  ek-dump-logs --key /app/config member.tar.gz
+  ek-dump-logs --all -w json 0000000000000003-0000000000001a2b.wal";
+
 const USAGE_OURS: &str =
-    "ek-dump-logs [OPTIONS] <DATA_DIR>\n       ek-dump-logs [OPTIONS] --wal-dir <DIR>";
+    "ek-dump-logs [OPTIONS] <DATA_DIR|FILE>\n       ek-dump-logs [OPTIONS] --wal-dir <DIR>";
 
 fn uint(text: &str) -> Result<u64, String> {
     go_flags::uint(text.as_bytes(), 0)
@@ -126,6 +141,8 @@ pub(super) struct Options {
     pub(super) prefix: Option<OsString>,
     pub(super) format: Format,
     pub(super) no_mmap: bool,
+    pub(super) input: InputArgs,
+    pub(super) kubernetes: Option<KubernetesPrinter>,
     /// Whether a person reads what is printed.
     pub(super) terminal: bool,
 }
@@ -165,7 +182,7 @@ impl Options {
 
 /// What the arguments came to.
 pub(super) enum Parsed {
-    Options(Options),
+    Options(Box<Options>),
     /// Help, or a complaint: nothing to do.
     Said {
         stdout: String,
@@ -203,7 +220,16 @@ fn parse_ours(args: &[OsString]) -> Parsed {
             return Parsed::Said { stdout, stderr: String::new(), exit: Exit::Success };
         }
     };
+    let kubernetes = match cli.kubernetes.printer() {
+        Ok(Some(_)) if cli.raw || cli.stream_decoder.is_some() => {
+            return complain("--k8s cannot be used with --raw or --stream-decoder");
+        }
+        Ok(printer) => printer,
+        Err(error) => return complain(&error),
+    };
     let options = Options {
+        kubernetes,
+        input: cli.input,
         data_dir: cli.data_dir,
         wal_dir: cli.wal_dir,
         start_snap: cli.start_snap,
@@ -224,17 +250,17 @@ fn parse_ours(args: &[OsString]) -> Parsed {
     if let (Some(from), Some(to)) = (options.from, options.to)
         && from > to
     {
-        return complain(&format!("--from {from} lies above --to {to}"));
+        return complain(&format!("--from {from} is greater than --to {to}"));
     }
     if options.start_snap.is_some() && options.start_index.is_some() {
-        return complain("--start-snap and --start-index are two starts: give one of them");
+        return complain("--start-snap and --start-index cannot be used together");
     }
     if options.raw && not_raw(&options) {
         return complain(
-            "--raw shows all records: no --start-snap, --entry-type, --stream-decoder",
+            "--raw cannot be used with --start-snap, --entry-type or --stream-decoder",
         );
     }
-    Parsed::Options(options)
+    Parsed::Options(Box::new(options))
 }
 
 /// A line that cannot be taken, as our other tools say it.
@@ -342,22 +368,21 @@ const FLAGS: [(&str, Kind); 15] = [
 
 /// What the original prints about its flags, after `Usage of <name>:`.
 const USAGE: &str = r#"  -entry-type string
-    	If set, filters output by entry type. Must be one or more than one of:
+    	Show only these comma-separated entry types:
     	ConfigChange, Normal, Request, InternalRaftRequest,
     	IRRRange, IRRPut, IRRDeleteRange, IRRTxn,
     	IRRCompaction, IRRLeaseGrant, IRRLeaseRevoke, IRRLeaseCheckpoint (default "Normal,ConfigChange")
   -raw
-    	Read the logs in the low-level form
+    	Show records as written, including overwritten ones
   -start-index uint
-    	The index to start dumping
+    	Start after this index, or at it with -raw
   -start-snap string
-    	The base name of snapshot file to start dumping
+    	Start after this .snap file instead of the newest
   -stream-decoder string
-    	The name of an executable decoding tool, the executable must process
-    	hex encoded lines of binary input (from etcd-dump-logs)
-    	and output a hex encoded line of binary for each input line
+    	Decode each entry with this program. It reads one line of
+    	hexadecimal per entry, and replies with "status|text"
   -wal-dir string
-    	If set, dumps WAL from the informed path, rather than following the standard 'data_dir/member/wal/' location
+    	Read the WAL from this directory
 "#;
 
 /// Parses as Go's `flag` package does.
@@ -424,7 +449,7 @@ fn parse_go(name: &str, args: &[OsString]) -> Parsed {
         }
     }
     match go_rules(&mut options, rest) {
-        Ok(()) => Parsed::Options(options),
+        Ok(()) => Parsed::Options(Box::new(options)),
         Err(complaint) => {
             let stderr = super::errors::fatal(&complaint);
             Parsed::Said { stdout: String::new(), stderr, exit: Exit::Error }

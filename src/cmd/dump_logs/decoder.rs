@@ -16,8 +16,9 @@ use crate::cmd::compat::go_flags;
 
 use crate::inspect::logs::{Entry, Log, Summary, each_entry};
 
-use super::errors::{Failure, go_error};
+use super::errors::Failure;
 use super::row::{self, Shape};
+use crate::cmd::compat::go_error;
 
 pub(super) struct Decoder {
     child: Child,
@@ -149,7 +150,7 @@ impl Decoder {
     }
 
     /// Lets the child end, and passes on what it complained of.
-    pub(super) fn finish(mut self, complaints: &mut dyn Write) -> Result<(), Failure> {
+    pub(super) fn finish(mut self, errors: &mut dyn Write) -> Result<(), Failure> {
         // Its input ends when the last line has been written.
         drop(self.lines);
         // What it still prints is read away, so that it can end.
@@ -172,8 +173,8 @@ impl Decoder {
             }
         }
         if !said.is_empty() {
-            complaints.write_all(b"decoder stderr: ")?;
-            complaints.write_all(&said)?;
+            errors.write_all(b"decoder stderr: ")?;
+            errors.write_all(&said)?;
         }
         Ok(())
     }

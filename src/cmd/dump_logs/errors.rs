@@ -1,11 +1,11 @@
-//! What is said when something is wrong: the original's words, and ours.
+//! The errors of `ek-dump-logs`, with their native and upstream messages.
 
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use crate::cmd::compat::go_flags;
 use crate::cmd::compat::go_log::log_date;
+use crate::cmd::compat::{go_error, go_flags};
 use crate::cmd::{Exit, Voice};
 use crate::inspect::DataDirError;
 use crate::inspect::logs::{
@@ -19,6 +19,7 @@ pub(super) enum Failure {
     Output(io::Error),
     /// What is there is no data directory.
     What(DataDirError),
+    Input(crate::input::Error),
     SnapFolder {
         folder: PathBuf,
         source: io::Error,
@@ -84,6 +85,7 @@ impl Failure {
     fn original(&self) -> String {
         match self {
             Self::Output(error) => fatal(&error.to_string()),
+            Self::Input(error) => fatal(&error.to_string()),
             Self::What(error) => fatal(&error.to_string()),
             Self::SnapFolder { folder, source } => {
                 fatal(&format!("Failed loading snapshot: {}", go_folder_error(folder, source)))
@@ -116,30 +118,30 @@ impl Failure {
 
     /// What is wrong, and what might help.
     pub(super) fn ours(&self) -> (String, Option<&'static str>) {
+        const DOCTOR: Option<&str> = Some("run `ekutl doctor` on the data directory");
         const AROUND: Option<&str> =
             Some("--all lists every record that can be read around the damage");
         match self {
             Self::Output(error) => (format!("writing to stdout: {error}"), None),
             Self::What(error @ DataDirError::NoDataDir { .. }) => {
-                (error.to_string(), Some("--wal-dir reads a log whose folder this is"))
+                (error.to_string(), Some("to read a directory of .wal files, use --wal-dir"))
             }
+            Self::Input(error) => (error.to_string(), error.next_step()),
             Self::What(error) => (error.to_string(), None),
             Self::SnapFolder { folder, source } => (
                 format!("{}: {source}", folder.display()),
-                Some("is it a data directory? --start-index 0 reads the WAL without a snapshot"),
+                Some("--start-index 0 reads the WAL without a snapshot"),
             ),
-            Self::Snap(error) => (error.to_string(), None),
+            Self::Snap(error @ SnapError::Disk(_)) => (error.to_string(), None),
+            Self::Snap(error) => (error.to_string(), DOCTOR),
             Self::Open(error @ OpenError::NotFound { .. }) => (
                 error.to_string(),
-                Some(
-                    "older segments were purged, and the .snap files that go with the rest are \
-                      gone or unreadable; --all lists what is there",
-                ),
+                Some("older segments were purged and no .snap file is usable; try --all"),
             ),
             Self::Open(error @ OpenError::Missing { .. }) => (error.to_string(), AROUND),
             Self::Open(OpenError::Folder { folder, source }) => (
                 format!("{}: {source}", folder.display()),
-                Some("--wal-dir names the folder of the log where it lies elsewhere"),
+                Some("if the WAL is stored elsewhere, use --wal-dir"),
             ),
             Self::Open(OpenError::Disk(error)) | Self::Unopened(error) => {
                 (error.to_string(), AROUND)
@@ -150,26 +152,21 @@ impl Failure {
                     "{}: expected the entries after index {index}, found a log that begins at {first}",
                     folder.display()
                 ),
-                Some("--start-index with the index before that shows all of it"),
+                Some("use --from 1 instead to show every retained entry"),
             ),
             Self::Read { file, error } => (our_read_all(file, error), AROUND),
             Self::StartNotFound { folder, index, why } => {
                 let folder = folder.display();
-                let what = format!(
-                    "{folder}: the WAL has no snapshot record of index {index}, from which it was to be read"
-                );
+                let what = format!("{folder}: the WAL has no snapshot record at index {index}");
                 match why {
                     Some(why) => (format!("{what}: {why}"), AROUND),
-                    None => (
-                        what,
-                        Some("--start-index reads from an index without asking for a record"),
-                    ),
+                    None => (what, Some("--start-index does not need a snapshot record")),
                 }
             }
             Self::Decoder { ours, .. } => (ours.clone(), None),
-            Self::Damaged { findings: 1 } => ("the log is damaged in 1 place".to_owned(), None),
+            Self::Damaged { findings: 1 } => ("the log is damaged in 1 place".to_owned(), DOCTOR),
             Self::Damaged { findings } => {
-                (format!("the log is damaged in {findings} places"), None)
+                (format!("the log is damaged in {findings} places"), DOCTOR)
             }
         }
     }
@@ -178,14 +175,6 @@ impl Failure {
 /// As Go's `log.Fatal` prints it: the date first. Unlike the original: in UTC.
 pub(super) fn fatal(message: &str) -> String {
     format!("{} {message}\n", log_date(SystemTime::now()))
-}
-
-/// An operating system's error in Go's words: the same in lower case, without the number.
-pub(super) fn go_error(error: &io::Error) -> String {
-    let text = error.to_string();
-    let text = text.split(" (os error").next().unwrap_or_default();
-    let mut letters = text.chars();
-    letters.next().map_or(String::new(), |first| first.to_lowercase().chain(letters).collect())
 }
 
 /// What Go says of a folder that cannot be listed: what is none opens, as any file does.
@@ -335,19 +324,16 @@ fn our_read_all(file: &Path, error: &ReadAllError) -> String {
             (*at, format!("expected entry {}, found entry {index}", start.index + entries + 1))
         }
         ReadAllError::Metadata { at } => {
-            (*at, "expected the metadata of the records before, found another".to_owned())
+            (*at, "the member or cluster ID differs from earlier segments".to_owned())
         }
-        ReadAllError::SnapshotMismatch { at, term } => (
-            *at,
-            format!(
-                "expected the snapshot record of the term that was asked for, found term {term}"
-            ),
-        ),
+        ReadAllError::SnapshotMismatch { at, term } => {
+            (*at, format!("the snapshot record has term {term}, which differs from the .snap file"))
+        }
         ReadAllError::UnknownType { at, kind } => {
             (*at, format!("expected a record of type 1 to 5, found type {kind}"))
         }
         ReadAllError::Payload { at, kind, bad } => {
-            (*at, format!("expected the content of a record of type {kind}, found {bad} of it"))
+            (*at, format!("cannot decode the {kind} record: {bad}"))
         }
     };
     format!("{}: byte {}: {what}", file.display(), at.offset)

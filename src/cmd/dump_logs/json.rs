@@ -1,4 +1,4 @@
-//! The log as JSON, an object a line.
+//! `-w json`: prints one object per line.
 //!
 //! ```text
 //!  {"type":"log","node":"8e9e05c52164694d","cluster":"..","term":2,"commit":24,"entries":24,..}
@@ -14,7 +14,7 @@
 use std::io::Write;
 
 use crate::cmd::{Exit, Voice};
-use crate::inspect::logs::{ConfChange, Content, Entry, EntryKind, each_entry};
+use crate::inspect::logs::{ConfChange, Content, Entry, EntryKind, Superseded, each_entry};
 use crate::pb::fields::ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST;
 use crate::pb::json::{base64, string, write};
 
@@ -23,19 +23,19 @@ use super::args::Options;
 use super::errors::Failure;
 use super::normal::{Notes, conf_state_json, entry_types, open};
 use super::row::{Shape, V2Request, method};
-use super::{Folders, base, workers};
+use super::{Paths, base, kubernetes, workers};
 
 pub(super) fn dump(
     options: &Options,
     voice: Voice,
-    folders: &Folders,
+    paths: &Paths,
     out: &mut dyn Write,
-    complaints: &mut dyn Write,
+    errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
     // Notes of either voice go to stderr: stdout is JSON of ours.
     let opened = {
-        let mut notes = Notes { voice: Voice::Ours, out, complaints };
-        open(options, folders, &mut notes, false)?
+        let mut notes = Notes { voice: Voice::Ours, out, errors };
+        open(options, paths, &mut notes, false)?
     };
     let (log, summary) = (&opened.log, &opened.summary);
     let (metadata, state) = (summary.metadata.unwrap_or_default(), &summary.hard_state);
@@ -60,24 +60,29 @@ pub(super) fn dump(
         summary.last_index.map_or("null".to_owned(), |last| last.to_string()),
         summary.torn.is_some()
     )?;
-    let types = entry_types(options, voice, complaints)?;
+    let types = entry_types(options, voice, errors)?;
     let wanted = options.wanted();
     let commit = state.commit();
+    let superseded = Superseded::find(log);
     let line = |entry: &Entry<'_>, at: crate::inspect::logs::Position, out: &mut Vec<u8>| {
         let shape = Shape::of(entry);
-        if !super::shown(options, &types, shape, entry) || !wanted.has(entry) {
+        if !super::row::shown(options, &types, shape, entry) || !wanted.has(entry) {
             return false;
         }
-        let committed = entry.index <= commit && !summary.live.is_passed(at, entry.index);
+        let committed = entry.index <= commit
+            && !summary.live.is_passed(at, entry.index)
+            && !superseded.contains(at, entry.index);
         let state = if committed { State::Committed } else { State::Uncommitted };
-        let content = Content::Entry(*entry);
-        record(out, &base(log.file(at)), at.offset, &content, shape, Some(state));
+        kubernetes::write_entry(options, entry, out, |entry, out| {
+            let content = Content::Entry(*entry);
+            record(out, &base(log.file(at)), at.offset, &content, shape, Some(state));
+        });
         true
     };
     each_entry(log, summary, workers(), line, |block| out.write_all(block))?;
     if voice == Voice::Ours {
         out.flush()?;
-        opened.note_findings(options, folders, complaints)?;
+        opened.note_findings(options, paths, errors)?;
     }
     Ok(Exit::Success)
 }

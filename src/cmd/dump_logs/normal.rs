@@ -1,4 +1,4 @@
-//! The original's table: where it starts, what the log says of itself, and a line an entry.
+//! The default output: the starting snapshot, the WAL metadata, and one line per entry.
 
 use std::io::Write;
 use std::path::Path;
@@ -18,7 +18,7 @@ use super::args::Options;
 use super::decoder::Decoder;
 use super::errors::{Failure, fatal, go_snap};
 use super::row::{self, Shape, Types};
-use super::{Folders, voice_path, workers};
+use super::{Paths, kubernetes, voice_path, workers};
 
 /// A log opened at the start that was asked for, and read through once.
 pub(super) struct Opened {
@@ -33,7 +33,7 @@ pub(super) struct Opened {
 pub(super) struct Notes<'a> {
     pub(super) voice: Voice,
     pub(super) out: &'a mut dyn Write,
-    pub(super) complaints: &'a mut dyn Write,
+    pub(super) errors: &'a mut dyn Write,
 }
 
 impl Notes<'_> {
@@ -44,7 +44,7 @@ impl Notes<'_> {
                 let path = serde_json::Value::from(path.as_ref());
                 writeln!(self.out, r#"{{"level":"warn","msg":"{message}","path":{path}}}"#)?;
             }
-            Voice::Ours => writeln!(self.complaints, "ek-dump-logs: note: {path}: {message}")?,
+            Voice::Ours => writeln!(self.errors, "ek-dump-logs: note: {path}: {message}")?,
         }
         Ok(())
     }
@@ -58,7 +58,7 @@ impl Notes<'_> {
         for skipped in &found.skipped {
             let error = &skipped.error;
             writeln!(
-                self.complaints,
+                self.errors,
                 "{}",
                 match self.voice {
                     Voice::Original =>
@@ -84,16 +84,16 @@ impl Notes<'_> {
         for absent in &summary.absent {
             let (first, last) = (absent.start(), absent.end());
             writeln!(
-                self.complaints,
-                "ek-dump-logs: note: entries {first} to {last} are not in the log: a snapshot came from \
-                 the leader in their place"
+                self.errors,
+                "ek-dump-logs: note: entries {first} to {last} are not in the log: a snapshot from \
+                 the leader replaced them"
             )?;
         }
         if let (Voice::Ours, Some(torn)) = (self.voice, &summary.torn) {
             let (file, offset) = (log.file(torn.at).display(), torn.at.offset);
             let what = crate::inspect::logs::describe(&torn.kind);
             writeln!(
-                self.complaints,
+                self.errors,
                 "ek-dump-logs: note: {file}: byte {offset}: the log ends here: {what}"
             )?;
         }
@@ -131,14 +131,17 @@ impl Notes<'_> {
 /// come at the moments the original prints them, so that they stand there when a later step fails.
 pub(super) fn open(
     options: &Options,
-    folders: &Folders,
+    paths: &Paths,
     notes: &mut Notes<'_>,
     text: bool,
 ) -> Result<Opened, Failure> {
+    if paths.is_segment {
+        return open_segment(options, paths, notes, text);
+    }
     let ours = notes.voice == Voice::Ours;
     if ours
         && options.anywhere()
-        && let Some(opened) = from_the_first(options, folders, notes, text)?
+        && let Some(opened) = from_the_first(options, paths, notes, text)?
     {
         return Ok(opened);
     }
@@ -149,7 +152,7 @@ pub(super) fn open(
         }
         start.index = index;
     } else {
-        snapshot = find_start(options, folders, notes)?;
+        snapshot = find_start(options, paths, notes)?;
         if let Some(found) = &snapshot {
             start = Start { index: found.index, term: found.term };
         }
@@ -157,7 +160,7 @@ pub(super) fn open(
             snapshot_lines(notes.out, snapshot.as_ref())?;
         }
     }
-    let listing = Log::list(&folders.wal).map_err(Failure::Open)?;
+    let listing = paths.list_wal()?;
     notes.segments(&Log::ignored(&listing))?;
     // What follows an index may begin with a segment; the original asks for one that holds it.
     let after = u64::from(ours && options.start_index.is_some());
@@ -166,7 +169,7 @@ pub(super) fn open(
         Ok(log) => log,
         Err(OpenError::NotFound { .. }) if options.start_index.is_some() => {
             let first = listing.segments.first().map_or(0, |(name, _)| name.index);
-            let (folder, index) = (folders.wal.clone(), start.index);
+            let (folder, index) = (paths.wal.clone(), start.index);
             return Err(Failure::Before { folder, index, first });
         }
         Err(error) => return Err(Failure::Open(error)),
@@ -181,7 +184,7 @@ pub(super) fn open(
         Err(error) => return Err(read_failure(&log, error)),
     };
     if !summary.found_start && options.start_index.is_none() {
-        let (folder, index) = (folders.wal.clone(), start.index);
+        let (folder, index) = (paths.wal.clone(), start.index);
         let why = log.survey().findings.first().map(ToString::to_string);
         return Err(Failure::StartNotFound { folder, index, why });
     }
@@ -189,23 +192,49 @@ pub(super) fn open(
     if ours && options.entry_type.is_some() && options.start_index.is_none() && start.index > 0 {
         let index = start.index;
         writeln!(
-            notes.complaints,
-            "ek-dump-logs: note: entries up to {index} lie before the snapshot and are not looked \
-             through: --from 1 or --all does"
+            notes.errors,
+            "ek-dump-logs: note: entries up to {index} precede the snapshot and were skipped; \
+                 use --from 1 or --all to include them"
         )?;
     }
     Ok(Opened { snapshot, log, summary, chosen_by })
+}
+
+/// Opens one segment. It starts at its first entry, because the file may have been renamed.
+fn open_segment(
+    options: &Options,
+    paths: &Paths,
+    notes: &mut Notes<'_>,
+    text: bool,
+) -> Result<Opened, Failure> {
+    let chosen_by = u64::MAX;
+    let log = Log::open(&paths.list_wal()?, chosen_by, options.no_mmap).map_err(Failure::Open)?;
+    let (first, lowest) = log.first_and_lowest_index().unwrap_or_default();
+    let start = first.saturating_sub(1).max(options.start_index.unwrap_or(0));
+    let summary = log.summarize_across(start).map_err(|error| read_failure(&log, error))?;
+    if text {
+        writeln!(notes.out, "Start dumping log entries from index {start}.")?;
+    }
+    if lowest < first {
+        writeln!(
+            notes.errors,
+            "ek-dump-logs: note: this segment also rewrites the log from entry {lowest}; --all \
+             shows those entries"
+        )?;
+    }
+    notes.limits(&log, &summary)?;
+    Ok(Opened { snapshot: None, log, summary, chosen_by })
 }
 
 /// Opens the log at its first segment: entries that are asked for by index or key may stand anywhere.
 /// None if it cannot be read from there, which is told; there is a snapshot to begin at.
 fn from_the_first(
     options: &Options,
-    folders: &Folders,
+    paths: &Paths,
     notes: &mut Notes<'_>,
     text: bool,
 ) -> Result<Option<Opened>, Failure> {
-    let listing = Log::list(&folders.wal).map_err(Failure::Open)?;
+    let listing = paths.list_wal()?;
     // A segment's name has the index that its first entry is to have.
     let chosen_by = listing.segments.first().map_or(0, |(name, _)| name.index);
     let start = chosen_by.saturating_sub(1);
@@ -216,12 +245,12 @@ fn from_the_first(
     });
     let opened = match read {
         Ok(opened) => opened,
-        Err(failure) if folders.snap.is_none() => return Err(failure),
+        Err(failure) if paths.snap.is_none() => return Err(failure),
         Err(failure) => {
             let (what, _) = failure.ours();
             writeln!(
-                notes.complaints,
-                "ek-dump-logs: note: entries before the newest snapshot are not looked through: {what}"
+                notes.errors,
+                "ek-dump-logs: note: entries before the newest snapshot were skipped: {what}"
             )?;
             return Ok(None);
         }
@@ -237,8 +266,8 @@ fn from_the_first(
 impl Opened {
     /// What is wrong with a log that etcd reads without a word, but for how it ends. Of what looks
     /// wrong where a server may be writing, that which a second look finds as well.
-    fn findings(&self, options: &Options, folders: &Folders) -> Vec<Finding> {
-        let listing = Log::list(&folders.wal).ok();
+    fn findings(&self, options: &Options, paths: &Paths) -> Vec<Finding> {
+        let listing = paths.list_wal().ok();
         let head = listing.as_ref().and_then(|listing| listing.segments.first());
         let whole = head.is_some_and(|(_, path)| self.log.file(Position::default()) == path);
         let torn = self.summary.torn.as_ref().map(|torn| (self.log.file(torn.at), torn.at.offset));
@@ -265,17 +294,17 @@ impl Opened {
     pub(super) fn note_findings(
         &self,
         options: &Options,
-        folders: &Folders,
-        complaints: &mut dyn Write,
+        paths: &Paths,
+        errors: &mut dyn Write,
     ) -> Result<(), Failure> {
         /// Notes that are read; beyond them, a number.
         const NOTED: usize = 10;
-        let found = self.findings(options, folders);
+        let found = self.findings(options, paths);
         for finding in found.iter().take(NOTED) {
-            writeln!(complaints, "ek-dump-logs: note: {finding}")?;
+            writeln!(errors, "ek-dump-logs: note: {finding}")?;
         }
         if let more @ 1.. = found.len().saturating_sub(NOTED) {
-            writeln!(complaints, "ek-dump-logs: note: {more} more findings: --all has them")?;
+            writeln!(errors, "ek-dump-logs: note: {more} more findings; --all lists them")?;
         }
         Ok(())
     }
@@ -287,11 +316,11 @@ fn read_failure(log: &Log, error: ReadAllError) -> Failure {
 
 fn find_start(
     options: &Options,
-    folders: &Folders,
+    paths: &Paths,
     notes: &mut Notes<'_>,
 ) -> Result<Option<Snap>, Failure> {
     // Without a data directory `from_the_first` has read the log, or failed.
-    let Some(folder) = &folders.snap else { return Ok(None) };
+    let Some(folder) = &paths.snap else { return Ok(None) };
     if let Some(name) = &options.start_snap {
         let path = voice_path(notes.voice, folder.join(name));
         return match Snap::read(&path) {
@@ -344,11 +373,11 @@ pub(super) fn conf_state_json(state: &ConfState) -> String {
 pub(super) fn dump(
     options: &Options,
     voice: Voice,
-    folders: &Folders,
+    paths: &Paths,
     out: &mut dyn Write,
-    complaints: &mut dyn Write,
+    errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    let opened = open(options, folders, &mut Notes { voice, out, complaints }, true)?;
+    let opened = open(options, paths, &mut Notes { voice, out, errors }, true)?;
     let Opened { log, summary, .. } = &opened;
     let metadata = summary.metadata.unwrap_or_default();
     let state = &summary.hard_state;
@@ -370,7 +399,7 @@ pub(super) fn dump(
         write!(out, "\tdecoder_status\tdecoded_data")?;
     }
     writeln!(out)?;
-    let types = entry_types(options, voice, complaints)?;
+    let types = entry_types(options, voice, errors)?;
     let wanted = options.wanted();
     let escape = options.terminal;
     let shape = |entry: &Entry<'_>| {
@@ -382,13 +411,15 @@ pub(super) fn dump(
         let mut decoder = Decoder::start(command)?;
         let count = decoder.run(log, summary, shape, escape, out)?;
         let Some(count) = count else { return Ok(Exit::Success) };
-        decoder.finish(complaints)?;
+        decoder.finish(errors)?;
         count
     } else {
         let line = |entry: &Entry<'_>, _: Position, out: &mut Vec<u8>| {
             let Some(shape) = shape(entry) else { return false };
-            row::write(out, shape, entry, escape);
-            out.push(b'\n');
+            kubernetes::write_entry(options, entry, out, |entry, out| {
+                row::write(out, shape, entry, escape);
+                out.push(b'\n');
+            });
             true
         };
         each_entry(log, summary, workers(), line, |block| out.write_all(block))?
@@ -397,7 +428,7 @@ pub(super) fn dump(
     writeln!(out, "{count}")?;
     if voice == Voice::Ours {
         out.flush()?;
-        opened.note_findings(options, folders, complaints)?;
+        opened.note_findings(options, paths, errors)?;
     }
     Ok(Exit::Success)
 }
@@ -406,7 +437,7 @@ pub(super) fn dump(
 pub(super) fn entry_types(
     options: &Options,
     voice: Voice,
-    complaints: &mut dyn Write,
+    errors: &mut dyn Write,
 ) -> Result<Types, Failure> {
     let (types, unknown) = Types::parse(options.types());
     for word in unknown {
@@ -416,12 +447,12 @@ pub(super) fn entry_types(
                 [log_date(SystemTime::now()).as_bytes(), b" ", &said.concat()].concat()
             }
             Voice::Ours => format!(
-                "ek-dump-logs: note: {} is no entry type and is ignored; see --help\n",
+                "ek-dump-logs: note: {} is not an entry type and is ignored; see --help\n",
                 go_flags::quoted(word)
             )
             .into_bytes(),
         };
-        complaints.write_all(&said)?;
+        errors.write_all(&said)?;
     }
     Ok(types)
 }

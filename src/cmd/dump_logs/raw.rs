@@ -1,4 +1,4 @@
-//! The original's raw dump: every record in order, overridden or not, a line each.
+//! `--raw`: prints every record in the order written, including overwritten entries.
 
 use std::io::Write;
 
@@ -12,23 +12,30 @@ use crate::pb::fields::{
 use crate::pb::text;
 
 use super::args::Options;
-use super::errors::{Failure, fatal, go_break, go_disk, go_error};
-use super::{Folders, base};
+use super::errors::{Failure, fatal, go_break, go_disk};
+use super::{Paths, base};
+use crate::cmd::compat::go_error;
 
 pub(super) fn dump(
     options: &Options,
     voice: Voice,
-    folders: &Folders,
+    paths: &Paths,
     out: &mut dyn Write,
-    complaints: &mut dyn Write,
+    errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    let RawLog { log, unopened, others } = match open_raw(&folders.wal, options.no_mmap) {
+    let opened = if paths.is_segment {
+        let log = Log::open_all(&paths.list_wal()?, options.no_mmap);
+        log.map(|log| RawLog { log, unopened: None, others: Vec::new() })
+    } else {
+        open_raw(&paths.wal, options.no_mmap)
+    };
+    let RawLog { log, unopened, others } = match opened {
         Ok(opened) => opened,
         Err(OpenError::Folder { folder, source }) if voice == Voice::Original => {
             let (folder, what) = (folder.display(), go_error(&source));
             let what =
                 format!("Error: Failed to read directory '{folder}' error:open {folder}: {what}");
-            complaints.write_all(fatal(&what).as_bytes())?;
+            errors.write_all(fatal(&what).as_bytes())?;
             return Ok(Exit::Error);
         }
         Err(error) => return Err(Failure::Open(error)),
@@ -38,7 +45,7 @@ pub(super) fn dump(
             Voice::Original => fatal(&what),
             Voice::Ours => format!("ek-dump-logs: {what}\n"),
         };
-        Ok(complaints.write_all(line.as_bytes())?)
+        Ok(errors.write_all(line.as_bytes())?)
     };
     for other in &others {
         say(format!("Warning: Ignoring not .wal file: {}", base(other)))?;

@@ -1,7 +1,8 @@
-//! One entry as a line, and which entries get one: the original's entry types.
+//! Formats one entry, and implements the `--entry-type` filter.
 
 use std::io::Write as _;
 
+use super::args::Options;
 use crate::cmd::quote;
 use crate::inspect::logs::{ConfChange, ConfChangeType, Entry, EntryKind};
 use crate::pb::fields::{ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST, ETCDSERVERPB_REQUEST as V2};
@@ -80,6 +81,16 @@ impl Types {
             Filter::With(number) => shape == Shape::Request && has_field(entry.data(), *number),
         })
     }
+}
+
+/// Returns whether `--entry-type` selects an entry. Unknown types appear only without that flag.
+pub(super) fn shown(
+    options: &Options,
+    types: &Types,
+    shape: Option<Shape>,
+    entry: &Entry<'_>,
+) -> bool {
+    shape.map_or(options.entry_type.is_none(), |shape| types.have(shape, entry))
 }
 
 fn has_field(bytes: &[u8], number: u32) -> bool {

@@ -1,7 +1,6 @@
-//! `defrag`: a data directory's database without its free pages.
+//! `ekutl defrag`: removes the free pages from a stopped member's database.
 
 use std::ffi::OsString;
-use std::io::{self, Write};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -11,14 +10,8 @@ use crate::maintain::{self, OnDisk, Storage};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct DefragArgs {
-    // Not a comment: clap would take the full stop off the end.
-    #[arg(
-        long,
-        value_name = "string",
-        required = true,
-        value_hint = clap::ValueHint::DirPath,
-        help = "Required. Defragments a data directory not in use by etcd."
-    )]
+    /// Data directory of a stopped member
+    #[arg(long, value_name = "string", required = true, value_hint = clap::ValueHint::DirPath)]
     data_dir: OsString,
     #[arg(hide = true)]
     args: Vec<OsString>,
@@ -33,12 +26,10 @@ pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
         .map_err(|source| Failure::Defrag { directory: directory.clone(), source })?;
     if context.voice == Voice::Ours {
         let (before, after) = (humanize(done.before), humanize(done.after));
-        // Nobody is left to tell if this fails.
-        let _ = writeln!(
-            io::stderr(),
+        context.note(format_args!(
             "{}: defragmented, {before} before, {after} now",
             directory.display()
-        );
+        ));
     }
     Ok(())
 }

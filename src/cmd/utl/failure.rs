@@ -1,4 +1,4 @@
-//! Why a command ended without its answer: the words and the exit code, in either voice.
+//! The errors of `ekutl`: their messages and exit codes in native and compatibility mode.
 
 use std::fmt::Display;
 use std::io;
@@ -7,28 +7,30 @@ use std::path::{Path, PathBuf};
 use super::super::output::ShowError;
 use super::super::{Exit, Voice};
 use super::verify::PRINTED;
+use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::quoted;
 use crate::inspect::verify::VerifyError;
 use crate::inspect::{
     DataDirError, DiskError, HistoryError, OpenError, OutOfRange, RowFault, StatusError,
-    database_path, expect_data_dir,
 };
-use crate::maintain::{ClusterError, DefragError, MigrateError, Occupant, RestoreError};
+use crate::maintain::{ClusterError, DefragError, MigrateError, RestoreError};
 use crate::store::ReplayError;
 
-/// What a command can fail with.
+/// The reason that a command failed.
 #[derive(Debug)]
 pub(super) enum Failure {
-    /// Its arguments, as it checks them itself.
+    /// Invalid arguments. The exit code is 128.
     Args(String),
     UnknownFormat,
-    /// A value of a flag that the command does not know.
+    /// An unsupported flag value. The exit code is 4.
     Unknown(String),
-    /// A format that the answer does not have.
+    /// The command does not support the output format.
     Format(ShowError),
-    /// What a server would refuse.
+    /// Any other error. The exit code is 1.
     Refused(String),
-    /// What is there is not what was asked for.
+    /// The input is damaged, as this message describes.
+    Damaged(String),
+    /// The path is the wrong kind of file or directory.
     What(DataDirError),
     /// No such file.
     Stat {
@@ -47,7 +49,7 @@ pub(super) enum Failure {
         source: Box<DefragError>,
     },
     Migrate(Box<MigrateError>),
-    /// Nobody reads stdout any more, or it is full.
+    /// Writing to stdout failed.
     Stdout(io::Error),
     /// Another failure with a next step.
     WithHint(Box<Failure>, String),
@@ -82,7 +84,7 @@ impl From<io::Error> for Failure {
 impl From<ShowError> for Failure {
     fn from(error: ShowError) -> Self {
         match error {
-            // What is shown may be read while it is shown.
+            // Values are read while they are printed, so this may be a read error.
             ShowError::Io(error) => match error.downcast::<HistoryError>() {
                 Ok(error) => Self::History(error),
                 Err(error) => Self::Stdout(error),
@@ -149,30 +151,23 @@ impl Failure {
         }
     }
 
-    /// Returns what the user can do next.
-    pub(super) fn hint(&self) -> Option<String> {
-        match self {
-            Self::WithHint(_, hint) => Some(hint.clone()),
-            Self::WithExit(failure, _) => failure.hint(),
-            _ => None,
-        }
-    }
-
-    /// What stands behind `Error: `.
+    /// Returns the text that follows `Error: `.
     pub(super) fn text(&self, voice: Voice) -> String {
         match self {
-            Self::Args(text) | Self::Unknown(text) | Self::Refused(text) => text.clone(),
+            Self::Args(text) | Self::Unknown(text) | Self::Refused(text) | Self::Damaged(text) => {
+                text.clone()
+            }
             Self::WithHint(failure, _) | Self::WithExit(failure, _) => failure.text(voice),
             Self::What(error) => error.to_string(),
             Self::Replay(error) => error.to_string(),
-            Self::Migrate(error) => migrating(error, voice),
+            Self::Migrate(error) => migrate_message(error, voice),
             Self::Defrag { source, .. } if matches!(**source, DefragError::Unsynced { .. }) => {
                 source.to_string()
             }
             Self::Defrag { directory, source } => {
                 let source = source
                     .disk()
-                    .and_then(|error| in_gos_words(error, voice))
+                    .and_then(|error| go_disk_error(error, voice))
                     .unwrap_or_else(|| source.to_string());
                 format!("Failed to defragment etcd data[{}] ({source})", directory.display())
             }
@@ -185,7 +180,7 @@ impl Failure {
                 format!("nil bucket: {}", quoted(key))
             }
             Self::Status(StatusError::Damaged { file, findings }) if voice == Voice::Ours => {
-                damaged(file, findings)
+                list_findings(file, findings)
             }
             Self::Status(StatusError::Damaged { findings, .. }) => {
                 let lines: Vec<String> = findings.iter().map(ToString::to_string).collect();
@@ -193,10 +188,10 @@ impl Failure {
                 format!("snapshot file integrity check failed. {count} errors found.\n{lines}")
             }
             Self::Status(error) => error.to_string(),
-            Self::History(error) if voice == Voice::Original => original(error),
+            Self::History(error) if voice == Voice::Original => etcdutl_message(error),
             Self::History(error) => error.to_string(),
             Self::CannotTell(error) => error.to_string(),
-            Self::Restore(error) => restoring(error, voice),
+            Self::Restore(error) => restore_message(error, voice),
             Self::Stdout(error) => error.to_string(),
         }
     }
@@ -223,7 +218,7 @@ impl Failure {
     }
 }
 
-fn migrating(error: &MigrateError, voice: Voice) -> String {
+fn migrate_message(error: &MigrateError, voice: Voice) -> String {
     if voice == Voice::Original {
         match error {
             MigrateError::NoStart { .. } => {
@@ -238,11 +233,11 @@ fn migrating(error: &MigrateError, voice: Voice) -> String {
             _ => {}
         }
     }
-    error.disk().and_then(|error| in_gos_words(error, voice)).unwrap_or_else(|| error.to_string())
+    error.disk().and_then(|error| go_disk_error(error, voice)).unwrap_or_else(|| error.to_string())
 }
 
-/// What is wrong, as much of it as `verify` prints.
-fn damaged(file: &Path, findings: &[impl ToString]) -> String {
+/// Lists as many findings as `verify` prints by default.
+fn list_findings(file: &Path, findings: &[impl ToString]) -> String {
     let count = findings.len();
     let mut text =
         format!("{}: snapshot file integrity check failed. {count} errors found.", file.display());
@@ -258,8 +253,8 @@ fn damaged(file: &Path, findings: &[impl ToString]) -> String {
     text
 }
 
-/// A failed operation as the original words it.
-fn in_gos_words(error: &DiskError, voice: Voice) -> Option<String> {
+/// In compatibility mode, formats a file error as Go does.
+fn go_disk_error(error: &DiskError, voice: Voice) -> Option<String> {
     match error {
         DiskError::Failed { operation, file, source } if voice == Voice::Original => {
             Some(format!("{operation} {}: {}", file.display(), go_error(source)))
@@ -274,19 +269,8 @@ fn in_gos_words(error: &DiskError, voice: Voice) -> Option<String> {
     }
 }
 
-fn restoring(error: &RestoreError, voice: Voice) -> String {
+fn restore_message(error: &RestoreError, voice: Voice) -> String {
     match error {
-        RestoreError::Source(DiskError::Directory { file }) if voice == Voice::Ours => {
-            let found = "expected a saved snapshot, found a folder";
-            match expect_data_dir(file) {
-                Ok(_) => format!(
-                    "{}: {found}: of a data directory give the database, {}, and --skip-hash-check",
-                    file.display(),
-                    database_path(file).display()
-                ),
-                Err(_) => format!("{}: {found}", file.display()),
-            }
-        }
         RestoreError::Short { file, length: ..32 } if voice == Voice::Original => {
             format!("seek {}: invalid argument", file.display())
         }
@@ -294,42 +278,10 @@ fn restoring(error: &RestoreError, voice: Voice) -> String {
             format!("{operation} {}: {}", file.display(), go_error(source))
         }
         RestoreError::Disk(failed) => {
-            in_gos_words(failed, voice).unwrap_or_else(|| error.to_string())
+            go_disk_error(failed, voice).unwrap_or_else(|| error.to_string())
         }
-        RestoreError::Occupied { occupant, .. } if voice == Voice::Ours => match occupant {
-            Occupant::Other => error.to_string(),
-            Occupant::Running => format!("{error}: another restore to it is running"),
-            Occupant::Interrupted => format!(
-                "{error}: it holds `member.unfinished`, a restore that was interrupted; remove \
-                 that, or the directory, and restore again"
-            ),
-            Occupant::Begun => format!(
-                "{error}: it holds `member.unfinished`, a restore that was interrupted, or has only \
-                 just begun; if none is running remove that, or the directory, and restore again"
-            ),
-        },
-        RestoreError::WalExists { .. } if voice == Voice::Ours => {
-            format!("{error}: name one that is not there, or remove it if it is of no use")
-        }
-        RestoreError::WalUnfinished { .. } if voice == Voice::Ours => format!(
-            "{error}: another restore that is running, one that was interrupted, or something of \
-             yours; remove it if it is of no use, or name another wal-dir"
-        ),
-        RestoreError::InUse { file } if voice == Voice::Ours => format!(
-            "{error}: save a snapshot of that server with `ekctl snapshot save`, or stop it, and \
-             restore {} then",
-            file.display()
-        ),
         RestoreError::Hash { expected, found, .. } if voice == Voice::Original => {
             format!("expected sha256 {}, got {}", go_bytes(expected), go_bytes(found))
-        }
-        RestoreError::Hash { .. } => {
-            format!("{error}: the snapshot has changed since it was saved; save it again")
-        }
-        RestoreError::NoHash if voice == Voice::Ours => {
-            format!(
-                "{error}: a database copied from a data directory has none; give --skip-hash-check"
-            )
         }
         other => other.to_string(),
     }
@@ -345,8 +297,8 @@ fn is_locked(error: &HistoryError) -> bool {
     matches!(error, HistoryError::Open(OpenError::Disk(DiskError::Locked { .. })))
 }
 
-/// etcdutl's words where it has some; it panics at most damage, and then ours stand.
-fn original(error: &HistoryError) -> String {
+/// Returns etcdutl's message, or ours for errors on which etcdutl panics.
+fn etcdutl_message(error: &HistoryError) -> String {
     use crate::inspect::BoltError;
     match error {
         HistoryError::OutOfRange(error @ (OutOfRange::Compacted | OutOfRange::Future)) => {
@@ -371,18 +323,8 @@ fn original(error: &HistoryError) -> String {
             if small { "file size too small 4096" } else { "invalid database" }.to_owned()
         }
         HistoryError::Open(OpenError::Disk(error)) => {
-            in_gos_words(error, Voice::Original).unwrap_or_else(|| error.to_string())
+            go_disk_error(error, Voice::Original).unwrap_or_else(|| error.to_string())
         }
         other => other.to_string(),
     }
-}
-
-/// An error of the operating system as Go words it: without the number, in lower case.
-fn go_error(error: &io::Error) -> String {
-    let text = error.to_string();
-    let text = text.split(" (os error").next().unwrap_or_default();
-    let mut characters = text.chars();
-    characters
-        .next()
-        .map_or_else(String::new, |first| first.to_lowercase().chain(characters).collect())
 }

@@ -1,149 +1,143 @@
-//! `get`: etcdctl's get, of a file.
-//!
-//! The checks of arguments, their words and exit codes are those of `etcdctl get`. A pair is shown
-//! as it is read: the answer is never held as a whole.
+//! `ekutl get`: reads keys from a file, with the arguments and errors of `etcdctl get`.
+
+mod print;
 
 use std::ffi::{OsStr, OsString};
-use std::io::{self, Write};
+use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
-use prost::Message;
-
-use super::super::output::legible;
-use super::super::output::{Format, Look, Show, ShowError, WITH_FIELDS, fields, json, kv};
+use super::context::describe_unapplied;
 use super::{Context, Failure};
+use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::compat::cobra;
-use crate::inspect::{self, Between, Found, GetRequest, HistoryError, Keys, Order, SortBy};
-use crate::pb::etcdserverpb::{RangeResponse, ResponseHeader};
-use crate::pb::mvccpb::KeyValue;
+use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
 use crate::store;
+use print::{Origin, Printer};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct GetArgs {
-    /// Order of results; ASCEND or DESCEND (ASCEND by default)
+    /// Sort direction: ASCEND or DESCEND
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     order: String,
-    /// Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION
+    /// Field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]
     sort_by: String,
-    /// Maximum number of results
+    /// Print at most this many keys
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     limit: i64,
-    /// Get keys with matching prefix
+    /// Match every key that starts with the given key
     #[arg(long)]
     prefix: bool,
-    /// Get keys that are greater than or equal to the given key using byte compare
+    /// Match the given key and every key after it
     #[arg(long)]
     from_key: bool,
-    /// Specify the kv revision
+    /// Read at this revision instead of the latest
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     rev: i64,
-    /// Get only the keys
+    /// Omit the values
     #[arg(long)]
     keys_only: bool,
-    /// Get only the count
+    /// Print the number of matching keys
     #[arg(long)]
     count_only: bool,
-    /// Only write values when using the "simple" output format
+    /// Print each value and a newline; -w raw prints the exact bytes
     #[arg(long)]
     print_value_only: bool,
-    /// Minimum create revision
+    /// Skip keys created before this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     min_create_rev: i64,
-    /// Maximum create revision
+    /// Skip keys created after this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     max_create_rev: i64,
-    /// Minimum modification revision
+    /// Skip keys last changed before this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     min_mod_rev: i64,
-    /// Maximum modification revision
+    /// Skip keys last changed after this revision
     #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
     max_mod_rev: i64,
-    /// Print byte strings as hex encoded strings
+    /// Show keys and values in hexadecimal
     #[arg(long)]
     hex: bool,
-    /// Show the key space as the server would have it after a start: the log of the data directory is applied in memory, and nothing is written
+    /// Apply the data directory's WAL in memory first
     #[arg(long, help_heading = cobra::BEYOND)]
     replay: bool,
-    /// Where the log is, if not in the data directory
+    /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "string", help_heading = cobra::BEYOND)]
     wal_dir: Option<PathBuf>,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
 
 pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
-    let mut look = context.look()?;
-    look.hex = args.hex;
-    look.value_only = args.print_value_only;
-    look.keys_only = args.keys_only;
+    let printer = Printer::new(args, context)?;
     let (request, file) = request(args)?;
-    if args.print_value_only && look.format != Format::Simple {
-        let text = "print-value-only is only for `--write-out=simple`";
-        return Err(Failure::Args(text.into()));
-    }
-    look.allows::<Answer<'_>>()?;
     let path = context.database(file)?;
-    let opening = context.opening.clone();
+    let wal_dir = args.wal_dir.as_deref();
     if args.replay {
-        return replayed(args, &path, &request, &look, context);
+        let replayed = replay(&path, wal_dir, context)?;
+        let store::Replayed { cluster_id, member_id, term, .. } = replayed;
+        let origin = Origin { cluster_id, member_id, term: Some(term) };
+        return printer.print(&Database::of(&*replayed.image)?, &request, origin, &mut context.out);
     }
-    inspect::with_steady_database(&path, &opening, |database| {
-        let found = get(database, &request)?;
-        let mut header = ResponseHeader {
-            revision: found.revision,
-            raft_term: found.term,
-            ..ResponseHeader::default()
-        };
-        let applied = found.consistent_index.unwrap_or(0);
-        if let Some(beyond) = inspect::beyond(&path, args.wal_dir.as_deref(), applied) {
-            if let Some(message) = super::context::describe_unapplied(&beyond) {
-                context.note(format_args!("{}: {message}", path.display()));
-            }
-            if let Some(metadata) = beyond.metadata {
-                (header.cluster_id, header.member_id) = (metadata.cluster_id, metadata.node_id);
-            }
-        }
-        context.show(&look, &Answer { found: &found, header, count_only: args.count_only })
-    })
+    let print = |database: &Database<'_>, out: &mut dyn Write| {
+        let beyond = inspect::beyond(&path, wal_dir, inspect::applied(database));
+        let ids = beyond.as_ref().and_then(|beyond| beyond.metadata).unwrap_or_default();
+        let origin = Origin { cluster_id: ids.cluster_id, member_id: ids.node_id, term: None };
+        printer.print(database, &request, origin, out).map(|()| beyond)
+    };
+    let beyond = if request.count_only || matches!(request.keys, Keys::One(_)) {
+        // A small result is buffered, which avoids copying a database that is in use.
+        let mut buffer = Vec::new();
+        let beyond = inspect::with_database(&path, &context.opening, |database| {
+            buffer.clear();
+            print(database, &mut buffer)
+        })?;
+        context.out.write_all(&buffer)?;
+        beyond
+    } else {
+        inspect::with_steady_database(&path, &context.opening, |db| print(db, &mut context.out))?
+    };
+    context.out.flush()?;
+    if let Some(beyond) = beyond
+        && let Some(message) = describe_unapplied(&beyond)
+    {
+        let hint = if beyond.ahead.is_ok() { "; --replay applies the WAL" } else { "" };
+        context.note(format_args!("{}: {message}{hint}", path.display()));
+    }
+    Ok(())
 }
 
-/// What is there, or a server's refusal in its words.
-fn get<'i>(database: &inspect::Database<'i>, request: &GetRequest) -> Result<Found<'i>, Failure> {
-    inspect::get(database, request).map_err(|error| match error {
-        HistoryError::OutOfRange(refusal) => Failure::Refused(format!("etcdserver: {refusal}")),
-        error => error.into(),
-    })
-}
-
-/// The same of database and log.
-fn replayed(
-    args: &GetArgs,
+/// Applies the WAL to the database in memory.
+fn replay(
     path: &Path,
-    request: &GetRequest,
-    look: &Look,
-    context: &mut Context,
-) -> Result<(), Failure> {
+    wal_dir: Option<&Path>,
+    context: &Context,
+) -> Result<store::Replayed, Failure> {
     let opening =
         store::Opening { no_mmap: context.opening.no_mmap, wait: context.opening.timeout };
-    let replayed = store::replay(path, args.wal_dir.as_deref(), opening)?;
-    for warning in &replayed.warnings {
-        // Nobody is left to tell if this fails.
-        let _ = writeln!(io::stderr(), "{}", legible(&format!("{}: {warning}", path.display())));
-    }
-    let database = inspect::Database::of(&*replayed.image)?;
-    let found = get(&database, request)?;
-    let header = ResponseHeader {
-        cluster_id: replayed.cluster_id,
-        member_id: replayed.member_id,
-        revision: found.revision,
-        raft_term: replayed.term,
+    let (replayed, corruption) = match store::replay(path, wal_dir, opening) {
+        // The tail of a running server's WAL changes while it is read, so it is not checked.
+        Err(store::ReplayError::Disk(inspect::DiskError::Locked { file }))
+            if opening.wait.is_none() =>
+        {
+            let copy = inspect::consistent_copy(&file, &context.opening)?;
+            (store::replay_image(path, wal_dir, copy.into(), opening)?, None)
+        }
+        replayed => (replayed?, inspect::corrupt_wal_tail(path, wal_dir)),
     };
-    context.show(look, &Answer { found: &found, header, count_only: args.count_only })
+    for warning in &replayed.warnings {
+        context.note(format_args!("{}: {warning}", path.display()));
+    }
+    if let Some(finding) = corruption {
+        context.note(format_args!("warning: the replay stopped at corruption: {finding}"));
+    }
+    Ok(replayed)
 }
 
-/// The question and the file, checked in etcdctl's order.
+/// Builds the request and returns the file argument. The checks follow etcdctl's order.
 fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
     let bad = |text: &str| Err(Failure::Args(text.to_owned()));
     let Some((file, keys)) = args.args.split_last().filter(|(_, keys)| !keys.is_empty()) else {
@@ -232,81 +226,4 @@ fn between(name: &str, least: i64, most: i64) -> Result<Between, Failure> {
         return Err(Failure::Unknown(text));
     }
     Ok(Between { least: least.max(0), most: most.max(0) })
-}
-
-/// What was found, with the header that a server would give it.
-struct Answer<'f> {
-    found: &'f Found<'f>,
-    header: ResponseHeader,
-    count_only: bool,
-}
-
-impl Answer<'_> {
-    fn each(&self, mut show: impl FnMut(&KeyValue) -> io::Result<()>) -> io::Result<()> {
-        struct Either(io::Error);
-        impl From<HistoryError> for Either {
-            fn from(error: HistoryError) -> Self {
-                Self(io::Error::other(error))
-            }
-        }
-        self.found.each(|pair| show(pair).map_err(Either)).map_err(|Either(error)| error)
-    }
-}
-
-impl Show for Answer<'_> {
-    const FORMATS: &'static [Format] = WITH_FIELDS;
-
-    fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        if self.count_only {
-            // Unlike etcdctl, which has no simple form for this.
-            return writeln!(out, "{}", self.found.count);
-        }
-        self.each(|pair| kv::simple_pair(pair, look, out))
-    }
-
-    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        json::object(out, |object| {
-            object.object("header", |object| json::header(&self.header, object))?;
-            let mut first = true;
-            self.each(|pair| {
-                if first {
-                    object.member("kvs")?.write_all(b"[")?;
-                }
-                let out = object.value();
-                if !first {
-                    out.write_all(b",")?;
-                }
-                first = false;
-                kv::json_pair(pair, out)
-            })?;
-            if !first {
-                object.value().write_all(b"]")?;
-            }
-            object.flag("more", self.found.more)?;
-            object.int("count", self.found.count)
-        })
-    }
-
-    fn fields(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        fields::header(Some(&self.header), look, out)?;
-        self.each(|pair| kv::fields_pair("", pair, look, out))?;
-        fields::plain(out, "More", self.found.more)?;
-        fields::plain(out, "Count", self.found.count)
-    }
-
-    /// As the encoding of a `RangeResponse`, whose fields follow each other: pairs are its second one.
-    fn write_protobuf(&self, out: &mut dyn Write) -> Result<(), ShowError> {
-        const PAIRS: u32 = 2;
-        let head = RangeResponse { header: Some(self.header), ..RangeResponse::default() };
-        out.write_all(&head.encode_to_vec())?;
-        let mut field = Vec::new();
-        self.each(|pair| {
-            field.clear();
-            prost::encoding::message::encode(PAIRS, pair, &mut field);
-            out.write_all(&field)
-        })?;
-        let (more, count) = (self.found.more, self.found.count);
-        let tail = RangeResponse { more, count, ..RangeResponse::default() };
-        Ok(out.write_all(&tail.encode_to_vec())?)
-    }
 }

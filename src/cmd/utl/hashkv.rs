@@ -1,7 +1,6 @@
-//! `hashkv`: the checksum by which replicas are compared, of a file.
+//! `ekutl hashkv`: computes the key history hash of a file.
 //!
-//! As etcdutl: first the format, then whether the file is there. Unlike etcd: the file is not
-//! written; etcdutl opens it as a server does and commits twice.
+//! Like etcdutl, it checks the output format before the path. Unlike etcdutl, it never writes.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -13,7 +12,7 @@ use crate::inspect::{self, HashKvReport};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct HashkvArgs {
-    /// maximum revision to hash (default: latest revision)
+    /// Hash the history up to this revision instead of the latest
     #[arg(
         long,
         value_name = "int",

@@ -1,4 +1,4 @@
-//! `members`: who belongs to the cluster, by each of the three places that say so.
+//! `ekutl members`: compares the membership in the database, the `.snap` file and the WAL.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -11,7 +11,7 @@ use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct MembersArgs {
-    /// Where the log is, if not in the data directory
+    /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "string")]
     wal_dir: Option<PathBuf>,
     #[arg(hide = true)]

@@ -1,9 +1,9 @@
-//! `migrate`: the storage version of a data directory.
+//! `ekutl migrate`: changes the storage version of a data directory.
 //!
-//! As etcdutl: first the form of the version, then whether it is known, then the directory.
+//! Like etcdutl, it checks the target version before the directory.
 
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::maintain::{self, MigrateError, OLDEST, OnDisk, Plan, Storage, Version
 
 #[derive(Debug, clap::Args)]
 pub(super) struct MigrateArgs {
-    /// Path to the etcd data dir
+    /// Data directory of a stopped member
     #[arg(
         long,
         value_name = "string",
@@ -23,23 +23,18 @@ pub(super) struct MigrateArgs {
         value_hint = clap::ValueHint::DirPath
     )]
     data_dir: OsString,
-    // Not comments: clap would take the full stops off their ends.
-    #[arg(
-        long,
-        value_name = "string",
-        required = true,
-        help = "Target etcd version to migrate contents of data dir. Minimal value 3.5. \
-                Format \"X.Y\" for example 3.6."
-    )]
+    /// Storage version to convert to, such as 3.6; the oldest is 3.5
+    #[arg(long, value_name = "string", required = true)]
     target_version: OsString,
-    #[arg(
-        long,
-        help = "Ignore migration failure and forcefully override storage version. Not recommended."
-    )]
+    /// Set the version even if the data is not compatible with it
+    #[arg(long)]
     force: bool,
-    /// Say what would be done and what stands in the way, and write nothing
+    /// Show the steps and what blocks them, without changing anything
     #[arg(long, help_heading = cobra::BEYOND)]
     dry_run: bool,
+    /// WAL directory, if it is outside the data directory
+    #[arg(long, value_name = "string", value_hint = clap::ValueHint::DirPath, help_heading = cobra::BEYOND)]
+    wal_dir: Option<PathBuf>,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -49,7 +44,7 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Failu
     let storage: Arc<dyn Storage> =
         Arc::new(OnDisk { no_mmap: context.opening.no_mmap, ..OnDisk::default() });
     let directory = &PathBuf::from(&args.data_dir);
-    let place = context.data_dir(directory)?;
+    let place = context.data_dir(directory)?.with_wal_in(args.wal_dir.as_deref());
     if args.dry_run {
         let plan = maintain::plan(&storage, &place, &target, context.wait)?;
         show(&plan, args, context)?;
@@ -62,18 +57,16 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Failu
     }
     let done = maintain::migrate(&storage, &place, &target, args.force, context.wait)?;
     if context.voice == Voice::Ours {
-        let mut stderr = io::stderr();
         for warning in &done.plan.warnings {
-            // Nobody is left to tell if this fails.
-            let _ = writeln!(stderr, "{}: {warning}", directory.display());
+            context.note(format_args!("{}: {warning}", directory.display()));
         }
         let Plan { current, target, .. } = &done.plan;
         let text = if done.changed {
-            format!("storage version was {current}, is {target}")
+            format!("storage version changed from {current} to {target}")
         } else {
-            format!("storage version is {current} already")
+            format!("storage version is already {current}")
         };
-        let _ = writeln!(stderr, "{}: {text}", directory.display());
+        context.note(format_args!("{}: {text}", directory.display()));
     }
     Ok(())
 }
@@ -88,16 +81,16 @@ fn show(plan: &Plan, args: &MigrateArgs, context: &mut Context) -> Result<(), Fa
         writeln!(out, "would become {step}")?;
     }
     for obstacle in &plan.obstacles {
-        let forced = if args.force { " (--force passes over it)" } else { "" };
-        writeln!(out, "in the way: {obstacle}{forced}")?;
+        let forced = if args.force { " (ignored because of --force)" } else { "" };
+        writeln!(out, "blocked: {obstacle}{forced}")?;
     }
     for warning in &plan.warnings {
-        writeln!(out, "beware: {warning}")?;
+        writeln!(out, "warning: {warning}")?;
     }
     Ok(())
 }
 
-/// As etcdutl, to the letter of its `semver`.
+/// Parses `--target-version` with the error messages of etcdutl.
 fn target(text: &[u8]) -> Result<Version, Failure> {
     let wrong =
         |problem: String| Err(Failure::Args(format!("failed to parse target version: {problem}")));

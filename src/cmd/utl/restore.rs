@@ -1,11 +1,13 @@
-//! `snapshot restore`: a saved snapshot to data directories of a new cluster.
+//! `ekutl snapshot restore`: creates the data directories of a new cluster from a backup.
 //!
-//! As etcdutl: the number of arguments, the flags of the revision, the URLs, the cluster, the
-//! folders, the file. Beyond it: `--member a=URL,b=URL --out DIR` makes those of all members.
+//! Arguments are checked in etcdutl's order: their number, the revision flags, the URLs, the
+//! cluster, the target directories, and then the input.
+
+mod source;
 
 use std::ffi::OsString;
-use std::io::Write;
 use std::net::ToSocketAddrs;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,59 +15,62 @@ use std::time::Duration;
 use clap::ValueHint::DirPath;
 
 use super::{Context, Failure, Voice};
+use crate::cmd::Progress;
 use crate::cmd::compat::cobra::BEYOND;
-use crate::inspect;
+use crate::cmd::input::shell_word;
 use crate::maintain::{
-    ClusterError, InitialCluster, OnDisk, PeerUrl, Release, Resolver, Restore, Restored,
-    SEGMENT_BYTES, Storage, check_place, restore,
+    ClusterError, InitialCluster, OnDisk, PeerUrl, Release, Resolver, Restore, RestoreOptions,
+    Restored, SEGMENT_BYTES, Storage,
 };
+use source::Source;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct RestoreArgs {
-    /// How much to increase the latest revision after restore
+    /// Raise the restored revision by this amount
     #[arg(long, value_name = "uint", default_value = "0", hide_default_value = true)]
     bump_revision: u64,
-    /// Path to the output data directory
+    /// Data directory to create (default NAME.etcd)
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, value_hint = DirPath)]
     data_dir: OsString,
-    /// List of this member's peer URLs to advertise to the rest of the cluster
+    /// Comma-separated peer URLs of this member
     #[arg(long, value_name = "string", default_value = "http://localhost:2380")]
     initial_advertise_peer_urls: String,
-    /// Initial cluster configuration for restore bootstrap
+    /// All members of the new cluster, as name=URL pairs
     #[arg(long, value_name = "string", default_value = "default=http://localhost:2380")]
     initial_cluster: String,
-    /// Initial cluster token for the etcd cluster during restore bootstrap
+    /// Token from which the new cluster and member IDs are derived
     #[arg(long, value_name = "string", default_value = "etcd-cluster")]
     initial_cluster_token: String,
-    /// Initial memory map size of the database in bytes. It uses the default value if not defined or defined to 0
-    ///
-    /// Ignored: the map is as large as it has to be
+    /// Accepted for compatibility and ignored
     #[arg(long, value_name = "uint", default_value = "10737418240")]
     initial_memory_map_size: u64,
-    /// Mark the latest revision after restore as the point of scheduled compaction (required if --bump-revision > 0, disallowed otherwise)
+    /// Treat all earlier revisions as compacted; use with --bump-revision
     #[arg(long)]
     mark_compacted: bool,
-    /// Human-readable name for this member
+    /// Name of this member in --initial-cluster
     #[arg(long, value_name = "string", default_value = "default")]
     name: String,
-    /// Ignore snapshot integrity hash value (required if copied from data directory)
+    /// Accept a file whose SHA-256 is missing or wrong
     #[arg(long)]
     skip_hash_check: bool,
-    /// Path to the WAL directory (use --data-dir if none given)
+    /// Create the WAL here instead of in the data directory
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, value_hint = DirPath)]
     wal_dir: OsString,
-    /// Make the data directories of all these members (name=URL,name=URL), each under its name in --out
+    /// Restore all of these members at once, as name=URL pairs
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = BEYOND)]
     member: String,
-    /// Where the directories of --member go
+    /// Directory that receives one data directory per --member
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true, help_heading = BEYOND)]
     out: OsString,
+    /// WAL directory of the input, if it is outside the input's data directory
+    #[arg(long, value_name = "string", value_hint = DirPath, help_heading = BEYOND)]
+    source_wal_dir: Option<PathBuf>,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
 
-/// What --member and --out say of all members.
-const OF_ONE: &[&str] =
+/// The flags that `--member` and `--out` replace.
+const SINGLE_MEMBER_FLAGS: &[&str] =
     &["data-dir", "wal-dir", "name", "initial-cluster", "initial-advertise-peer-urls"];
 
 pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failure> {
@@ -73,27 +78,23 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failu
         return Err(Failure::Args("snapshot restore requires exactly one argument".into()));
     };
     check_flags(args, context)?;
-    // Of a folder, and of nothing, the restore itself says what they are.
-    if context.voice == Voice::Ours && std::fs::metadata(file).is_ok_and(|found| !found.is_dir()) {
-        inspect::expect_database(Path::new(file))?;
-    }
     if !args.member.is_empty() {
-        return all(args, Path::new(file), context.voice);
+        return restore_cluster(args, Path::new(file), context);
     }
     let (voice, urls) = (context.voice, &args.initial_advertise_peer_urls);
-    let advertised = PeerUrl::parse_all(urls.split(',')).map_err(of_flag(
+    let advertised = PeerUrl::parse_all(urls.split(',')).map_err(flag_error(
         "--initial-advertise-peer-urls",
         urls,
         voice,
     ))?;
-    let cluster = InitialCluster::parse(&args.initial_cluster).map_err(of_flag(
+    let cluster = InitialCluster::parse(&args.initial_cluster).map_err(flag_error(
         "--initial-cluster",
         &args.initial_cluster,
         voice,
     ))?;
     let patience = match voice {
         Voice::Original => Duration::from_secs(30),
-        // Who restores by hand would rather hear at once that a name is not known.
+        // Report an unknown host at once.
         Voice::Ours => Duration::ZERO,
     };
     cluster.verify(&args.name, &advertised, &Resolver { lookup: &lookup, patience })?;
@@ -103,40 +104,38 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failu
     };
     let wal_dir = PathBuf::from(&args.wal_dir);
     let wal_dir = Some(&*wal_dir).filter(|wal_dir| !wal_dir.as_os_str().is_empty());
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    one(&storage, &plan(args, Path::new(file), &cluster, &args.name, &data_dir, wal_dir))
+    let plan = plan(args, Path::new(file), &cluster, &args.name, &data_dir, wal_dir);
+    restore_members(args, Path::new(file), vec![plan], context)
 }
 
-/// What flags ask of each other.
+/// Rejects invalid combinations of flags.
 fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Failure> {
     if (args.bump_revision > 0) != args.mark_compacted {
         let text = match (context.voice, args.mark_compacted) {
             // As etcdutl, whose flag is called --bump-revision.
             (Voice::Original, _) => "--mark-compacted required if --revision-bump > 0",
-            (Voice::Ours, true) => "--mark-compacted goes with --bump-revision above 0",
-            (Voice::Ours, false) => {
-                "--bump-revision goes with --mark-compacted: below the lifted revision nothing is to \
-                 be had"
-            }
+            (Voice::Ours, true) => "--mark-compacted requires a --bump-revision above 0",
+            (Voice::Ours, false) => "--bump-revision requires --mark-compacted",
         };
         return Err(Failure::Args(text.into()));
     }
     if args.member.is_empty() != args.out.is_empty() {
-        return Err(Failure::Args("--member and --out go together".into()));
+        return Err(Failure::Args("--member and --out must be used together".into()));
     }
     if !args.member.is_empty()
-        && let Some(given) = context.given.iter().find(|given| OF_ONE.contains(&&*given.name))
+        && let Some(given) =
+            context.given.iter().find(|given| SINGLE_MEMBER_FLAGS.contains(&&*given.name))
     {
         return Err(Failure::Args(format!(
-            "--{} is of one member: --member has the names and URLs of all, and --out where they go",
+            "--{} cannot be used with --member, which describes all members",
             given.name
         )));
     }
     Ok(())
 }
 
-/// In our own voice what is wrong with a flag's value names the flag.
-fn of_flag(flag: &str, value: &str, voice: Voice) -> impl Fn(ClusterError) -> Failure {
+/// In native mode, prefixes an error with the flag that caused it.
+fn flag_error(flag: &str, value: &str, voice: Voice) -> impl Fn(ClusterError) -> Failure {
     move |error| match error {
         error if voice == Voice::Original => error.into(),
         ClusterError::Scheme { url } if url.is_empty() => {
@@ -146,16 +145,15 @@ fn of_flag(flag: &str, value: &str, voice: Voice) -> impl Fn(ClusterError) -> Fa
     }
 }
 
-/// The directories of all members, one after the other.
-fn all(args: &RestoreArgs, file: &Path, voice: Voice) -> Result<(), Failure> {
-    let wrong = of_flag("--member", &args.member, voice);
+/// Restores every member that `--member` lists.
+fn restore_cluster(args: &RestoreArgs, file: &Path, context: &Context) -> Result<(), Failure> {
+    let wrong = flag_error("--member", &args.member, context.voice);
     let cluster = InitialCluster::parse(&args.member).map_err(&wrong)?;
     if cluster.names().next().is_none() {
         return Err(Failure::Args(format!("--member: {:?} names no member", args.member)));
     }
     let no_lookup = |_: &str| Err("nothing is looked up".to_owned());
     let resolver = Resolver { lookup: &no_lookup, patience: Duration::ZERO };
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     for name in cluster.names() {
         let urls = cluster.urls(name).unwrap_or_default();
         cluster.verify(name, urls, &resolver).map_err(&wrong)?;
@@ -163,15 +161,10 @@ fn all(args: &RestoreArgs, file: &Path, voice: Voice) -> Result<(), Failure> {
             return Err(Failure::Args(format!("--member: {name:?} cannot name a directory")));
         }
     }
-    let place = |name: &str| Path::new(&args.out).join(name);
-    // None is made if one cannot be.
-    for name in cluster.names() {
-        check_place(&*storage, &plan(args, file, &cluster, name, &place(name), None))?;
-    }
-    for name in cluster.names() {
-        one(&storage, &plan(args, file, &cluster, name, &place(name), None))?;
-    }
-    Ok(())
+    let targets: Vec<_> =
+        cluster.names().map(|name| (name, Path::new(&args.out).join(name))).collect();
+    let plans = targets.iter().map(|(name, target)| plan(args, file, &cluster, name, target, None));
+    restore_members(args, file, plans.collect(), context)
 }
 
 fn plan<'a>(
@@ -197,22 +190,55 @@ fn plan<'a>(
     }
 }
 
-fn one(storage: &Arc<dyn Storage>, plan: &Restore<'_>) -> Result<(), Failure> {
-    let done = restore(storage, plan)?;
-    tell(&done, plan.name, plan.data_dir);
+fn restore_members(
+    args: &RestoreArgs,
+    input: &Path,
+    plans: Vec<Restore<'_>>,
+    context: &Context,
+) -> Result<(), Failure> {
+    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
+    let mut options = RestoreOptions { image: None, adopt_directory: context.voice == Voice::Ours };
+    // Check every target before unpacking or creating anything.
+    for plan in &plans {
+        options.check_place(&*storage, plan)?;
+    }
+    let source = Source::open(input, args.source_wal_dir.as_deref(), context)?;
+    if let Some(replayed) = &source.replayed {
+        options.image = Some(replayed.image.clone());
+    }
+    for plan in plans {
+        let plan = Restore { snapshot: &source.path, ..plan };
+        let progress = Progress::until_done(context.voice, "restoring");
+        let Restored { member_id, cluster_id, members, revision } =
+            options.restore(&storage, &plan).map_err(|error| source.explain(error, context))?;
+        drop(progress);
+        context.note(format_args!(
+            "restored revision {revision} as member {} ({member_id:x}) of {} in cluster \
+             {cluster_id:x}: {}",
+            plan.name,
+            members.len(),
+            plan.data_dir.display()
+        ));
+        warn_about_owner(plan.data_dir, context);
+    }
+    source.warn_about_omitted_writes(context);
     Ok(())
 }
 
-/// On stderr, as etcdutl's log is: stdout stays empty.
-fn tell(done: &Restored, name: &str, data_dir: &Path) {
-    let Restored { member_id, cluster_id, members, revision } = done;
-    let count = members.len();
-    let _ = writeln!(
-        std::io::stderr(),
-        "restored revision {revision} as member {name} ({member_id:x}) of {count} in cluster \
-         {cluster_id:x}: {}",
-        data_dir.display()
-    );
+/// Warns if root's files ended up in or directly under another user's directory.
+fn warn_about_owner(data_dir: &Path, context: &Context) {
+    let owner =
+        |name: &str| data_dir.join(name).metadata().ok().map(|found| (found.uid(), found.gid()));
+    if let Some((0, _)) = owner("member")
+        && let Some((user, group)) =
+            [".", ".."].into_iter().filter_map(owner).find(|ids| ids.0 != 0)
+    {
+        context.note(format_args!(
+            "warning: only root can read the restored files\n\
+             hint: if the server runs as user {user}, run `chown -R {user}:{group} {}`",
+            shell_word(data_dir)
+        ));
+    }
 }
 
 fn lookup(address: &str) -> Result<std::net::SocketAddr, String> {

@@ -1,13 +1,13 @@
-//! `snapshot status`: what is in a saved snapshot or a database.
+//! `ekutl snapshot` and its `status` subcommand.
 //!
-//! As etcdutl: first the number of arguments, then whether the file is there, then the format.
+//! Like etcdutl, `status` checks the argument count, then the path, then the output format.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
 use std::time::Duration;
 
 use super::super::Progress;
-use super::super::output::{Format, Look, Show, humanize, json, legible, table};
+use super::super::output::{Format, Look, Show, humanize, json, table};
 use super::{Context, Failure, Voice, restore};
 use crate::inspect::{self, Status};
 
@@ -19,11 +19,22 @@ pub(super) struct Snapshot {
 
 #[derive(Debug, clap::Subcommand)]
 enum Command {
-    /// Restores an etcd member snapshot to an etcd directory
-    #[command(override_usage = "restore <filename> --data-dir {output dir} [options]")]
+    /// Create the data directory of a new cluster from a backup
+    ///
+    /// The input is a snapshot, or the data directory of a stopped member, whose WAL is then
+    /// replayed. The target directory must be missing or empty.
+    #[command(
+        override_usage = "restore <filename> --data-dir {output dir} [options]",
+        after_long_help = "  ekutl snapshot restore backup.db.gz --data-dir /var/lib/etcd\n  \
+            ekutl snapshot restore old.etcd --data-dir new.etcd\n  \
+            ekutl snapshot restore backup.db --member a=http://a:2380,b=http://b:2380 --out new"
+    )]
     Restore(Box<restore::RestoreArgs>),
-    /// Gets backend snapshot status of a given file
-    #[command(override_usage = "status <filename>")]
+    /// Show the hash, revision, key count and size of a snapshot
+    #[command(
+        override_usage = "status <filename>",
+        after_long_help = "  ekutl snapshot status backup.db -w table"
+    )]
     Status(StatusArgs),
 }
 
@@ -59,14 +70,12 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Failure> {
     drop(progress);
     context.warn_unapplied(&path, applied);
     if status.unnamed && context.voice == Voice::Ours {
-        let text = format!(
-            "{}: one of its {} keys has no name: the row that a restore with --bump-revision leaves, \
-             which `get` and `verify` do not count",
+        context.note(format_args!(
+            "{}: one of its {} keys has no name; `snapshot restore --bump-revision` added it, and \
+             `get` and `verify` do not count it",
             path.display(),
             status.total_key
-        );
-        // Nobody is left to tell if this fails.
-        let _ = writeln!(io::stderr(), "{}", legible(&text));
+        ));
     }
     context.show(&look, &status)
 }

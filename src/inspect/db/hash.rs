@@ -9,7 +9,7 @@ use crate::inspect::keyspace::leaves::{Leaves, in_ranges};
 use crate::mvcc::Checksum;
 use crate::schema::Bucket as Known;
 
-/// The hash of what `tx` shows.
+/// Computes the CRC-32C of all buckets, as `etcd-dump-db hash` does.
 pub fn database_hash(tx: &Tx<'_>) -> Result<u32, bolt::Error> {
     let mut sum = Checksum::default();
     for (name, bucket) in buckets(tx)? {

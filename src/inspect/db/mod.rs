@@ -1,4 +1,18 @@
-//! What is in a database file: rows, pages, figures. `ek-dump-db` shows these.
+//! Reads the buckets, rows and pages of a database file.
+//!
+//! # Examples
+//!
+//! ```
+//! use std::path::Path;
+//! use etcdkit::inspect::{OpenError, Opening, db, with_database};
+//!
+//! let path = Path::new("tests/fixtures/data-3.6");
+//! let count = with_database(path, &Opening::default(), |database| {
+//!     Ok::<_, OpenError>(db::buckets(&database.tx())?.len())
+//! })?;
+//! assert_eq!(count, 10);
+//! # Ok::<(), OpenError>(())
+//! ```
 
 mod hash;
 mod page;

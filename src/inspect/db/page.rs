@@ -1,9 +1,9 @@
-//! One page as it stands, for those who look at bytes.
+//! Reads one page without interpreting its elements.
 
 use crate::bolt::{self, Fault, Page, Pgid, Reader};
 use crate::disk;
 
-/// Why a page cannot be shown. The words are those of bbolt 1.5.
+/// A page could not be read. The messages match those of bbolt 1.5.
 #[derive(Debug, thiserror::Error)]
 pub enum PageError {
     #[error(transparent)]
@@ -21,7 +21,7 @@ pub enum PageError {
 }
 
 impl PageError {
-    /// The same in our words: file, byte, what was expected, what was found.
+    /// Converts this to an error with the file, the offset, and the expected and actual values.
     pub fn placed(self, reader: &Reader<'_>, id: Pgid) -> bolt::Error {
         let (offset, size) = (reader.offset(id), u64::from(reader.page_size()));
         let fault = match self {
@@ -36,7 +36,7 @@ impl PageError {
     }
 }
 
-/// The page `id` of a file with its overflow pages, whatever kind it says it is.
+/// Reads a page of any type, including its overflow pages.
 pub fn read_page<'i>(reader: &Reader<'i>, id: Pgid) -> Result<Page<'i>, PageError> {
     let size = reader.page_size() as usize;
     let header = match reader.header(id)? {

@@ -1,19 +1,20 @@
-//! Every page below the high-water mark: what it is, or that it is free.
+//! Lists the type of each page below the high-water mark.
 
 use crate::bolt::check::reachable;
 use crate::bolt::{self, PageHeader, Pgid, Tx};
 
-/// A page of the list.
+/// A page that [`each_page`] visits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PageRow {
     pub id: Pgid,
-    /// None of a free page.
+    /// `None` for a free page.
     pub header: Option<PageHeader>,
 }
 
-/// Lists the pages in order; overflow pages of one in use are left out, as part of it. Free is what
-/// the stored freelist has, or, where none is stored, what the tree does not reach. The list ends
-/// early where the file does.
+/// Visits each page in order, skipping overflow pages that are in use.
+///
+/// A page is free if the stored freelist has it or, without a freelist, if it is unreachable. The
+/// walk ends early if the file is truncated.
 pub fn each_page<E: From<bolt::Error>>(
     tx: &Tx<'_>,
     mut visit: impl FnMut(PageRow) -> Result<(), E>,

@@ -1,4 +1,4 @@
-//! The rows of a bucket as text, in order, made on all cores.
+//! Formats the rows of a bucket in parallel and emits the text in order.
 //!
 //! ```text
 //!  leaves of the bucket, in key order, 32 to a piece
@@ -14,22 +14,22 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use crate::bolt::{self, Bucket, Entry, Parts, Pgid, Root, Tx};
 use crate::inspect::keyspace::leaves::{bucket_in, out_of_order};
 
-/// A row as the sink's text is made of.
+/// A key and value in a bucket.
 pub type Row<'r> = Entry<'r>;
 
-/// Where a row stands.
+/// The location of a row in the file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RowPlace {
-    /// The leaf; of a row of an inline bucket, the one whose element the bucket is.
+    /// The leaf page that contains the row or its inline bucket.
     pub page: Pgid,
-    /// Which row of the leaf, or of the inline bucket in it.
+    /// The index of the row in that leaf or inline bucket.
     pub element: usize,
     /// Where its value starts in the file.
     pub byte: Option<u64>,
     pub inline: bool,
 }
 
-/// A top-level bucket, and where its rows stand.
+/// A top-level bucket that can locate its rows.
 #[derive(Debug)]
 pub struct Rows<'i> {
     pub bucket: Bucket<'i>,
@@ -38,10 +38,11 @@ pub struct Rows<'i> {
 }
 
 impl<'i> Rows<'i> {
-    /// The bucket of that name; none only if there is none.
+    /// Opens a top-level bucket. Returns `None` if it does not exist.
     ///
     /// # Errors
-    /// A page cannot be read; the bucket was not found, and names are out of order.
+    ///
+    /// Fails if a page is damaged, or if misordered names could hide the bucket.
     pub fn of(tx: &Tx<'i>, name: &[u8]) -> Result<Option<Self>, bolt::Error> {
         let Some(bucket) = bucket_in(&tx.root(), name)? else { return Ok(None) };
         let mut cursor = tx.root().cursor();
@@ -50,7 +51,7 @@ impl<'i> Rows<'i> {
         Ok(Some(Self { bucket, home }))
     }
 
-    /// Where a row of it stands.
+    /// Returns the location of one of this bucket's rows.
     pub fn place(&self, row: &Row<'_>) -> RowPlace {
         let (page, inline) = match self.bucket.root() {
             Root::Inline(page) => (Some(page.clone()), true),
@@ -69,7 +70,7 @@ impl<'i> Rows<'i> {
     }
 }
 
-/// Which key comes first.
+/// The order in which keys are visited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Direction {
     Ascending,
@@ -160,9 +161,13 @@ fn key_outside(parts: &Parts<'_>, direction: Direction, range: &Range<usize>) ->
     .unwrap_or_default()
 }
 
-/// Gives `sink` the text that `row` makes of each entry of `bucket`, at most `limit` of them if that
-/// is not 0. An error comes after the text of every row before it; that keys are out of order, after
-/// the text of all.
+/// Formats the rows of `bucket` in parallel, and passes the text to `sink` in order.
+///
+/// A `limit` of 0 means all rows.
+///
+/// # Errors
+///
+/// A damaged page is reported after the rows before it. Misordered keys are reported at the end.
 pub fn render<E: From<bolt::Error> + Send>(
     bucket: &Bucket<'_>,
     direction: Direction,

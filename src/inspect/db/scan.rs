@@ -1,30 +1,29 @@
-//! Every leaf of the file read page by page, whether a tree reaches it or not: what a damaged
-//! database still holds, and rows that were freed and not yet overwritten.
+//! Scans all leaf pages for rows, including unreachable and freed pages.
 
 use super::page::{PageError, read_page};
 use crate::bolt::{Bucket, Error, Kind, Page, Pgid, Reader, Root, Tx};
 use crate::mvcc::{BadRowKey, RowKey};
 use crate::schema::Bucket as Known;
 
-/// One thing that the scan came upon.
+/// An item that [`scan_keys`] finds.
 #[derive(Debug)]
 pub enum Scanned<'p> {
     /// A row of bucket `key`, or one that looks like it.
     Row { place: ScanPlace, row: RowKey, key: &'p [u8], value: &'p [u8] },
-    /// A key that is no revision and no bucket's name.
+    /// A key that is neither a revision nor a bucket name.
     NotRevision { place: ScanPlace, key: &'p [u8], error: BadRowKey },
-    /// An element that does not lie inside its page.
+    /// An element that extends outside its page.
     NoElement { page: Pgid, index: usize, error: Error },
     /// A page that cannot be read.
     NoPage { page: Pgid, error: PageError },
 }
 
-/// Where an element stands.
+/// The location of an element in the file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ScanPlace {
-    /// The leaf; of a row of an inline bucket, the one whose element the bucket is.
+    /// The leaf page that contains the element or its inline bucket.
     pub page: Pgid,
-    /// Which element, of how many; of the inline bucket's page, if it is in one.
+    /// The index of the element in that leaf or inline bucket.
     pub index: usize,
     pub count: usize,
     /// Where its key and its value start in the file.
@@ -33,9 +32,10 @@ pub struct ScanPlace {
     pub inline: bool,
 }
 
-/// Scans the pages from 2 up to the high-water mark. As `etcd-dump-db scan-keys`: a page with a
-/// bucket's name among its keys is left at that key. With `inline`, unlike it, a bucket `key` in such a
-/// page, small enough to be stored there, is scanned too.
+/// Searches every leaf page for revisions, whether or not the page is reachable.
+///
+/// Like `etcd-dump-db scan-keys`, it leaves a page at the first bucket name. With `inline`, it also
+/// scans a `key` bucket that is stored inline.
 pub fn scan_keys<E: From<Error>>(
     tx: &Tx<'_>,
     inline: bool,

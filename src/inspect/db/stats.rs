@@ -1,11 +1,11 @@
-//! Figures of a tree, as `bbolt stats` counts them.
+//! Counts pages and keys as `bbolt stats` does.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::bolt::{Bucket, Error, Fault, Page, Pgid, Root, Tx};
 use crate::inspect::keyspace::leaves::{Leaves, in_ranges};
 
-/// Figures of one bucket or of several.
+/// Page and key counts of one or more buckets.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Stats {
     pub branch_pages: u64,
@@ -26,7 +26,7 @@ pub struct Stats {
 }
 
 impl Stats {
-    /// Adds another bucket's. Depth is the greater of the two.
+    /// Adds the counts of another bucket and keeps the greater depth.
     pub fn add(&mut self, other: &Self) {
         self.branch_pages += other.branch_pages;
         self.branch_overflow += other.branch_overflow;
@@ -47,10 +47,11 @@ impl Stats {
 /// More levels than bbolt writes, and more than a walk follows.
 const DEEPEST: u64 = 64;
 
-/// The figures of `bucket` and of those inside it.
+/// Counts the pages and keys of a bucket and its nested buckets.
 ///
 /// # Errors
-/// A page cannot be read, or keys are out of order: then figures would be of rows counted twice.
+///
+/// Fails if a page is damaged or keys are out of order.
 pub fn stats(bucket: &Bucket<'_>) -> Result<Stats, Error> {
     let left = AtomicU64::new(bucket.tx().pages_at_most().saturating_mul(2));
     of_bucket(bucket, &left, DEEPEST)

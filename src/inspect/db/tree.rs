@@ -1,11 +1,11 @@
-//! The tree of buckets: what is in it by name, and how many keys each holds.
+//! Looks up buckets and values by name.
 
 use std::borrow::Cow;
 
 use crate::bolt::{Bucket, Error, Tx};
 use crate::inspect::keyspace::leaves::{Leaves, absent, bucket_in};
 
-/// A bucket with those inside it.
+/// A bucket and its nested buckets.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Node {
     pub name: Vec<u8>,
@@ -17,27 +17,30 @@ pub struct Node {
 /// Buckets in buckets that are followed; etcd has one level.
 const DEEPEST: usize = 64;
 
-/// The buckets of `tx` with their names, in byte order.
+/// Returns the top-level buckets and their names, in byte order.
 ///
 /// # Errors
-/// A page cannot be read, or the names are out of order.
+///
+/// Fails if a page is damaged or keys are out of order.
 pub fn buckets<'i>(tx: &Tx<'i>) -> Result<Vec<(Vec<u8>, Bucket<'i>)>, Error> {
     Leaves::of(&tx.root())?.in_order(|_| Ok(()))?;
     tx.buckets()
 }
 
-/// The bucket in `parent` that is called `name`; none only if it has none.
+/// Looks up a nested bucket. `None` means that it is certainly absent.
 ///
 /// # Errors
-/// A page cannot be read. The bucket was not found, and keys are out of order or it stands elsewhere.
+///
+/// Fails if a page is damaged or keys are out of order.
 pub fn bucket<'i>(parent: &Bucket<'i>, name: &[u8]) -> Result<Option<Bucket<'i>>, Error> {
     bucket_in(parent, name)
 }
 
-/// The value of a plain key; none only if the bucket does not have it.
+/// Looks up a value. `None` means that the key is certainly absent.
 ///
 /// # Errors
-/// As of [`bucket`].
+///
+/// Fails if a page is damaged or keys are out of order.
 pub fn value<'i>(bucket: &Bucket<'i>, key: &[u8]) -> Result<Option<Cow<'i, [u8]>>, Error> {
     let found = bucket.get(key)?;
     if found.is_none() {
@@ -46,10 +49,11 @@ pub fn value<'i>(bucket: &Bucket<'i>, key: &[u8]) -> Result<Option<Cow<'i, [u8]>
     Ok(found)
 }
 
-/// The structure below `bucket`, which is called `name`.
+/// Returns the tree of buckets under `bucket`, with `name` as its root.
 ///
 /// # Errors
-/// A page cannot be read, or keys are out of order.
+///
+/// Fails if a page is damaged or keys are out of order.
 pub fn structure(bucket: &Bucket<'_>, name: &[u8]) -> Result<Node, Error> {
     // Buckets that refer to each other in a circle could go on without end: the pages of the file
     // bound how many there can be.

@@ -1,15 +1,15 @@
-//! HashKV of a database: what a server that runs on it would answer.
+//! Computes etcd's `HashKV` checksum from a database file.
 
 use super::history::{History, HistoryError, Kept};
 use super::leaves::{ranges, side_by_side};
 use crate::bolt::Tx;
 use crate::mvcc::{Checksum, HashKv};
 
-/// HashKV's answer.
+/// The result of [`hashkv`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HashKvReport {
     pub hash: u32,
-    /// The revision it stands for.
+    /// The last revision that the hash covers.
     pub revision: i64,
     /// -1 if nothing was ever compacted.
     pub compact_revision: i64,
@@ -20,11 +20,13 @@ enum Done {
     Sum(Result<Option<Checksum>, HistoryError>),
 }
 
-/// HashKV at `revision`, 0 being the current one. A compaction that was scheduled and not finished
-/// counts as finished, as it does for a server.
+/// Computes the hash that etcd's `HashKV` call returns. A `revision` of 0 means the latest.
+///
+/// A scheduled compaction counts as finished, as it does on a server.
 ///
 /// # Errors
-/// The revision is compacted or in the future; a row or page cannot be read.
+///
+/// Fails if the revision is compacted or in the future, or if a row or page is damaged.
 pub fn hashkv(tx: Tx<'_>, revision: i64) -> Result<HashKvReport, HistoryError> {
     let history = History::open(tx)?;
     hash_history(&history, revision).map_err(|error| history.first_fault(error))

@@ -21,7 +21,7 @@ use crate::mvcc::{
 };
 use crate::schema::{Bucket, Meta, Undecodable};
 
-/// Why the history of a database could not be read.
+/// The key history of a database could not be read.
 #[derive(Debug, thiserror::Error)]
 pub enum HistoryError {
     #[error(transparent)]
@@ -36,7 +36,7 @@ pub enum HistoryError {
     OutOfRange(#[from] OutOfRange),
 }
 
-/// A row of bucket `key` that is not one.
+/// An invalid row in the `key` bucket.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("row \"{}\": {fault}", key.escape_ascii())]
 pub struct BadRow {

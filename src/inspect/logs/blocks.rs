@@ -1,4 +1,4 @@
-//! Entries in blocks on all cores, and what becomes of them in order.
+//! Formats WAL entries in parallel and emits the text in order.
 //!
 //! ```text
 //!  marks     |---0---|---1---|---2---|---3---|---4---        stretches of the log
@@ -22,9 +22,9 @@ const MAX_WORKERS: usize = 8;
 /// Where a worker's blocks come from, with the entries counted in each, and their buffers go back.
 type Worker = (Receiver<(u64, Vec<u8>)>, Sender<Vec<u8>>);
 
-/// Has `format` turn every entry that stands into bytes, on all cores, and hands them to `sink` in
-/// the order of the log. `format` returns whether it counts the entry; the counts' sum is
-/// returned. An error of `sink` ends the walk.
+/// Formats the entries of the final log in parallel, and passes the text to `sink` in order.
+///
+/// Returns the number of entries for which `format` returned true. Stops if `sink` fails.
 pub fn each_entry<E>(
     log: &Log,
     summary: &Summary,

@@ -1,10 +1,10 @@
-//! Whether an entry reads or writes a key that is asked for.
+//! Filters WAL entries by the keys that they read or write.
 
 use crate::pb::fields::{self, Kind, Message};
 use crate::pb::wire::{MAX_DEPTH, Wire};
 use crate::wal::{Entry, EntryKind};
 
-/// Keys from `start` up to, not including, `end`; without `end`, to the last of all.
+/// Matches the entries that refer to a key or a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KeyFilter {
     start: Vec<u8>,
@@ -12,12 +12,12 @@ pub struct KeyFilter {
 }
 
 impl KeyFilter {
-    /// One key.
+    /// Matches one key.
     pub fn key(key: &[u8]) -> Self {
         Self { start: key.to_vec(), end: Some([key, &[0]].concat()) }
     }
 
-    /// All keys that begin so.
+    /// Matches all keys that start with `prefix`.
     pub fn prefix(prefix: &[u8]) -> Self {
         let kept = prefix.iter().rposition(|&byte| byte != 0xff);
         let end = kept.and_then(|last| {
@@ -28,8 +28,7 @@ impl KeyFilter {
         Self { start: prefix.to_vec(), end }
     }
 
-    /// Whether the entry's request names such a key: in a put, a read, a delete, a comparison, on
-    /// any level of a transaction, or in a permission.
+    /// Returns whether a request, comparison or permission in the entry covers a matching key.
     pub fn touched_by(&self, entry: &Entry<'_>) -> bool {
         entry.kind == EntryKind::Normal
             && self.in_message(&fields::ETCDSERVERPB_INTERNALRAFTREQUEST, entry.data(), MAX_DEPTH)

@@ -1,4 +1,4 @@
-//! The snapshot, copied without its SHA-256, which is compared with what was copied.
+//! Copies the database to restore, and verifies its SHA-256 during the copy.
 
 use std::sync::{Arc, mpsc};
 use std::thread;
@@ -7,18 +7,49 @@ use sha2::{Digest, Sha256};
 
 use super::{Restore, RestoreError};
 use crate::bolt::Reader;
-use crate::disk::{self, Handle, Lock, Open, Storage};
+use crate::disk::{self, Handle, Image, Lock, Open, Storage};
 
 /// Bytes of the SHA-256 that `snapshot save` appends.
 const TRAILER: u64 = 32;
 /// Copied at a time, and then hashed.
-const PIECE: u64 = 4 << 20;
+const COPY_CHUNK: u64 = 4 << 20;
 /// Read at a time to be hashed: what fits the processor's cache.
-const GULP: usize = 64 << 10;
+const HASH_CHUNK: usize = 64 << 10;
 
-/// What is to be copied.
+/// The most unused space after the last page that is copied. etcd grows its file by 16 MiB.
+const MAX_UNUSED: u64 = 32 << 20;
+
+/// The database to restore.
+pub(super) enum Source {
+    File(SnapshotFile),
+    Image(Arc<dyn Image>),
+}
+
+impl Source {
+    /// Copies the database to an empty file and syncs it.
+    pub(super) fn copy_to(&self, target: &dyn Handle) -> Result<(), RestoreError> {
+        let image = match self {
+            Self::File(file) => return file.copy_to(target),
+            Self::Image(image) => &**image,
+        };
+        let end = useful_length(image)?;
+        for offset in (0..end).step_by(COPY_CHUNK as usize) {
+            let length = COPY_CHUNK.min(end - offset);
+            let bytes = image.bytes(offset, length as usize).map_err(RestoreError::Source)?;
+            target.write_at(&bytes, offset)?;
+        }
+        Ok(target.sync_data()?)
+    }
+}
+
+/// Returns how much of a database to copy. This fails early for a file that is not a database.
+fn useful_length(image: &dyn Image) -> Result<u64, RestoreError> {
+    let reader = Reader::open(image)?;
+    Ok(reader.offset(reader.tx().meta().hwm).saturating_add(MAX_UNUSED).min(image.len()))
+}
+
 #[derive(Debug)]
-pub(super) struct Source {
+pub(super) struct SnapshotFile {
     /// Under a shared lock: no server can write it meanwhile.
     file: Arc<dyn Handle>,
     /// Where the database ends.
@@ -27,7 +58,7 @@ pub(super) struct Source {
     compare: bool,
 }
 
-impl Source {
+impl SnapshotFile {
     /// Opens it, and looks whether it may be restored at all.
     pub(super) fn open(storage: &dyn Storage, plan: &Restore<'_>) -> Result<Self, RestoreError> {
         let file = storage.open(plan.snapshot, Open::Read).map_err(RestoreError::Source)?;
@@ -42,12 +73,10 @@ impl Source {
         if !has_hash && !plan.skip_hash_check {
             return Err(RestoreError::NoHash);
         }
-        let end = if has_hash { length - TRAILER } else { length };
+        let mut end = if has_hash { length - TRAILER } else { length };
         let compare = has_hash && !plan.skip_hash_check;
         if !compare {
-            // Before what may be long and is no database is copied.
-            let window = file.window(length)?;
-            Reader::open(&window)?;
+            end = end.min(useful_length(&file.window(length)?)?);
         }
         Ok(Self { file, end, compare })
     }
@@ -63,7 +92,7 @@ impl Source {
             });
             let mut at = 0;
             while at < self.end {
-                let wanted = (self.end - at).min(PIECE);
+                let wanted = (self.end - at).min(COPY_CHUNK);
                 let count = target.copy_from(&*self.file, at, wanted)?;
                 if count < wanted {
                     return Err(RestoreError::Source(past_end(&*self.file, at, count, wanted)));
@@ -104,16 +133,16 @@ fn hash(
     progress: impl IntoIterator<Item = u64>,
 ) -> Result<Vec<u8>, disk::Error> {
     let mut digest = Sha256::new();
-    let mut gulp = vec![0; GULP];
+    let mut buffer = vec![0; HASH_CHUNK];
     let mut at = 0;
     for length in progress {
         while at < length {
-            let size = usize::try_from(length - at).map_or(GULP, |rest| rest.min(GULP));
-            let count = file.read_at(&mut gulp[..size], at)?;
+            let size = usize::try_from(length - at).map_or(HASH_CHUNK, |rest| rest.min(HASH_CHUNK));
+            let count = file.read_at(&mut buffer[..size], at)?;
             if count < size {
                 return Err(past_end(file, at, count as u64, size as u64));
             }
-            digest.update(&gulp[..size]);
+            digest.update(&buffer[..size]);
             at += size as u64;
         }
     }

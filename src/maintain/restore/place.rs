@@ -1,21 +1,20 @@
-//! Where a restore goes: what may lie there already, what it makes on its way, and what it takes away
-//! again when it fails.
+//! Validates, creates and cleans up the target directories of a restore.
 //!
 //! ```text
 //!  <data-dir>/member.unfinished/snap/db      locked while the restore runs
-//!                              /wal/         the log, unless it goes elsewhere
-//!  <wal-dir>.unfinished/log/                 the log, if it does
-//!
-//!  at the end  <wal-dir>.unfinished/log -> <wal-dir>, then member.unfinished -> member
+//!                              /wal/         the WAL, by default
+//!  <wal-dir>.unfinished/log/                 the WAL, with --wal-dir
 //! ```
-//! Invariant: a folder `.unfinished` is made by this run, or was there and ends it. So nothing is taken
-//! away that this run has not made, whoever else restores to the same place.
+//!
+//! The WAL is renamed first and `member.unfinished` last. A restore fails if an `.unfinished`
+//! directory already exists, so its cleanup removes only what it created.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::owner::Owner;
 use super::{Restore, RestoreError};
 use crate::disk::{self, Handle, Lock, Open, Storage, beside, clean, parent_of};
 
@@ -72,11 +71,17 @@ pub(super) struct Place<'s> {
     above: Vec<PathBuf>,
     /// Made by this run and not done, so that they go with all that is in them.
     undone: Vec<PathBuf>,
+    /// The user who receives the new files, if that is not the current one.
+    owner: Option<Owner>,
 }
 
 impl<'s> Place<'s> {
     /// Looks whether the place is free. Changes nothing.
-    pub(super) fn find(storage: &'s dyn Storage, plan: &Restore<'_>) -> Result<Self, RestoreError> {
+    pub(super) fn find(
+        storage: &'s dyn Storage,
+        plan: &Restore<'_>,
+        adopt: bool,
+    ) -> Result<Self, RestoreError> {
         // What a storage of one's own shows goes by the path that it was told.
         let data_dir = if plan.placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
         let member = data_dir.join("member");
@@ -90,9 +95,11 @@ impl<'s> Place<'s> {
             wal_dir: None,
             above: Vec::new(),
             undone: Vec::new(),
+            owner: if adopt { Owner::of_target(plan.data_dir) } else { None },
         };
+        let is_ignored = |entry: &disk::Name| adopt && entry.is_dir && entry.name == "lost+found";
         let empty = match storage.kind(&place.data_dir)? {
-            Some(true) => plan.placed || storage.list(&place.data_dir)?.is_empty(),
+            Some(true) => plan.placed || storage.list(&place.data_dir)?.iter().all(is_ignored),
             Some(false) => false,
             None => true,
         };
@@ -236,6 +243,12 @@ impl<'s> Place<'s> {
 
     /// Gives what is made and durable its names.
     pub(super) fn name(&mut self) -> Result<(), disk::Error> {
+        if let Some(owner) = self.owner {
+            self.undone
+                .iter()
+                .chain(&self.above)
+                .try_for_each(|created| owner.take_over(created))?;
+        }
         if let Some(wal_dir) = self.wal_dir.clone() {
             self.storage.rename(&self.log(), &wal_dir)?;
             self.undone.push(wal_dir.clone());

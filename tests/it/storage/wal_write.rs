@@ -507,7 +507,7 @@ fn a_log_is_not_made_over_another_nor_opened_twice() {
     let folder = Path::new(FOLDER);
     let writer = wal::create(&storage, folder, metadata(), &options(Release::V3_6)).unwrap();
     let error = wal::create(&storage, folder, metadata(), &options(Release::V3_6)).unwrap_err();
-    let text = "member/wal: expected no log, found 0000000000000000-0000000000000000.wal";
+    let text = "member/wal: contains 0000000000000000-0000000000000000.wal; a new WAL needs an empty directory";
     assert_eq!(error.to_string(), text);
     let again = || wal::open(&storage, folder, Start::default(), 0, &options(Release::V3_6));
     let error = again().unwrap_err().to_string();

@@ -1,0 +1,169 @@
+//! The validated settings of one `ek-dump-db` run.
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use super::cli::{self, Command, Globals};
+use super::format::Format;
+use super::{Fail, failure};
+use crate::cmd::Voice;
+use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::input::{self, Opened};
+use crate::cmd::quote::quote;
+use crate::inspect::{Opening, database_path, expect_database};
+
+/// The name that the tool was called by.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Name {
+    Ours,
+    EtcdDumpDb,
+    Bbolt,
+}
+
+/// Text, or one JSON object a line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    Text,
+    Json,
+}
+
+/// The database to read, and how to open it and print it.
+pub(super) struct Job {
+    pub(super) name: Name,
+    pub(super) form: Form,
+    pub(super) opening: Opening,
+    /// The database file.
+    pub(super) path: PathBuf,
+    /// `None` in compatibility mode, which unpacks nothing.
+    pub(super) input: Option<Opened>,
+}
+
+/// Validates the arguments and unpacks the input.
+pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Result<Job, Fail> {
+    let (_, arity) = command.shape();
+    let args = command.args();
+    if name == Name::EtcdDumpDb {
+        etcd_arity(command, args)?;
+    } else {
+        arity.check(args.len()).map_err(Fail::Message)?;
+    }
+    let form = match globals.write_out.as_str() {
+        "" | "text" => Form::Text,
+        "json" => Form::Json,
+        other => return Err(failure(format!("unsupported output format {other:?}: text or json"))),
+    };
+    let given = args.first().map_or_else(|| Path::new(""), Path::new);
+    let mut input = None;
+    if name == Name::Ours && !matches!(command, Command::Version(_)) {
+        if given.as_os_str().is_empty() {
+            return Err(failure(
+                "the path is empty: expected a data directory, a db file or a saved snapshot",
+            ));
+        }
+        let opened = input::open(given, &globals.input.options(), Voice::Ours)?;
+        expect_database(opened.path())
+            .map_err(|error| failure(opened.display(&error.to_string())))?;
+        input = Some(opened);
+    }
+    let given = input.as_ref().map_or(given, |input| input.path());
+    // As bbolt, which opens what it is given.
+    if name == Name::Bbolt && given.is_dir() && !matches!(command, Command::Version(_)) {
+        let read = format!("read {}: is a directory", given.display());
+        return Err(failure(match command {
+            Command::Dump(_) => read,
+            Command::Page(_) | Command::PageItem(_) => format!("read Page size: {read}"),
+            _ => "invalid database".to_owned(),
+        }));
+    }
+    // As etcd-dump-db: what ends in "db" is a file, anything else a data directory.
+    let path = match name {
+        Name::EtcdDumpDb if !given.as_os_str().as_bytes().ends_with(b"db") => {
+            given.join("member").join("snap").join("db")
+        }
+        Name::Bbolt => given.to_owned(),
+        Name::EtcdDumpDb | Name::Ours => database_path(given),
+    };
+    if !matches!(command, Command::Version(_)) && !path.exists() {
+        let mut quoted = Vec::new();
+        quote(&mut quoted, path.as_os_str().as_bytes());
+        let quoted = String::from_utf8_lossy(&quoted);
+        match name {
+            Name::EtcdDumpDb => return Err(failure(format!("{quoted} does not exist"))),
+            Name::Bbolt => {
+                return Err(failure(format!("source database file {quoted} doesn't exist")));
+            }
+            // Opening the file reports the reason.
+            Name::Ours => {}
+        }
+    }
+    let timeout = match (name, command) {
+        (Name::Ours, _) => globals.timeout.map(GoDuration::wait),
+        // Upstream takes no lock for these commands, and waits for it in the others.
+        (_, Command::ScanKeys(_) | Command::Page(_) | Command::PageItem(_) | Command::Dump(_)) => {
+            None
+        }
+        (Name::EtcdDumpDb, Command::ListBucket(_) | Command::IterateBucket(_)) => {
+            globals.timeout.map(GoDuration::wait)
+        }
+        _ => Some(Duration::ZERO),
+    };
+    let temporary = std::env::temp_dir();
+    let opening = Opening { no_mmap: globals.no_mmap, timeout, temporary };
+    Ok(Job { name, form, opening, path, input })
+}
+
+fn etcd_arity(command: &Command, args: &[OsString]) -> Result<(), Fail> {
+    let (_, arity) = command.shape();
+    let wanted = match arity {
+        cli::Arity::AtLeast(want) if args.len() < want => "at least 1 argument".to_owned(),
+        cli::Arity::Exactly(want) if args.len() != want => format!("{want} arguments"),
+        _ => return Ok(()),
+    };
+    let got: Vec<_> = args.iter().map(|arg| arg.to_string_lossy()).collect();
+    Err(failure(format!("Must provide {wanted} (got [{}])", got.join(" "))))
+}
+
+impl Job {
+    pub(super) fn is_ours(&self) -> bool {
+        self.name == Name::Ours
+    }
+
+    /// Returns the upstream message in compatibility mode, and ours in native mode.
+    pub(super) fn fail(&self, theirs: impl Into<String>, ours: impl FnOnce() -> String) -> Fail {
+        failure(if self.is_ours() { ours() } else { theirs.into() })
+    }
+
+    /// Like [`Job::fail`], but starts our message with the path.
+    pub(super) fn fail_of_file(
+        &self,
+        theirs: impl Into<String>,
+        ours: impl FnOnce() -> String,
+    ) -> Fail {
+        self.fail(theirs, || format!("{}: {}", self.path.display(), ours()))
+    }
+
+    /// Parses the value of a format flag.
+    pub(super) fn format(&self, flag: &str, name: &str) -> Result<Format, Fail> {
+        Format::named(name).map_err(|theirs| {
+            self.fail(theirs, || {
+                format!("--{flag} {name}: expected auto, ascii-encoded, hex, bytes or redacted")
+            })
+        })
+    }
+
+    /// Replaces the temporary path of an unpacked input with its name.
+    pub(super) fn display(&self, text: impl ToString) -> String {
+        let text = text.to_string();
+        self.input.as_ref().map(|input| input.display(&text)).unwrap_or(text)
+    }
+
+    /// Returns the path of the database for use in output.
+    pub(super) fn shown_path(&self) -> PathBuf {
+        match &self.input {
+            Some(input) if input.is_unpacked() => self.display(self.path.display()).into(),
+            _ => self.path.clone(),
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! Parses the command line of `ek-dump-db` and runs the command.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::path::Path;
+use std::process::ExitCode;
+
+use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, OURS};
+use super::errors::report;
+use super::{Fail, Form, Job, Name, bucket, job, page, row};
+use crate::cmd::compat::cobra::{self, Said};
+use crate::cmd::{Exit, Output, Progress, Voice};
+
+/// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
+pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
+    crate::inspect::outlive_signals();
+    crate::inspect::tell_of_lost_bytes(Exit::CannotTell.code());
+    let mut argv = argv.into_iter();
+    let called = argv.next().unwrap_or_else(|| OURS.our_name.into());
+    let line: Vec<OsString> = argv.collect();
+    let name = match (Voice::of(&called), Path::new(&called).file_name()) {
+        (Voice::Original, Some(file)) if file == "bbolt" => Name::Bbolt,
+        (Voice::Original, _) => Name::EtcdDumpDb,
+        (Voice::Ours, _) => Name::Ours,
+    };
+    run(name, &line).into()
+}
+
+fn run(name: Name, line: &[OsString]) -> Exit {
+    if name == Name::Bbolt
+        && let [only] = line
+        && (only == "--version" || only == "-v")
+    {
+        // As a bbolt 1.5.0 that was built from its tag.
+        let stdout = "bbolt version dev\n".to_owned();
+        return print_usage(name, Said { stdout, stderr: String::new(), exit: Exit::Success });
+    }
+    let read = match name {
+        Name::Ours => cobra::read::<DumpDb>(line, Voice::Ours, &OURS)
+            .map(|line| (line.args.globals, line.args.command)),
+        Name::EtcdDumpDb => {
+            cobra::read::<EtcdDumpDb>(line, Voice::Original, &DUMP_DB).map(|line| {
+                let timeout = Some(line.args.timeout);
+                (Globals { timeout, ..Globals::default() }, line.args.command.into())
+            })
+        }
+        Name::Bbolt => cobra::read::<Bbolt>(line, Voice::Original, &BBOLT)
+            .map(|line| (Globals::default(), line.args.command.into())),
+    };
+    let (globals, command) = match read {
+        Ok(read) => read,
+        Err(usage) => return print_usage(name, usage),
+    };
+    let job = match job::prepare(name, &globals, &command) {
+        Ok(job) => job,
+        Err(fail) => return report(name, &command, &fail, globals.timeout, None),
+    };
+    let mut out = Output::stdout();
+    let voice = if name == Name::Ours { Voice::Ours } else { Voice::Original };
+    let progress = Progress::while_printing(voice, "reading");
+    let done = job.run(&command, &mut out);
+    // Print partial results before the error.
+    let flushed = out.flush().map_err(Fail::Write);
+    drop(progress);
+    match done.and(flushed) {
+        Ok(()) => Exit::Success,
+        Err(fail) => {
+            drop(out);
+            report(name, &command, &fail, globals.timeout, job.input.as_deref())
+        }
+    }
+}
+
+impl Job {
+    fn run(&self, command: &Command, out: &mut Output) -> Result<(), Fail> {
+        let args = command.args();
+        match command {
+            Command::ListBucket(_) | Command::Buckets(_) => bucket::list(self, out),
+            Command::IterateBucket(args) => row::iterate(self, args, out),
+            Command::ScanKeys(args) => row::scan(self, args, out),
+            Command::Hash(_) => row::hash(self, out),
+            Command::Check(args) => bucket::check(self, args, out),
+            Command::Get(args) => bucket::get(self, args, out),
+            Command::Info(_) => bucket::info(self, out),
+            Command::Inspect(_) => bucket::inspect(self, out),
+            Command::Keys(args) => bucket::keys(self, args, out),
+            Command::Stats(_) => bucket::stats(self, args, out),
+            Command::Pages(_) => page::list(self, out),
+            Command::Page(args) => page::show(self, args, out),
+            Command::PageItem(args) => page::item(self, args, out),
+            Command::Dump(_) => page::dump(self, args, out),
+            Command::Version(_) => version(self, out),
+        }
+    }
+}
+
+fn version(job: &Job, out: &mut Output) -> Result<(), Fail> {
+    let (os, arch) = (std::env::consts::OS, std::env::consts::ARCH);
+    let arch = match arch {
+        "x86_64" => "amd64",
+        "aarch64" => "arm64",
+        other => other,
+    };
+    let version = env!("CARGO_PKG_VERSION");
+    match (job.name, job.form) {
+        // Scripts look for bbolt's number. There is no Go here, and none is claimed.
+        (Name::Bbolt, _) => {
+            write!(
+                out,
+                "bbolt Version: 1.4.0-alpha.0\nGo Version: none\nGo OS/Arch: {os}/{arch}\n"
+            )?;
+        }
+        (_, Form::Json) => {
+            writeln!(out, "{{\"version\":\"{version}\",\"etcd\":\"3.6.14\",\"bbolt\":\"1.5.0\"}}")?
+        }
+        _ => writeln!(
+            out,
+            "ek-dump-db version: {version}\nas etcd-dump-db: 3.6.14\nas bbolt: 1.5.0"
+        )?,
+    }
+    Ok(())
+}
+
+/// Prints help or an error of the command line.
+fn print_usage(name: Name, usage: Said) -> Exit {
+    let mut stdout = usage.stdout;
+    // As etcd-dump-db, whose main prints what cobra has already usage.
+    if name == Name::EtcdDumpDb
+        && usage.exit != Exit::Success
+        && let Some(line) = usage.stderr.lines().next()
+    {
+        let error = usage.stderr.split_once("\nRun '").map_or(line, |(error, _)| error);
+        stdout.push_str(error.strip_prefix("Error: ").unwrap_or(error));
+        stdout.push('\n');
+    }
+    let _ = io::stderr().write_all(usage.stderr.as_bytes());
+    match io::stdout().write_all(stdout.as_bytes()) {
+        Ok(()) => usage.exit,
+        Err(error) => crate::cmd::ctl::unwritable(&error),
+    }
+}

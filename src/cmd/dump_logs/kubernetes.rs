@@ -1,0 +1,58 @@
+//! Decodes the Kubernetes objects that a WAL entry writes, for `--k8s`.
+
+use prost::Message;
+use serde_json::Value;
+
+use super::args::{Format, Options};
+use crate::cmd::analysis::KubernetesPrinter;
+use crate::cmd::dump_db::kubernetes::append;
+use crate::inspect::logs::{Entry, EntryKind};
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{InternalRaftRequest, PutRequest, TxnRequest};
+use crate::pb::nested::Deep;
+
+/// Appends an entry's line with `write_line`, moving decoded values to a list at its end.
+pub(super) fn write_entry(
+    options: &Options,
+    entry: &Entry<'_>,
+    out: &mut Vec<u8>,
+    write_line: impl FnOnce(&Entry<'_>, &mut Vec<u8>),
+) {
+    let split = options.kubernetes.as_ref().and_then(|printer| split_entry(printer, entry));
+    let Some((request, objects)) = split else { return write_line(entry, out) };
+    write_line(&Entry { data: Some(&request), ..*entry }, out);
+    append(out, options.format == Format::Json, "objects", &objects);
+}
+
+/// Returns the request without its Kubernetes values, and those values as objects.
+fn split_entry(printer: &KubernetesPrinter, entry: &Entry<'_>) -> Option<(Vec<u8>, Value)> {
+    if entry.kind != EntryKind::Normal {
+        return None;
+    }
+    let Deep(mut request) = Deep::<InternalRaftRequest>::decode(entry.data()).ok()?;
+    let mut objects = Vec::new();
+    let mut take = |put: &mut PutRequest| {
+        if let Some(object) = printer.object(&put.key, &put.value, 0) {
+            objects.push(object);
+            put.value.clear();
+        }
+    };
+    if let Some(put) = &mut request.put {
+        take(put);
+    }
+    if let Some(txn) = &mut request.txn {
+        for_each_put(txn, &mut take);
+    }
+    (!objects.is_empty()).then(|| (request.encode_to_vec(), objects.into()))
+}
+
+/// The decoder limits how deeply transactions nest.
+fn for_each_put(txn: &mut TxnRequest, visit: &mut dyn FnMut(&mut PutRequest)) {
+    for operation in txn.success.iter_mut().chain(&mut txn.failure) {
+        match &mut operation.request {
+            Some(Request::RequestPut(put)) => visit(put),
+            Some(Request::RequestTxn(nested)) => for_each_put(nested, visit),
+            _ => {}
+        }
+    }
+}

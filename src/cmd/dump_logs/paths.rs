@@ -1,0 +1,77 @@
+//! Locates the WAL and the `.snap` files of the input.
+
+use std::path::{Path, PathBuf};
+
+use super::args::Options;
+use super::errors::Failure;
+use crate::cmd::Voice;
+use crate::inspect;
+use crate::inspect::logs::{Listing, Log};
+
+pub(super) struct Paths {
+    /// `None` if only a WAL was given.
+    pub(super) snap: Option<PathBuf>,
+    pub(super) wal: PathBuf,
+    /// Whether `wal` is one segment file and not a directory.
+    pub(super) is_segment: bool,
+}
+
+impl Paths {
+    pub(super) fn segment(file: PathBuf) -> Self {
+        Self { snap: None, wal: file, is_segment: true }
+    }
+
+    pub(super) fn list_wal(&self) -> Result<Listing, Failure> {
+        if self.is_segment {
+            return Ok(Log::list_segment(&self.wal));
+        }
+        Log::list(&self.wal).map_err(Failure::Open)
+    }
+
+    pub(super) fn of(options: &Options, voice: Voice) -> Self {
+        let member = options.data_dir.as_ref().map(|folder| {
+            let member = folder.join("member");
+            // Native mode also accepts the `member` directory itself.
+            let below = |name: &str| folder.join(name).is_dir();
+            if voice == Voice::Ours && !member.is_dir() && (below("wal") || below("snap")) {
+                folder.clone()
+            } else {
+                member
+            }
+        });
+        let below = |name| member.as_ref().map(|member| voice_path(voice, member.join(name)));
+        let wal = options.wal_dir.clone().or_else(|| below("wal")).unwrap_or_default();
+        Self { snap: below("snap"), wal, is_segment: false }
+    }
+}
+
+/// In compatibility mode, cleans a path as Go's `filepath.Join` does.
+pub(super) fn voice_path(voice: Voice, path: PathBuf) -> PathBuf {
+    if voice == Voice::Ours { path } else { inspect::clean(&path) }
+}
+
+/// Returns the last component of a path.
+pub(super) fn base(path: &Path) -> String {
+    path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn compatibility_mode_cleans_paths() {
+        for (path, want) in [
+            ("./member/snap", "member/snap"),
+            ("a/../member", "member"),
+            ("../a", "../a"),
+            ("../../a", "../../a"),
+            ("/../a", "/a"),
+            ("a/..", "."),
+            ("member/snap/../wal/x", "member/wal/x"),
+        ] {
+            assert_eq!(voice_path(Voice::Original, path.into()), Path::new(want), "{path}");
+            assert_eq!(voice_path(Voice::Ours, path.into()), Path::new(path));
+        }
+    }
+}

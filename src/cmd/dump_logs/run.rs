@@ -1,0 +1,125 @@
+//! Opens the input of `ek-dump-logs` and selects the output mode.
+
+use std::ffi::OsString;
+use std::io::{self, IsTerminal, Write};
+use std::path::Path;
+
+use super::args::{self, Format, Options, Parsed};
+use super::errors::Failure;
+use super::terminal::Escaping;
+use super::{Paths, all, json, normal, raw};
+use crate::cmd::input::{self, Opened, Renaming};
+use crate::cmd::output::{self, Look, Show};
+use crate::cmd::{Exit, Output, Progress, Voice};
+use crate::inspect::snap::SnapReport;
+use crate::inspect::{PathKind, expect_data_dir};
+
+/// Runs `ek-dump-logs`. The first argument is the program name, which selects the mode.
+pub fn run(args: &[OsString]) -> Exit {
+    crate::inspect::outlive_signals();
+    crate::inspect::tell_of_lost_bytes(Exit::CannotTell.code());
+    let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
+    let voice = Voice::of(&name);
+    let rest = args.get(1..).unwrap_or_default();
+    let mut out = Output::stdout();
+    let mut errors = Escaping { to: io::stderr(), escape: io::stderr().is_terminal() };
+    let mut options = match args::parse(voice, &name, rest) {
+        Parsed::Options(options) => Options { terminal: out.is_terminal(), ..*options },
+        Parsed::Said { stdout, stderr, exit } => {
+            drop(errors.write_all(stderr.as_bytes()));
+            return match out.write_all(stdout.as_bytes()).and_then(|()| out.flush()) {
+                Ok(()) => exit,
+                Err(error) => report_failure(Failure::Output(error), voice, &mut errors),
+            };
+        }
+    };
+    let mut inputs = Vec::new();
+    if voice == Voice::Ours
+        && let Some(path) = &mut options.data_dir
+    {
+        match input::open(path, &options.input.options(), voice) {
+            Ok(opened) => {
+                *path = opened.path().to_owned();
+                inputs.push(opened);
+            }
+            Err(error) => return report_failure(Failure::Input(error), voice, &mut errors),
+        }
+    }
+    let mut errors = Renaming::new(&mut errors, &inputs, false);
+    let progress = Progress::while_printing(voice, "reading");
+    let done = dump(&options, voice, &inputs, &mut out, &mut errors);
+    let done = done.and_then(|exit| out.flush().map(|()| exit).map_err(Failure::Output));
+    drop(progress);
+    let exit = done.unwrap_or_else(|failure| {
+        // Print partial results before the error.
+        drop(out.flush());
+        report_failure(failure, voice, &mut errors)
+    });
+    drop(errors.finish());
+    exit
+}
+
+/// Prints an error and returns the exit code.
+fn report_failure(failure: Failure, voice: Voice, errors: &mut dyn Write) -> Exit {
+    match failure {
+        // Exit as if killed by SIGPIPE.
+        Failure::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => {
+            Exit::Status(128 + 13)
+        }
+        failure => {
+            drop(errors.write_all(failure.said(voice).as_bytes()));
+            failure.exit()
+        }
+    }
+}
+
+fn dump(
+    options: &Options,
+    voice: Voice,
+    inputs: &[Opened],
+    out: &mut dyn Write,
+    errors: &mut dyn Write,
+) -> Result<Exit, Failure> {
+    let mut paths = Paths::of(options, voice);
+    if let (Voice::Ours, Some(path), None) = (voice, &options.data_dir, &options.wal_dir) {
+        match PathKind::of(path).map_err(Failure::What)? {
+            PathKind::Snap(file) => return dump_snap(&file, options, inputs, out),
+            PathKind::Segment(file) if options.start_snap.is_none() => paths = Paths::segment(file),
+            _ => drop(expect_data_dir(path).map_err(Failure::What)?),
+        }
+    }
+    if options.raw {
+        raw::dump(options, voice, &paths, out, errors)
+    } else if options.all {
+        all::dump(options, voice, &paths, out, errors)
+    } else if options.format == Format::Json {
+        json::dump(options, voice, &paths, out, errors)
+    } else {
+        normal::dump(options, voice, &paths, out, errors)
+    }
+}
+
+/// Prints a `.snap` file as `ekutl snap` does.
+fn dump_snap(
+    file: &Path,
+    options: &Options,
+    inputs: &[Opened],
+    out: &mut dyn Write,
+) -> Result<Exit, Failure> {
+    let report = SnapReport::read(file, options.no_mmap).map_err(Failure::Snap)?;
+    let mut out = Renaming::new(out, inputs, options.format == Format::Json);
+    match options.format {
+        Format::Simple => report.simple(&Look::of(output::Format::Simple), &mut out)?,
+        Format::Json => {
+            report.json(&Look::of(output::Format::Json), &mut out)?;
+            writeln!(out)?;
+        }
+    }
+    out.finish()?;
+    report.errors.into_iter().next().map_or(Ok(Exit::Success), |error| Err(Failure::Snap(error)))
+}
+
+/// Returns the number of threads that format entries.
+pub(super) fn workers() -> usize {
+    std::thread::available_parallelism().map_or(1, std::num::NonZero::get)
+}

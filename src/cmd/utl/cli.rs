@@ -1,0 +1,190 @@
+//! The commands, global flags and help text of `ekutl`.
+
+use std::ffi::OsString;
+
+use super::{analysis, defrag, get, hashkv, members, migrate, recovery, snap, snapshot, verify};
+use crate::cmd::compat::cobra::{self, Here, Style, Tree};
+use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::input::InputArgs;
+
+/// The command line of `ekutl`.
+#[derive(Debug, clap::Parser)]
+#[command(
+    name = "etcdutl",
+    about = "Inspect, restore and repair etcd snapshots and data directories",
+    after_help = "Inputs may be gzip, zstd, xz, zip or tar files. The file name - reads stdin.",
+    after_long_help = "  ekutl verify backup.db.gz\n  ekutl get /app/ --prefix /var/lib/etcd"
+)]
+pub struct Utl {
+    #[command(flatten)]
+    pub(super) globals: Globals,
+    #[command(subcommand)]
+    pub(super) command: Command,
+}
+
+impl Tree for Utl {}
+
+/// The flags that every command takes.
+#[derive(Debug, clap::Args)]
+pub(super) struct Globals {
+    /// How long to wait for the database lock; 0 waits forever
+    #[arg(long, global = true, value_name = "duration", default_value = "10s")]
+    pub(super) timeout: GoDuration,
+    /// Output format: fields, json, protobuf, simple or table
+    #[arg(long, short = 'w', global = true, value_name = "string", default_value = "simple")]
+    pub(super) write_out: OsString,
+    /// Read files with pread instead of mapping them
+    #[arg(long, global = true, help_heading = cobra::BEYOND)]
+    pub(super) no_mmap: bool,
+    #[command(flatten)]
+    pub(super) input: InputArgs,
+}
+
+#[derive(Debug, clap::Subcommand)]
+pub(super) enum Command {
+    /// Show the status of a snapshot, or restore it
+    #[command(
+        override_usage = "snapshot <subcommand>",
+        after_long_help = "  ekutl snapshot status backup.db"
+    )]
+    Snapshot(snapshot::Snapshot),
+    /// Shrink the database of a stopped member by removing free pages
+    #[command(
+        override_usage = "defrag",
+        after_long_help = "  ekutl defrag --data-dir /var/lib/etcd"
+    )]
+    Defrag(defrag::DefragArgs),
+    /// Compute the key history hash that members use to compare their data
+    #[command(
+        override_usage = "hashkv <filename>",
+        after_long_help = "  ekutl hashkv /var/lib/etcd --rev 1200"
+    )]
+    Hashkv(hashkv::HashkvArgs),
+    /// Change the storage version of a stopped member
+    #[command(
+        override_usage = "migrate",
+        after_long_help = "  ekutl migrate --data-dir /var/lib/etcd --target-version 3.6 --dry-run"
+    )]
+    Migrate(migrate::MigrateArgs),
+    /// Compare the membership in the database, the .snap file and the WAL
+    ///
+    /// etcd 3.4 and 3.5 load members from the newest .snap file and the WAL. Later versions load
+    /// them from the database. A difference that a WAL entry explains is not reported.
+    #[command(
+        override_usage = "members <data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl members /var/lib/etcd"
+    )]
+    Members(members::MembersArgs),
+    /// Print a raft .snap file, or list those of a data directory
+    ///
+    /// A .snap file holds the membership and the v2 store. It has no v3 keys. If a file is damaged,
+    /// the command prints what still decodes and exits with code 1.
+    #[command(
+        override_usage = "snap [options] <file|dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl snap /var/lib/etcd\n  \
+            ekutl snap 0000000000000002-00000000000002ca.snap -w json"
+    )]
+    Snap(snap::SnapArgs),
+    /// Check a snapshot, data directory, .wal or .snap file for damage
+    ///
+    /// The exit code is 0 if the input is sound or only torn by a crash, 1 if it is damaged, and 2
+    /// if it could not be checked.
+    #[command(
+        override_usage = "verify [options] <path>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl verify backup.db.gz\n  \
+            ekutl verify /var/lib/etcd -w json"
+    )]
+    Verify(verify::VerifyArgs),
+    /// Read keys from a snapshot or data directory
+    ///
+    /// The arguments are those of `ekctl get`, followed by the input. A data directory can have
+    /// newer writes in its WAL than in its database. --replay includes them.
+    #[command(
+        override_usage = "get [options] <key> [range_end] <file|data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl get /app/ --prefix --keys-only backup.db\n  \
+            ekutl get /app/logo -w raw backup.db > logo.png\n  \
+            ekutl get /registry/pods/default/web -w k8s-yaml backup.db"
+    )]
+    Get(get::GetArgs),
+    #[command(flatten)]
+    Analysis(analysis::Command),
+    #[command(flatten)]
+    Recovery(recovery::Command),
+    /// Show the tool and API versions
+    #[command(override_usage = "version", after_long_help = "  ekutl version")]
+    Version(Ignored),
+    /// Print a tab completion script for a shell
+    #[command(
+        override_usage = "completion [bash|zsh|fish|powershell]",
+        after_long_help = "  source <(ekutl completion bash)"
+    )]
+    Completion(Ignored),
+}
+
+/// Positional arguments that the parser does not check.
+#[derive(Debug, clap::Args)]
+pub(super) struct Ignored {
+    #[arg(hide = true)]
+    pub(super) args: Vec<OsString>,
+}
+
+/// The help layout and completion values of `ekutl`.
+pub const STYLE: Style = Style {
+    name: "etcdutl",
+    our_name: "ekutl",
+    groups: &[],
+    help_footer: "",
+    help_has_description: false,
+    hides_globals: false,
+    root_has_help: false,
+    keeps_errors: false,
+    says_errors_twice: true,
+    whole_names: false,
+    bare_usage: &["completion"],
+    exact_args: &[("hashkv", 1), ("completion", 1)],
+    values: &[
+        ("", "write-out", &["fields", "json", "protobuf", "simple", "table"]),
+        ("get", "order", &["ASCEND", "DESCEND"]),
+        ("get", "sort-by", &["CREATE", "KEY", "MODIFY", "VALUE", "VERSION"]),
+        ("completion", "", &["bash", "zsh", "fish", "powershell"]),
+    ],
+    here: &[
+        ("status", "write-out", Here::Formats(&["fields", "json", "simple", "table"])),
+        ("hashkv", "write-out", Here::Formats(&["fields", "json", "simple", "table"])),
+        ("get", "write-out", Here::Formats(GET_FORMATS)),
+        ("snap", "write-out", Here::Formats(&["json", "simple"])),
+        ("snap", "timeout", Here::Says(READER_TIMEOUT)),
+        ("members", "write-out", Here::Formats(&["json", "simple", "table"])),
+        ("verify", "write-out", Here::Formats(&["json", "simple"])),
+        ("defrag", "write-out", Here::Says(NO_EFFECT)),
+        ("migrate", "write-out", Here::Says(NO_EFFECT)),
+        ("restore", "write-out", Here::Says(NO_EFFECT)),
+        ("status", "timeout", Here::Says(READER_TIMEOUT)),
+        ("hashkv", "timeout", Here::Says(READER_TIMEOUT)),
+        ("get", "timeout", Here::Says(READER_TIMEOUT)),
+        ("members", "timeout", Here::Says(READER_TIMEOUT)),
+        ("verify", "timeout", Here::Says(READER_TIMEOUT)),
+        ("restore", "timeout", Here::Says(NO_EFFECT)),
+    ],
+};
+
+const GET_FORMATS: &[&str] = &[
+    "fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table",
+    "yaml",
+];
+const NO_EFFECT: &str = "No effect on this command";
+const READER_TIMEOUT: &str = "Wait this long for the lock instead of reading a database in use";
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory;
+
+    #[test]
+    fn definitions_are_valid() {
+        super::Utl::command().debug_assert();
+    }
+}

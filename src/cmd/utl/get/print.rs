@@ -1,0 +1,126 @@
+//! The output formats of `ekutl get`. Pairs are printed as they are read.
+
+use std::io::{self, Write};
+use std::slice;
+
+use super::{Context, Failure, GetArgs};
+use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter};
+use crate::cmd::output::{Format, Look, RangeWriter, write_count};
+use crate::inspect::{self, Database, GetRequest, HistoryError};
+use crate::pb::etcdserverpb::ResponseHeader;
+use crate::pb::mvccpb::KeyValue;
+
+/// The parts of a response header that come from the WAL.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Origin {
+    pub(super) cluster_id: u64,
+    pub(super) member_id: u64,
+    /// `None` uses the database's term.
+    pub(super) term: Option<u64>,
+}
+
+pub(super) struct Printer {
+    look: Look,
+    kubernetes: Option<KubernetesPrinter>,
+    /// Whether unquoted bytes would reach a terminal.
+    escape: bool,
+}
+
+impl Printer {
+    /// Checks the output flags against each other.
+    pub(super) fn new(args: &GetArgs, context: &Context) -> Result<Self, Failure> {
+        let name = context.write_out.as_str();
+        let kubernetes = KubernetesFormat::named(name);
+        let format = match kubernetes {
+            Some(_) => Format::Ndjson,
+            None => Format::named_by_us(name).ok_or(Failure::UnknownFormat)?,
+        };
+        let invalid = |text: &str| Err(Failure::Args(text.to_owned()));
+        if args.print_value_only && format != Format::Simple {
+            return invalid("print-value-only is only for `--write-out=simple`");
+        }
+        if args.keys_only && (format == Format::Raw || kubernetes.is_some()) {
+            return invalid(&format!(
+                "--keys-only cannot be used with -w {name}, which prints values"
+            ));
+        }
+        if args.kubernetes.is_set() && kubernetes.is_none() {
+            return invalid("--encryption-config and --show-secrets need -w k8s-json or k8s-yaml");
+        }
+        match format {
+            _ if !args.hex => {}
+            Format::Simple | Format::Fields => {}
+            Format::Json | Format::Protobuf => {
+                context.note(format_args!("warning: --hex has no effect with -w {name}"));
+            }
+            _ => return invalid(&format!("--hex cannot be used with -w {name}")),
+        }
+        let kubernetes = kubernetes.map(|format| args.kubernetes.printer(format)).transpose();
+        let (hex, value_only, keys_only) = (args.hex, args.print_value_only, args.keys_only);
+        Ok(Self {
+            look: Look { format, hex, value_only, keys_only },
+            kubernetes: kubernetes.map_err(|error| Failure::Args(error.to_string()))?,
+            escape: context.out.is_terminal()
+                && !hex
+                && matches!(format, Format::Simple | Format::Raw),
+        })
+    }
+
+    pub(super) fn print(
+        &self,
+        database: &Database<'_>,
+        request: &GetRequest,
+        origin: Origin,
+        out: &mut dyn Write,
+    ) -> Result<(), Failure> {
+        let found = inspect::get(database, request).map_err(|error| match error {
+            HistoryError::OutOfRange(error) => Failure::new(format!("etcdserver: {error}")),
+            error => error.into(),
+        })?;
+        let header = ResponseHeader {
+            cluster_id: origin.cluster_id,
+            member_id: origin.member_id,
+            revision: found.revision,
+            raft_term: origin.term.unwrap_or(found.term),
+        };
+        if request.count_only {
+            return Ok(write_count(found.count, Some(&header), &self.look, out)?);
+        }
+        if let Some(printer) = &self.kubernetes {
+            return found.each(|pair| Ok(printer.write_pair(pair, out)?));
+        }
+        let mut writer = RangeWriter::begin(self.look, Some(&header), out)?;
+        found.each(|pair| self.write_pair(pair, &mut writer, out).map_err(Failure::Stdout))?;
+        Ok(writer.end(found.more, found.count, out)?)
+    }
+
+    fn write_pair(
+        &self,
+        pair: &KeyValue,
+        writer: &mut RangeWriter,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        if !self.escape {
+            return writer.pairs(slice::from_ref(pair), out);
+        }
+        let (key, value) = (escape(&pair.key).into(), escape(&pair.value).into());
+        writer.pairs(&[KeyValue { key, value, ..*pair }], out)
+    }
+}
+
+/// Escapes invalid UTF-8, and control characters other than newline and tab.
+fn escape(bytes: &[u8]) -> Vec<u8> {
+    let mut escaped = Vec::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        for (start, character) in chunk.valid().char_indices() {
+            let encoded = &chunk.valid().as_bytes()[start..][..character.len_utf8()];
+            if character.is_control() && !matches!(character, '\n' | '\t') {
+                escaped.extend(encoded.escape_ascii());
+            } else {
+                escaped.extend_from_slice(encoded);
+            }
+        }
+        escaped.extend(chunk.invalid().escape_ascii());
+    }
+    escaped
+}

@@ -1,0 +1,123 @@
+//! The input of a restore: opens it, and explains what is wrong with it or missing from it.
+
+use std::path::{Path, PathBuf};
+
+use super::super::context::describe_unapplied;
+use super::{Context, Failure, Voice};
+use crate::cmd::Progress;
+use crate::cmd::input::{describe_truncation, shell_word};
+use crate::inspect::{self, OpenError, Opening};
+use crate::maintain::RestoreError;
+use crate::store::{self, ReplayError, Replayed};
+
+pub(super) struct Source {
+    pub(super) path: PathBuf,
+    /// The database with its WAL applied, if the input is a data directory.
+    pub(super) replayed: Option<Replayed>,
+}
+
+impl Source {
+    pub(super) fn open(
+        input: &Path,
+        wal_dir: Option<&Path>,
+        context: &Context,
+    ) -> Result<Self, Failure> {
+        let path = context.input(input)?;
+        // The restore itself reports these cases with etcdutl's messages.
+        if context.voice == Voice::Original || !path.exists() {
+            return Ok(Self { path, replayed: None });
+        }
+        inspect::expect_database(&path)?;
+        if wal_dir.is_some() && !path.is_dir() {
+            return Err(Failure::Args("--source-wal-dir needs a data directory as input".into()));
+        }
+        let replayed = path.is_dir().then(|| replay(&path, wal_dir, context)).transpose()?;
+        Ok(Self { path, replayed })
+    }
+
+    /// Replaces an error with its cause. A truncated file or a wrong file also has no hash.
+    pub(super) fn explain(&self, error: RestoreError, context: &Context) -> Failure {
+        use RestoreError::{Db, Hash, NoHash};
+        if context.voice == Voice::Original || !matches!(error, NoHash | Hash { .. } | Db(_)) {
+            return error.into();
+        }
+        if let Some(message) = describe_truncation(&self.path) {
+            let name = context.display(&self.path.to_string_lossy());
+            let name = shell_word(Path::new(&name));
+            return Failure::new(message)
+                .with_hint(format!("download it again, or run `ekutl doctor {name}`"));
+        }
+        match (error, self.last_applied()) {
+            (NoHash, Err(cause)) => cause.into(),
+            (NoHash, Ok(_)) => Failure::from(NoHash).with_hint(
+                "a member's own database has no hash; restore its data directory, which includes \
+                 the WAL, or add --skip-hash-check",
+            ),
+            (error, _) => error.into(),
+        }
+    }
+
+    /// Warns if the input is a member's database file and the WAL next to it has newer entries.
+    pub(super) fn warn_about_omitted_writes(&self, context: &Context) {
+        if let Some(member) = self.member_directory()
+            && let Ok(applied) = self.last_applied()
+            && let Some(beyond) = inspect::beyond(&member, None, applied)
+            && let Some(message) = describe_unapplied(&beyond)
+        {
+            context.note(format_args!(
+                "warning: acknowledged writes may be missing: {message}\n\
+                 hint: to include them, give `ekutl snapshot restore` the data directory instead \
+                 of its db file"
+            ));
+        }
+    }
+
+    /// Returns the `member` directory, if the input is the database inside one.
+    fn member_directory(&self) -> Option<PathBuf> {
+        let spellings = [std::path::absolute(&self.path), self.path.canonicalize()];
+        let database = spellings.into_iter().flatten().find(|path| path.ends_with("snap/db"))?;
+        database.ancestors().nth(2).map(Path::to_owned)
+    }
+
+    fn last_applied(&self) -> Result<u64, OpenError> {
+        inspect::with_database(&self.path, &Opening::default(), |db| Ok(inspect::applied(db)))
+    }
+}
+
+fn replay(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Replayed, Failure> {
+    let opening = store::Opening { no_mmap: context.opening.no_mmap, wait: None };
+    let progress = Progress::until_done(context.voice, "replaying the WAL");
+    let replayed = store::replay(path, wal_dir, opening).map_err(|error| match error {
+        ReplayError::NoLog { folder } => {
+            Failure::new(format!("{}: no WAL found", folder.display())).with_hint(
+                "name its directory with --source-wal-dir, or restore only member/snap/db with \
+             --skip-hash-check",
+            )
+        }
+        ReplayError::Disk(inspect::DiskError::Locked { file }) => {
+            RestoreError::InUse { file }.into()
+        }
+        error => error.into(),
+    })?;
+    if let Some(finding) = inspect::corrupt_wal_tail(path, wal_dir) {
+        return Err(Failure::Damaged(finding.to_string()));
+    }
+    drop(progress);
+    for warning in &replayed.warnings {
+        context.note(format_args!("warning: {warning}"));
+    }
+    if replayed.to > replayed.from {
+        context.note(format_args!("replayed WAL entries {} to {}", replayed.from + 1, replayed.to));
+    }
+    let left = inspect::beyond(path, wal_dir, replayed.to).and_then(|beyond| beyond.ahead.ok());
+    if left.is_some_and(|left| left.entries > 0) {
+        context.note(format_args!(
+            "warning: WAL entries after {} are omitted, because this member did not record them \
+             as committed\n\
+             hint: compare the members with `ekutl verify`, and restore the one with the highest \
+             commit index",
+            replayed.to
+        ));
+    }
+    Ok(replayed)
+}

@@ -1,0 +1,135 @@
+//! Parses the command line of `ekutl`, runs the command and reports its error.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::os::unix::ffi::OsStrExt;
+use std::process::ExitCode;
+
+use super::cli::{Command, STYLE, Utl};
+use super::{
+    Context, Failure, analysis, defrag, get, hashkv, hints, members, migrate, recovery, snap,
+    snapshot, verify,
+};
+use crate::cmd::compat::cobra;
+use crate::cmd::ctl::commands::completion;
+use crate::cmd::ctl::{say, unwritable};
+use crate::cmd::output::legible;
+use crate::cmd::{Exit, Output, Voice};
+use crate::inspect::Opening;
+
+/// The versions that `etcdutl version` prints.
+const ETCD_VERSION: &str = "3.7.1";
+const API_VERSION: &str = "3.7";
+
+/// Runs `ekutl`. The first item of `argv` is the program name, which selects the mode.
+pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
+    crate::inspect::outlive_signals();
+    crate::inspect::tell_of_lost_bytes(Exit::CannotTell.code());
+    let mut argv = argv.into_iter();
+    let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
+    let arguments: Vec<OsString> = argv.collect();
+    run(&arguments, Voice::of(&name)).into()
+}
+
+fn run(arguments: &[OsString], voice: Voice) -> Exit {
+    let line = match cobra::read::<Utl>(arguments, voice, &STYLE) {
+        Ok(line) => line,
+        Err(message) => return say(&message),
+    };
+    let Utl { globals, command } = line.args;
+    // Native mode reads a database that is in use, unless `--timeout` is given.
+    let waits = voice == Voice::Original || line.inherited.is_given("timeout");
+    let opening = Opening {
+        no_mmap: globals.no_mmap,
+        timeout: waits.then(|| globals.timeout.wait()),
+        temporary: std::env::temp_dir(),
+    };
+    let write_out = globals.write_out.to_string_lossy().into_owned();
+    let wait = globals.timeout.wait();
+    let (given, out) = (line.given, Output::stdout());
+    let mut context = Context {
+        voice,
+        write_out,
+        opening,
+        wait,
+        given,
+        out,
+        input_args: globals.input,
+        inputs: Default::default(),
+    };
+    let verifying = matches!(command, Command::Verify(_));
+    let done = match command {
+        Command::Snapshot(command) => snapshot::run(&command, &mut context).map(|()| Exit::Success),
+        Command::Defrag(args) => defrag::run(&args, &mut context).map(|()| Exit::Success),
+        Command::Migrate(args) => migrate::run(&args, &mut context).map(|()| Exit::Success),
+        Command::Hashkv(args) => hashkv::run(&args, &mut context).map(|()| Exit::Success),
+        Command::Get(args) => get::run(&args, &mut context).map(|()| Exit::Success),
+        Command::Members(args) => members::run(&args, &mut context),
+        Command::Snap(args) => snap::run(&args, &mut context),
+        Command::Verify(args) => verify::run(&args, &mut context),
+        Command::Analysis(command) => analysis::run(&command, &mut context),
+        Command::Recovery(command) => recovery::run(&command, &mut context),
+        Command::Version(_) => version(&mut context).map(|()| Exit::Success).map_err(Failure::from),
+        Command::Completion(args) => {
+            completion::script(&args.args, &STYLE, voice, &mut context.out)
+                .map(|()| Exit::Success)
+                .map_err(Failure::from)
+        }
+    };
+    let done = done.and_then(|exit| {
+        context.out.flush()?;
+        Ok(exit)
+    });
+    match done {
+        Ok(exit) => exit,
+        // For `verify`, exit code 1 means that the input is damaged.
+        Err(Failure::Stdout(error)) => match unwritable(&error) {
+            Exit::Error if verifying => Exit::CannotTell,
+            exit => exit,
+        },
+        Err(failure) => {
+            // Print partial results before the error.
+            let _ = context.out.flush();
+            let mut text = failure.text(voice);
+            if let Some(hint) = hints::hint(&failure, &context) {
+                text = format!("{text}\nhint: {hint}");
+            }
+            let text = context.display(&text);
+            let text = match voice {
+                Voice::Ours => legible(&text).as_bytes().to_vec(),
+                Voice::Original => with_raw_arguments(text, arguments),
+            };
+            let _ = io::stderr().write_all(&[b"Error: ", &text[..], b"\n"].concat());
+            failure.exit(voice)
+        }
+    }
+}
+
+fn version(context: &mut Context) -> io::Result<()> {
+    let (name, version) = match context.voice {
+        Voice::Original => (STYLE.name, ETCD_VERSION),
+        Voice::Ours => (STYLE.our_name, env!("CARGO_PKG_VERSION")),
+    };
+    write!(context.out, "{name} version: {version}\nAPI version: {API_VERSION}\n")
+}
+
+/// Restores the original bytes of non-UTF-8 arguments in a message, as etcdutl prints them.
+fn with_raw_arguments(text: String, arguments: &[OsString]) -> Vec<u8> {
+    let mut text = text.into_bytes();
+    for argument in arguments.iter().filter(|argument| argument.to_str().is_none()) {
+        // Take the value of `--flag=value`.
+        let value = argument.as_bytes().splitn(2, |byte| *byte == b'=').last().unwrap_or_default();
+        let lossy = String::from_utf8_lossy(value).into_owned();
+        if lossy.is_empty() {
+            continue;
+        }
+        let mut from = 0;
+        let is_lossy = |window: &[u8]| window == lossy.as_bytes();
+        while let Some(at) = text[from..].windows(lossy.len()).position(is_lossy) {
+            let at = from + at;
+            text.splice(at..at + lossy.len(), value.iter().copied());
+            from = at + value.len();
+        }
+    }
+    text
+}

@@ -1,0 +1,267 @@
+//! Compressed, archived and piped input.
+
+use std::fs;
+use std::io::{Cursor, Write};
+use std::os::unix::fs::MetadataExt;
+use std::os::unix::process::ExitStatusExt;
+use std::process::Stdio;
+
+use rustix::process::{Pid, Signal, kill_process};
+use tar::EntryType;
+
+use super::sandbox::{FIRST_SEGMENT, SNAPSHOT, Sandbox};
+use crate::support::fixtures::{fixture, read_fixture};
+
+type Files = Vec<(String, Vec<u8>)>;
+
+const DATABASE_COMMANDS: &[&str] = &[
+    "ekutl snapshot status input",
+    "ekutl hashkv input",
+    "ekutl verify input",
+    "ekutl verify input -w json",
+    "ekutl get '' --prefix input -w json",
+    "ek-dump-db iterate-bucket input key --decode",
+    "ek-dump-db hash input",
+    "ek-dump-db check input",
+    "ek-dump-db pages input",
+    "ekutl snapshot restore input --data-dir restored",
+    "ekutl hashkv restored",
+];
+const DIRECTORY_COMMANDS: &[&str] = &[
+    "ekutl members input",
+    "ekutl snap input -w json",
+    "ekutl get '' --prefix --replay input",
+    "ek-dump-logs input",
+    "ek-dump-logs --all input",
+];
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    encoder.write_all(bytes).unwrap();
+    encoder.finish().unwrap()
+}
+
+fn zstd(bytes: &[u8]) -> Vec<u8> {
+    zstd::encode_all(bytes, 1).unwrap()
+}
+
+fn xz(bytes: &[u8]) -> Vec<u8> {
+    liblzma::encode_all(bytes, 0).unwrap()
+}
+
+fn zip(files: &Files) -> Vec<u8> {
+    let mut writer = zip::ZipWriter::new(Cursor::new(Vec::new()));
+    for (name, bytes) in files {
+        writer.start_file(name, zip::write::SimpleFileOptions::default()).unwrap();
+        writer.write_all(bytes).unwrap();
+    }
+    writer.finish().unwrap().into_inner()
+}
+
+/// Encodes one tar entry without the builder, which rejects unsafe names.
+fn tar_entry(name: &str, kind: EntryType, bytes: &[u8]) -> Vec<u8> {
+    let mut header = tar::Header::new_ustar();
+    header.as_old_mut().name[..name.len()].copy_from_slice(name.as_bytes());
+    header.set_entry_type(kind);
+    header.set_size(bytes.len() as u64);
+    if kind.is_symlink() {
+        header.set_link_name("../..").unwrap();
+    }
+    header.set_cksum();
+    let mut entry = [&header.as_bytes()[..], bytes].concat();
+    entry.resize(entry.len().next_multiple_of(512), 0);
+    entry
+}
+
+fn tar(files: &Files) -> Vec<u8> {
+    let entries = files.iter().flat_map(|(name, bytes)| tar_entry(name, EntryType::Regular, bytes));
+    entries.chain([0; 1024]).collect()
+}
+
+fn snapshot_at(name: &str) -> Files {
+    vec![
+        ("README".to_owned(), b"nightly backup".to_vec()),
+        (name.to_owned(), read_fixture(SNAPSHOT)),
+    ]
+}
+
+fn member_at(prefix: &str) -> Files {
+    let mut files = vec![(format!("{prefix}snap/._0.snap"), b"macOS metadata".to_vec())];
+    for directory in ["snap", "wal"] {
+        for entry in fs::read_dir(fixture("data-3.6/member").join(directory)).unwrap() {
+            let entry = entry.unwrap();
+            let name = format!("{prefix}{directory}/{}", entry.file_name().display());
+            files.push((name, fs::read(entry.path()).unwrap()));
+        }
+    }
+    files
+}
+
+fn assert_same_results(fixture: &str, commands: &[&str], packagings: &[(&str, Vec<u8>)]) {
+    let plain = Sandbox::with_input(fixture);
+    let expected: Vec<_> = commands.iter().map(|line| plain.succeeds(line)).collect();
+    let hash = plain.succeeds("ekutl hashkv input").stdout;
+    for (packaging, bytes) in packagings {
+        let packed = Sandbox::new();
+        packed.write("input", bytes);
+        for (line, expected) in commands.iter().zip(&expected) {
+            assert_eq!(&packed.run(line), expected, "{packaging}: {line}");
+        }
+        assert_eq!(packed.succeeds("ekutl hashkv - <input").stdout, hash, "{packaging}");
+    }
+}
+
+#[test]
+fn every_packaging_of_a_snapshot_gives_the_same_results() {
+    let bytes = read_fixture(SNAPSHOT);
+    let (front, back) = bytes.split_at(10_000);
+    let packagings = [
+        ("plain", bytes.clone()),
+        ("gzip", gzip(&bytes)),
+        ("padded gzip members", [gzip(front), gzip(back), vec![0; 700]].concat()),
+        ("zstd frames", [zstd(front), zstd(back)].concat()),
+        ("xz streams", [xz(front), xz(back)].concat()),
+        ("zip with an absolute name", zip(&snapshot_at("/backup/on-demand-17"))),
+        ("tar", tar(&snapshot_at("./a/b/c.db"))),
+        ("gzip in tar.xz", xz(&tar(&vec![("a.db.gz".to_owned(), gzip(&bytes))]))),
+    ];
+    assert_same_results(SNAPSHOT, DATABASE_COMMANDS, &packagings);
+}
+
+#[test]
+fn every_packaging_of_a_data_directory_gives_the_same_results() {
+    let packagings = [
+        ("tar", tar(&member_at("member/"))),
+        ("tar.gz", gzip(&tar(&member_at("var/lib/etcd/member/")))),
+        ("tar.zst", zstd(&tar(&member_at("./member/")))),
+        ("tar.xz", xz(&tar(&member_at("/data/member/")))),
+        ("zip", zip(&member_at("etcd\\member\\"))),
+    ];
+    assert_same_results("data-3.6", &[DATABASE_COMMANDS, DIRECTORY_COMMANDS].concat(), &packagings);
+}
+
+#[test]
+fn pax_sparse_segment_is_expanded() {
+    let mut files = member_at("member/");
+    let (name, segment) = files.pop().unwrap();
+    assert_eq!(name, FIRST_SEGMENT);
+    let record = |text: String| format!("{} {text}\n", text.len() + 4);
+    let pax =
+        record(format!("GNU.sparse.name={name}")) + &record("GNU.sparse.realsize=1000000".into());
+    let mut content = format!("2\n0\n512\n512\n{}\n", segment.len() - 512).into_bytes();
+    content.resize(512, 0);
+    content.extend(segment);
+    let archive = [
+        tar_entry("PaxHeaders/0", EntryType::XHeader, pax.as_bytes()),
+        tar_entry("GNUSparseFile.0/0", EntryType::Regular, &content),
+        tar(&files),
+    ];
+    assert_same_results("data-3.6", &["ek-dump-logs --all input"], &[("pax", archive.concat())]);
+}
+
+#[test]
+fn several_candidates_are_listed_and_can_be_chosen() {
+    let sandbox = Sandbox::new();
+    let inner = tar(&[snapshot_at("monday.db"), member_at("node/member/")].concat());
+    for (prefix, bytes) in
+        [("", inner.clone()), ("all.tar/", zip(&vec![("all.tar".into(), inner)]))]
+    {
+        sandbox.write("input", bytes);
+        let list = format!("2 possible inputs:\n  {prefix}monday.db\n  {prefix}node\nhint: ");
+        sandbox.fails("ekutl hashkv input", 1, &list);
+        let choose =
+            |name: &str| format!("ekutl hashkv input -w json --archive-path {prefix}{name}");
+        for (name, revision) in [("monday.db", 703), ("node/", 711), ("node/member/snap/db", 711)] {
+            assert_eq!(sandbox.succeeds(&choose(name)).json()[0]["hashRevision"], revision);
+        }
+        sandbox.fails(&choose("friday.db"), 1, "has no entry");
+    }
+}
+
+#[test]
+fn bad_input_is_named_and_leaves_nothing_behind() {
+    let (bytes, files) = (read_fixture(SNAPSHOT), snapshot_at("a.db"));
+    let half = |packed: Vec<u8>| packed[..packed.len() / 2].to_vec();
+    let without_end = |packed: Vec<u8>, count: usize| packed[..packed.len() - count].to_vec();
+    let after_link =
+        |name, files: &Files| [tar_entry(name, EntryType::Symlink, b""), tar(files)].concat();
+    let mut big_endian = bytes.clone();
+    big_endian[16..20].reverse();
+    big_endian[4112..4116].reverse();
+    let cases = [
+        (half(gzip(&bytes)), "is truncated"),
+        (half(zstd(&bytes)), "is truncated"),
+        (half(xz(&bytes)), "is truncated"),
+        (half(zip(&files)), "is truncated"),
+        (half(tar(&files)), "is truncated"),
+        (without_end(tar(&files), 1024), "is truncated"),
+        ([without_end(gzip(&tar(&files)), 8), vec![1; 8]].concat(), "is corrupt"),
+        (tar(&snapshot_at("../../escaped")), "contains the unsafe path"),
+        (zip(&snapshot_at("..\\..\\escaped")), "contains the unsafe path"),
+        (after_link("up", &snapshot_at("up/escaped")), "contains the unsafe path"),
+        (
+            after_link("member/wal", &snapshot_at("member/snap/db")),
+            "stores \"member/wal\" as a link",
+        ),
+        (zip(&Files::new()), "contains no snapshot"),
+        ((0..5).fold(bytes.clone(), |inner, _| gzip(&inner)), "exceeds the limit of 4 nested"),
+        (gzip(b""), "is empty"),
+        (b"\xef\xbb\xbf\r\n<!DOCTYPE html>".to_vec(), "is an HTML page"),
+        (gzip(b"<?xml version=\"1.0\"?><Error>"), "is an XML document"),
+        (b"version https://git-lfs.github.com/spec/v1\n".to_vec(), "is a Git LFS pointer"),
+        (b"SQLite format 3\0\x10\0".to_vec(), "is a SQLite database"),
+        (big_endian, "is a big-endian database"),
+    ];
+    let sandbox = Sandbox::new();
+    for (content, message) in cases {
+        sandbox.write("input", content);
+        for tool in ["ekutl snapshot restore --data-dir new", "ek-dump-db hash", "ek-dump-logs"] {
+            let stderr =
+                sandbox.fails(&format!("{tool} input"), 1, &format!("input {message}")).stderr;
+            assert!(stderr.contains("hint: ") && !stderr.contains("skip-hash"), "{stderr}");
+        }
+        assert_eq!(fs::read_dir(sandbox.path("")).unwrap().count(), 2, "{message}");
+    }
+}
+
+#[test]
+fn limits_are_enforced_and_adjustable() {
+    let sandbox = Sandbox::new();
+    let files = snapshot_at("a.db");
+    for (content, flag, too_low, enough) in [
+        (gzip(&files[1].1), "--max-unpacked-size", "40991", "40992"),
+        (tar(&files), "--max-unpacked-size", "40KiB", "1MB"),
+        (zip(&files), "--max-unpacked-size", "40KiB", "1MB"),
+        (tar(&files), "--max-archive-entries", "1", "2"),
+        (zip(&files), "--max-archive-entries", "1", "2"),
+    ] {
+        sandbox.write("input", content);
+        sandbox.fails(&format!("ekutl hashkv input {flag} {too_low}"), 1, flag);
+        sandbox.succeeds(&format!("ekutl hashkv input {flag} {enough}"));
+    }
+}
+
+#[test]
+fn temporary_files_are_private_sparse_and_removed_on_a_signal() {
+    let sandbox = Sandbox::new();
+    let mut child = sandbox.command("ekutl hashkv -").stdin(Stdio::piped()).spawn().unwrap();
+    let mut stdin = child.stdin.take().unwrap();
+    // This exceeds every buffer, so the child has written the first file when the call returns.
+    let archive = tar(&vec![("0.wal".into(), vec![0; 2 << 20]), ("db".into(), vec![1; 3 << 20])]);
+    stdin.write_all(&archive).unwrap();
+    let directory = sandbox.temporary_files().remove(0);
+    assert_eq!(directory.metadata().unwrap().mode() & 0o777, 0o700);
+    let segment = directory.join("0/0.wal").metadata().unwrap();
+    assert!(segment.len() == 2 << 20 && segment.blocks() < 100, "{segment:?}");
+
+    kill_process(Pid::from_child(&child), Signal::TERM).unwrap();
+    assert_eq!(child.wait().unwrap().signal(), Some(Signal::TERM.as_raw()));
+    assert!(!directory.exists());
+}
+
+#[test]
+fn compatibility_mode_does_not_unpack() {
+    let sandbox = Sandbox::new();
+    sandbox.write("input", tar(&snapshot_at("a.db")));
+    sandbox.fails("etcdutl snapshot restore input", 1, "snapshot missing hash");
+}
