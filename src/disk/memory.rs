@@ -1,6 +1,6 @@
-//! A filesystem in memory, without faults: tests, fuzzers and benchmarks of what lies above.
+//! An in-memory filesystem for tests and benchmarks.
 //!
-//! Everything written is durable at once. For crashes and faults there is the simulator.
+//! Every write is durable at once. Use the simulator to inject faults.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

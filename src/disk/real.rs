@@ -102,7 +102,7 @@ impl Storage for OnDisk {
         let whole = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
         let real = whole.ancestors().find_map(|above| {
             let real = std::fs::canonicalize(above).ok()?;
-            Some(real.join(whole.strip_prefix(above).ok()?))
+            Some(real.iter().chain(whole.strip_prefix(above).ok()?).collect())
         });
         real.unwrap_or(whole)
     }

@@ -1,5 +1,4 @@
-//! A filesystem that fails as real ones do, by a seed: what was not synced is forgotten or torn, the
-//! Nth operation fails, the machine stops at the Nth operation and comes up again.
+//! A deterministic filesystem that injects I/O errors and power failures.
 //!
 //! ```text
 //!   file     now       what reads show
@@ -12,11 +11,9 @@
 //!   pending name happens or does not; a sector is never half old and half new
 //! ```
 //!
-//! Operations that change something are counted from 0; reading is not counted. An operation at
-//! which the machine stops has been begun: what it does is unsynced, and may come out either way.
-//! A sync that fails drops what it could not write: later syncs do not write it either, while
-//! reading still shows it, as Linux does. Its own randomness is the seed's alone, so that a run by
-//! one thread repeats.
+//! Operations that modify something are numbered from 0. If the machine stops at one, its effect
+//! may or may not survive. As on Linux, a failed sync drops the unwritten data although reads
+//! still return it. A single-threaded run is reproducible from its seed.
 
 mod folder;
 mod handle;

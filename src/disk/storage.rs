@@ -1,4 +1,4 @@
-//! What a writer sees of a filesystem: files by handle, folders by path, and what makes each durable.
+//! The filesystem traits that writers use.
 //!
 //! ```text
 //!            Storage (folders, names, opening)
@@ -10,15 +10,11 @@
 //!     Window            Window           Window   (the file as an `Image` while it goes on growing)
 //! ```
 //!
-//! What is durable when:
+//! A file's contents and growth are durable after `sync_data` or `sync_all`. A truncation needs
+//! `sync_all`. A created, renamed or removed name is durable after `sync_dir` on its directory.
 //!
-//! - bytes of a file: after `sync_data` or `sync_all` on any handle of it;
-//! - its length: after either, too, when the file has grown; after `sync_all` when it has shrunk;
-//! - a name (created, renamed, removed): after `sync_dir` on the folder that holds it.
-//!
-//! A failed sync means that what was written since the last good one may or may not be on the disk,
-//! and that a later sync does not settle it: the system forgets what it failed to write. So the
-//! owner of a file gives up on it at the first error (ENGINE rule 3).
+//! After a failed sync, the kernel may have dropped the unwritten data, and a later sync does not
+//! write it. A writer must therefore stop using a file after the first error.
 
 use std::ffi::OsString;
 use std::fmt::Debug;

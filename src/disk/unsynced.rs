@@ -1,4 +1,4 @@
-//! A storage that never waits for the disk: for what may be lost with the power (`--unsafe-no-fsync`).
+//! A storage wrapper that skips every sync, for `--unsafe-no-fsync`.
 
 use std::path::Path;
 use std::sync::Arc;

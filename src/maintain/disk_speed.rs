@@ -1,10 +1,11 @@
-//! How fast a disk takes a log: appends and syncs as etcd's WAL does, each one timed.
+//! Measures the latency of WAL-style appends and syncs on a disk.
 //!
 //! ```text
 //!  etcd-disk-check.tmp    64 MiB of space taken first, as for a segment
 //!    | record | record | ...     each: append `size` bytes, then fdatasync
 //! ```
-//! The file is removed at the end, whatever happens; a file of that name is never overwritten.
+//!
+//! The scratch file is always removed. An existing file is never overwritten.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};

@@ -1,5 +1,4 @@
-//! The v2 store's JSON, written: from the membership, or from an older one with its cluster part
-//! brought up to date.
+//! Writes the JSON of the v2 store, either from scratch or by updating an older one.
 //!
 //! ```text
 //!   generate   members, removed, version  ->  {"Root":{.. /0 .. /1 {}},"WatcherHub":..}   3.6, 3.7
@@ -7,9 +6,9 @@
 //!                       ^^^^ rewritten where it differs; all else byte for byte
 //! ```
 //!
-//! Its indexes count v2 changes from 1, one a node made or set, in this order: each member's
-//! raftAttributes and, once published, attributes; removed members; the version. Members go by id
-//! (etcd's order is chance).
+//! The store's indexes count changes from 1 in this order: each member's raftAttributes and
+//! attributes, the removed members, and the version. Members are sorted by ID. etcd's order is
+//! random.
 
 use std::fmt::Write as _;
 use std::path::Path;

@@ -1,14 +1,14 @@
-//! `.snap` files, written: the envelope, the file, which one to start from, and which to remove.
+//! Saves, selects and purges `.snap` files.
 //!
 //! ```text
-//!   save    tmp-<term>-<index> written, synced; renamed to <name>; folder synced
+//!   save    tmp-<term>-<index> written, synced; renamed to <name>; directory synced
 //!           then, and only then, the log's snapshot record
 //!   choose  the newest file that opens and has its record in the log     3.4, 3.5, 3.6
 //!   purge   the oldest, down to a number
 //! ```
 //!
-//! Unlike etcd: the file gets its name when it is whole. A `tmp*` that is left is removed at the
-//! next start, by etcd's servers too.
+//! Unlike in etcd, a file gets its final name only when it is complete. Both servers remove a
+//! leftover `tmp*` file at the next start.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};

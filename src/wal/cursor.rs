@@ -1,15 +1,14 @@
-//! Walks the records of a log in order and checks their rolling checksum on the way.
+//! Walks the records of a log and verifies their rolling checksum.
 //!
 //! ```text
 //!  chain   0 --crc--> v0 --metadata--> v1 --entry--> v2 ...      v(n+1) = CRC-32C of data, from vn
 //!  file    [crc v0]   [metadata v1]    [entry v2]    ...   next file: [crc vn] ...
 //! ```
 //!
-//! A crc record states the value so far: it has to be the chain's, unless that is 0, as at the
-//! head of a log whose older segments were purged. What cannot be read is a [`Break`], and the
-//! walk goes on after it where it can: over a record of a wrong checksum (it is handed out
-//! next, unchecked), over a frame that holds no record, and, if asked to look ahead, at the next
-//! place in the file that looks like a frame.
+//! A crc record must match the running value, unless that is 0 because older segments were purged.
+//! Anything unreadable is reported as a [`Break`], and the walk continues if it can. A record with
+//! a wrong checksum is returned next, marked as unchecked. With look-ahead, the walk resumes at
+//! the next bytes that look like a frame.
 
 use std::borrow::Cow;
 

@@ -1,4 +1,4 @@
-//! Records to frames: the checksum chain on the writing side, and when a segment is full.
+//! Encodes records into checksummed frames, and decides when a segment is full.
 //!
 //! ```text
 //!   Encoder  entries, state ---> Batch: bytes, whether to sync, whether the segment ends here
@@ -6,9 +6,9 @@
 //!   Appender                       +--> one write, one fdatasync; or the cut
 //! ```
 //!
-//! The encoder touches no file: a server encodes the next batch while the last one syncs. It knows
-//! where each batch will end, and with that when a segment is full, so that the chain it computes
-//! runs over the cut: the next segment's head is part of the batch that fills this one.
+//! The encoder does no I/O, so a server can encode one batch while the previous one syncs. The
+//! batch that fills a segment includes the header of the next, which keeps the checksum
+//! continuous.
 
 use crate::pb::raftpb::HardState;
 use crate::pb::write::{self, Release};

@@ -1,12 +1,13 @@
-//! What may follow what in a log, as raft has it: a member's term and commit never go down, it votes
-//! once a term, and entries that follow each other do not go back to an older term.
+//! Checks raft's ordering rules: terms and commit indexes never decrease, and a member votes once
+//! per term.
 //!
 //! ```text
 //!  entries    7/2  8/2  9/3  8/4  9/4        index/term: 8/4 replaces 8/2 and what follows it
 //!  runs       from 7: 2   from 8: 4          the term of every entry that stands, in a few numbers
 //! ```
-//! No server looks: one goes on from what it finds, and tells the other members something else than
-//! it told them before.
+//!
+//! etcd does not check these at startup. A member that breaks them contradicts what it told its
+//! peers.
 
 use crate::pb::raftpb::HardState;
 

@@ -1,4 +1,4 @@
-//! What records carry: member and cluster id, entries, hard states, snapshot marks.
+//! Decodes the payloads of WAL records.
 //!
 //! ```text
 //!  metadata   1 NodeID   2 ClusterID
@@ -8,8 +8,9 @@
 //!  conf state 1 voters   2 learners  3 voters_outgoing  4 learners_next  5 auto_leave
 //! ```
 //!
-//! Absent is zero everywhere: 3.4 to 3.6 write zeros, 3.7 leaves them out. Decoded by hand, as
-//! prost refuses some of what etcd accepts (see [`crate::pb::wire`]) and copies what we only pass by.
+//! A missing field is zero: etcd 3.4 to 3.6 write zeros and 3.7 omits them. prost is not used,
+//! because it copies entry data and rejects some input that etcd accepts (see
+//! [`crate::pb::wire`]).
 
 use crate::pb::raftpb::{ConfState, HardState};
 use crate::pb::wire::{Bad, Wire, conf_state, low_32};

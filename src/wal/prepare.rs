@@ -1,16 +1,17 @@
-//! The next segment, made ready while this one fills: `0.tmp`, then `1.tmp`, then `0.tmp` again.
+//! Preallocates the next segment, alternating between `0.tmp` and `1.tmp`.
 //!
 //! ```text
 //!   begin:  create, lock, fallocate, fsync     a whole segment of space, all of it zeros to a reader
 //!   step:   write zeros over the next piece, fdatasync, pause        until all is written
 //!   take:   at the cut, whether finished or not; the rest is zeros all the same
 //! ```
-//! What fails before the cut is given up and begun anew at the cut: a disk that was full then may
-//! have space by now.
 //!
-//! Zeros that were written sync about a third faster than space that was only claimed: the
-//! filesystem has no extent to convert. Written in one go they would hold up the log's own syncs,
-//! hence the pieces.
+//! A failed preallocation is retried when the segment is needed, because space may be free by
+//! then.
+//!
+//! Blocks that were written sync faster than blocks that were only allocated, because the
+//! filesystem has no extent to convert. The zeros are written in pieces so that they do not delay
+//! WAL syncs.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

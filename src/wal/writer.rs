@@ -1,15 +1,14 @@
-//! Writes a log: creates it, appends batches, cuts segments, marks snapshots, purges.
+//! Creates a WAL, appends to it, and rotates and purges its segments.
 //!
 //! ```text
 //!  create   <wal>.tmp/0..0-0..0.wal [crc 0][metadata][snapshot 0,0]  sync, rename to <wal>, sync parent
 //!  append   | ... | batch |    one write; fdatasync if it holds entries, another term or vote
 //!  cut      | ... | batch |<- truncated here, synced
-//!           0.tmp: [crc][metadata][state] synced, renamed to its name, folder synced
+//!           0.tmp: [crc][metadata][state] synced, renamed to its name, directory synced
 //! ```
 //!
-//! Invariant: what `append` returned without an error, and had to sync, is on the disk. After the
-//! first failed write or sync nothing more is written, and every call fails with that first cause:
-//! what the disk then holds is settled by the next start, which reads it and writes it again.
+//! A batch that needs a sync is durable when `append` returns. After a write or sync fails, every
+//! call returns that first error. The next start reads the tail and rewrites it.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

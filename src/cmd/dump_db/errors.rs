@@ -77,7 +77,7 @@ pub(super) fn report(
             }
             _ => {
                 let mut text = fail.to_string();
-                text.extend(hint(fail, input).map(|hint| format!("\nhint: {hint}")));
+                text.extend(hint(command, fail, input).map(|hint| format!("\nhint: {hint}")));
                 let text = input.map(|input| input.display(&text)).unwrap_or(text);
                 writeln!(stderr, "ek-dump-db: {}", legible(&text))
             }
@@ -95,10 +95,13 @@ pub(super) fn report(
 }
 
 /// Returns the next step to suggest in native mode.
-fn hint(fail: &Fail, input: Option<&Input>) -> Option<String> {
+fn hint(command: &Command, fail: &Fail, input: Option<&Input>) -> Option<String> {
     match fail {
         Fail::Input(error) => error.hint(),
-        Fail::Open(OpenError::Bolt(_)) | Fail::Bolt(_) | Fail::Found(_) => input.map(damage_hint),
+        Fail::Open(OpenError::Bolt(_)) => input.map(damage_hint),
+        // A wrong page ID from the user is not damage.
+        _ if matches!(command, Command::Dump(_) | Command::Page(_) | Command::PageItem(_)) => None,
+        Fail::Bolt(_) | Fail::Found(_) => input.map(damage_hint),
         _ => None,
     }
 }

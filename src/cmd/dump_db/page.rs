@@ -148,7 +148,7 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
                         reached = Some(reachable(&db.tx()).map_err(OpenError::from)?);
                     }
                     let free = headless && reached.as_ref().is_some_and(|tree| !tree.contains(id));
-                    let fail = told(job, reader, id, fail);
+                    let fail = job.display(told(job, reader, id, fail));
                     match form {
                         Form::Text if free => {
                             writeln!(text, "Page ID:    {id}\nFree page without a header\n")?;
@@ -158,13 +158,12 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
                             text.clear();
                             out.flush()?;
                             // Where stderr cannot be written, the exit code says it.
-                            let _ =
-                                writeln!(std::io::stderr(), "ek-dump-db: {}", job.display(&fail));
+                            let _ = writeln!(std::io::stderr(), "ek-dump-db: {fail}");
                         }
                         Form::Json => {
                             text.truncate(before);
                             let line = serde_json::json!({
-                                "id": id.0, "free": free, "error": fail.to_string(),
+                                "id": id.0, "free": free, "error": fail,
                             });
                             writeln!(text, "{line}")?;
                         }

@@ -1,9 +1,8 @@
-//! The stream decoder: a program that is given each entry's data as a line of hex, and answers
-//! with a line `status|text`.
+//! Runs the program that `--stream-decoder` names.
 //!
-//! One child for the whole run. The row is printed first, then its data goes out, then one line
-//! comes in; its end of line is the row's. As the original: a reply without a bar is printed whole
-//! under a status that says so, and of one with several the bars are dropped.
+//! One child process serves the whole run. It receives each entry as a line of hexadecimal and
+//! replies with `status|text`. As upstream, a reply without `|` is printed whole, and extra `|`
+//! characters are dropped.
 
 use std::ffi::OsStr;
 use std::io::{BufRead, BufReader, Read, Write};

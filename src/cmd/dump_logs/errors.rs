@@ -20,6 +20,8 @@ pub(super) enum Failure {
     /// What is there is no data directory.
     What(DataDirError),
     Input(crate::input::Error),
+    /// A single segment does not start with a record.
+    NoRecord(PathBuf),
     SnapFolder {
         folder: PathBuf,
         source: io::Error,
@@ -85,7 +87,7 @@ impl Failure {
     fn original(&self) -> String {
         match self {
             Self::Output(error) => fatal(&error.to_string()),
-            Self::Input(error) => fatal(&error.to_string()),
+            Self::Input(_) | Self::NoRecord(_) => fatal(&self.ours().0),
             Self::What(error) => fatal(&error.to_string()),
             Self::SnapFolder { folder, source } => {
                 fatal(&format!("Failed loading snapshot: {}", go_folder_error(folder, source)))
@@ -125,6 +127,9 @@ impl Failure {
             Self::Output(error) => (format!("writing to stdout: {error}"), None),
             Self::What(error @ DataDirError::NoDataDir { .. }) => {
                 (error.to_string(), Some("to read a directory of .wal files, use --wal-dir"))
+            }
+            Self::NoRecord(file) => {
+                (format!("{}: the file does not start with a WAL record", file.display()), AROUND)
             }
             Self::Input(error) => (error.to_string(), error.next_step()),
             Self::What(error) => (error.to_string(), None),

@@ -11,6 +11,7 @@ use super::{Paths, all, json, normal, raw};
 use crate::cmd::input::{self, Opened, Renaming};
 use crate::cmd::output::{self, Look, Show};
 use crate::cmd::{Exit, Output, Progress, Voice};
+use crate::inspect::logs::Log;
 use crate::inspect::snap::SnapReport;
 use crate::inspect::{PathKind, expect_data_dir};
 
@@ -88,6 +89,9 @@ fn dump(
             _ => drop(expect_data_dir(path).map_err(Failure::What)?),
         }
     }
+    if paths.is_segment && !options.all {
+        expect_records(&paths, options)?;
+    }
     if options.raw {
         raw::dump(options, voice, &paths, out, errors)
     } else if options.all {
@@ -96,6 +100,15 @@ fn dump(
         json::dump(options, voice, &paths, out, errors)
     } else {
         normal::dump(options, voice, &paths, out, errors)
+    }
+}
+
+/// Rejects a file that is a segment only by its name, which would look like an empty log.
+fn expect_records(paths: &Paths, options: &Options) -> Result<(), Failure> {
+    let log = Log::open_all(&paths.list_wal()?, options.no_mmap).map_err(Failure::Open)?;
+    match log.each_seen(|first| Err(first.is_ok())) {
+        Err(true) => Ok(()),
+        _ => Err(Failure::NoRecord(paths.wal.clone())),
     }
 }
 

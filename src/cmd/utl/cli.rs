@@ -40,6 +40,16 @@ pub(super) struct Globals {
     pub(super) input: InputArgs,
 }
 
+/// The flags of [`Globals`] that consume the next argument.
+pub(super) const GLOBAL_VALUE_FLAGS: &[&str] = &[
+    "--timeout",
+    "--write-out",
+    "-w",
+    "--archive-path",
+    "--max-unpacked-size",
+    "--max-archive-entries",
+];
+
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum Command {
     /// Show the status of a snapshot, or restore it
@@ -136,7 +146,12 @@ pub(super) struct Ignored {
 pub const STYLE: Style = Style {
     name: "etcdutl",
     our_name: "ekutl",
-    groups: &[],
+    groups: &[
+        ("Inspect", &["get", "hashkv", "members", "snap", "verify"]),
+        ("Analyze", &["top", "churn", "history", "diff", "export", "report"]),
+        ("Restore and maintain", &["snapshot", "defrag", "migrate"]),
+        ("Recover", &["doctor", "salvage", "auth"]),
+    ],
     help_footer: "",
     help_has_description: false,
     hides_globals: false,
@@ -160,6 +175,16 @@ pub const STYLE: Style = Style {
         ("snap", "timeout", Here::Says(READER_TIMEOUT)),
         ("members", "write-out", Here::Formats(&["json", "simple", "table"])),
         ("verify", "write-out", Here::Formats(&["json", "simple"])),
+        ("top", "write-out", Here::Formats(&["json", "simple"])),
+        ("churn", "write-out", Here::Formats(&["json", "simple"])),
+        ("diff", "write-out", Here::Formats(&["json", "simple"])),
+        ("export", "write-out", Here::Formats(&["json", "simple"])),
+        ("report", "write-out", Here::Formats(&["json", "simple"])),
+        ("doctor", "write-out", Here::Formats(&["json", "simple"])),
+        ("salvage", "write-out", Here::Formats(&["json", "simple"])),
+        ("show", "write-out", Here::Formats(&["json", "simple"])),
+        ("reset-root", "write-out", Here::Formats(&["json", "simple"])),
+        ("history", "write-out", Here::Formats(HISTORY_FORMATS)),
         ("defrag", "write-out", Here::Says(NO_EFFECT)),
         ("migrate", "write-out", Here::Says(NO_EFFECT)),
         ("restore", "write-out", Here::Says(NO_EFFECT)),
@@ -168,6 +193,16 @@ pub const STYLE: Style = Style {
         ("get", "timeout", Here::Says(READER_TIMEOUT)),
         ("members", "timeout", Here::Says(READER_TIMEOUT)),
         ("verify", "timeout", Here::Says(READER_TIMEOUT)),
+        ("top", "timeout", Here::Says(READER_TIMEOUT)),
+        ("churn", "timeout", Here::Says(READER_TIMEOUT)),
+        ("diff", "timeout", Here::Says(READER_TIMEOUT)),
+        ("export", "timeout", Here::Says(READER_TIMEOUT)),
+        ("report", "timeout", Here::Says(READER_TIMEOUT)),
+        ("doctor", "timeout", Here::Says(READER_TIMEOUT)),
+        ("salvage", "timeout", Here::Says(READER_TIMEOUT)),
+        ("show", "timeout", Here::Says(READER_TIMEOUT)),
+        ("reset-root", "timeout", Here::Says(READER_TIMEOUT)),
+        ("history", "timeout", Here::Says(READER_TIMEOUT)),
         ("restore", "timeout", Here::Says(NO_EFFECT)),
     ],
 };
@@ -176,6 +211,7 @@ const GET_FORMATS: &[&str] = &[
     "fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table",
     "yaml",
 ];
+const HISTORY_FORMATS: &[&str] = &["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "yaml"];
 const NO_EFFECT: &str = "No effect on this command";
 const READER_TIMEOUT: &str = "Wait this long for the lock instead of reading a database in use";
 

@@ -65,6 +65,9 @@ pub(super) struct GetArgs {
     /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "string", help_heading = cobra::BEYOND)]
     wal_dir: Option<PathBuf>,
+    /// Show deleted keys with their last value
+    #[arg(long, help_heading = cobra::BEYOND)]
+    deleted: bool,
     #[command(flatten)]
     kubernetes: KubernetesArgs,
     #[arg(hide = true)]

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::ffi::OsStrExt;
 use std::process::ExitCode;
 
-use super::cli::{Command, STYLE, Utl};
+use super::cli::{Command, GLOBAL_VALUE_FLAGS, STYLE, Utl};
 use super::{
     Context, Failure, analysis, defrag, get, hashkv, hints, members, migrate, recovery, snap,
     snapshot, verify,
@@ -32,10 +32,20 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
 }
 
 fn run(arguments: &[OsString], voice: Voice) -> Exit {
-    let line = match cobra::read::<Utl>(arguments, voice, &STYLE) {
-        Ok(line) => line,
-        Err(message) => return say(&message),
-    };
+    // etcdutl lists its commands without groups.
+    let style = if voice == Voice::Ours { STYLE } else { cobra::Style { groups: &[], ..STYLE } };
+    let (line, surplus) =
+        match cobra::read_with_surplus::<Utl>(&expand_snap(arguments), voice, &style) {
+            Ok(parsed) => parsed,
+            Err(message) => {
+                let is_diff = positionals(arguments).next().is_some_and(|(_, name)| name == "diff");
+                return match say(&message) {
+                    // For `diff`, exit code 1 means that the inputs differ.
+                    Exit::Error if is_diff => Exit::CannotTell,
+                    exit => exit,
+                };
+            }
+        };
     let Utl { globals, command } = line.args;
     // Native mode reads a database that is in use, unless `--timeout` is given.
     let waits = voice == Voice::Original || line.inherited.is_given("timeout");
@@ -57,6 +67,12 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
         input_args: globals.input,
         inputs: Default::default(),
     };
+    // The other commands check their own arguments.
+    if voice == Voice::Ours && matches!(command, Command::Defrag(_) | Command::Migrate(_)) {
+        for argument in surplus {
+            context.note(format_args!("warning: ignoring the extra argument {argument:?}"));
+        }
+    }
     let verifying = matches!(command, Command::Verify(_));
     let done = match command {
         Command::Snapshot(command) => snapshot::run(&command, &mut context).map(|()| Exit::Success),
@@ -103,6 +119,31 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
             failure.exit(voice)
         }
     }
+}
+
+/// Returns the index and text of each argument that is not a flag or the value of a global flag.
+fn positionals(arguments: &[OsString]) -> impl Iterator<Item = (usize, &OsString)> {
+    let mut is_value = false;
+    arguments.iter().enumerate().filter(move |(_, argument)| {
+        let (text, was_value) = (argument.to_string_lossy(), is_value);
+        is_value = !was_value && GLOBAL_VALUE_FLAGS.contains(&&*text);
+        !was_value && !text.starts_with('-')
+    })
+}
+
+/// Keeps `snap status` and `snap restore` working as abbreviations of the `snapshot` commands.
+fn expand_snap(arguments: &[OsString]) -> Vec<OsString> {
+    let mut expanded = arguments.to_vec();
+    let mut names = positionals(arguments);
+    if let (Some((index, first)), Some((_, second))) = (names.next(), names.next())
+        && first == "snap"
+        && !second.is_empty()
+        && ["status", "restore"].iter().any(|name| name.as_bytes().starts_with(second.as_bytes()))
+        && (names.next().is_some() || !std::path::Path::new(second).exists())
+    {
+        expanded[index] = "snapshot".into();
+    }
+    expanded
 }
 
 fn version(context: &mut Context) -> io::Result<()> {

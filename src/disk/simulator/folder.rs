@@ -1,4 +1,4 @@
-//! A folder of the simulator: its names as seen and as durable.
+//! A simulated directory, with its visible and its durable entries.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;

@@ -1,4 +1,4 @@
-//! A file of the simulator: what it shows, what is durable, and what may yet become so.
+//! A simulated file, with its visible, durable and unsynced contents.
 
 use std::collections::BTreeMap;
 

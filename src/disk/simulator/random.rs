@@ -1,4 +1,4 @@
-//! Numbers from a seed.
+//! A seeded random number generator.
 
 /// Numbers from a seed (SplitMix64): the same ones on every machine and in every version.
 #[derive(Debug, Clone)]

@@ -1,4 +1,4 @@
-//! The simulator is itself to be trusted: it forgets what it should and nothing else.
+//! Checks that the simulator loses unsynced data and nothing else.
 
 use super::*;
 

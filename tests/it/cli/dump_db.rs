@@ -330,7 +330,7 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
       bbolt keys <bbolt-file> <buckets> [flags]
 
     Flags:
-      -f, --format string   Output format one of: auto|ascii-encoded|hex|bytes|redacted (default "auto")
+      -f, --format string   Encoding to print: auto, ascii-encoded, hex, bytes or redacted (default "auto")
       -h, --help            help for keys
 
 
@@ -341,9 +341,9 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
       bbolt get PATH [BUCKET..] KEY [flags]
 
     Flags:
-          --format string         Output format one of: auto|ascii-encoded|hex|bytes|redacted (default: auto) (default "auto")
+          --format string         Encoding to print: auto, ascii-encoded, hex, bytes or redacted (default "auto")
       -h, --help                  help for get
-          --parse-format string   Input format one of: ascii-encoded|hex (default "ascii-encoded")
+          --parse-format string   Encoding of the key argument: ascii-encoded or hex (default "ascii-encoded")
 
 
     $ bbolt check damaged.db
@@ -355,7 +355,7 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
       bbolt check <bbolt-file> [flags]
 
     Flags:
-          --from-page uint   check db integrity starting from the given page ID
+          --from-page uint   Check only the subtree under this page
       -h, --help             help for check
 
 
@@ -367,7 +367,7 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
     --- 1
     Error: requires at least 1 arg(s), only received 0
 
-    Usage: ek-dump-db list-bucket [data dir or db file path]
+    Usage: ek-dump-db list-bucket <file|data-dir>
 
     For more, try 'ek-dump-db list-bucket --help'.
 
@@ -384,11 +384,13 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
     page 4 (bucket key, path 9>3>4): byte 16384: expected page 4, found page 68
     1 errors found
     --- 1
-    ek-dump-db: damaged.db: one thing is wrong, see above
+    ek-dump-db: damaged.db: 1 problem found
+    hint: run `ekutl doctor damaged.db` to see what can be recovered
 
     $ ek-dump-db iterate-bucket damaged.db key
     --- 1
     ek-dump-db: damaged.db: byte 16384: expected page 4, found page 68 (page 4)
+    hint: run `ekutl doctor damaged.db` to see what can be recovered
 
     $ ek-dump-db info data -w xml
     --- 1
@@ -412,7 +414,7 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
 
     $ ek-dump-db get data meta 
     --- 1
-    ek-dump-db: the key is empty: expected the name of one
+    ek-dump-db: the key is empty
 
     $ ek-dump-db get data meta zz --parse-format hex
     --- 1
@@ -428,7 +430,7 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
 
     $ ek-dump-db page data abc
     --- 1
-    ek-dump-db: page id "abc": expected a number from 0 on
+    ek-dump-db: page id "abc": expected a non-negative number
 
     $ ek-dump-db page data
     --- 1
@@ -459,7 +461,7 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
 
     $ ek-dump-db check data --from-page 10
     --- 1
-    ek-dump-db: data/member/snap/db: --from-page 10: expected a page from 2 on, below the high-water mark 10
+    ek-dump-db: data/member/snap/db: --from-page 10: the page must be at least 2 and below the high-water mark 10
 
     $ bbolt page damaged.db 4
     Prining page 4 failed: error: invalid value due to unexpected Page id: 68 != 4. Continuing...
@@ -472,7 +474,7 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
       bbolt check <bbolt-file> [flags]
 
     Flags:
-          --from-page uint   check db integrity starting from the given page ID
+          --from-page uint   Check only the subtree under this page
       -h, --help             help for check
 
 
@@ -636,13 +638,21 @@ fn keys_out_of_order_are_never_shown_as_sound() {
     1 ekutl get c/20 --print-value-only root: 0 lines byte 37305
     1 ekutl get c/13 --print-value-only root: 0 lines byte 37305
     byte 22097: expected a key below "\x00\x00\x00\x00\x00\x00\x02\x81_\x00\x00\x00\x00\x00\x00\x00\x00", found "\x00\x00\x00\x00\x00\x00\x02\x82_\x00\x00\x00\x00\x00\x00\x00\x00" (page 5, element 14)
+    hint: run `ekutl doctor swapped` to see what can be recovered
     byte 22137: expected a key above "\x00\x00\x00\x00\x00\x00\x02\x82_\x00\x00\x00\x00\x00\x00\x00\x00", found "\x00\x00\x00\x00\x00\x00\x02\x81_\x00\x00\x00\x00\x00\x00\x00\x00" (page 5, element 15)
+    hint: run `ekutl doctor swapped` to see what can be recovered
     byte 19976: expected a key below "\x00\x00\x00\x00\x00\x00\x02A_\x00\x00\x00\x00\x00\x00\x00\x00", found "\x00\x00\x00\x00\x00\x00\x02r_\x00\x00\x00\x00\x00\x00\x00\x00" (page 4, element 48)
+    hint: run `ekutl doctor twice` to see what can be recovered
     byte 17184: expected a key above "\x00\x00\x00\x00\x00\x00\x02r_\x00\x00\x00\x00\x00\x00\x00\x00", found "\x00\x00\x00\x00\x00\x00\x02A_\x00\x00\x00\x00\x00\x00\x00\x00" (page 4, element 0)
+    hint: run `ekutl doctor twice` to see what can be recovered
     byte 8640: expected a key below "\x00\x00\x00\x00\x00\x00\x02\xbb_\x00\x00\x00\x00\x00\x00\x00\x00", found "@\x00\x00\x00\x00\x00\x02\xba_\x00\x00\x00\x00\x00\x00\x00\x00" (page 2, element 6)
+    hint: run `ekutl doctor bit` to see what can be recovered
     byte 8680: expected a key above "@\x00\x00\x00\x00\x00\x02\xba_\x00\x00\x00\x00\x00\x00\x00\x00", found "\x00\x00\x00\x00\x00\x00\x02\xbb_\x00\x00\x00\x00\x00\x00\x00\x00" (page 2, element 7)
-    byte 16624: expected a key above the one before it, within the bounds of the parent's keys, found one out of order (page 4)
+    hint: run `ekutl doctor bit` to see what can be recovered
+    byte 16624: expected a key above the previous key and within the bounds of the parent page, found one out of order (page 4)
+    hint: run `ekutl doctor branch` to see what can be recovered
     byte 37305: expected a key above "cluster", found "aey" (page 9, element 5)
+    hint: run `ekutl doctor root` to see what can be recovered
     "##);
 }
 
@@ -660,8 +670,9 @@ fn a_scan_tells_damage_from_pages_that_hold_no_rows() {
         bytes[at] ^= 64;
         fs::write(place.path().join(name), &bytes).unwrap();
         let (code, _, stderr) = place.said("ek-dump-db", &["scan-keys", name, "0"]);
+        let hint = format!("hint: run `ekutl doctor {name}` to see what can be recovered");
         let told =
-            ours.map(|what| format!("{what}\nek-dump-db: {name}: one thing is wrong, see above\n"));
+            ours.map(|what| format!("{what}\nek-dump-db: {name}: 1 problem found\n{hint}\n"));
         assert_eq!((code, stderr), (i32::from(told.is_some()), told.unwrap_or_default()));
         let (code, _, stderr) = place.said("etcd-dump-db", &["scan-keys", name, "0"]);
         let page = at / 4096;
@@ -672,7 +683,7 @@ fn a_scan_tells_damage_from_pages_that_hold_no_rows() {
         assert_eq!((code, stderr), (0, theirs));
         // All pages: that a free one has no header of its own is no failure.
         let (code, stdout, stderr) = place.said("ek-dump-db", &["page", "--all", name]);
-        let said = stdout.contains("Page ID:    7\nFree, and no page of its own\n");
+        let said = stdout.contains("Page ID:    7\nFree page without a header\n");
         assert_eq!(
             (code, said, stderr.is_empty()),
             match ours {
@@ -736,8 +747,8 @@ fn a_lock_that_is_not_had_in_time_says_how_long_that_was() {
     let held = fs::File::open(place.db()).unwrap();
     held.lock().unwrap();
     let (code, _, stderr) = place.said("ek-dump-db", &["hash", "data", "--timeout", "20ms"]);
-    let want = "ek-dump-db: data/member/snap/db: locked by another process, for all of the 20ms \
-                that --timeout gives it\n";
+    let want = "ek-dump-db: data/member/snap/db: locked by another process after 20ms\n\
+                hint: omit --timeout to read the database while the server runs\n";
     assert_eq!((code, stderr.as_str()), (1, want));
 }
 
@@ -757,8 +768,9 @@ fn a_row_of_an_inline_bucket_has_the_place_of_the_leaf_it_is_in() {
         place.said("ek-dump-db", &["iterate-bucket", "damaged.db", "members", "--decode"]);
     assert_eq!((code, stdout.lines().count()), (1, 1));
     insta::assert_snapshot!(stderr, @r##"
-    ek-dump-db: damaged.db: 1 row is not what the bucket holds, shown raw:
+    ek-dump-db: damaged.db: 1 row is invalid for this bucket and shown raw:
     byte 37431: page 9, inline, element 0: bucket members, key 9174365267f7af9: expected JSON of a member, found 122 bytes that begin "x\"id\":655066372522343161,\"peerUR"
+    hint: run `ekutl doctor damaged.db` to see what can be recovered
     "##);
     assert_eq!((at / 4096, stderr.contains(&format!("byte {at}: page 9, inline"))), (9, true));
 }

@@ -227,7 +227,11 @@ fn a_flipped_byte_stops_the_table_and_not_the_list_of_all_records() {
     let (code, _, stderr) = case.ours(&["data"]);
     assert!(code == 1 && stderr.contains(&format!("{SEGMENT}: byte ")), "{stderr}");
     let (code, stdout, stderr) = case.ours(&["--all", "data"]);
-    assert_eq!((code, stderr.as_str()), (1, "ek-dump-logs: the log is damaged in 1 place\n"));
+    let hint = "hint: run `ekutl doctor` on the data directory";
+    assert_eq!(
+        (code, stderr),
+        (1, format!("ek-dump-logs: the log is damaged in 1 place\n  {hint}\n"))
+    );
     assert_eq!(stdout.lines().filter(|line| line.contains("\tdamage\t")).count(), 1);
     // Every record is there: the damaged one too, if its content can still be decoded.
     assert!(stdout.lines().count() >= 254, "{}", stdout.lines().count());
@@ -417,7 +421,7 @@ fn what_is_asked_for_is_looked_for_in_the_whole_log() {
     assert!(whole.contains("\nStart dumping log entries from snapshot.\n"), "{whole}");
     let (_, stdout, stderr) = case.ours(&["--entry-type", "Normal", "data"]);
     assert_eq!(stdout.lines().count(), whole.lines().count());
-    assert!(stderr.contains("entries up to 714 lie before the snapshot"), "{stderr}");
+    assert!(stderr.contains("entries up to 714 precede the snapshot"), "{stderr}");
     // As the original: from the snapshot on.
     let (_, stdout, stderr) = case.original(&["-from", "5", "-to", "6", "data"]);
     assert!(stdout.ends_with("count is : 0\n") && stderr.is_empty(), "{stdout}{stderr}");
@@ -429,7 +433,7 @@ fn what_is_asked_for_is_looked_for_in_the_whole_log() {
     assert_eq!(code, 1, "{stderr}");
     assert!(stderr.contains("note: entries before the newest snapshot are not looked"), "{stderr}");
     let (_, _, stderr) = case.ours(&["--from", "6", "--to", "5", "data"]);
-    assert!(stderr.starts_with("Error: --from 6 lies above --to 5\n"), "{stderr}");
+    assert!(stderr.starts_with("Error: --from 6 is greater than --to 5\n"), "{stderr}");
 }
 
 /// A follower that got a snapshot from its leader: its log goes on behind it, and all that is there is found.
@@ -455,8 +459,8 @@ fn entries_around_a_received_snapshot_are_found() {
         assert!(!stdout.contains("missing"), "{stdout}");
         let states = |word: &str| stdout.matches(&format!("\t{word}\t")).count();
         assert_eq!((states("committed"), states("uncommitted")), (9, 1), "{stdout}");
-        let told = "ek-dump-logs: note: entries 6 to 9 are not in the log: a snapshot came from the \
-                    leader in their place\n";
+        let told = "ek-dump-logs: note: entries 6 to 9 are not in the log: a snapshot from the \
+                    leader replaced them\n";
         for (args, count) in [
             (&["--key", "k2"][..], 1),
             (&["--key", "k12"], 1),
@@ -498,7 +502,7 @@ fn what_etcd_passes_over_is_noted() {
     let beyond = log(&[fourteen(), vec![state(5708)]].concat());
     for (segment, words, entries) in [
         (hidden, "a length field of 0 ends the segment, but 8 records follow", 7),
-        (beyond, "the last hard state commits entry 5708, the last entry is 14", 14),
+        (beyond, "the last hard state commits entry 5708, but the last entry is 14", 14),
     ] {
         let case = Case::of(&segment);
         for format in ["simple", "json"] {
@@ -513,7 +517,7 @@ fn what_etcd_passes_over_is_noted() {
     let case = Case::of(&[]);
     let (code, _, stderr) = case.ours(&["data"]);
     assert_eq!(code, 1);
-    assert!(stderr.contains("no snapshot record of index 0") && stderr.contains("an empty file"));
+    assert!(stderr.contains("no snapshot record at index 0") && stderr.contains("an empty file"));
 }
 
 #[test]
@@ -581,7 +585,7 @@ fn a_log_can_be_read_without_its_data_directory() {
     assert!(stdout.starts_with("Start dumping log entries from index 0.\n"), "{stdout}");
     assert_eq!(stdout, case.ours(&["--start-index", "0", "data"]).1);
     let (code, _, stderr) = case.ours(&["data/member/wal"]);
-    assert!(code == 1 && stderr.contains("hint: --wal-dir reads a log whose folder"), "{stderr}");
+    assert!(code == 1 && stderr.contains("hint: to read a directory of .wal files"), "{stderr}");
     let (code, _, stderr) = case.ours(&["--start-snap", "x", "--wal-dir", "data/member/wal"]);
     assert_eq!(code, 1, "{stderr}");
     fs::rename(case.wal(), case.path("elsewhere")).unwrap();
@@ -685,7 +689,7 @@ fn words_of_any_bytes_are_taken() {
     let odd = std::ffi::OsStr::from_bytes(b"n\xff");
     for (flag, words) in [
         ("--start-snap", "No such file or directory"),
-        ("--entry-type", "\"n\\xff\" is no entry type"),
+        ("--entry-type", "\"n\\xff\" is not an entry type"),
         ("--stream-decoder", "stream decoder n\u{fffd}: No such file"),
     ] {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ek-dump-logs"));

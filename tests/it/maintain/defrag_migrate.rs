@@ -323,7 +323,7 @@ fn a_log_has_to_begin_with_the_snapshot_it_is_read_from() {
     let segment = "member/wal/0000000000000000-0000000000000000.wal";
     let renamed = "member/wal/0000000000000000-0000000000000005.wal";
     for (is_empty, said) in [
-        (true, "expected a snapshot record of entry 0, from which the log is read, found none"),
+        (true, "the snapshot record at index 0 is missing"),
         (false, "failed to open wal: no WAL segment begins at or before index 0, by their names"),
     ] {
         for minor in [5, 7] {
@@ -354,8 +354,8 @@ fn what_is_no_request_is_not_called_a_v2_one() {
         val: Some("3.6.0".to_owned()),
         ..Request::default()
     };
-    let no_request = "entry 1 of the log is no request";
-    let v2_request = "entry 1 of the log is a v2 request";
+    let no_request = "WAL entry 1 is not a valid request";
+    let v2_request = "WAL entry 1 is a v2 request";
     for (data, minor, obstacle, warning) in [
         (vec![0xff; 54], 5, Some(no_request), None),
         (vec![0xff; 54], 7, None, Some(no_request)),

@@ -157,7 +157,7 @@ fn the_log_goes_where_it_was_asked_to() {
     put(&*storage, "s.db", &snapshot());
     let inside = Some(Path::new("data/member/log"));
     let error = run(&storage, |plan| plan.wal_dir = inside).unwrap_err().to_string();
-    assert!(error.contains("lies in \"data/member\""), "{error}");
+    assert!(error.contains("is inside \"data/member\""), "{error}");
     assert_eq!(storage.list(Path::new("")).unwrap().len(), 1);
 }
 
@@ -300,13 +300,13 @@ fn damage_is_told_of_the_snapshot() {
         ),
         (
             with(child, &u64::MAX.to_le_bytes()),
-            "s.db: expected a page below the high-water mark 10, found a reference to this one \
+            "s.db: expected a page below the high-water mark 10, found a page at or above it \
              (page 18446744073709551615)",
         ),
         (with(header, &[0xff, 0xff]), &format!("s.db: byte {header}: expected at most ")),
-        (saved(with_buckets(&["key"])), "s.db: expected a bucket meta, "),
-        (saved(meta_and_members), "s.db: expected a bucket key, "),
-        (saved(with_buckets(&[])), "s.db: expected a bucket key, "),
+        (saved(with_buckets(&["key"])), "s.db: the required bucket meta is missing"),
+        (saved(meta_and_members), "s.db: the required bucket key is missing"),
+        (saved(with_buckets(&[])), "s.db: the required bucket key is missing"),
     ] {
         is_refused(&content, text);
     }
@@ -650,7 +650,7 @@ fn the_command_speaks_as_etcdutl() {
     std::fs::create_dir_all(folder.join("torn/member.unfinished")).unwrap();
     let args = ["snapshot", "restore", "s.db", "--data-dir", "torn"];
     let (_, stderr, code) = called("ekutl", folder, &args);
-    assert!(stderr.contains("a restore that was interrupted") && code == 1, "{stderr}");
+    assert!(stderr.contains("a restore was interrupted") && code == 1, "{stderr}");
 }
 
 /// As Go, `..` takes the name before it; where it leads to does not depend on what is there, and links
@@ -706,8 +706,8 @@ fn what_is_refused_is_told_with_what_to_do() {
     let before = names(folder);
     let two = "b=http://h:1,c=http://h:2";
     for (args, text) in [
-        (&["s.db", "--mark-compacted"][..], "--mark-compacted goes with --bump-revision above 0"),
-        (&["s.db", "--bump-revision", "1"], "--bump-revision goes with --mark-compacted"),
+        (&["s.db", "--mark-compacted"][..], "--mark-compacted requires a --bump-revision above 0"),
+        (&["s.db", "--bump-revision", "1"], "--bump-revision requires --mark-compacted"),
         (
             &["s.db", "--member", "a", "--out", "o"],
             "--member: expected a URL for each name, found \"a\"",
@@ -725,55 +725,55 @@ fn what_is_refused_is_told_with_what_to_do() {
         ),
         (
             &["s.db", "--member", two, "--out", "o", "--data-dir", "x"],
-            "--data-dir is of one member",
+            "--data-dir cannot be used with --member",
         ),
-        (&["s.db", "--member", two, "--out", "o", "--wal-dir", "x"], "--wal-dir is of one member"),
-        (&["s.db", "--member", two, "--out", "o", "--name", "default"], "--name is of one member"),
+        (
+            &["s.db", "--member", two, "--out", "o", "--wal-dir", "x"],
+            "--wal-dir cannot be used with --member",
+        ),
+        (
+            &["s.db", "--member", two, "--out", "o", "--name", "default"],
+            "--name cannot be used with --member",
+        ),
         (
             &["s.db", "--member", two, "--out", "o", "--initial-cluster", two],
-            "--initial-cluster is of one member",
+            "--initial-cluster cannot be used with --member",
         ),
         (
             &["s.db", "--member", two, "--out", "o", "--initial-advertise-peer-urls", "http://h:1"],
-            "--initial-advertise-peer-urls is of one member",
+            "--initial-advertise-peer-urls cannot be used with --member",
         ),
         // The second is taken: the first is not made.
         (
             &["s.db", "--member", "a=http://h:1,b=http://h:2", "--out", "old"],
             "data-dir \"old/b\" not empty",
         ),
-        (&["empty"], "empty: expected a saved snapshot, found a folder\n"),
-        (
-            &["d"],
-            "d: expected a saved snapshot, found a folder: of a data directory give the database, d/member/snap/db, and",
-        ),
-        (
-            &["d/member"],
-            "d/member: expected a saved snapshot, found a folder: of a data directory give the database, d/member/snap/db, and",
-        ),
+        (&["empty"], "empty: expected a data directory, but it has no `member` subdirectory\n"),
+        (&["d"], "d/member/wal: no WAL found\nhint: "),
+        (&["d/member"], "d/member/wal: no WAL found\nhint: "),
         (&["flipped.db", "--data-dir", "x1/x2/x3"], "flipped.db: expected SHA-256 "),
         (&["flipped.db", "--data-dir", "o", "--wal-dir", "x/y"], "flipped.db: expected SHA-256 "),
         (&["flipped.db", "--member", two, "--out", "mo"], "flipped.db: expected SHA-256 "),
-        (&["s.db", "--wal-dir", "w"], "wal-dir \"w\" exists: name one that is not there"),
+        (&["s.db", "--wal-dir", "w"], "wal-dir \"w\" exists\nhint: choose a --wal-dir"),
         (
             &["s.db", "--wal-dir", "mine"],
-            "wal-dir \"mine\": \"mine.unfinished\" exists: another restore",
+            "wal-dir \"mine\": \"mine.unfinished\" exists\nhint: remove it",
         ),
         (
             &["s.db", "--data-dir", "o", "--wal-dir", "o"],
-            "wal-dir \"o\" is data-dir \"o\", or above it",
+            "wal-dir \"o\" is or contains data-dir \"o\"",
         ),
         (
             &["s.db", "--data-dir", "o/p", "--wal-dir", "q/../o"],
-            "wal-dir \"q/../o\" is data-dir \"o/p\", or above",
+            "wal-dir \"q/../o\" is or contains data-dir \"o/p\"",
         ),
         (
             &["s.db", "--data-dir", "o", "--wal-dir", "o/member/log"],
-            "wal-dir \"o/member/log\" lies in",
+            "wal-dir \"o/member/log\" is inside",
         ),
         (
             &["s.db", "--data-dir", "o", "--wal-dir", "o/member.unfinished"],
-            "wal-dir \"o/member.unfinished\" lies in",
+            "wal-dir \"o/member.unfinished\" is inside",
         ),
     ] {
         let line = [&["snapshot", "restore"], args].concat();

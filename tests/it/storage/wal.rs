@@ -183,7 +183,7 @@ fn a_length_that_swallows_what_follows_is_damage() {
     let [finding] = &report.findings[..] else { panic!("{:?}", report.findings) };
     assert_eq!((finding.offset, finding.severity), (Some(at as u64), Severity::Damaged));
     let next = format!(
-        "the length is wrong: a record that is whole stands there, and the next at byte {}",
+        "the length is wrong: the record itself is valid, and the next one is at byte {}",
         frames[101]
     );
     assert!(finding.to_string().ends_with(&next), "{finding}");

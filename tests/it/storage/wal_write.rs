@@ -735,3 +735,25 @@ fn what_cannot_be_synced_above_ends_the_climb() {
         assert_eq!(outcome.is_ok(), fine, "{place} {errno}: {outcome:?}");
     }
 }
+
+/// Buffered commit indexes are written in front of the next batch, so a crash can tear them too.
+#[test]
+fn torn_commit_indexes_before_the_last_batch_are_repaired() {
+    let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
+    let folder = Path::new(FOLDER);
+    let options = wal::Options { segment_bytes: 1 << 16, ..options(Release::V3_6) };
+    let mut writer = wal::create(&storage, folder, metadata(), &options).unwrap();
+    let empty = |index| Entry { kind: EntryKind::Normal, term: 1, index, data: None };
+    let commit = |index| Some(HardState { term: Some(1), vote: Some(1), commit: Some(index) });
+    writer.append((1..=40).map(empty), commit(0)).unwrap();
+    let log = wal::look_at_all(&*storage, folder).unwrap();
+    let synced = wal::read_all(&log, Start::default()).unwrap().end.offset;
+    (1..=40).for_each(|index| writer.append([], commit(index)).unwrap());
+    writer.append([empty(41)], None).unwrap();
+    drop(writer);
+
+    let lost_sector = vec![0; 512 - synced as usize % 512];
+    storage.open(log.path(0), Open::Write).unwrap().write_at(&lost_sector, synced).unwrap();
+    let opened = wal::open(&storage, folder, Start::default(), 0, &options).unwrap();
+    assert_eq!((opened.summary.last_index, opened.repaired.is_some()), (Some(40), true));
+}

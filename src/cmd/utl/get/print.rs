@@ -6,9 +6,9 @@ use std::slice;
 use super::{Context, Failure, GetArgs};
 use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter};
 use crate::cmd::output::{Format, Look, RangeWriter, write_count};
+use crate::cmd::utl::analysis::show_deleted;
 use crate::inspect::{self, Database, GetRequest, HistoryError};
 use crate::pb::etcdserverpb::ResponseHeader;
-use crate::pb::mvccpb::KeyValue;
 
 /// The parts of a response header that come from the WAL.
 #[derive(Debug, Clone, Copy)]
@@ -24,6 +24,7 @@ pub(super) struct Printer {
     kubernetes: Option<KubernetesPrinter>,
     /// Whether unquoted bytes would reach a terminal.
     escape: bool,
+    deleted: bool,
 }
 
 impl Printer {
@@ -32,6 +33,7 @@ impl Printer {
         let name = context.write_out.as_str();
         let kubernetes = KubernetesFormat::named(name);
         let format = match kubernetes {
+            // The Kubernetes formats conflict with the same flags as ndjson.
             Some(_) => Format::Ndjson,
             None => Format::named_by_us(name).ok_or(Failure::UnknownFormat)?,
         };
@@ -56,10 +58,17 @@ impl Printer {
             _ => return invalid(&format!("--hex cannot be used with -w {name}")),
         }
         let kubernetes = kubernetes.map(|format| args.kubernetes.printer(format)).transpose();
+        let kubernetes = kubernetes.map_err(|error| Failure::Args(error.to_string()))?;
         let (hex, value_only, keys_only) = (args.hex, args.print_value_only, args.keys_only);
         Ok(Self {
-            look: Look { format, hex, value_only, keys_only },
-            kubernetes: kubernetes.map_err(|error| Failure::Args(error.to_string()))?,
+            look: Look {
+                format: if kubernetes.is_some() { Format::Simple } else { format },
+                hex,
+                value_only,
+                keys_only,
+            },
+            kubernetes,
+            deleted: args.deleted,
             escape: context.out.is_terminal()
                 && !hex
                 && matches!(format, Format::Simple | Format::Raw),
@@ -73,6 +82,11 @@ impl Printer {
         origin: Origin,
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
+        let mut escaping = Escaping(out);
+        let out: &mut dyn Write = if self.escape { &mut escaping } else { &mut *escaping.0 };
+        if self.deleted {
+            return show_deleted(database, request, &self.look, self.kubernetes.as_ref(), out);
+        }
         let found = inspect::get(database, request).map_err(|error| match error {
             HistoryError::OutOfRange(error) => Failure::new(format!("etcdserver: {error}")),
             error => error.into(),
@@ -90,21 +104,21 @@ impl Printer {
             return found.each(|pair| Ok(printer.write_pair(pair, out)?));
         }
         let mut writer = RangeWriter::begin(self.look, Some(&header), out)?;
-        found.each(|pair| self.write_pair(pair, &mut writer, out).map_err(Failure::Stdout))?;
+        found.each(|pair| writer.pairs(slice::from_ref(pair), out).map_err(Failure::Stdout))?;
         Ok(writer.end(found.more, found.count, out)?)
     }
+}
 
-    fn write_pair(
-        &self,
-        pair: &KeyValue,
-        writer: &mut RangeWriter,
-        out: &mut dyn Write,
-    ) -> io::Result<()> {
-        if !self.escape {
-            return writer.pairs(slice::from_ref(pair), out);
-        }
-        let (key, value) = (escape(&pair.key).into(), escape(&pair.value).into());
-        writer.pairs(&[KeyValue { key, value, ..*pair }], out)
+/// Escapes each write. A key or value is written in one call, so no character is split.
+struct Escaping<'a>(&'a mut dyn Write);
+
+impl Write for Escaping<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.0.write_all(&escape(bytes)).map(|()| bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
     }
 }
 

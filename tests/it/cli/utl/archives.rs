@@ -20,6 +20,9 @@ const DATABASE_COMMANDS: &[&str] = &[
     "ekutl verify input",
     "ekutl verify input -w json",
     "ekutl get '' --prefix input -w json",
+    "ekutl get '' --prefix --deleted input",
+    "ekutl top input -w json",
+    "ekutl export input",
     "ek-dump-db iterate-bucket input key --decode",
     "ek-dump-db hash input",
     "ek-dump-db check input",
@@ -29,6 +32,7 @@ const DATABASE_COMMANDS: &[&str] = &[
 ];
 const DIRECTORY_COMMANDS: &[&str] = &[
     "ekutl members input",
+    "ekutl churn input",
     "ekutl snap input -w json",
     "ekutl get '' --prefix --replay input",
     "ek-dump-logs input",

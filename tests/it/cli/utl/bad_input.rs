@@ -121,7 +121,7 @@ fn members_of_a_damaged_log_are_those_that_its_metadata_names() {
 #[test]
 fn what_answers_for_a_directory_tells_of_entries_beyond_its_database() {
     let place = Place::with("killed-3.7");
-    let beyond = |said: &Said| said.stderr.contains("lie beyond the database");
+    let beyond = |said: &Said| said.stderr.contains("entries beyond the database");
     for command in ["hashkv", "snapshot status", "get k"] {
         let said = place.say(&format!("ekutl {command} data"));
         assert!(said.code == 0 && beyond(&said), "{command}: {said:?}");
@@ -145,12 +145,12 @@ fn what_answers_for_a_directory_tells_of_entries_beyond_its_database() {
     });
     for command in ["hashkv", "snapshot status", "get k"] {
         let said = place.say(&format!("ekutl {command} data"));
-        assert!(said.stderr.contains("beyond the database is not known: "), "{said:?}");
+        assert!(said.stderr.contains("could not check the WAL for newer entries: "), "{said:?}");
     }
     place.change(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes.fill(0));
     for command in ["hashkv", "snapshot status", "get k"] {
         let said = place.say(&format!("ekutl {command} data"));
-        assert!(said.stderr.contains("its last entry is 0, the database stands at"), "{said:?}");
+        assert!(said.stderr.contains("ends at entry 0, but the database is at"), "{said:?}");
     }
     let said = place.say("ekutl members data");
     assert!(said.code == 1 && said.stdout.contains("log not read: "), "{said:?}");
@@ -174,7 +174,7 @@ fn a_database_by_another_name_is_a_database_without_a_hash() {
         fs::copy(place.path("data/member/snap/db"), place.path("x.db")).unwrap();
         let said = place.say("ekutl verify x.db");
         assert_eq!((said.code, said.stderr.as_str()), (0, ""), "{name}: {said:?}");
-        assert!(said.stdout.contains("no SHA-256 is behind it"), "{name}: {said:?}");
+        assert!(said.stdout.contains("it has no SHA-256"), "{name}: {said:?}");
         assert!(said.stdout.ends_with("x.db: sound, no hash\n"), "{name}: {said:?}");
         // By the name of a server's own file nothing is missing.
         symlink("data/member/snap/db", place.path("link")).unwrap();
@@ -252,13 +252,11 @@ fn who_wants_a_database_says_what_a_file_is_instead() {
         "ek-dump-db hash FILE",
         "ek-dump-db page FILE 0",
         "ek-dump-db iterate-bucket FILE key",
-        "ek-dump-logs FILE",
-        "ek-dump-logs --all FILE",
         "ekd --ephemeral=false --port 0 --from FILE",
     ] {
         for (file, words, next) in [
-            (&segment, "found a segment of a write-ahead log", "`ek-dump-logs --all data`"),
-            (&snap, "found a raft snapshot (.snap)", "`ekutl members data`"),
+            (&segment, "found a WAL segment", "`ek-dump-logs data/member/wal/"),
+            (&snap, "found a raft snapshot (.snap)", "`ekutl snap data/member/snap/"),
         ] {
             let said = place.say(&command.replace("FILE", file));
             assert_eq!((said.code, said.stdout.as_str()), (1, ""), "{command}: {said:?}");
@@ -290,13 +288,10 @@ fn who_wants_a_directory_says_what_is_there() {
         for (path, words) in [
             ("nothing", "o such file or directory"),
             ("file", "file: expected a data directory, found a file"),
-            ("empty", "empty: expected a data directory, with a folder member in it"),
+            ("empty", "empty: expected a data directory, but it has no `member` subdirectory"),
             ("loop", "evels of symbolic links"),
-            (
-                "data/member/snap/db",
-                "expected a data directory, found the database in one: give data",
-            ),
-            ("data/member/wal", ": it lies in one, /"),
+            ("data/member/snap/db", "expected a data directory, found its database file; use data"),
+            ("data/member/wal", "; did you mean /"),
         ] {
             let said = place.say(&command.replace("PATH", path));
             assert_eq!((said.code, said.stdout.as_str()), (1, ""), "{command} {path}: {said:?}");
@@ -307,7 +302,7 @@ fn who_wants_a_directory_says_what_is_there() {
     assert_eq!((said.stderr.as_str(), said.code), ("Error: seek file: invalid argument\n", 1));
     for command in ["ekutl hashkv empty", "ekutl snapshot status empty", "ek-dump-db check empty"] {
         let said = place.say(command);
-        assert!(said.stderr.contains("found a folder without"), "{command}: {said:?}");
+        assert!(said.stderr.contains("no `member` subdirectory"), "{command}: {said:?}");
     }
     assert_eq!(place.say("ekutl verify empty").code, 2);
     assert_eq!(place.say("ekutl verify loop").code, 2);
@@ -357,7 +352,7 @@ fn a_folder_that_must_not_be_looked_into_is_told_as_that() {
             let words = format!("{said:?}");
             assert!(words.contains("ermission denied"), "{line}: {words}");
             assert!(words.contains(named), "{line}: {words}");
-            assert!(!words.contains("found a folder without"), "{line}: {words}");
+            assert!(!words.contains("no `member` subdirectory"), "{line}: {words}");
             assert_eq!(said.code, code, "{line}: {words}");
         }
         mode(0o755);
@@ -487,12 +482,12 @@ fn a_wrong_line_is_told_in_one_voice() {
         ("ek-dump-logs --raw --all a", "--raw cannot be used with --all"),
         (
             "ek-dump-logs --start-snap a --start-index 1 a",
-            "--start-snap and --start-index are two starts: give one of them",
+            "--start-snap and --start-index cannot be used together",
         ),
     ] {
         let said = place.say(line);
         let want = format!(
-            "Error: {words}\n\nUsage: ek-dump-logs [OPTIONS] <DATA_DIR>\n       ek-dump-logs \
+            "Error: {words}\n\nUsage: ek-dump-logs [OPTIONS] <DATA_DIR|FILE>\n       ek-dump-logs \
              [OPTIONS] --wal-dir <DIR>\n\nFor more, try 'ek-dump-logs --help'.\n"
         );
         assert_eq!((said.stderr, said.code), (want, 1), "{line}");
@@ -507,9 +502,8 @@ fn odd_things_in_place_of_a_file_end_every_command() {
     use std::os::unix::net::UnixListener;
     let place = Place::with("data-3.6");
     let fifo = place.path("fifo");
-    let mode = rustix::fs::Mode::RUSR;
-    let kind = rustix::fs::FileType::Fifo;
-    rustix::fs::mknodat(rustix::fs::CWD, &fifo, kind, mode, 0).unwrap();
+    let mode = nix::sys::stat::Mode::S_IRUSR;
+    nix::unistd::mkfifo(&fifo, mode).unwrap();
     let _socket = UnixListener::bind(place.path("socket")).unwrap();
     symlink("loop", place.path("loop")).unwrap();
     fs::write(place.path("one"), [7]).unwrap();
@@ -521,7 +515,7 @@ fn odd_things_in_place_of_a_file_end_every_command() {
     {
         let path = place.path(name).join("member").join(file);
         fs::create_dir_all(path.parent().unwrap()).unwrap();
-        rustix::fs::mknodat(rustix::fs::CWD, &path, kind, mode, 0).unwrap();
+        nix::unistd::mkfifo(&path, mode).unwrap();
     }
     let paths = [
         "fifo",

@@ -270,7 +270,7 @@ fn get_refuses_in_etcdctls_words() {
     assert_eq!(said(&["", "b"], 1), "etcdserver: key is not provided");
     assert_eq!(said(&["a", "--order", "foo"], 4), "bad sort order foo");
     assert_eq!(said(&["a", "--sort-by", "foo"], 4), "bad sort target foo");
-    assert_eq!(said(&["a", "-w", "table"], 4), "table not supported as output format");
+    assert_eq!(said(&["a", "-w", "xml"], 4).lines().next(), Some("unsupported output format"));
     assert_eq!(
         said(&["a", "b", "--prefix"], 128),
         "too many arguments, only accept one argument when `--prefix` or `--from-key` is set"
@@ -369,7 +369,7 @@ log as of entry 105: DATA/member/wal
 │ 706535fb64ef728f │    voter │     ? │   voter │   m0 │ http://127.0.0.1:21101 │ http://127.0.0.1:21100 │
 │ d71a2a0becdd8a28 │  learner │     ? │   voter │   m3 │ http://127.0.0.1:21131 │ http://127.0.0.1:21130 │
 └──────────────────┴──────────┴───────┴─────────┴──────┴────────────────────────┴────────────────────────┘
-.snap not read: there is none in DATA/member/snap
+.snap not read: no .snap file in DATA/member/snap
 disagreement: member d71a2a0becdd8a28: role: the database says learner, the log voter
 ";
     assert_eq!(stdout.replace(&data, "DATA"), want);
@@ -447,7 +447,7 @@ fn get_takes_the_log_from_where_it_is() {
     let wal = wal.display().to_string();
     let without = get(&[&path]);
     assert!(
-        without.1.contains("member/wal: no log is there") && without.1.contains("--wal-dir"),
+        without.1.contains("member/wal: no WAL found") && without.1.contains("--wal-dir"),
         "{without:?}"
     );
     let without = get(&[&path, "--replay"]);
@@ -456,7 +456,7 @@ fn get_takes_the_log_from_where_it_is() {
     assert_eq!(elsewhere(get(&[&path, "--wal-dir", &wal])), plain);
     assert_eq!(elsewhere(get(&[&path, "--replay", "--wal-dir", &wal])), replayed);
     let (stdout, _, code) = called("ekutl", &["verify", &path]);
-    assert!(code == 1 && stdout.contains("name its folder with --wal-dir"), "{stdout}");
+    assert!(code == 1 && stdout.contains("pass --wal-dir"), "{stdout}");
 }
 
 /// The row without a name that a restore with a lifted revision leaves is counted here alone.

@@ -106,8 +106,8 @@ fn as_etcdutl_to_the_letter() {
 }
 
 const GLOBALS: &str = r#"Global Flags:
-      --timeout duration   time to wait to obtain a file lock on db file, 0 to block indefinitely (default 10s)
-  -w, --write-out string   set the output format (fields, json, protobuf, simple, table) (default "simple")
+      --timeout duration   How long to wait for the database lock; 0 waits forever (default 10s)
+  -w, --write-out string   Output format: fields, json, protobuf, simple or table (default "simple")
 "#;
 
 #[test]
@@ -122,15 +122,15 @@ fn help_and_completion_of_etcdutl() {
   etcdutl migrate [flags]
 
 Flags:
-      --data-dir string         Path to the etcd data dir
-      --force                   Ignore migration failure and forcefully override storage version. Not recommended.
+      --data-dir string         Data directory of a stopped member
+      --force                   Set the version even if the data is not compatible with it
   -h, --help                    help for migrate
-      --target-version string   Target etcd version to migrate contents of data dir. Minimal value 3.5. Format "X.Y" for example 3.6.
+      --target-version string   Storage version to convert to, such as 3.6; the oldest is 3.5
 
 {GLOBALS}"#
     );
     assert_eq!(text("migrate --help"), (migrate, String::new(), 0));
-    assert!(text("defrag").1.contains("Defragments a data directory not in use by etcd.\n"));
+    assert!(text("defrag").1.contains("Data directory of a stopped member\n"));
     let (_, stderr, code) = text("help nope");
     assert_eq!(code, 0);
     assert!(stderr.starts_with("Unknown help topic [`nope`]\n"), "{stderr}");
@@ -162,19 +162,21 @@ fn our_own_help_promises_what_is_there() {
     for (command, formats) in [
         ("verify", "json, simple"),
         ("members", "json, simple, table"),
-        ("get", "fields, json, protobuf, simple"),
+        ("snap", "json, simple"),
+        ("get", "fields, json, k8s-json, k8s-yaml, ndjson, protobuf, raw, simple, table, yaml"),
         ("hashkv", "fields, json, simple, table"),
         ("snapshot status", "fields, json, simple, table"),
     ] {
         let help = text(&format!("{command} --help")).0;
-        assert!(help.contains(&format!("set the output format ({formats})")), "{help}");
-        assert!(help.contains("without the flag a database in use is read beside"), "{help}");
+        let help = help.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(help.contains(&format!("Output format ({formats})")), "{help}");
+        assert!(help.contains("instead of reading a database in use"), "{help}");
         assert!(!help.contains("[default: 10s]"), "{help}");
         let offered = text(&format!("__complete {command} -w ''")).0;
         assert_eq!(offered, format!("{}\n:0\n", formats.replace(", ", "\n")));
     }
-    let help = text("verify --help").0;
-    assert!(help.contains("2 if that cannot be told") && help.contains(".wal"), "{help}");
+    let help = text("verify --help").0.replace('\n', " ");
+    assert!(help.contains("2 if it could not be checked") && help.contains(".wal"), "{help}");
     assert!(text("defrag --help").0.contains("[default: 10s]"));
     assert!(text("snapshot").0.contains("\nUsage: ekutl snapshot <subcommand>\n"));
     let (_, stderr, _) = text("completion nope");
@@ -246,10 +248,10 @@ fn a_copy_goes_where_tmpdir_says() {
     let held = File::open(folder.path().join("d/member/snap/db")).unwrap();
     flock(&held, FlockOperation::LockExclusive).unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
-    command.args(["hashkv", "d"]).current_dir(folder.path()).env("TMPDIR", "none");
+    command.args(["get", "k", "--prefix", "d"]).current_dir(folder.path()).env("TMPDIR", "none");
     let done = command.output().unwrap();
     let stderr = String::from_utf8(done.stderr).unwrap();
-    let said = "in use by a writer, and a copy in none failed (TMPDIR names another folder)";
+    let said = "in use by a writer, and copying it to none failed";
     assert!(stderr.contains(said), "{stderr}");
     fs::create_dir(folder.path().join("none")).unwrap();
     assert_eq!(command.output().unwrap().status.code(), Some(0));
@@ -281,8 +283,8 @@ fn a_database_with_much_wrong_is_told_by_name_and_in_part() {
     let stderr = String::from_utf8(stderr).unwrap();
     let head = "Error: large.db: snapshot file integrity check failed. ";
     assert!(stderr.starts_with(head) && code == 1, "{stderr}");
-    assert_eq!(stderr.lines().count(), 202);
-    assert!(stderr.ends_with(" more: `ekutl verify --all` prints them\n"), "{stderr}");
+    assert_eq!(stderr.lines().count(), 203);
+    assert!(stderr.contains(" more: `ekutl verify --all` prints them\nhint: "), "{stderr}");
     let (_, stderr, _) = called(folder.path(), "etcdutl snapshot status large.db");
     assert!(String::from_utf8(stderr).unwrap().lines().count() > 250);
 }
@@ -339,7 +341,7 @@ fn without_a_thread_the_work_is_done_by_one() {
     command.args(["--endpoints", "localhost:9", "get", "k"]);
     let done = command.env("RUST_MIN_STACK", "1152921504606846976").output().unwrap();
     let stderr = String::from_utf8(done.stderr).unwrap();
-    assert!(stderr.contains("no thread: ") && !stderr.contains("panicked"), "{stderr}");
+    assert!(stderr.contains("cannot start a thread: ") && !stderr.contains("panicked"), "{stderr}");
 }
 
 /// Field for field: what protobuf would encode of the whole, which is what etcdctl prints.

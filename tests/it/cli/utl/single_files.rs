@@ -84,6 +84,15 @@ fn directory_listing_names_the_file_that_a_server_starts_from() {
     assert!(stdout.contains(&format!("start from {OLDER}")), "{stdout}");
 }
 
+#[test]
+fn snap_still_abbreviates_snapshot() {
+    let sandbox = Sandbox::with_input(SNAPSHOT);
+    for tool in ["ekutl", "etcdutl"] {
+        let status = sandbox.succeeds(&format!("{tool} -w json snap status input"));
+        assert_eq!(status.json()[0]["revision"], 703);
+    }
+}
+
 pub(super) fn create_wal(sandbox: &Sandbox) -> Writer {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options =
