@@ -431,7 +431,7 @@ fn what_is_asked_for_is_looked_for_in_the_whole_log() {
     fs::write(case.wal().join("0000000000000009-0000000000000200.wal"), []).unwrap();
     let (code, _, stderr) = case.ours(&["--from", "5", "data"]);
     assert_eq!(code, 1, "{stderr}");
-    assert!(stderr.contains("note: entries before the newest snapshot are not looked"), "{stderr}");
+    assert!(stderr.contains("note: entries before the newest snapshot were skipped"), "{stderr}");
     let (_, _, stderr) = case.ours(&["--from", "6", "--to", "5", "data"]);
     assert!(stderr.starts_with("Error: --from 6 is greater than --to 5\n"), "{stderr}");
 }

@@ -324,7 +324,7 @@ fn a_log_has_to_begin_with_the_snapshot_it_is_read_from() {
     let renamed = "member/wal/0000000000000000-0000000000000005.wal";
     for (is_empty, said) in [
         (true, "the snapshot record at index 0 is missing"),
-        (false, "failed to open wal: no WAL segment begins at or before index 0, by their names"),
+        (false, "failed to open wal: no WAL segment begins at or before index 0"),
     ] {
         for minor in [5, 7] {
             let (folder, storage) = on_disk(meta);
