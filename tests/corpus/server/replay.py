@@ -10,6 +10,7 @@ Each scenario file gets a fresh server on an empty data directory, started with 
 built at run time from proto-fields.tsv. The scenario format is described in README.md.
 The last line is "N passed, M failed"; the exit status is 1 if anything failed.
 """
+
 import argparse
 import base64
 import collections
@@ -40,18 +41,35 @@ DEADLINE = 10.0  # seconds a unary call may take
 WAIT = 4.0  # seconds to wait for an expected stream message
 LIMIT = 120  # seconds for a scenario, so that a server that hangs cannot hold up the run
 IDLE = 0.4  # seconds of silence that end a recv while recording, or where silence is expected
-HTTP_HEADERS = ("content-type", "allow", "access-control-allow-origin", "access-control-allow-methods",
-                "access-control-allow-headers", "www-authenticate", "x-content-type-options",
-                "grpc-metadata-content-type", "trailer", "location", "vary")
-MASKS = {"dbSize": "positive", "dbSizeInUse": "positive", "raftIndex": "positive",
-         "raftAppliedIndex": "positive", "token": "token"}
+HTTP_HEADERS = (
+    "content-type",
+    "allow",
+    "access-control-allow-origin",
+    "access-control-allow-methods",
+    "access-control-allow-headers",
+    "www-authenticate",
+    "x-content-type-options",
+    "grpc-metadata-content-type",
+    "trailer",
+    "location",
+    "vary",
+)
+MASKS = {
+    "dbSize": "positive",
+    "dbSizeInUse": "positive",
+    "raftIndex": "positive",
+    "raftAppliedIndex": "positive",
+    "token": "token",
+}
 MASK_FORMS = {"positive": r"[1-9]\d*", "token": r"[a-zA-Z]{16}\.\d+", "minor": r"3\.7\.\d+(-\S+)?", "any": r"(?s).+"}
 
 # ------------------------------------------------------------------------------------------------
 # Message types
 
-SCALARS = {n: getattr(descriptor_pb2.FieldDescriptorProto, "TYPE_" + n.upper())
-           for n in "int64 uint64 int32 uint32 bool string bytes".split()}
+SCALARS = {
+    n: getattr(descriptor_pb2.FieldDescriptorProto, "TYPE_" + n.upper())
+    for n in "int64 uint64 int32 uint32 bool string bytes".split()
+}
 PROTO_FILES = ("/rpc.proto", "/kv.proto", "/auth.proto", "/v3lock.proto", "/v3election.proto")
 HEALTH = """
 enum HealthCheckResponse.ServingStatus UNKNOWN SERVING NOT_SERVING SERVICE_UNKNOWN
@@ -89,8 +107,13 @@ class Types:
             elif kind == "rpc":
                 request, reply = kind_of.split(" -> ")
                 paths = re.findall(r"POST (\S+)", gateway)
-                self.rpcs[f"{container}.{name}"] = (f"/{package}.{container}/{name}", f"{package}.{request}",
-                                                    f"{package}.{reply}", streaming, paths)
+                self.rpcs[f"{container}.{name}"] = (
+                    f"/{package}.{container}/{name}",
+                    f"{package}.{request}",
+                    f"{package}.{reply}",
+                    streaming,
+                    paths,
+                )
         self.add_health("grpc.health.v1")
         self.pool = descriptor_pool.DescriptorPool()
         for package in ("mvccpb", "authpb", "etcdserverpb", "v3lockpb", "v3electionpb", "grpc.health.v1"):
@@ -102,9 +125,13 @@ class Types:
     def file(self, package):
         if package not in self.files:
             self.files[package] = descriptor_pb2.FileDescriptorProto(
-                name=package, package=package, syntax="proto3",
-                dependency=[] if package in ("mvccpb", "authpb", "grpc.health.v1") else
-                [p for p in ("mvccpb", "authpb", "etcdserverpb") if p != package])
+                name=package,
+                package=package,
+                syntax="proto3",
+                dependency=[]
+                if package in ("mvccpb", "authpb", "grpc.health.v1")
+                else [p for p in ("mvccpb", "authpb", "etcdserverpb") if p != package],
+            )
         return self.files[package]
 
     def message(self, package, dotted):
@@ -139,7 +166,9 @@ class Types:
                 field.ClearField("type_name")
                 continue
             scopes = [".".join([package] + outer[:n]) for n in range(len(outer), -1, -1)]
-            full, is_enum = next(found for scope in [*scopes, ""] if (found := self.find(f"{scope}.{kind}".lstrip("."))))
+            full, is_enum = next(
+                found for scope in [*scopes, ""] if (found := self.find(f"{scope}.{kind}".lstrip(".")))
+            )
             field.type = field.TYPE_ENUM if is_enum else field.TYPE_MESSAGE
             field.type_name = "." + full
         for nested in message.nested_type:
@@ -149,7 +178,7 @@ class Types:
         for package, file in self.files.items():
             if not full.startswith(package + "."):
                 continue
-            *outer, last = full[len(package) + 1:].split(".")
+            *outer, last = full[len(package) + 1 :].split(".")
             messages, enums = file.message_type, file.enum_type
             for name in outer:
                 holder = next((m for m in messages if m.name == name), None)
@@ -174,7 +203,13 @@ class Types:
                 case ["field", container, name, number, *rest]:
                     self.field(package, container, name, int(number), rest[0] == "repeated", rest[-1])
                 case ["rpc", name, request, reply, streaming]:
-                    self.rpcs[f"Health.{name}"] = (f"/{package}.Health/{name}", f"{package}.{request}", f"{package}.{reply}", streaming, [])
+                    self.rpcs[f"Health.{name}"] = (
+                        f"/{package}.Health/{name}",
+                        f"{package}.{request}",
+                        f"{package}.{reply}",
+                        streaming,
+                        [],
+                    )
 
     def new(self, full):
         return message_factory.GetMessageClass(self.pool.FindMessageTypeByName(full))()
@@ -209,7 +244,10 @@ def plain(message):
     """A message as JSON, default values left out; the inverse of fill."""
     out = {}
     for field, value in message.ListFields():
-        one = lambda v, f=field: plain(v) if f.message_type else plain_scalar(f, v)
+
+        def one(v, f=field):
+            return plain(v) if f.message_type else plain_scalar(f, v)
+
         out[field.name] = [one(v) for v in value] if field.is_repeated else one(value)
     unknown = sorted(f.field_number for f in unknown_fields.UnknownFieldSet(message))
     if unknown:
@@ -228,6 +266,7 @@ def plain_scalar(field, value):
 
 # ------------------------------------------------------------------------------------------------
 # Requests: ${name}, ${i}, $rep and $each
+
 
 def expand(value, names):
     """Replace ${name} and ${name:x} (hex), {"$rep": [text, n]} and {"$each": n, "of": item} in a request."""
@@ -253,6 +292,7 @@ def expand(value, names):
 
 # ------------------------------------------------------------------------------------------------
 # Replies: saved values, masks, long strings, order; then the comparison
+
 
 class Settled:
     """Makes a reply comparable: what cannot repeat is replaced by a named form, all else is kept."""
@@ -288,7 +328,8 @@ class Settled:
             if key in self.sort:
                 value = "\n".join(sorted(value.split("\n")))
             if len(value) > 400:
-                value = f"<{len(value)} bytes, sha256 {hashlib.sha256(value.encode('latin-1', 'replace')).hexdigest()[:16]}>"
+                digest = hashlib.sha256(value.encode("latin-1", "replace")).hexdigest()
+                value = f"<{len(value)} bytes, sha256 {digest[:16]}>"
         return value
 
 
@@ -307,11 +348,11 @@ def differences(expected, actual, near, path=""):
             else:
                 yield from differences(expected[key], actual[key], near, sub)
     elif isinstance(expected, list) and isinstance(actual, list):
-        for n, (e, a) in enumerate(zip(expected, actual)):
+        for n, (e, a) in enumerate(zip(expected, actual, strict=False)):
             yield from differences(e, a, near, f"{path}[{n}]")
-        for n, e in enumerate(expected[len(actual):], len(actual)):
+        for n, e in enumerate(expected[len(actual) :], len(actual)):
             yield f"{path}[{n}]: expected {short(e)}, got nothing"
-        for n, a in enumerate(actual[len(expected):], len(expected)):
+        for n, a in enumerate(actual[len(expected) :], len(expected)):
             yield f"{path}[{n}]: expected nothing, got {short(a)}"
     elif expected != actual or type(expected) is not type(actual):
         yield f"{path}: expected {short(expected)}, got {short(actual)}"
@@ -330,7 +371,7 @@ def key_order(expected, actual, path=""):
         for key in expected:
             yield from key_order(expected[key], actual[key], f"{path}.{key}" if path else key)
     elif isinstance(expected, list) and isinstance(actual, list):
-        for n, (e, a) in enumerate(zip(expected, actual)):
+        for n, (e, a) in enumerate(zip(expected, actual, strict=False)):
             yield from key_order(e, a, f"{path}[{n}]")
 
 
@@ -340,8 +381,9 @@ def body_form(text, gateway):
     White space between tokens is dropped in gateway replies only: Go's encoder varies it from build to build.
     """
     if gateway:
-        text = "".join(part if n % 2 else re.sub(r"\s+", "", part)
-                       for n, part in enumerate(re.split(r'("(?:[^"\\]|\\.)*")', text)))
+        text = "".join(
+            part if n % 2 else re.sub(r"\s+", "", part) for n, part in enumerate(re.split(r'("(?:[^"\\]|\\.)*")', text))
+        )
     line = text.removesuffix("\n")
     try:
         parsed = json.loads(line)
@@ -358,17 +400,24 @@ def snapshot_summary(messages):
     data, total = b"".join(blobs[:-1]), sum(map(len, blobs[:-1]))
     left, counts = total, True
     full = all(len(blob) == 32768 for blob in blobs[:-2]) and len(blobs[-2]) <= 32768
-    for message, blob in zip(messages[:-1], blobs):
+    for message, blob in zip(messages[:-1], blobs, strict=False):
         left -= len(blob)
         counts &= message.get("remaining_bytes", 0) == left
-    return {"chunks_of_32768": full, "remaining_bytes_count_down": counts,
-            "last_remaining": messages[-1].get("remaining_bytes", 0), "last_is_sha256": hashlib.sha256(data).digest() == blobs[-1],
-            "pages": total % 4096 == 0, "bolt": data[16:20] == bytes.fromhex("edda0ced"),
-            "versions": sorted({m.get("version", "") for m in messages}), "headers": any("header" in m for m in messages)}
+    return {
+        "chunks_of_32768": full,
+        "remaining_bytes_count_down": counts,
+        "last_remaining": messages[-1].get("remaining_bytes", 0),
+        "last_is_sha256": hashlib.sha256(data).digest() == blobs[-1],
+        "pages": total % 4096 == 0,
+        "bolt": data[16:20] == bytes.fromhex("edda0ced"),
+        "versions": sorted({m.get("version", "") for m in messages}),
+        "headers": any("header" in m for m in messages),
+    }
 
 
 # ------------------------------------------------------------------------------------------------
 # Talking to a server
+
 
 class Server:
     """One process on its own data directory."""
@@ -381,17 +430,31 @@ class Server:
         self.start(scenario.get("flags", []))
 
     def start(self, flags):
-        base = {"name": "ek", "data-dir": f"{self.dir}/data", "listen-client-urls": f"http://127.0.0.1:{self.port}",
-                "advertise-client-urls": ADVERTISED_CLIENT, "listen-peer-urls": f"http://127.0.0.1:{self.port + 1}",
-                "initial-advertise-peer-urls": ADVERTISED_PEER, "initial-cluster": f"ek={ADVERTISED_PEER}",
-                "initial-cluster-token": "corpus", "unsafe-no-fsync": "true", "bcrypt-cost": "4"}
+        base = {
+            "name": "ek",
+            "data-dir": f"{self.dir}/data",
+            "listen-client-urls": f"http://127.0.0.1:{self.port}",
+            "advertise-client-urls": ADVERTISED_CLIENT,
+            "listen-peer-urls": f"http://127.0.0.1:{self.port + 1}",
+            "initial-advertise-peer-urls": ADVERTISED_PEER,
+            "initial-cluster": f"ek={ADVERTISED_PEER}",
+            "initial-cluster-token": "corpus",
+            "unsafe-no-fsync": "true",
+            "bcrypt-cost": "4",
+        }
         for flag in flags:
             name, _, value = flag.partition("=")
             base[name] = value.replace("${http}", f"http://127.0.0.1:{self.port + 2}")
         env = {k: v for k, v in os.environ.items() if not k.startswith("ETCD_")}
         self.log = open(f"{self.dir}/log", "ab")
-        self.process = subprocess.Popen([self.binary, *(f"--{k}={v}" for k, v in base.items())], cwd=self.dir, env=env,
-                                        stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log)
+        self.process = subprocess.Popen(
+            [self.binary, *(f"--{k}={v}" for k, v in base.items())],
+            cwd=self.dir,
+            env=env,
+            stdin=subprocess.DEVNULL,
+            stdout=self.log,
+            stderr=self.log,
+        )
         self.wait_ready()
 
     def wait_ready(self):
@@ -429,10 +492,19 @@ class Server:
         return cluster != "not_decided" and versions.get("storage", cluster) == cluster
 
     def channel(self):
-        return grpc.insecure_channel(f"127.0.0.1:{self.port}", options=[
-            ("grpc.max_receive_message_length", -1), ("grpc.max_send_message_length", -1), ("grpc.enable_retries", 0),
-            ("grpc.initial_reconnect_backoff_ms", 50), ("grpc.min_reconnect_backoff_ms", 5000), ("grpc.max_reconnect_backoff_ms", 200),
-            ("grpc.use_local_subchannel_pool", 1), ("grpc.enable_http_proxy", 0)])
+        return grpc.insecure_channel(
+            f"127.0.0.1:{self.port}",
+            options=[
+                ("grpc.max_receive_message_length", -1),
+                ("grpc.max_send_message_length", -1),
+                ("grpc.enable_retries", 0),
+                ("grpc.initial_reconnect_backoff_ms", 50),
+                ("grpc.min_reconnect_backoff_ms", 5000),
+                ("grpc.max_reconnect_backoff_ms", 200),
+                ("grpc.use_local_subchannel_pool", 1),
+                ("grpc.enable_http_proxy", 0),
+            ],
+        )
 
     def connected(self):
         channel = self.channel()
@@ -482,24 +554,33 @@ class GrpcStream(Stream):
         path, request_type, reply_type, kind, _ = types.rpcs[rpc]
         self.request_type, self.types = request_type, types
         self.outgoing = queue.Queue()
-        parse = lambda data: parsed(types, reply_type, data)
+
+        def parse(data):
+            return parsed(types, reply_type, data)
+
         if kind == "bidi":
             self.call = channel.stream_stream(path, None, parse)(iter(self.outgoing.get, None), metadata=metadata)
             if request is not None:
                 self.send(request)
         elif kind == "server":
-            self.call = channel.unary_stream(path, None, parse)(encoded(types, request_type, request), metadata=metadata)
+            self.call = channel.unary_stream(path, None, parse)(
+                encoded(types, request_type, request), metadata=metadata
+            )
         else:
-            self.call = channel.unary_unary(path, None, parse).future(encoded(types, request_type, request), metadata=metadata)
+            self.call = channel.unary_unary(path, None, parse).future(
+                encoded(types, request_type, request), metadata=metadata
+            )
         threading.Thread(target=self.read, args=(kind,), daemon=True).start()
 
     def read(self, kind):
         try:
-            for message in ([self.call.result()] if kind == "unary" else self.call):
+            for message in [self.call.result()] if kind == "unary" else self.call:
                 self.arrived.put(("message", message))
             self.arrived.put(("end", ["OK", ""]))
         except grpc.RpcError as error:
-            lost = any(sign in error.details() for sign in ("Stream removed", "GOAWAY", "Connection reset", "Broken pipe"))
+            lost = any(
+                sign in error.details() for sign in ("Stream removed", "GOAWAY", "Connection reset", "Broken pipe")
+            )
             self.arrived.put(("end", [error.code().name, "(connection closed)" if lost else error.details()]))
         except grpc.FutureCancelledError:
             self.arrived.put(("end", ["CANCELLED", "by the caller"]))
@@ -563,7 +644,9 @@ def http_send(port, step, names):
     body = expand(step.get("body"), names)
     if body is not None and not isinstance(body, str):
         body = json.dumps(body)
-    connection.request(method, path, body.encode("latin-1") if body is not None else None, expand(step.get("headers", {}), names))
+    connection.request(
+        method, path, body.encode("latin-1") if body is not None else None, expand(step.get("headers", {}), names)
+    )
     return connection
 
 
@@ -595,6 +678,7 @@ def http_call(port, step, names):
 # ------------------------------------------------------------------------------------------------
 # Running a scenario
 
+
 class Run:
     """Plays the steps of one scenario. `outcome` gives what a step saw, settled for comparison."""
 
@@ -623,8 +707,13 @@ class Run:
                 self.streams[step["open"]] = stream
                 return self.settle(step, stream.head())
             request = step.get("request")
-            self.streams[step["open"]] = GrpcStream(self.channel, self.types, step["rpc"],
-                                                    None if request is None else expand(request, self.names), self.metadata(step))
+            self.streams[step["open"]] = GrpcStream(
+                self.channel,
+                self.types,
+                step["rpc"],
+                None if request is None else expand(request, self.names),
+                self.metadata(step),
+            )
         elif "send" in step:
             self.streams[step["send"]].send(expand(step["request"], self.names))
         elif "half_close" in step:
@@ -730,11 +819,13 @@ def play(types, path, args, port):
                 if seen is not None:
                     step["expect"] = seen
                 continue
+            if override := args.overrides.get(f"{path.name}:{number}"):
+                step["expect"] = override["expect"]
             found = judge(run, step)
             passed += found == [] and "expect" in step
             if found:
                 report.append(f"{path.name} step {number} {title(step)}")
-                report += [f"    {line}" for line in found[:args.max_lines]]
+                report += [f"    {line}" for line in found[: args.max_lines]]
         if server.process.poll() is not None:
             report.append(f"{path.name}: the server process has ended, status {server.process.returncode}")
     except (RuntimeError, grpc.FutureTimeoutError) as error:
@@ -764,9 +855,15 @@ def judge(run, step):
 
 
 def title(step):
-    kind = next(k for k in ("call", "http", "recv", "close", "open", "restart", "send", "half_close", "sleep") if k in step)
+    kind = next(
+        k for k in ("call", "http", "recv", "close", "open", "restart", "send", "half_close", "sleep") if k in step
+    )
     request = step.get("request", step.get("body"))
-    return f"{kind} {step[kind]}" + (f" {short(request)}" if request is not None else "") + (f" ({step['note']})" if "note" in step else "")
+    return (
+        f"{kind} {step[kind]}"
+        + (f" {short(request)}" if request is not None else "")
+        + (f" ({step['note']})" if "note" in step else "")
+    )
 
 
 def written(scenario):
@@ -775,7 +872,7 @@ def written(scenario):
     for step in scenario["steps"]:
         sent = json.dumps({k: v for k, v in step.items() if k != "expect"})
         if "expect" in step:
-            sent = sent[:-1] + ",\n   \"expect\": " + json.dumps(step["expect"]) + "}"
+            sent = sent[:-1] + ',\n   "expect": ' + json.dumps(step["expect"]) + "}"
         lines.append("  " + sent)
     head = "".join(f" {json.dumps(k)}: {json.dumps(v)},\n" for k, v in scenario.items() if k != "steps")
     return "{\n" + head + ' "steps": [\n' + ",\n".join(lines) + "\n ]\n}\n"
@@ -794,7 +891,8 @@ def count(types, files):
                 paths[step["http"].split()[1].split("?")[0]] += 1
     for name, number in sorted([*calls.items(), *paths.items()]):
         print(f"{number:5} {name}")
-    print(f"{total} compared steps in {len(files)} files; not covered: {[k for k, v in [*calls.items(), *paths.items()] if not v]}")
+    uncovered = [k for k, v in [*calls.items(), *paths.items()] if not v]
+    print(f"{total} compared steps in {len(files)} files; not covered: {uncovered}")
 
 
 def main():
@@ -807,7 +905,9 @@ def main():
     parser.add_argument("--only", default="", help="only files whose name contains this")
     parser.add_argument("--max-lines", type=int, default=12, help="differences shown for a step")
     parser.add_argument("--keep-logs", action="store_true", help="keep data directories and server logs, and say where")
+    parser.add_argument("--known", type=pathlib.Path, help="expected replies that replace recorded ones")
     args = parser.parse_args()
+    args.overrides = json.loads(args.known.read_text()) if args.known else {}
     files = [f for p in args.paths for f in (sorted(p.glob("*.json")) if p.is_dir() else [p]) if args.only in f.name]
     types = Types(FACTS)
     if args.mode == "count":
@@ -818,9 +918,12 @@ def main():
     passed = failed = 0
     with concurrent.futures.ThreadPoolExecutor(args.jobs) as pool:
         results = pool.map(lambda n: play(types, files[n], args, args.port + 3 * (n % 250)), range(len(files)))
-        for one, (good, bad, report) in zip(files, results):
+        for one, (good, bad, report) in zip(files, results, strict=False):
             passed, failed = passed + good, failed + bad
-            print(f"{one.name}: {good} passed, {bad} failed" if args.mode == "check" else f"{one.name}: recorded", flush=True)
+            print(
+                f"{one.name}: {good} passed, {bad} failed" if args.mode == "check" else f"{one.name}: recorded",
+                flush=True,
+            )
             print("".join(line + "\n" for line in report), end="", flush=True)
     if args.mode == "check":
         print(f"{passed} passed, {failed} failed")
