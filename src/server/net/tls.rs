@@ -64,7 +64,7 @@ impl Security {
             if error.kind() != io::ErrorKind::UnexpectedEof {
                 tracing::warn!(
                     "remote-addr" = address.map(tracing::field::display),
-                    %error,
+                    error = crate::tls::handshake_error(error),
                     "rejected connection on client endpoint"
                 );
             }

@@ -3,4 +3,5 @@
 mod bad_input;
 mod calls;
 pub(crate) mod http_client;
+mod tls;
 mod websocket;

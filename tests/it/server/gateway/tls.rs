@@ -1,0 +1,81 @@
+//! gRPC, the gateway and the health endpoints on one TLS connection.
+
+use std::sync::Arc;
+
+use etcdkit::pb::etcdserverpb::{RangeRequest, RangeResponse};
+use tokio::net::TcpStream;
+use tokio_rustls::rustls::pki_types::pem::PemObject as _;
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::{TlsConnector, rustls};
+
+use crate::cli::ekd::Server;
+use crate::support::fixtures::fixture;
+use crate::support::wire::{Answer, Sender, ask, send};
+
+/// Starts a server with mutual TLS and connects over HTTP/2 with the common name `leaf`.
+async fn connect(dir: &tempfile::TempDir, flag: &str) -> (Server, Sender) {
+    let [ca, cert, key] = ["tls/roots.crt", "tls/leaf.crt", "tls/leaf.key"].map(fixture);
+    let mut args = vec!["--ephemeral", "--bcrypt-cost=4", flag];
+    for (name, path) in [("--trusted-ca-file", &ca), ("--cert-file", &cert), ("--key-file", &key)] {
+        args.extend([name, path.to_str().unwrap()]);
+    }
+    let server = Server::start(dir.path(), &args);
+
+    let mut roots = rustls::RootCertStore::empty();
+    roots.add_parsable_certificates(CertificateDer::pem_file_iter(ca).unwrap().flatten());
+    let chain = CertificateDer::pem_file_iter(cert).unwrap().flatten().collect();
+    let mut config = rustls::ClientConfig::builder_with_provider(
+        rustls::crypto::ring::default_provider().into(),
+    )
+    .with_safe_default_protocol_versions()
+    .unwrap()
+    .with_root_certificates(roots)
+    .with_client_auth_cert(chain, PrivateKeyDer::from_pem_file(key).unwrap())
+    .unwrap();
+    config.alpn_protocols = vec![b"h2".to_vec()];
+    let socket = TcpStream::connect(server.endpoint.trim_start_matches("https://")).await.unwrap();
+    let handshake =
+        TlsConnector::from(Arc::new(config)).connect("127.0.0.1".try_into().unwrap(), socket);
+    let (sender, connection) = h2::client::handshake(handshake.await.unwrap()).await.unwrap();
+    tokio::spawn(connection);
+    (server, sender)
+}
+
+async fn post(sender: &Sender, path: &str, body: &str) -> Answer {
+    send(sender, path, "POST", &[], body.into()).await
+}
+
+async fn grpc_count(sender: &Sender) -> i64 {
+    let request = RangeRequest { key: "a".into(), ..RangeRequest::default() };
+    ask::<RangeResponse>(sender, "KV/Range", &request).await.unwrap().count
+}
+
+#[tokio::test]
+async fn http2_is_routed_by_content_type() {
+    let dir = tempfile::tempdir().unwrap();
+    // The whitelist applies only to plaintext.
+    let (_server, sender) = connect(&dir, "--host-whitelist=other.test").await;
+    assert_eq!(post(&sender, "/v3/kv/put", r#"{"key":"YQ=="}"#).await.http, 200);
+    assert_eq!(grpc_count(&sender).await, 1);
+    let health = send(&sender, "/health", "GET", &[], Vec::new()).await;
+    assert_eq!(health.data, r#"{"health":"true","reason":""}"#);
+    let head = send(&sender, "/metrics", "HEAD", &[], Vec::new()).await;
+    assert_eq!((head.http, head.data.len()), (200, 0));
+}
+
+#[tokio::test]
+async fn common_name_does_not_authenticate_a_gateway_call() {
+    let dir = tempfile::tempdir().unwrap();
+    let (_server, sender) = connect(&dir, "--client-cert-auth").await;
+    for name in ["root", "leaf"] {
+        let user = format!(r#"{{"name":"{name}","password":"secret"}}"#);
+        assert_eq!(post(&sender, "/v3/auth/user/add", &user).await.http, 200);
+        let grant = format!(r#"{{"user":"{name}","role":"root"}}"#);
+        assert_eq!(post(&sender, "/v3/auth/user/grant", &grant).await.http, 200);
+    }
+    assert_eq!(post(&sender, "/v3/auth/enable", "").await.http, 200);
+    let put = post(&sender, "/v3beta/kv/put", r#"{"key":"YQ=="}"#).await;
+    assert_eq!(put.http, 400);
+    assert!(put.data.starts_with(b"CommonName of client"));
+    assert_eq!(grpc_count(&sender).await, 0);
+}
