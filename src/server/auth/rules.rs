@@ -13,8 +13,8 @@ enum Rule {
     OptionalUser,
     AnyUser,
     Root,
-    /// The handler checks the keys that each request touches.
-    Keys,
+    /// The handler does the whole check, because it depends on the request.
+    InHandler,
 }
 
 fn rule(path: &str) -> Option<Rule> {
@@ -22,9 +22,10 @@ fn rule(path: &str) -> Option<Rule> {
         ("etcdserverpb.KV", "Range" | "RangeStream" | "Put" | "DeleteRange" | "Txn")
         | ("etcdserverpb.Watch", "Watch")
         | ("etcdserverpb.Lease", "LeaseKeepAlive")
+        | ("etcdserverpb.Cluster", "MemberAdd")
         | ("v3lockpb.Lock", "Lock" | "Unlock")
         | ("v3electionpb.Election", "Campaign" | "Proclaim" | "Leader" | "Observe" | "Resign") => {
-            Rule::Keys
+            Rule::InHandler
         }
 
         ("etcdserverpb.Auth", "Authenticate")
@@ -41,10 +42,7 @@ fn rule(path: &str) -> Option<Rule> {
         | ("etcdserverpb.Auth", "UserGet" | "RoleGet") => Rule::AnyUser,
 
         ("etcdserverpb.KV", "Compact")
-        | (
-            "etcdserverpb.Cluster",
-            "MemberAdd" | "MemberRemove" | "MemberUpdate" | "MemberPromote",
-        )
+        | ("etcdserverpb.Cluster", "MemberRemove" | "MemberUpdate" | "MemberPromote")
         | (
             "etcdserverpb.Maintenance",
             "Defragment" | "Hash" | "HashKV" | "Snapshot" | "MoveLeader" | "Downgrade",
@@ -65,7 +63,7 @@ pub(crate) fn admit(node: &Node, call: &Call) -> Result<(), Refused> {
         return Ok(());
     }
     match rule(call.method).ok_or(texts::PERMISSION_DENIED)? {
-        Rule::Public | Rule::Keys => Ok(()),
+        Rule::Public | Rule::InHandler => Ok(()),
         Rule::OptionalUser => node.caller(call).map(drop),
         Rule::AnyUser => node.caller(call)?.check_identified(),
         Rule::Root => node.caller(call)?.check_admin(),

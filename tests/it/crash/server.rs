@@ -10,6 +10,8 @@
 //! A write is acknowledged when `Parts::step` returns. Each changes exactly one key and takes one
 //! revision, so the revision says how many of them there are.
 
+mod auth;
+
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -678,7 +680,8 @@ fn writes_wait_for_a_database_that_is_far_behind() {
         });
         let writers: Vec<_> = writers.collect();
         let (mut before, mut quiet) = (0, 0);
-        while quiet < 50 {
+        while before < 128 || quiet < 50 {
+            assert!(quiet < 6000, "writes stalled at {before}");
             tokio::time::sleep(Duration::from_millis(10)).await;
             let now = answered.load(Ordering::SeqCst);
             quiet = if now == before { quiet + 1 } else { 0 };

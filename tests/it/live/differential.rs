@@ -35,12 +35,13 @@ use crate::server::kv::Server;
 use crate::server::watch::Stream;
 use crate::support::etcd;
 use crate::support::random_requests::{Requests, STREAMS};
-use crate::support::wire::{Sender, call, connect, raw};
+use crate::support::wire::{GRPC, Sender, connect, raw, send};
 
 /// One request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Step {
-    /// Service and method; `Watch/<stream>` for a message of a watch stream.
+    /// Service and method; `Watch/<stream>` for a message of a watch stream. `As` selects the user
+    /// of later steps.
     pub(crate) method: String,
     pub(crate) body: Vec<u8>,
 }
@@ -70,6 +71,9 @@ struct Side {
     told: Arc<Mutex<Told>>,
     /// Responses to creates that have come, of each stream.
     created: Arc<Mutex<[u64; STREAMS as usize]>>,
+    user: Mutex<String>,
+    /// The last token of each user.
+    tokens: Mutex<BTreeMap<String, String>>,
 }
 
 impl Side {
@@ -102,7 +106,7 @@ impl Side {
                 }
             });
         }
-        Self { sender, streams, told, created }
+        Self { sender, streams, told, created, user: Mutex::default(), tokens: Mutex::default() }
     }
 
     fn told(&self) -> Told {
@@ -124,9 +128,20 @@ impl Side {
             }
             return "sent".to_owned();
         }
+        if step.method == "As" {
+            *self.user.lock().unwrap() = String::from_utf8(step.body.clone()).unwrap();
+            return "selected".to_owned();
+        }
+        let is_login = step.method == "Auth/Authenticate";
+        let user = self.user.lock().unwrap().clone();
+        let token = self.tokens.lock().unwrap().get(&user).filter(|_| !is_login).cloned();
         let path = format!("/etcdserverpb.{}", step.method);
         let (sender, frame) = (self.sender.clone(), raw(0, &step.body));
-        let answer = tokio::spawn(async move { call(&sender, &path, frame).await });
+        let answer = tokio::spawn(async move {
+            let mut headers = vec![GRPC, ("te", "trailers")];
+            headers.extend(token.as_deref().map(|token| ("token", token)));
+            send(&sender, &path, "POST", &headers, frame).await
+        });
         let answer = match tokio::time::timeout(Duration::from_secs(20), answer).await {
             Err(_) => return "no answer".to_owned(),
             Ok(Err(_)) => return "the connection broke".to_owned(),
@@ -136,6 +151,11 @@ impl Side {
         let mut shown: Vec<String> = Vec::new();
         for message in answer.messages() {
             shown.push(show(&step.method, &message));
+            if is_login {
+                let user = AuthenticateRequest::decode(&*step.body).unwrap().name;
+                let token = AuthenticateResponse::decode(message).unwrap().token;
+                self.tokens.lock().unwrap().insert(user, token);
+            }
         }
         if code != "0" {
             shown.push(format!("{code} {text}"));
@@ -212,6 +232,17 @@ fn show(method: &str, bytes: &[u8]) -> String {
             m.leases.sort_by_key(|lease| lease.id);
         }),
         "Maintenance/HashKV" => decoded::<HashKvResponse>(bytes, |m| plain(&mut m.header)),
+        "Auth/AuthStatus" => decoded::<AuthStatusResponse>(bytes, |m| plain(&mut m.header)),
+        "Auth/UserGet" => decoded::<AuthUserGetResponse>(bytes, |m| plain(&mut m.header)),
+        "Auth/RoleGet" => decoded::<AuthRoleGetResponse>(bytes, |m| {
+            plain(&mut m.header);
+            // etcd's sort is unstable for equal keys.
+            m.perm.sort_by_key(|perm| (perm.key.clone(), perm.range_end.clone(), perm.perm_type));
+        }),
+        // The other responses hold only a header, and possibly a random token.
+        auth if auth.starts_with("Auth/") => {
+            decoded::<AuthEnableResponse>(bytes, |m| plain(&mut m.header))
+        }
         other => panic!("no such method: {other}"),
     }
 }
@@ -274,7 +305,7 @@ struct Pair {
 
 impl Pair {
     async fn start(etcd: &Path) -> (Self, Server, Cluster) {
-        let cluster = Cluster::start(etcd, 1, &[]);
+        let cluster = Cluster::start(etcd, 1, &["--bcrypt-cost=4"]);
         let server = Server::start();
         ready(&cluster).await;
         let theirs = cluster.endpoint(0).parse().unwrap();
@@ -350,13 +381,19 @@ async fn explore(
     seed: u64,
     count: usize,
     newest: bool,
+    auth: bool,
 ) -> (Vec<Step>, Option<Difference>) {
     let (mut pair, server, mut cluster) = Pair::start(etcd).await;
     let mut requests = Requests { random: Random::new(seed), revision: 1, newest };
     let mut steps = Vec::new();
     let mut found = None;
     'all: while steps.len() < count {
-        for step in requests.next() {
+        let next = match (auth, steps.is_empty()) {
+            (false, _) => requests.next(),
+            (true, true) => Requests::enable_auth(),
+            (true, false) => requests.next_with_auth(),
+        };
+        for step in next {
             steps.push(step.clone());
             match pair.step(steps.len() - 1, &step).await {
                 Err(difference) => {
@@ -412,20 +449,9 @@ async fn shrink(
     (steps, last)
 }
 
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut out, byte| {
-        let _ = write!(out, "{byte:02x}");
-        out
-    })
-}
-
-fn unhex(text: &str) -> Vec<u8> {
-    (0..text.len() / 2).map(|at| u8::from_str_radix(&text[2 * at..][..2], 16).unwrap()).collect()
-}
-
 /// Writes down a list of steps with etcd's answers.
 async fn record(etcd: &Path, steps: &[Step], about: &str) -> String {
-    let cluster = Cluster::start(etcd, 1, &[]);
+    let cluster = Cluster::start(etcd, 1, &["--bcrypt-cost=4"]);
     ready(&cluster).await;
     let side = Side::new(cluster.endpoint(0).parse().unwrap()).await;
     let mut out = format!("# {about}\n");
@@ -434,7 +460,13 @@ async fn record(etcd: &Path, steps: &[Step], about: &str) -> String {
             tokio::time::sleep(SYNCED).await;
         }
         let answer = side.play(step).await;
-        let _ = writeln!(out, "> {} {}\n< {}", step.method, hex(&step.body), answer.escape_debug());
+        let _ = writeln!(
+            out,
+            "> {} {}\n< {}",
+            step.method,
+            hex::encode(&step.body),
+            answer.escape_debug()
+        );
     }
     tokio::time::sleep(SYNCED * 2).await;
     for ((stream, watch), lines) in side.told() {
@@ -474,7 +506,7 @@ fn described(step: &Step) -> String {
         "KV/Txn" => format!("{:?}", TxnRequest::decode(body).unwrap()),
         "KV/Compact" => format!("{:?}", CompactionRequest::decode(body).unwrap()),
         method if method.starts_with("Watch/") => format!("{:?}", step.watch().unwrap()),
-        _ => hex(body),
+        _ => hex::encode(body),
     };
     format!("{} {}", step.method, short(&text))
 }
@@ -492,7 +524,7 @@ async fn ekd_answers_as_etcd_does() {
     let Some(time) = time() else {
         for (_, etcd) in etcd::servers(&["3.4", "3.5.1"]) {
             for seed in 1..=3 {
-                if let (steps, Some(first)) = explore(&etcd, seed, 250, false).await {
+                if let (steps, Some(first)) = explore(&etcd, seed, 250, false, false).await {
                     fail(&etcd, seed, steps, first).await;
                 }
             }
@@ -509,7 +541,7 @@ async fn ekd_answers_as_etcd_does() {
     let (begun, mut tried) = (Instant::now(), 0);
     while begun.elapsed() < time {
         eprintln!("seed {seed}");
-        let (steps, first) = explore(&etcd, seed, 600, all).await;
+        let (steps, first) = explore(&etcd, seed, 600, all, seed.is_multiple_of(4)).await;
         tried += steps.len();
         match first {
             // Some states kill it, among them a key that was deleted and put again at the revision
@@ -521,6 +553,19 @@ async fn ekd_answers_as_etcd_does() {
         seed += 1;
     }
     eprintln!("{tried} requests, the last seed {}", seed - 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+async fn ekd_enforces_auth_as_etcd_does() {
+    for (version, etcd) in etcd::servers(&["3.7.1", "3.4"]) {
+        for seed in 1..=2 {
+            if let (steps, Some(first)) = explore(&etcd, seed, 900, version == "3.7.1", true).await
+            {
+                fail(&etcd, seed, steps, first).await;
+            }
+        }
+    }
 }
 
 /// What was found once: etcd's answers, without etcd.
@@ -552,7 +597,7 @@ async fn replay(file: &Path, text: &str) {
         }
         assert_eq!(mark, "> ", "{}", file.display());
         let (method, body) = rest.split_once(' ').unwrap();
-        let step = Step { method: method.to_owned(), body: unhex(body) };
+        let step = Step { method: method.to_owned(), body: hex::decode(body).unwrap() };
         if step.needs_quiet() {
             tokio::time::sleep(SYNCED).await;
         }

@@ -59,6 +59,7 @@ pub(crate) fn fixtures() -> Vec<(PathBuf, String)> {
             }
         }
     }
+    assert!(!found.is_empty(), "no fixture matches ETCDKIT_ONLY");
     found.sort();
     found
 }
@@ -109,16 +110,11 @@ impl Fixture {
         serde_json::from_str(&self.answer(file).unwrap()).unwrap()
     }
 
-    /// Takes it up, if it is not to be refused; then it is, and with what reason.
-    fn serve(&self) -> Option<(Node, Running)> {
+    /// Starts a node on the directory, forcing a new cluster if it has several voters.
+    fn serve(&self) -> (Node, Running) {
         let mut options = self.options();
         let storage = std::sync::Arc::new(etcdkit::disk::OnDisk::default());
         let storage: std::sync::Arc<dyn etcdkit::disk::Storage> = storage;
-        if self.is("auth") {
-            let refused = start(&storage, &options).unwrap_err().to_string();
-            assert!(refused.contains("auth is on"), "{}: {refused}", self.name);
-            return None;
-        }
         if self.is("members") {
             let refused = start(&storage, &options).unwrap_err().to_string();
             assert!(refused.contains("--force-new-cluster"), "{}: {refused}", self.name);
@@ -130,7 +126,7 @@ impl Fixture {
             options.force_new_cluster = true;
         }
         let parts = start(&storage, &options).unwrap_or_else(|e| panic!("{}: {e}", self.name));
-        Some(parts.run(storage).unwrap())
+        parts.run(storage).unwrap()
     }
 
     fn members(&self, node: &Node) {
@@ -161,7 +157,7 @@ impl Fixture {
 fn manual_every_directory_is_taken_up() {
     for (scenario, version) in fixtures() {
         let fixture = Fixture::unpack(&scenario, &version);
-        let Some((node, running)) = fixture.serve() else { continue };
+        let (node, running) = fixture.serve();
         holds(&node.view(), &|file| fixture.answer(file), &fixture.name);
         fixture.members(&node);
         let facts = node.facts();
@@ -207,9 +203,8 @@ pub(crate) struct Real {
 }
 
 impl Real {
-    fn start(fixture: &Fixture, folder: &Path) -> Option<Self> {
-        let binary = etcd::optional(folder_of(&fixture.version), "etcd")?;
-        Some(Self::start_with(fixture, folder, &binary, &[]))
+    fn start(fixture: &Fixture, folder: &Path) -> Self {
+        Self::start_with(fixture, folder, &etcd::binary(folder_of(&fixture.version), "etcd"), &[])
     }
 
     pub(crate) fn start_with(
@@ -352,30 +347,27 @@ pub(crate) fn copy(from: &Path, to: &Path) {
     }
 }
 
-/// What the real tools say of a database: `bbolt check` and `etcdutl snapshot status`, where they are.
+/// Checks a database with the offline tools of each installed etcd.
 pub(crate) fn tools_are_content(folder: &Path, name: &str) {
-    let Some(live) = std::env::var_os("ETCDKIT_LIVE").map(PathBuf::from) else { return };
     let scratch = tempfile::tempdir().unwrap();
     let db = scratch.path().join("db");
     std::fs::copy(folder.join("member/snap/db"), &db).unwrap();
-    let run = |tool: &str, args: &[&str]| {
-        let tool = live.join("3.7.1").join(tool);
-        if !tool.is_file() {
-            return;
-        }
+    let run = |version: &str, tool: &str, args: &[&str]| {
+        let Some(tool) = etcd::optional(version, tool) else { return };
         let output = Command::new(tool).args(args).arg(&db).output().unwrap();
         let said = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.success(), "{name}: {args:?}: {said}");
     };
-    run("bbolt", &["check"]);
-    run("etcdutl", &["snapshot", "status"]);
-    run("etcd-dump-db", &["list-bucket"]);
+    // `snapshot status` includes bbolt's consistency check.
+    run("3.5.1", "etcdutl", &["snapshot", "status"]);
+    run("3.7.1", "etcdutl", &["snapshot", "status"]);
+    run("3.7.1", "etcd-dump-db", &["list-bucket"]);
 }
 
 /// Ours writes, the real one goes on, ours again.
 fn there_and_back(fixture: &Fixture, clean: bool) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-    let Some((node, running)) = fixture.serve() else { return };
+    let (node, running) = fixture.serve();
     let data = fixture.folder.path().join("data");
     runtime.block_on(async {
         if fixture.is("alarm") {
@@ -399,7 +391,7 @@ fn there_and_back(fixture: &Fixture, clean: bool) {
         copied
     };
     tools_are_content(&real_folder, &fixture.name);
-    let Some(mut real) = Real::start(fixture, &real_folder) else { return };
+    let mut real = Real::start(fixture, &real_folder);
     runtime.block_on(async {
         let found = real.all().await;
         assert!(found.0 == expected.0, "{}: keys", fixture.name);
@@ -432,8 +424,8 @@ fn there_and_back(fixture: &Fixture, clean: bool) {
 fn manual_every_directory_goes_there_and_back() {
     let mut failed = Vec::new();
     for (scenario, version) in fixtures() {
-        // 3.5.1 refuses its own.
-        if version == "3.5.1" && scenario.ends_with("downgrade") {
+        // etcd 3.5.1 rejects its own downgrade fixture. `server::auth` moves the auth fixtures.
+        if (version == "3.5.1" && scenario.ends_with("downgrade")) || scenario.ends_with("auth") {
             continue;
         }
         for clean in [true, false] {
@@ -469,17 +461,14 @@ fn a_live_server_takes_a_new_directory() {
 
 /// A downgrade that was enabled: the older server takes the directory.
 #[test]
-#[ignore = "needs etcd in ETCDKIT_LIVE"]
-fn a_live_older_server_takes_a_downgraded_directory() {
-    if etcd::optional("3.6.14", "etcd").is_none() {
-        return;
-    }
+#[ignore = "needs etcd 3.6 in ETCDKIT_LIVE"]
+fn manual_a_live_older_server_takes_a_downgraded_directory() {
     let folder = tempfile::tempdir().unwrap();
     let about = serde_json::json!({ "name": "n1", "client_url": "http://127.0.0.1:2379" });
     let (name, version) = ("downgraded".to_owned(), "3.6.14".to_owned());
     let (scenario, release) = ("new".into(), Release::V3_7);
     let fixture = Fixture { scenario, version, name, folder, about, release };
-    let (node, running) = fixture.serve().unwrap();
+    let (node, running) = fixture.serve();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let data = fixture.options().data_dir;
     runtime.block_on(async {
@@ -506,7 +495,7 @@ fn a_live_older_server_takes_a_downgraded_directory() {
     let expected = all(&node.view());
     running.stop().unwrap();
     drop(node);
-    let mut real = Real::start(&fixture, &data).unwrap();
+    let mut real = Real::start(&fixture, &data);
     let found = runtime.block_on(real.all());
     assert!(found == expected);
     real.stop();

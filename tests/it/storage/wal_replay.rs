@@ -9,13 +9,14 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::pb::etcdserverpb::{
     InternalRaftRequest, LeaseCheckpoint, LeaseCheckpointRequest, LeaseGrantRequest,
 };
 use etcdkit::pb::leasepb::Lease;
 use etcdkit::pb::write::Release;
-use etcdkit::store::{KeyRange, Opening, View, replay};
+use etcdkit::store::{KeyRange, Opening, ReplayError, View, replay};
 use etcdkit::wal::{self, ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 use serde_json::Value;
@@ -28,20 +29,7 @@ pub(crate) fn number(value: &Value) -> i64 {
 }
 
 pub(crate) fn base64(text: &str) -> Vec<u8> {
-    let digit = |byte: u8| match byte {
-        b'A'..=b'Z' => u32::from(byte - b'A'),
-        b'a'..=b'z' => u32::from(byte - b'a') + 26,
-        b'0'..=b'9' => u32::from(byte - b'0') + 52,
-        b'+' => 62,
-        _ => 63,
-    };
-    let mut bytes = Vec::new();
-    for four in text.trim_end_matches('=').as_bytes().chunks(4) {
-        let bits = four.iter().fold(0, |bits, byte| bits << 6 | digit(*byte));
-        let bits = bits << (6 * (4 - four.len()));
-        bytes.extend(&bits.to_be_bytes()[1..four.len()]);
-    }
-    bytes
+    BASE64_STANDARD.decode(text).unwrap()
 }
 
 /// Everything a server that was started on a copy answered, and every acknowledged write.
@@ -285,4 +273,25 @@ fn a_checkpoint_is_replayed_as_its_release_does() {
         let lease = Lease::decode(&row[..]).unwrap();
         assert_eq!((lease.ttl, lease.remaining_ttl), (900, if stored { 600 } else { 0 }));
     }
+}
+
+/// Copying a live directory can capture the database before a snapshot and the WAL after it.
+#[test]
+fn database_older_than_the_newest_snapshot_is_replayed_if_the_wal_is_complete() {
+    let directory = tempfile::tempdir().unwrap();
+    let mut options = small(directory.path(), Release::V3_6);
+    options.segment_bytes = 1 << 13;
+    options.max_wals = 0;
+    served(&options, 1);
+    let early = std::fs::read(db_of(&options)).unwrap();
+    served(&options, 10);
+    options.snapshot_count = Some(2);
+    served(&options, 12);
+    std::fs::write(db_of(&options), early).unwrap();
+    let replayed = replay(&options.data_dir, None, Opening::default()).unwrap();
+    assert_eq!((replayed.count().unwrap(), replayed.view.revision()), (12, 24));
+    assert!(replayed.warnings[0].contains("older than the newest snapshot"), "{replayed:?}");
+    std::fs::remove_file(segment(&options)).unwrap();
+    let error = replay(&options.data_dir, None, Opening::default()).unwrap_err();
+    assert!(matches!(error, ReplayError::BehindSnapshot { .. }), "{error}");
 }

@@ -3,6 +3,7 @@
 
 use bytes::Bytes;
 use etcdkit::disk::simulator::Random;
+use etcdkit::pb::authpb::Permission;
 use etcdkit::pb::etcdserverpb::compare::TargetUnion;
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
@@ -273,5 +274,107 @@ impl Requests {
             _ => step("KV/Range", &self.range()),
         };
         vec![next]
+    }
+}
+
+const USERS: [&str; 2] = ["u1", "u2"];
+const ROLES: [&str; 2] = ["r1", "r2"];
+
+/// Makes later steps use the last token of `user`, or no token if it never logged in.
+fn act_as(user: &str) -> Step {
+    Step { method: "As".to_owned(), body: user.into() }
+}
+
+fn log_in(user: &str, password: &str) -> Step {
+    step("Auth/Authenticate", &AuthenticateRequest { name: user.into(), password: password.into() })
+}
+
+fn add_user(user: &str) -> Step {
+    let add = AuthUserAddRequest { name: user.into(), password: "p".into(), ..Default::default() };
+    step("Auth/UserAdd", &add)
+}
+
+fn grant_role(user: &str, role: &str) -> Step {
+    step("Auth/UserGrantRole", &AuthUserGrantRoleRequest { user: user.into(), role: role.into() })
+}
+
+fn add_role(role: &str) -> Step {
+    step("Auth/RoleAdd", &AuthRoleAddRequest { name: role.into() })
+}
+
+/// Requests for a server with auth.
+impl Requests {
+    /// Adds any missing users and roles, enables auth, and logs everyone in.
+    pub(crate) fn enable_auth() -> Vec<Step> {
+        let pairs = || USERS.into_iter().zip(ROLES).chain([("root", "root")]);
+        pairs()
+            .flat_map(|(user, role)| [add_user(user), add_role(role), grant_role(user, role)])
+            .chain([step("Auth/AuthEnable", &AuthEnableRequest {})])
+            .chain(pairs().map(|(user, _)| log_in(user, "p")))
+            .collect()
+    }
+
+    /// Picks a caller and its next requests.
+    pub(crate) fn next_with_auth(&mut self) -> Vec<Step> {
+        let manages = self.chance(25);
+        let anyone = self.one(&["u1", "u1", "u1", "u2", "u2", "u2", "root", "nobody"]);
+        let mut steps = vec![act_as(if manages && self.chance(80) { "root" } else { anyone })];
+        steps.extend(match self.random.below(3) {
+            _ if manages => self.manage_auth(),
+            _ if self.newest => self.next(),
+            // Older releases lack most of the other permission checks.
+            0 => vec![step("KV/Put", &self.put())],
+            1 => vec![step("KV/Range", &self.range())],
+            _ => vec![step("KV/DeleteRange", &self.delete())],
+        });
+        // The watch streams were opened without a token.
+        steps.retain(|step| !step.method.starts_with("Watch/"));
+        steps
+    }
+
+    fn manage_auth(&mut self) -> Vec<Step> {
+        let (user, role_name) = (self.one(&USERS), self.one(&ROLES));
+        let (name, role) = (user.to_owned(), role_name.to_owned());
+        let (key, mut range_end) = (Bytes::from_static(self.one(&KEYS)), self.end());
+        // Older releases store an inverted range.
+        if !self.newest && range_end <= key && *range_end != [0] {
+            range_end.clear();
+        }
+        match self.random.below(40) {
+            0 => {
+                let delete = step("Auth/UserDelete", &AuthUserDeleteRequest { name });
+                vec![delete, add_user(user), log_in(user, "p")]
+            }
+            1 | 2 => {
+                vec![step("Auth/RoleDelete", &AuthRoleDeleteRequest { role }), add_role(role_name)]
+            }
+            3 => vec![step("Auth/UserRevokeRole", &AuthUserRevokeRoleRequest { name, role })],
+            4 => {
+                let change = AuthUserChangePasswordRequest {
+                    name,
+                    password: "p".into(),
+                    ..Default::default()
+                };
+                vec![step("Auth/UserChangePassword", &change)]
+            }
+            5..9 => vec![log_in(user, self.one(&["p", "p", "p", "wrong"]))],
+            9..15 => vec![grant_role(user, role_name)],
+            15 | 16 => vec![step("Auth/UserGet", &AuthUserGetRequest { name })],
+            17..20 => vec![step("Auth/RoleGet", &AuthRoleGetRequest { role })],
+            20..25 => {
+                let revoke = AuthRoleRevokePermissionRequest { role, key, range_end };
+                vec![step("Auth/RoleRevokePermission", &revoke)]
+            }
+            25 | 26 if self.newest => vec![step("Auth/AuthStatus", &AuthStatusRequest {})],
+            27 if self.newest => {
+                let disable = step("Auth/AuthDisable", &AuthDisableRequest {});
+                [vec![disable, step("KV/Put", &self.put())], Self::enable_auth()].concat()
+            }
+            _ => {
+                let perm = Some(Permission { perm_type: self.one(&[0, 1, 2, 2]), key, range_end });
+                let grant = AuthRoleGrantPermissionRequest { name: role, perm };
+                vec![step("Auth/RoleGrantPermission", &grant)]
+            }
+        }
     }
 }

@@ -11,7 +11,7 @@ use crate::pb::etcdserverpb::{
     MemberUpdateRequest, MemberUpdateResponse,
 };
 use crate::schema;
-use crate::server::cluster::members::MemberChange;
+use crate::server::cluster::members::{self, MemberChange};
 use crate::server::error::Refused;
 use crate::server::grpc::{Call, Table};
 use crate::server::net::context::Local;
@@ -40,12 +40,17 @@ async fn list(
 
 async fn add(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     request: MemberAddRequest,
 ) -> Result<MemberAddResponse, Refused> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     let change =
         MemberChange::Add { peer_urls: request.peer_ur_ls, learner: request.is_learner, now };
+    // etcd reports invalid URLs before it looks at the caller.
+    if let Err(invalid @ members::Refused::BadUrls) = local.node.may_change_members(&change) {
+        return Err(invalid.into());
+    }
+    local.node.caller(&call)?.check_admin()?;
     let (own, members) = local.node.change_members(change).await?;
     let members = messages(members);
     let member = members.iter().find(|member| member.id == own).cloned();

@@ -1,0 +1,256 @@
+//! Runs `ekd` or etcd, and calls any RPC by name with a JSON request.
+
+use std::io::{Read as _, Write as _};
+use std::net::{SocketAddr, TcpStream};
+use std::path::Path;
+use std::process::{Child, Command};
+use std::sync::LazyLock;
+use std::time::{Duration, Instant};
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use http_body_util::BodyExt as _;
+use hyper_util::rt::TokioIo;
+use jsonwebtoken::{EncodingKey, Header};
+use prost_reflect::{DescriptorPool, DynamicMessage, Kind, MessageDescriptor, MethodDescriptor};
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::live::client::free_ports;
+use crate::server::node::block;
+use crate::support::fixtures::{fixture, read_fixture};
+use crate::support::wire::{self, GRPC};
+
+pub(super) const EKD: &str = env!("CARGO_BIN_EXE_ekd");
+pub(super) const ANONYMOUS: &str = "";
+
+pub(super) const DENIED: &str = "etcdserver: permission denied";
+pub(super) const NO_USER: &str = "etcdserver: user name is empty";
+pub(super) const BAD_TOKEN: &str = "etcdserver: invalid auth token";
+pub(super) const OLD_REVISION: &str = "etcdserver: revision of auth store is old";
+pub(super) const BAD_LOGIN: &str = "etcdserver: authentication failed, invalid user ID or password";
+
+const TIMEOUT: Duration = Duration::from_secs(90);
+
+/// The first response message, `Null` if there is none, or the error message.
+pub(super) type Reply = Result<Value, String>;
+
+pub(super) static METHODS: LazyLock<Vec<MethodDescriptor>> = LazyLock::new(|| {
+    let descriptors: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"));
+    let pool = DescriptorPool::decode(descriptors).unwrap();
+    pool.services().flat_map(|service| service.methods().collect::<Vec<_>>()).collect()
+});
+
+fn method(name: &str) -> &'static MethodDescriptor {
+    METHODS.iter().find(|method| method.name() == name).expect(name)
+}
+
+/// A server process. Dropping it kills the process.
+pub(super) struct Server {
+    child: Child,
+    pub(super) address: SocketAddr,
+    scratch: TempDir,
+}
+
+impl Server {
+    /// Starts on `data`, or on a new directory. Flags may name files in `tests/fixtures/auth`.
+    /// `CLIENT` in a flag stands for the plaintext client URL.
+    pub(super) fn start(program: impl AsRef<Path>, data: Option<&Path>, flags: &[&str]) -> Self {
+        let (scratch, ports) = (tempfile::tempdir().unwrap(), free_ports(2));
+        let [client, peer] = [0, 1].map(|at| format!("http://127.0.0.1:{}", ports[at]));
+        let child = Command::new(program.as_ref())
+            .env_clear()
+            .current_dir(fixture("auth"))
+            .args(["--name=auth", "--bcrypt-cost=4", "--data-dir"])
+            .arg(data.unwrap_or(&scratch.path().join("data")))
+            .args(["--heartbeat-interval=20", "--election-timeout=200"])
+            .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
+            .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
+            .args(["--initial-cluster", &format!("auth={peer}")])
+            .args(flags.iter().map(|flag| flag.replace("CLIENT", &client)))
+            .stderr(std::fs::File::create(scratch.path().join("log")).unwrap())
+            .spawn()
+            .unwrap();
+        let mut server = Self { child, address: ([127, 0, 0, 1], ports[0]).into(), scratch };
+        wait_until("the server is ready", || {
+            assert!(server.child.try_wait().unwrap().is_none(), "{}", server.log());
+            server.get("/version").is_ok_and(|page| page.contains("\"etcdcluster\":\"3"))
+        });
+        server
+    }
+
+    /// Starts a new `ekd` and calls [`Server::enable_auth`].
+    pub(super) fn with_auth(flags: &[&str]) -> Self {
+        Self::start(EKD, None, flags).enable_auth()
+    }
+
+    /// Adds `root` and `app`, who may read and write the prefix `app/`, and enables auth.
+    pub(super) fn enable_auth(self) -> Self {
+        self.add_user(ANONYMOUS, "root", &[]);
+        self.add_user(ANONYMOUS, "app", &[("READWRITE", "app/", "app0")]);
+        self.ok(ANONYMOUS, "AuthEnable", json!({}));
+        self
+    }
+
+    /// Adds a user with the password `NAME-secret` and a role of the same name.
+    pub(super) fn add_user(&self, token: &str, name: &str, grants: &[(&str, &str, &str)]) {
+        self.ok(token, "UserAdd", json!({"name": name, "password": format!("{name}-secret")}));
+        self.ok(token, "RoleAdd", json!({"name": name}));
+        self.ok(token, "UserGrantRole", json!({"user": name, "role": name}));
+        for (kind, key, range_end) in grants {
+            let perm = json!({"permType": kind, "key": key, "range_end": range_end});
+            self.ok(token, "RoleGrantPermission", json!({"name": name, "perm": perm}));
+        }
+    }
+
+    pub(super) fn log_in(&self, name: &str, password: &str) -> Result<String, String> {
+        let request = json!({"name": name, "password": password});
+        Ok(self.call(ANONYMOUS, "Authenticate", request)?["token"].as_str().unwrap().to_owned())
+    }
+
+    /// Logs in as a user from [`Server::add_user`].
+    pub(super) fn token(&self, name: &str) -> String {
+        self.log_in(name, &format!("{name}-secret")).unwrap()
+    }
+
+    pub(super) fn auth_revision(&self) -> u64 {
+        let status = self.ok(ANONYMOUS, "AuthStatus", json!({}));
+        status["authRevision"].as_str().unwrap().parse().unwrap()
+    }
+
+    #[track_caller]
+    pub(super) fn ok(&self, token: &str, rpc: &str, request: Value) -> Value {
+        self.call(token, rpc, request).expect(rpc)
+    }
+
+    #[track_caller]
+    pub(super) fn error(&self, token: &str, rpc: &str, request: Value) -> String {
+        self.call(token, rpc, request).expect_err(rpc)
+    }
+
+    /// Calls over gRPC. The request's `bytes` fields are plain text.
+    pub(super) fn call(&self, token: &str, rpc: &str, mut request: Value) -> Reply {
+        let method = method(rpc);
+        encode_bytes(&method.input(), &mut request);
+        let frame = wire::framed(&DynamicMessage::deserialize(method.input(), request).unwrap());
+        let path = format!("/{}/{rpc}", method.parent_service().full_name());
+        let mut headers = vec![GRPC, ("te", "trailers"), ("token", token)];
+        headers.retain(|(_, value)| !value.is_empty());
+        finish(async {
+            let mut sender = wire::connect(self.address).await;
+            let request = wire::request(&path, "POST", &headers);
+            let (response, mut stream) = sender.send_request(request, false).unwrap();
+            // The server may reject a stream before it reads the request.
+            let _ = stream.send_data(frame.into(), true);
+            let (head, mut body) = response.await.unwrap().into_parts();
+            let mut data = Vec::new();
+            while let Some(Ok(chunk)) = body.data().await {
+                data.extend(chunk);
+                let Some((&[_, a, b, c, d], rest)) = data.split_first_chunk() else { continue };
+                if let Some(message) = rest.get(..u32::from_be_bytes([a, b, c, d]) as usize) {
+                    return Ok(json!(DynamicMessage::decode(method.output(), message).unwrap()));
+                }
+            }
+            let status = body.trailers().await.ok().flatten().unwrap_or(head.headers);
+            if status["grpc-status"] == "0" {
+                return Ok(Value::Null);
+            }
+            Err(status["grpc-message"].to_str().unwrap().to_owned())
+        })
+    }
+
+    /// Like [`Server::call`], but through the gateway at `/v3/ROUTE`.
+    pub(super) fn post(&self, token: &str, rpc: &str, route: &str, mut request: Value) -> Reply {
+        encode_bytes(&method(rpc).input(), &mut request);
+        let mut post = http::Request::post(format!("/v3/{route}")).header("host", "localhost");
+        if !token.is_empty() {
+            post = post.header("authorization", token);
+        }
+        let post = post.body(request.to_string()).unwrap();
+        finish(async {
+            let io = TokioIo::new(tokio::net::TcpStream::connect(self.address).await.unwrap());
+            let (mut sender, connection) = hyper::client::conn::http1::handshake(io).await.unwrap();
+            tokio::spawn(connection);
+            let (mut response, mut data) = (sender.send_request(post).await.unwrap(), Vec::new());
+            while let Some(frame) = response.frame().await {
+                data.extend(frame.unwrap().into_data().unwrap_or_default());
+                let first = serde_json::Deserializer::from_slice(&data).into_iter::<Value>().next();
+                let Some(Ok(first)) = first else { continue };
+                let inner = first.get("result").or(first.get("error")).unwrap_or(&first);
+                return inner["message"]
+                    .as_str()
+                    .map_or(Ok(inner.clone()), |text| Err(text.into()));
+            }
+            assert_eq!((response.status().as_u16(), data.len()), (200, 0), "{route}");
+            Ok(Value::Null)
+        })
+    }
+
+    pub(super) fn get(&self, path: &str) -> std::io::Result<String> {
+        let (mut stream, mut page) = (TcpStream::connect(self.address)?, String::new());
+        stream.set_read_timeout(Some(Duration::from_secs(10)))?;
+        write!(stream, "GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
+        stream.read_to_string(&mut page).map(|_| page)
+    }
+
+    fn log(&self) -> String {
+        std::fs::read_to_string(self.scratch.path().join("log")).unwrap()
+    }
+
+    /// Stops the process and returns its log.
+    pub(super) fn stop(mut self, signal: Signal) -> String {
+        kill_process(Pid::from_child(&self.child), signal).unwrap();
+        self.child.wait().unwrap();
+        self.log()
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        // The process may have exited already.
+        let _ = self.child.kill();
+        let _ = self.child.wait();
+    }
+}
+
+/// Waits for a reply. A rejected watch counts as an error.
+fn finish(call: impl Future<Output = Reply>) -> Reply {
+    let reply = block(async { tokio::time::timeout(TIMEOUT, call).await.unwrap() })?;
+    match reply["cancelReason"].as_str().or(reply["cancel_reason"].as_str()) {
+        Some(reason) => Err(reason.split_once("desc = ").expect(reason).1.to_owned()),
+        None => Ok(reply),
+    }
+}
+
+fn encode_bytes(message: &MessageDescriptor, value: &mut Value) {
+    if let Value::Array(items) = value {
+        return items.iter_mut().for_each(|item| encode_bytes(message, item));
+    }
+    for (name, value) in value.as_object_mut().unwrap() {
+        match message.get_field_by_name(name).expect(name).kind() {
+            Kind::Bytes => *value = BASE64_STANDARD.encode(value.as_str().unwrap()).into(),
+            Kind::Message(nested) => encode_bytes(&nested, value),
+            _ => {}
+        }
+    }
+}
+
+pub(super) fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
+    let started = Instant::now();
+    while !condition() {
+        assert!(started.elapsed() < TIMEOUT, "timed out waiting until {what}");
+        std::thread::sleep(Duration::from_millis(10));
+    }
+}
+
+/// The flag that makes a server accept the tokens of [`sign`].
+pub(super) const HS256: &str = "--auth-token=jwt,sign-method=HS256,priv-key=hmac.key";
+
+/// Signs a JWT as an external issuer would.
+pub(super) fn sign(claims: &Value) -> String {
+    sign_with(&Header::default(), &read_fixture("auth/hmac.key"), claims)
+}
+
+pub(super) fn sign_with(header: &Header, secret: &[u8], claims: &Value) -> String {
+    jsonwebtoken::encode(header, claims, &EncodingKey::from_secret(secret).unwrap()).unwrap()
+}

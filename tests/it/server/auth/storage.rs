@@ -1,0 +1,148 @@
+//! Data directories with auth enabled: restarts, replay, and moves between etcd and `ekd`.
+
+use std::path::Path;
+use std::process::Command;
+
+use rustix::process::Signal;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use super::harness::*;
+use crate::server::recover::{db_of, disk, served, set, small};
+use crate::support::etcd;
+use crate::support::fixtures::read_fixture;
+
+const VERSIONS: [&str; 4] = ["3.4", "3.5.1", "3.6.14", "3.7.1"];
+
+fn unpack(version: &str) -> TempDir {
+    let (data, archive) =
+        (TempDir::new().unwrap(), read_fixture(&format!("auth/{version}.tar.zst")));
+    tar::Archive::new(zstd::Decoder::new(&archive[..]).unwrap()).unpack(data.path()).unwrap();
+    data
+}
+
+/// Returns every user, role and key.
+fn contents(server: &Server, root: &str) -> Value {
+    let list =
+        |rpc, field: &str| server.ok(root, rpc, json!({}))[field].as_array().unwrap().clone();
+    let user = |name| json!([name, server.ok(root, "UserGet", json!({"name": name}))["roles"]]);
+    let role = |name| json!([name, server.ok(root, "RoleGet", json!({"role": name}))["perm"]]);
+    let users: Vec<_> = list("UserList", "users").into_iter().map(user).collect();
+    // etcd 3.4 shows no permissions for the root role.
+    let roles = list("RoleList", "roles").into_iter().filter(|name| name != "root");
+    let roles: Vec<_> = roles.map(role).collect();
+    let all = server.ok(root, "Range", json!({"key": "\0", "range_end": "\0"}));
+    json!([users, roles, all["kvs"], all["header"]["revision"]])
+}
+
+/// Makes every kind of auth change, and writes that depend on those changes.
+fn change_everything(server: &Server, root: &str, name: &str) {
+    server.add_user(root, name, &[("READWRITE", name, ""), ("WRITE", "revoked", "")]);
+    server.add_user(root, "temporary", &[]);
+    server.ok(root, "UserGrantRole", json!({"user": name, "role": "temporary"}));
+    server.ok(root, "UserRevokeRole", json!({"name": "temporary", "role": "temporary"}));
+    server.ok(root, "RoleDelete", json!({"role": "temporary"}));
+    server.ok(root, "UserDelete", json!({"name": "temporary"}));
+    let user = server.token(name);
+    server.ok(&user, "Put", json!({"key": "revoked", "value": "permitted"}));
+    server.ok(root, "RoleRevokePermission", json!({"role": name, "key": "revoked"}));
+    assert_eq!(server.error(&user, "Put", json!({"key": "revoked", "value": "denied"})), DENIED);
+    let lease = server.ok(root, "LeaseGrant", json!({"TTL": 9000}))["ID"].take();
+    server.ok(root, "Put", json!({"key": "leased", "lease": lease}));
+    assert_eq!(server.error(&user, "LeaseRevoke", json!({"ID": lease})), DENIED);
+    server.ok(root, "UserChangePassword", json!({"name": name, "password": "changed"}));
+}
+
+/// Runs each program in turn on a fixture. Each checks the work of the previous one.
+fn hand_over(version: &str, programs: &[&Path], signal: Signal) -> TempDir {
+    let (data, mut previous) = (unpack(version), None::<(String, Value)>);
+    let db = data.path().join("member/snap/db");
+    for (turn, program) in programs.iter().enumerate() {
+        let old_db = std::fs::read(&db).unwrap();
+        let server = Server::start(program, Some(data.path()), &[]);
+        let root = server.log_in("root", "rootpw").unwrap();
+        if let Some((name, expected)) = previous {
+            assert_eq!(contents(&server, &root), expected, "{version} {signal:?}, turn {turn}");
+            assert_eq!(server.log_in(&name, "").unwrap_err(), BAD_LOGIN);
+            server.ok(&server.log_in(&name, "changed").unwrap(), "Put", json!({"key": name}));
+        }
+        let alice = server.log_in("alice", "newpw").unwrap();
+        server.ok(&alice, "Range", json!({"key": "pub/", "range_end": "pub0"}));
+        assert_eq!(server.error(&alice, "Range", json!({"key": "sec/a"})), DENIED);
+        server.ok(&server.log_in("bob", "bobpw").unwrap(), "Put", json!({"key": "one"}));
+        server.log_in("cert", "").unwrap_err();
+        let name = format!("user{turn}");
+        change_everything(&server, &root, &name);
+        previous = Some((name, contents(&server, &root)));
+        server.stop(signal);
+        if signal == Signal::KILL && turn % 2 == 1 {
+            // The worst case: nothing of this turn was committed, so all of it is replayed.
+            std::fs::write(&db, old_db).unwrap();
+        }
+    }
+    data
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn directory_moves_between_etcd_and_ekd() {
+    for (version, etcd) in etcd::servers(&VERSIONS) {
+        let (etcd, ekd) = (etcd.as_path(), Path::new(EKD));
+        hand_over(version, &[etcd, ekd, etcd], Signal::TERM);
+        hand_over(version, &[etcd, ekd, etcd], Signal::KILL);
+        hand_over(version, &[ekd, etcd, ekd], Signal::KILL);
+    }
+}
+
+#[test]
+fn fixtures_are_served_and_replayed_after_a_crash() {
+    for version in VERSIONS {
+        let data = hand_over(version, &[Path::new(EKD); 2], Signal::KILL);
+        let stdout = |command: &mut Command| {
+            let output = command.env_clear().output().unwrap();
+            assert!(output.status.success(), "{version}: {output:?}");
+            String::from_utf8(output.stdout).unwrap()
+        };
+        // Only the WAL holds the put of `user0`, the denied revoke of `leased`, and `user1`.
+        for key in ["user0", "leased"] {
+            let mut get = Command::new(env!("CARGO_BIN_EXE_ekutl"));
+            assert_eq!(stdout(get.args(["get", "--replay", key]).arg(data.path())).trim(), key);
+        }
+        let mut ekd = Command::new(EKD);
+        ekd.arg("--from").arg(data.path()).args(["--port=0", "--", env!("CARGO_BIN_EXE_ekctl")]);
+        ekd.args(["--dial-timeout=60s", "--user=user1:changed", "user", "get", "user1"]);
+        assert_eq!(stdout(&mut ekd), "User: user1\nRoles: user1\n");
+    }
+}
+
+#[test]
+fn lease_expiry_is_permitted_and_survives_a_replay() {
+    let data = TempDir::new().unwrap();
+    let server = Server::start(EKD, Some(data.path()), &[]).enable_auth();
+    let app = server.token("app");
+    wait_until("the key is attached", || {
+        let lease = server.ok(&app, "LeaseGrant", json!({"TTL": 1}))["ID"].take();
+        server.call(&app, "Put", json!({"key": "app/k", "lease": lease})).is_ok()
+    });
+    let revision = |server: &Server, token: &str| {
+        server.ok(token, "Range", json!({"key": "app/k"}))["header"]["revision"].take()
+    };
+    wait_until("the key is deleted", || revision(&server, &app) == "3");
+    server.stop(Signal::KILL);
+    std::fs::remove_file(data.path().join("member/snap/db")).unwrap();
+    let server = Server::start(EKD, Some(data.path()), &[]);
+    assert_eq!(server.error(&app, "Range", json!({"key": "app/k"})), BAD_TOKEN);
+    assert_eq!(revision(&server, &server.token("app")), "3");
+}
+
+#[test]
+fn damaged_user_record_blocks_the_start_only_with_auth_enabled() {
+    let directory = TempDir::new().unwrap();
+    let options = small(directory.path(), etcdkit::pb::write::Release::V3_7);
+    served(&options, 1);
+    set(&db_of(&options), "authUsers", b"root", Some(b"\xff"));
+    served(&options, 1);
+    set(&db_of(&options), "auth", b"authEnabled", Some(&[1]));
+    let error = etcdkit::server::start(&disk(), &options).unwrap_err().to_string();
+    assert!(error.contains("records are damaged; run `ekutl doctor"), "{error}");
+}
