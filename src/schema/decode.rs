@@ -1,4 +1,4 @@
-//! One row of any bucket, given its type.
+//! Decodes a row of any bucket.
 
 use prost::Message;
 use serde::de::DeserializeOwned;
@@ -122,7 +122,7 @@ fn enabled(value: &[u8]) -> Result<bool, Wrong> {
         [0] => Ok(false),
         [1] => Ok(true),
         // As etcd: anything but 1 leaves auth off, and nothing says so. Here it is said.
-        _ => Err(not("one byte, 0 or 1 (a server takes anything but 1 for off)", value)),
+        _ => Err(not("one byte, 0 or 1 (etcd treats any other value as disabled)", value)),
     }
 }
 
@@ -264,7 +264,7 @@ mod tests {
         );
         assert_eq!(
             said("auth", b"authEnabled", b"\x02"),
-            "bucket auth, key authEnabled: expected one byte, 0 or 1 (a server takes anything but 1 for off), found \"\\x02\""
+            "bucket auth, key authEnabled: expected one byte, 0 or 1 (etcd treats any other value as disabled), found \"\\x02\""
         );
         assert_eq!(
             said("lease", &1u64.to_be_bytes(), b"\x08\x02\x10\x05"),

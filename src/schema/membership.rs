@@ -1,4 +1,4 @@
-//! What buckets `members`, `cluster` and `meta` say about the cluster, in JSON as Go writes it.
+//! The JSON records of the `members`, `cluster` and `meta` buckets.
 
 use serde::Deserialize;
 

@@ -1,4 +1,4 @@
-//! etcd's buckets over bolt: every key and value of 3.4 to 3.7, typed.
+//! Typed keys and values for the buckets of etcd 3.4 to 3.7.
 //!
 //! ```text
 //!  bucket           key                       value                     Row
@@ -15,9 +15,8 @@
 //!  members_removed  id, lower-case hex        "removed"                 RemovedMember
 //!  meta             see `meta`                                          ConsistentIndex, Term, ...
 //! ```
-//! [`decode`] gives each row its type. What no version of etcd writes is shown raw, never dropped;
-//! what does not decode says what was expected there. docs/formats/buckets.md tells which version
-//! writes what.
+//! [`decode()`] turns a key and value into a [`Row`]. A key that no etcd release writes becomes
+//! [`Row::Unknown`]. docs/formats/buckets.md lists which release writes each key.
 
 mod decode;
 pub(crate) mod keys;

@@ -1,11 +1,7 @@
-//! Which membership changes etcd takes as their turn comes, and which it passes over.
+//! Decides which membership changes etcd applies and which it rejects.
 //!
-//! ```text
-//!  entry of a change --> judge --> taken:    members, and raft's ConfState
-//!                              \-> refused:  neither of them; the entry stands in the log all the same
-//! ```
-//! As etcd 3.4 to 3.7: a change is proposed unjudged, so that everyday mistakes (a peer URL that
-//! exists, a second learner, an update of a member that is not there) are entries like any other.
+//! etcd validates a change when it applies it. A WAL therefore also holds rejected changes, such as
+//! a duplicate peer URL. They affect neither the member list nor raft's ConfState.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
-//! Step 6: what a client is told when its request is refused, in etcd's exact words.
+//! The errors that clients receive.
 //!
-//! Clients know an error by its text (clientv3, jetcd, Patroni), so code and text are both part of
-//! the protocol. Texts stand beside their codes in one table, [`texts`].
+//! clientv3, jetcd and Patroni match on the message, so both code and message in [`texts`] must be
+//! identical to etcd's.
 
 use std::borrow::Cow;
 

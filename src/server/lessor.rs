@@ -1,15 +1,11 @@
-//! When leases run out, and what is done about it.
+//! Tracks lease deadlines. The store tracks the keys attached to each lease.
 //!
-//! ```text
-//!  apply  ----- granted, revoked, checkpointed ---->  Lessor  <---- keepalive, time to live
-//!    ^                                                  |              (no log, no apply)
-//!    '--- propose: revoke, checkpoint <--- twice a second: expired(), checkpoints()
+//! The apply thread reports grants, revocations and checkpoints. Keepalives bypass the WAL. Twice a
+//! second, the server collects expired leases and due checkpoints and proposes them.
 //!
-//!  heap: (deadline as last seen, id), earliest first; a keepalive moves the lease's own deadline
-//!  and not the heap, which puts it right when that place comes up
-//! ```
-//! Deadlines are of a monotonic clock that the caller passes in, and of this process alone: after a
-//! restart each lease begins anew, or at its checkpoint. The keys of a lease are the store's business.
+//! A heap orders leases by deadline. A keepalive updates only the lease, and the stale heap entry is
+//! corrected when it reaches the top. Deadlines use a monotonic clock that the caller supplies.
+//! After a restart, a lease starts from its full TTL or its last checkpoint.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, HashMap};

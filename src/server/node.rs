@@ -1,14 +1,13 @@
-//! The handle that everything above the key space uses.
+//! [`Node`], the handle through which request handlers read and write.
 //!
 //! ```text
 //!   runtime 0..n   Node::propose ---> one channel ---> persist thread ---> apply thread
 //!                  Inbox <------------- one message a batch: Done { changes, replies } ---+
 //!                  Node::view, header, facts: read at once, no thread asked
 //! ```
-//! A runtime calls [`Node::join`] once: it gets a [`Node`] whose proposals are answered through its
-//! [`Inbox`], which a task of that runtime empties: first `done.changes` to its watchers, then
-//! `done.complete()`. A node that joined no runtime is answered from the apply thread itself: for
-//! tests and what is rare.
+//! Each runtime calls [`Node::join`] once and drains its [`Inbox`]. For each batch it passes
+//! `done.changes` to its watchers and then calls `done.complete()`. A node that has joined no
+//! runtime is answered directly by the apply thread.
 
 use std::fmt;
 use std::sync::Arc;
@@ -45,7 +44,7 @@ pub const PATIENCE: Duration = Duration::from_secs(7);
 
 /// Proposals that may be on their way. Unlike etcd, which counts entries that are committed and not
 /// applied, and stops at 5000: here these are never many.
-const MAY_WAIT: usize = 200_000;
+const MAX_PENDING_PROPOSALS: usize = 200_000;
 
 /// To the persist thread.
 pub(super) enum Order {
@@ -209,7 +208,7 @@ impl Node {
         if proposal.data.len() > state.max_request_bytes {
             return Err(Unanswered::TooLarge);
         }
-        if state.waiting.fetch_add(1, Ordering::Relaxed) > MAY_WAIT {
+        if state.waiting.fetch_add(1, Ordering::Relaxed) > MAX_PENDING_PROPOSALS {
             state.waiting.fetch_sub(1, Ordering::Relaxed);
             return Err(Unanswered::TooMany);
         }
@@ -371,7 +370,7 @@ impl Node {
             if self.life() != Life::Serving {
                 return Err(Unanswered::Stopped);
             }
-            tokio::time::sleep(10 * super::write::apply_worker::LOOK).await;
+            tokio::time::sleep(10 * super::write::apply_worker::POLL_INTERVAL).await;
         }
         Ok(())
     }

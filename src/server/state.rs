@@ -1,4 +1,4 @@
-//! What the threads of a server and its handles share, and where a runtime hears of each batch.
+//! The state shared by a server's threads, and the delivery of applied batches to each runtime.
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
@@ -181,7 +181,7 @@ impl State {
         self.life.send_if_modified(|life| {
             let first = !matches!(life, Life::Failed(_));
             if first {
-                tracing::error!(reason, "the server stops: nothing more is acknowledged");
+                tracing::error!(reason, "stopping after a fatal error; fix the cause and restart");
                 *life = Life::Failed(reason.into());
             }
             first

@@ -1,12 +1,9 @@
-//! What an entry of the log does to the key space: puts, deletes, transactions, compactions, leases,
-//! alarms. Used when a log is replayed, and by a server for what has just become durable.
+//! Applies puts, deletes, transactions, compactions, lease changes and alarms to the key space.
 //!
-//! ```text
-//!  alarms        CORRUPT: nothing is written; NOSPACE: no put, no lease
-//!  txn           choose the path of every nested transaction, check all its operations, then run
-//! ```
-//! As etcd: a request that is refused changes nothing, and is refused again by every replay.
-//! Invariant (ENGINE rule 5): after the first write of a transaction nothing may fail.
+//! A CORRUPT alarm rejects all writes. A NOSPACE alarm rejects puts and lease grants.
+//!
+//! A rejected request changes nothing, and every replay rejects it again. A transaction therefore
+//! evaluates all comparisons and checks all chosen operations before its first write.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;

@@ -1,8 +1,4 @@
-//! The committer on a thread of its own.
-//!
-//! ```text
-//!   hand(job) --> one place --> commit, then on with a compaction, batch by batch, until the next job
-//! ```
+//! Runs the committer on its own thread. Between jobs, the thread advances any pending compaction.
 
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};

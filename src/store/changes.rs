@@ -1,11 +1,10 @@
-//! Changes from a revision on, as watchers want them: rows of the file, then of the memory.
+//! Iterates over changes in revision order, for watchers.
 //!
 //! ```text
 //!  from ---> base ........ | frozen .... | active ...... revision
 //!            cursor seek     half search   half search
 //! ```
-//! Where the newest rows are asked for, which is what a watcher that keeps up asks for, the file is
-//! not looked at.
+//! A watcher that keeps up reads only rows in memory and never touches the file.
 
 use std::ops::ControlFlow;
 

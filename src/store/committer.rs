@@ -1,4 +1,4 @@
-//! The one that changes the file: jobs, the deletions of a compaction, defragmentation.
+//! The only writer of the database file: commits, compaction and defragmentation.
 //!
 //! ```text
 //!  commit(job)     rows, other buckets, consistent index and term: one transaction
@@ -6,7 +6,7 @@
 //!  defrag          copy a pinned snapshot into db.tmp.defrag, meanwhile commit on;
 //!                  then carry over what has changed since, sync, rename, go on in the new file
 //! ```
-//! After an error the file is not touched again (ENGINE rule 3): the owner stops.
+//! A write error is final. The owner must stop and not touch the file again.
 
 use std::collections::BTreeSet;
 use std::collections::VecDeque;

@@ -1,4 +1,4 @@
-//! What compactions of the file have come to, for whoever counts.
+//! Compaction metrics.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};

@@ -1,4 +1,4 @@
-//! How long something took, counted in classes: for a histogram that somebody reads now and then.
+//! A histogram of durations with atomic counters.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;

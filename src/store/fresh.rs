@@ -1,4 +1,4 @@
-//! What one publication has shown that none before had: the rows of its changes, where they lie.
+//! The rows that one published batch added.
 
 use std::fmt;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Leases and the keys that hang on them. When a lease runs out is the lessor's business, not this.
+//! Leases and their attached keys. The server's lessor tracks expiry.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 

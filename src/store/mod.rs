@@ -1,4 +1,4 @@
-//! A live key space: the key index in memory, the rows in the file, commits in batches.
+//! The live key space: an index in memory, rows in the database file, and batched commits.
 //!
 //! ```text
 //!                 one thread                                      another
@@ -8,16 +8,17 @@
 //!                                             |
 //!   readers  <------- one reference ----------+
 //! ```
-//! [`Writer`] alone changes the key space, [`Committer`] alone the file. A change goes to the active
-//! rows and the index at once, is seen by readers when the batch is published, and is in the file
-//! when the job that froze its rows is committed, together with the consistent index that stands for
-//! it. The log holds what the file does not, so a crash loses nothing (`recover`).
+//! Only [`Writer`] changes the key space, and only [`Committer`] changes the file. Readers see a
+//! change once its batch is published as a [`View`]. A later [`Job`] commits it to the file. Until
+//! then the WAL holds the change, so a crash loses nothing. [`replay()`] applies such entries offline.
 //!
-//! Nothing here has a thread or a clock of its own: [`Background`] adds the thread.
+//! These types have no thread or clock of their own. [`Background`] runs the committer on a thread.
 //!
-//! Invariants: a row is in exactly one of base, frozen and active of any view, by its revision; the
-//! consistent index commits in the same transaction as the rows it stands for; a compaction's mark
-//! is in the file before the first row that it deletes is gone.
+//! # Invariants
+//!
+//! - In any view, a row is in exactly one of the file, the frozen rows and the active rows.
+//! - The consistent index commits in the same transaction as the rows it covers.
+//! - A compaction is recorded in the file before its first row is deleted.
 
 mod apply;
 pub(crate) mod auth;
@@ -92,7 +93,7 @@ pub enum Error {
     #[error("{}: {source}", file.display())]
     Schema { file: PathBuf, source: crate::schema::Undecodable },
     /// The thread that writes the file has ended.
-    #[error("the database is not written any more: {reason}")]
+    #[error("database writes have stopped: {reason}")]
     Stopped { reason: String },
 }
 

@@ -1,11 +1,7 @@
-//! A file that can be written without being touched: what is written lies over it, in memory.
+//! A copy-on-write layer over a read-only file.
 //!
-//! ```text
-//!  reads    written block | written block |     the rest: the file's own bytes, or zeros behind its end
-//!  file     ============================================= end
-//! ```
-//! So a log can be replayed into a database with all that the store does, and the directory stays
-//! as it was.
+//! Writes stay in memory. Other reads return the file's bytes, or zeros past its end. This lets the
+//! store replay a WAL without modifying the data directory.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

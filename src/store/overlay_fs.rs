@@ -1,11 +1,7 @@
-//! A filesystem in which one database is not what it seems: it lies elsewhere, and is not touched.
+//! A filesystem that maps one database path to an in-memory overlay of another file.
 //!
-//! ```text
-//!   <place>/member/snap/db   an overlay: reads go to the file that was given, writes stay in memory
-//!   all else                 the filesystem below
-//! ```
-//! So a server runs on a backup without copying it, and without changing it. The place is followed
-//! when a folder above it is renamed; a file that is renamed over it takes its place.
+//! It lets a server run on a backup without copying or modifying it. The mapping follows a rename
+//! of a parent directory. A file renamed onto the path replaces the overlay.
 
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! How much goes into one transaction of the file, and how often there is one.
+//! The size and frequency of database transactions.
 
 use std::time::Duration;
 

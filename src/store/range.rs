@@ -1,4 +1,4 @@
-//! Which keys a request means, as etcd writes it: a key and a range end.
+//! Key ranges in etcd's encoding of `key` and `range_end`.
 
 /// Keys from `start` on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

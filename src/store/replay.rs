@@ -44,7 +44,7 @@ pub enum ReplayError {
     #[error(transparent)]
     Segments(wal::Error),
     #[error(
-        "{}: no log is there; one that lies elsewhere has to be named (--wal-dir)", folder.display()
+        "{}: no log is there; if the WAL is in another directory, pass --wal-dir", folder.display()
     )]
     NoLog { folder: PathBuf },
     #[error(transparent)]
@@ -54,21 +54,22 @@ pub enum ReplayError {
     #[error("{}: byte {offset}: {problem}", file.display())]
     Log { file: PathBuf, offset: u64, problem: String },
     #[error(
-        "{}: its consistent index is {found}, the newest snapshot record of the log says {snapshot}, \
-         and there is no {}", file.display(), wanted.display()
+        "{}: its consistent index is {found}, the WAL's newest snapshot is at entry {snapshot}, \
+         and there is no {}; run `ekutl doctor` on the data directory", file.display(), wanted.display()
     )]
     BehindSnapshot { file: PathBuf, found: u64, snapshot: u64, wanted: PathBuf },
     #[error(
-        "{}: its consistent index is {found}, but the log ends at {last}: it is of another log, or \
-         the log has lost its end", file.display()
+        "{}: its consistent index is {found}, but the WAL ends at entry {last}: the WAL is truncated \
+         or belongs to another member; run `ekutl doctor` on the data directory", file.display()
     )]
     BeyondLog { file: PathBuf, found: u64, last: u64 },
     #[error(
-        "{}: entry {index} of the log, which comes after it, is no request: {source}", file.display()
+        "{}: cannot decode WAL entry {index}: {source}; run `ekutl doctor` on the data directory", file.display()
     )]
     Entry { file: PathBuf, index: u64, source: DecodeError },
     #[error(
-        "{}: entry {index} of the log, which comes after it, is of kind {kind:?}, on which servers panic",
+        "{}: WAL entry {index} is of kind {kind:?}, which etcd cannot apply; \
+         run `ekutl doctor` on the data directory",
         file.display()
     )]
     Kind { file: PathBuf, index: u64, kind: EntryKind },
@@ -201,7 +202,7 @@ fn replay_onto(
             return Err(ReplayError::Log { file, offset, problem });
         }
         let name = file.file_name().unwrap_or_default().display();
-        loaded.warnings.push(format!("{name}: byte {offset}: the log is torn here: {problem}"));
+        loaded.warnings.push(format!("{name}: byte {offset}: ignored a torn write: {problem}"));
     }
     let last = summary.last_index.unwrap_or(0).max(start.index);
     if from > last {

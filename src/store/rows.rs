@@ -1,11 +1,7 @@
-//! Rows that no commit has carried to the file yet: a list that one thread lengthens while others
-//! read what they know of it.
+//! An append-only list of uncommitted rows, with one writer and lock-free readers.
 //!
-//! ```text
-//!  blocks of 64, 128, 256 ... places; a place is filled once and then never changes
-//!  view n knows the first so many rows, view n+1 some more of the same list
-//! ```
-//! There are two such lists (ENGINE rule 7): one takes rows, the other is being committed.
+//! Rows are stored in blocks of doubling size and never move. Each view remembers the list's length.
+//! The store has two lists: one accepts rows while the other is being committed.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};

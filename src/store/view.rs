@@ -1,4 +1,4 @@
-//! What a reader sees: one state of the key space, held for as long as it likes.
+//! An immutable snapshot of the key space.
 //!
 //! ```text
 //!  View --- revision, compacted
@@ -7,8 +7,8 @@
 //!       --- frozen      the rows being committed, if any
 //!       --- base        all rows before those: a pinned snapshot of the file
 //! ```
-//! A view is taken with one clone of one reference and never waits: not for a commit, not for
-//! `apply`. Values are read where they lie: out of the map, or out of the rows in memory.
+//! Taking a view clones one `Arc` and never waits for a commit or a write. Values are read in place,
+//! from the memory map or the uncommitted rows.
 
 use std::borrow::Cow;
 use std::collections::HashSet;

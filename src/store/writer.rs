@@ -1,4 +1,4 @@
-//! The one that changes the key space.
+//! The store's single writer.
 //!
 //! ```text
 //!  txn(): main = revision + 1                   put, delete: a row each, sub 0, 1, 2 ...

@@ -1,39 +1,40 @@
-//! An existing directory: what its server would have after a start, by storage facts 7.3.
+//! Opens an existing data directory and replays the WAL entries that its database lacks.
 //!
 //! ```text
-//!   db          locked; whose version; auth off            nothing is written before this is judged
-//!   log         snapshot records; the newest not above the db's consistent index C is the start
-//!               (C below the newest one: <index>.snap.db is judged, and takes the db's place)
-//!               opened if it reaches C: torn tail repaired, the rest written and synced again
-//!   members     3.6, 3.7: buckets as of C        3.4, 3.5: the .snap's v2 store, and the log from it
-//!   entries     C+1 .. last, one voter           through the same `Applier` as live ones
+//!   database   lock it, detect its etcd release, read its consistent index C
+//!   WAL        open it at the newest snapshot record not above C, and repair a torn tail
+//!   members    3.6 and 3.7: from the database     3.4 and 3.5: from the .snap file and the WAL
+//!   entries    validate all after C, then apply them with the same `Applier` as live requests
 //! ```
-//! A directory keeps the version it was found with. What cannot be served is refused with what was
-//! found, where, and what to do; a directory of several voters with the list of them.
+//! If the database is older than the newest snapshot record, `<index>.snap.db` replaces it once it
+//! has passed the same checks. A directory keeps its storage version.
 
-use std::path::{Path, PathBuf};
+mod error;
+mod release;
+
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use crate::bolt::Db;
 use crate::disk::Storage;
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
-use crate::schema::{self, Bucket, Member, Row, StorageVersion, Version};
+use crate::schema::{self, Bucket, Member, Row, Version};
 use crate::snap::{self, Snap, SnapName};
 use crate::store::auth::AuthState;
 use crate::store::{self, Alarms, Loaded};
-use crate::wal::{
-    self, ConfChangeType, Cursor, Entry, Opened, RecordKind, SnapshotRecord, Start, Summary, Wal,
-};
+use crate::wal::{self, ConfChangeType, Entry, Opened, SnapshotRecord, Start, Summary, Wal};
 
+pub use self::error::Refused;
+use self::release::{detect_release, minor};
 use super::create;
 use super::start::{Error, Options, Taken};
-use crate::server::cluster::members::{self, Cluster, Rows};
+use crate::server::cluster::members::{Cluster, Rows};
 use crate::server::write::apply::{Applier, Applying};
 use crate::server::write::entry::{self, Unserved};
 use crate::server::write::propose::{Checked, ClusterChange, Conf};
 
-/// Where things are.
+/// The paths inside a data directory.
 #[derive(Debug, Clone)]
 pub(crate) struct Places {
     pub(crate) snap: PathBuf,
@@ -48,83 +49,7 @@ impl Places {
     }
 }
 
-/// Why a directory is not served. The texts are for whoever started the server.
-#[derive(Debug, thiserror::Error)]
-pub enum Refused {
-    #[error(
-        "{}: auth is enabled, but user or role records are damaged; run `ekutl doctor` on the data directory",
-        db.display()
-    )]
-    AuthOn { db: PathBuf },
-    #[error("{}: entry {index} cannot be applied: {reason}. Start the etcd it came from once, so that the entry is in its database, and stop that", wal.display())]
-    Entry { wal: PathBuf, index: u64, reason: Unserved },
-    #[error(
-        "{}: it belongs to a cluster of {} voters, and this server runs alone:{}\nStart the etcd it came from, or make a new cluster of this member alone with --force-new-cluster: the others must never come back",
-        dir.display(), voters.len(), list(voters)
-    )]
-    Voters { dir: PathBuf, voters: Vec<Member> },
-    /// etcd's words, and a way to go on: --force-new-cluster cannot, an id is never used again.
-    #[error(
-        "{}: member {member:x} has been permanently removed from the cluster; the data-dir used by this member must be removed. A cluster of its own can be made of its database: `ekutl snapshot restore --skip-hash-check --data-dir NEW {}`",
-        dir.display(), db.display()
-    )]
-    Removed { dir: PathBuf, member: u64, db: PathBuf },
-    #[error("{}: member {member:x} cannot be made a cluster of its own: {reason}", dir.display())]
-    Forced { dir: PathBuf, member: u64, reason: members::Refused },
-    #[error(
-        "{}: entry {index} lies above the newest .snap of {}, which does not have it: {reason}. Start the etcd it came from with --snapshot-count=1, write a key, and stop that",
-        wal.display(), snap.display()
-    )]
-    V2 { wal: PathBuf, index: u64, reason: Unserved, snap: PathBuf },
-    /// etcd's words, with the place.
-    #[error("{}: version {:?} is not supported", db.display(), version.to_string())]
-    Newer { db: PathBuf, version: Version },
-    #[error(
-        "{}: cluster version {found} is not supported: this server knows clusters up to 3.7",
-        place.display()
-    )]
-    NewerCluster { place: PathBuf, found: Version },
-    #[error(
-        "{}: the database stands at entry {found}, and there is no log at {}: if it is elsewhere, --wal-dir names it (with --from: put a link to it there)",
-        db.display(), wal.display()
-    )]
-    NoLog { db: PathBuf, wal: PathBuf, found: u64 },
-    #[error(
-        "{}: it holds keys and no consistent index, so that nobody can tell which entries of the log it has",
-        db.display()
-    )]
-    NoIndex { db: PathBuf },
-    #[error("{}: it ended at entry {last} just now, and at entry {found} when it was read again", wal.display())]
-    Changed { wal: PathBuf, last: u64, found: u64 },
-    #[error(
-        "{}: there is no database, and the log begins at its snapshot of entry {snapshot}: the database, or {}, has what came before. Put it in its place, or restore a backup into a new directory",
-        db.display(), wanted.display()
-    )]
-    NoDatabase { db: PathBuf, snapshot: u64, wanted: PathBuf },
-    #[error(
-        "{}: failed to find database snapshot file (snap: snapshot file doesn't exist): its consistent index is {found}, the newest snapshot record of the log says {snapshot}, and there is no {}",
-        db.display(), wanted.display()
-    )]
-    BehindSnapshot { db: PathBuf, found: u64, snapshot: u64, wanted: PathBuf },
-    #[error("{}: the log's commit index {commit} is out of range [{first}, {last}]", wal.display())]
-    Commit { wal: PathBuf, commit: u64, first: u64, last: u64 },
-    #[error("{}: it is at {what} {found}, beyond which there is no room", wal.display())]
-    NoRoom { wal: PathBuf, what: &'static str, found: u64 },
-    #[error("{}: it does not say whose log it is", wal.display())]
-    NoMetadata { wal: PathBuf },
-    #[error("{}: byte {offset}: {problem}", file.display())]
-    Log { file: PathBuf, offset: u64, problem: String },
-}
-
-fn list(voters: &[Member]) -> String {
-    let line = |member: &Member| {
-        let name = if member.name.is_empty() { "(not started)" } else { &member.name };
-        format!("\n  {:x}  {name}  {}", member.id, member.peer_urls.join(","))
-    };
-    voters.iter().map(line).collect()
-}
-
-/// What the database says of itself.
+/// The metadata that recovery needs from a database.
 struct Database {
     meta: schema::Meta,
     /// Members, version and downgrade as 3.6 and 3.7 keep them.
@@ -165,8 +90,7 @@ impl Database {
     }
 }
 
-/// Takes up the directory; none if there is none yet, or one whose making was interrupted before
-/// its log was there.
+/// Opens the directory. Returns `None` if it is new, or if its creation stopped before the WAL.
 pub(crate) fn recover(
     storage: &Arc<dyn Storage>,
     options: &Options,
@@ -178,14 +102,14 @@ pub(crate) fn recover(
         (None, None) => Ok(None),
         // As etcd 3.6: a database that is gone is built anew, of a log that begins at 1.
         (None, Some(wal)) => {
-            let newest = newest(&legible(&wal, wal::valid_snapshots(&wal))?);
+            let newest = newest(&locate_error(&wal, wal::valid_snapshots(&wal))?);
             let wanted = places.received(newest);
             if newest > 0 && !storage.exists(&wanted)? {
                 let db = places.db.clone();
                 return Err(Refused::NoDatabase { db, snapshot: newest, wanted }.into());
             }
             let db = create::database(&**storage, &places.db, &options.bolt)?;
-            take(storage, options, places, db, &wal).map(Some)
+            open_existing(storage, options, places, db, &wal).map(Some)
         }
         (Some(mut db), None) => {
             let database = Database::read(&mut db)?;
@@ -195,12 +119,12 @@ pub(crate) fn recover(
             }
             Ok(None)
         }
-        (Some(db), Some(wal)) => take(storage, options, places, db, &wal).map(Some),
+        (Some(db), Some(wal)) => open_existing(storage, options, places, db, &wal).map(Some),
     }
 }
 
-/// The log, in sentences where it cannot be read.
-fn legible<T>(wal: &Wal, outcome: Result<T, wal::ReadAllError>) -> Result<T, Refused> {
+/// Adds the segment and offset to a WAL read error.
+fn locate_error<T>(wal: &Wal, outcome: Result<T, wal::ReadAllError>) -> Result<T, Refused> {
     outcome.map_err(|error| {
         let (at, problem) = error.words(Start::default());
         Refused::Log { file: wal.path(at.segment).to_owned(), offset: at.offset, problem }
@@ -212,7 +136,7 @@ fn newest(snapshots: &[SnapshotRecord]) -> u64 {
     snapshots.last().map_or(0, |snapshot| snapshot.index)
 }
 
-fn take(
+fn open_existing(
     storage: &Arc<dyn Storage>,
     options: &Options,
     places: &Places,
@@ -220,7 +144,7 @@ fn take(
     look: &Wal,
 ) -> Result<Taken, Error> {
     let mut database = Database::read(&mut db)?;
-    let snapshots = legible(look, wal::valid_snapshots(look))?;
+    let snapshots = locate_error(look, wal::valid_snapshots(look))?;
     let newest = newest(&snapshots);
     let mut place = places.db.clone();
     let wanted = places.received(newest);
@@ -232,7 +156,7 @@ fn take(
         place.clone_from(&wanted);
         received = Some(newer);
     }
-    let release = release(options, places, &place, &database, look, &snapshots)?;
+    let release = detect_release(options, places, &place, &database, look, &snapshots)?;
     for bucket in &database.damaged_auth {
         if database.auth.enabled() {
             return Err(Refused::AuthOn { db: place }.into());
@@ -252,7 +176,7 @@ fn take(
         wal::Options { release, ahead: options.ahead, segment_bytes: options.segment_bytes };
     let opened = wal::open(storage, &places.wal, base.start, database.index(), &wal_options)?;
     if let Some(copy) = &opened.repaired {
-        tracing::warn!(copy = %copy.display(), "repaired the log, whose end a crash had torn");
+        tracing::warn!(copy = %copy.display(), "truncated a torn write at the end of the WAL and kept a copy of the segment");
     }
     let (from, term) = (database.index(), database.meta.term.unwrap_or(0));
     let recovery = Recovery { options, places, release, base, from, term, opened };
@@ -265,61 +189,6 @@ fn take(
     }
     create::buckets(&mut db)?;
     recovery.run(db, database.auth, plan)
-}
-
-/// Whose directory it is.
-fn release(
-    options: &Options,
-    places: &Places,
-    db: &Path,
-    database: &Database,
-    look: &Wal,
-    snapshots: &[SnapshotRecord],
-) -> Result<Release, Refused> {
-    let told = database.cluster.version.clone();
-    if let Some(found) = told.clone().filter(|found| minor(found) > 7) {
-        return Err(Refused::NewerCluster { place: db.to_owned(), found });
-    }
-    let stored = database.meta.version();
-    if let StorageVersion::Stored(version) = stored {
-        return Release::of_minor(minor(&version))
-            .ok_or_else(|| Refused::Newer { db: db.to_owned(), version });
-    }
-    // Marked as 3.5 is a database of 3.6 and 3.7, too, until it is stored that it is: as late as a
-    // moment after an entry of the log has raised the cluster version. Not marked at all is 3.4, or
-    // what no server has committed to yet. The log tells.
-    let marked = matches!(stored, StorageVersion::V3_5);
-    let known = if marked && told.is_some() { database.index() } else { 0 };
-    let mut set = None;
-    let mut cursor = Cursor::new(look);
-    while let Some(Ok(located)) = cursor.next() {
-        if located.record.kind == RecordKind::Entry
-            && let Ok(entry) = Entry::decode(located.record.data())
-            && entry.index > known
-        {
-            set = entry::version(&entry).or(set);
-        }
-    }
-    if marked {
-        let raised = [told, set].into_iter().flatten().map(|version| minor(&version)).max();
-        let raised = raised.and_then(Release::of_minor).unwrap_or(Release::V3_5);
-        return Ok(raised.max(Release::V3_5));
-    }
-    let told = told.or(set);
-    let first = snapshots.iter().find(|snapshot| snapshot.index > 0);
-    Ok(match (told, first) {
-        (Some(version), _) => Release::of_minor(minor(&version)).ok_or_else(|| {
-            Refused::NewerCluster { place: places.wal.clone(), found: version.clone() }
-        })?,
-        (None, Some(record)) if record.conf_state.is_none() => Release::V3_4,
-        (None, Some(_)) => Release::V3_5,
-        (None, None) => options.new.release,
-    })
-}
-
-/// 3.x as x; 4.0 is beyond all.
-fn minor(version: &Version) -> i64 {
-    if version.major == 3 { version.minor } else { i64::MAX }
 }
 
 /// Where the log is read from, and the cluster as it was there.
@@ -352,7 +221,7 @@ impl Base {
         };
         let chosen = snap::choose(storage, &places.snap, known)?;
         for error in chosen.unusable {
-            tracing::warn!(%error, "passed over a snapshot file");
+            tracing::warn!(%error, "skipped an unreadable .snap file; run `ekutl doctor` for details");
         }
         let Some(snap) = chosen.snap else {
             let (start, cluster) = (Start::default(), Cluster::default());
@@ -374,7 +243,7 @@ impl Base {
     }
 }
 
-/// What is to be applied, judged.
+/// The validated work of a recovery.
 struct Plan {
     metadata: wal::Metadata,
     /// Entries up to here.
@@ -383,7 +252,7 @@ struct Plan {
     forced: Vec<Conf>,
 }
 
-/// A directory that is being taken up.
+/// A recovery in progress.
 struct Recovery<'r> {
     options: &'r Options,
     places: &'r Places,
@@ -404,7 +273,7 @@ impl Recovery<'_> {
         Refused::Entry { wal: self.places.wal.clone(), index, reason }
     }
 
-    /// Judges the log before anything of it is applied.
+    /// Validates the WAL before any entry is applied.
     fn plan(&self) -> Result<Plan, Refused> {
         let (summary, start) = (self.summary(), self.base.start);
         let wal = || self.places.wal.clone();

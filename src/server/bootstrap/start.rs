@@ -1,4 +1,4 @@
-//! A server from its directory: what it is told, and the parts that a start puts together.
+//! Server options and the startup sequence.
 //!
 //! ```text
 //!   directory -> database, log, cluster          recover; create, where there is none
@@ -6,7 +6,7 @@
 //!             -> term + 1, empty entry, member attributes, [cluster version]    durable and applied
 //!             -> threads                         node
 //! ```
-//! The parts without the threads are what a simulation steps.
+//! Crash simulations drive [`Parts`] directly, without the threads.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -167,7 +167,7 @@ pub enum Error {
     Store(#[from] store::Error),
     #[error(transparent)]
     Log(#[from] wal::WriteError),
-    #[error("no thread for {name}: {source}")]
+    #[error("cannot start a thread for {name}: {source}; check the process limit (ulimit -u)")]
     Thread { name: &'static str, source: std::io::Error },
     #[error(transparent)]
     Open(#[from] wal::OpenError),

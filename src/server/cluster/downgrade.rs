@@ -1,13 +1,8 @@
-//! Downgrades, as one node answers them: what is asked, what is refused, and in which words.
+//! Validates, enables and cancels downgrades.
 //!
-//! ```text
-//!  validate   "3.6" or "3.6.x", one minor below the cluster's version, and none under way
-//!  enable     the same, then an entry; some seconds later the cluster's version follows, with it
-//!             the storage version, and a disk snapshot
-//!  cancel     an entry that ends it, if one is under way; no error if not; some seconds later the
-//!             versions are what they were
-//! ```
-//! The job ends by itself when the member's version is the target.
+//! The target must be one minor version below the cluster version. A few seconds after a downgrade
+//! is enabled, the server lowers the cluster and storage versions and writes a disk snapshot.
+//! Cancelling restores both versions. The downgrade ends when a server of the target version starts.
 
 use crate::pb::write::Release;
 use crate::schema::Version;

@@ -1,4 +1,4 @@
-//! Feature gates of etcd 3.7, and which of them a server has open.
+//! The feature gates of etcd 3.7.
 
 /// A gate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,13 +1,10 @@
-//! Who belongs to the cluster, its version, and what may be changed about it.
+//! Cluster membership and version.
 //!
-//! ```text
-//!   ask      may()      before the proposal: what etcd's strict reconfiguration check forbids
-//!   log      Conf       an entry of its own kind
-//!   apply    change()   ids, URLs and learners are judged here, as the entry's turn comes,
-//!                       by the rule that `schema` has for those who read a log, too
-//! ```
-//! As etcd for one voter. A second voter is accepted, and then nothing commits any more: it takes
-//! two to agree, and the other never speaks. `guard` refuses that.
+//! `may` runs etcd's strict reconfiguration check before a change is proposed. `change` validates
+//! IDs, URLs and learners when the entry is applied, with the rules in `schema`.
+//!
+//! As in etcd, a second voter is accepted. It blocks all writes, because this server does not
+//! replicate. `--guard-membership` rejects it instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -56,7 +53,7 @@ pub enum Refused {
     TooManyLearners,
     /// FailedPrecondition. Unlike etcd, and only if asked for by `guard_membership`.
     #[error(
-        "etcdserver: a second voter would stop this server, which runs alone and has no peers: nothing commits until it is gone (--guard-membership)"
+        "etcdserver: --guard-membership rejects a second voting member: ekd does not replicate, so it would block all writes"
     )]
     Guarded,
 }

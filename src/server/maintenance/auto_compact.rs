@@ -1,10 +1,6 @@
-//! What a server does by itself: compactions in time.
+//! Automatic compaction by age or by revision count.
 //!
-//! ```text
-//!  Compactor::next() -> when to look -> Compactor::tick(now, revision) -> what to compact at
-//! ```
-//! [`Compactor`] is told the time and the revision and has no clock, so that a test can run a week
-//! in a moment.
+//! [`Compactor`] takes the time as a parameter, so tests need no real clock.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};

@@ -1,14 +1,12 @@
-//! A snapshot on its way to a client: the database as one commit shows it.
+//! Streams one committed state of the database to a client, in etcd's snapshot format.
 //!
 //! ```text
 //!   page 0, 1    made for it: the pinned commit, and one before      SnapshotResponse
 //!   page 2 ...   out of the map, up to the high-water mark           32 KiB each, the last shorter
 //!   SHA-256 of all of these                                          32 bytes, alone
 //! ```
-//! As etcd's, so that what a client writes down one after the other is a database with its sum
-//! behind it. Two pieces are in memory at most: one being read and summed, one being sent.
-//! Unlike etcd: a client that takes nothing for [`STALL`] is cut off, for the pages behind its
-//! snapshot cannot be used again while it lasts.
+//! At most two chunks are in memory. Unlike etcd, the server disconnects a client that reads nothing
+//! for [`STALL`], because an open snapshot prevents page reuse.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,9 +1,8 @@
-//! Hashes of what compactions have kept: what HashKV says of a revision that was compacted at.
+//! Computes the hash that HashKV returns for a compacted revision.
 //!
-//! As etcd: such a hash covers the rows as the compaction found them, under the compaction before
-//! it, so that members which compact at different times can be compared. It cannot be computed
-//! later: the rows are gone then. It is taken on a thread of its own, of the view that was published
-//! with the compaction's mark, before the first row is deleted.
+//! As in etcd, the hash covers the rows as the compaction found them, so members that compact at
+//! different times stay comparable. A separate thread computes it from the view that precedes the
+//! deletions.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -62,13 +61,15 @@ impl Hashes {
                         known.kept.truncate(KEPT - 1);
                         known.kept.push_front(Kept { revision, before, hash });
                     }
-                    Err(error) => tracing::warn!(%error, revision, "a compaction is not hashed"),
+                    Err(error) => {
+                        tracing::warn!(%error, revision, "cannot hash the compacted revision")
+                    }
                 }
             });
         };
         let spawned = std::thread::Builder::new().name("hash".to_owned()).spawn(run);
         if let Err(error) = spawned {
-            tracing::warn!(%error, revision, "a compaction is not hashed");
+            tracing::warn!(%error, revision, "cannot hash the compacted revision");
             self.0.send_modify(|known| known.running.retain(|running| *running != revision));
         }
     }

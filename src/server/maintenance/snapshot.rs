@@ -1,4 +1,4 @@
-//! Disk snapshots: when one is written, and what the log and the folder may then give up.
+//! Writes `.snap` files and purges the files that they make obsolete.
 //!
 //! ```text
 //!  applied - last > count     the database is committed up to here, so that it holds the index
@@ -6,9 +6,8 @@
 //!    then                     the log's snapshot record           persist thread
 //!    then                     segments before it released; segments, .snap and .snap.db purged
 //! ```
-//! A `.snap` has the membership as a v2 store: of 3.6 and 3.7 made anew, of 3.4 and 3.5 the one that
-//! was found, users' keys and all, with the membership brought up to date. No key of v3 is in it: they
-//! are in the database.
+//! A `.snap` file holds the membership as a v2 store, and no v3 keys. For 3.6 and 3.7 the store is
+//! generated. For 3.4 and 3.5 the existing store is kept, including its v2 keys.
 
 use std::path::PathBuf;
 use std::sync::Arc;

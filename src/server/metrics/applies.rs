@@ -1,7 +1,6 @@
-//! How long entries took to apply, by what they are.
+//! Apply latency by request type.
 //!
-//! The time is that of the batch that an entry was applied with, up to where the batch is visible:
-//! what a request waits for. A clock is asked once a batch.
+//! Each entry is charged the time until its whole batch is visible, since its client waits that long.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! What the handlers of one runtime share, and what every call is asked before its handler runs.
+//! The state shared by one runtime's handlers, and the checks that precede every handler.
 
 use std::rc::Rc;
 use std::sync::Arc;

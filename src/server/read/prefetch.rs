@@ -1,16 +1,9 @@
-//! The next page of a listing, read while its reader is busy with this one.
+//! Reads the next page of a paginated range while the client processes the current one.
 //!
-//! Who lists a long range asks for page after page, each from behind the last key on and at the
-//! first one's revision (`kubectl`, Kubernetes' API server, etcd's `benchmark range --paginate`),
-//! and asks for nothing while it takes a page apart. What a range holds at a revision never changes:
-//!
-//! ```text
-//!   page 1               page 2 is expected; nothing is read
-//!   page 2, as expected  it is a listing: page 3 is being read
-//!   page 3, as expected  is answered from that, page 4 is being read
-//! ```
-//! So a client that wants one page costs nothing more, and one that stops early costs one page. Few
-//! pages are kept, none for longer than a second, and none that is large.
+//! Kubernetes lists a large range page by page at a fixed revision, so the next request is
+//! predictable and its result cannot change. Prefetching starts once the second page is requested.
+//! A single page therefore costs nothing extra, and an abandoned listing costs one page. The cache
+//! holds a few small pages for at most a second.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;

@@ -1,13 +1,12 @@
-//! Watchers that are behind, led through history step by step.
+//! Replays history to watchers that are behind.
 //!
 //! ```text
 //!  groups by revision:   12: {a b}      57: {c}             900: {d e f}       newest 1000
 //!                         |---- rows ---->|
 //!                         a step ends here at the latest: the group then joins the next one
 //! ```
-//! Watchers that stand at the same revision read history once for all. Groups take turns, so that one
-//! far behind holds up no other; as they go on they meet and become one. A step reads a bounded number
-//! of rows of the newest view and keeps nothing of it but events.
+//! Watchers at the same revision form a group that reads history once. Groups take turns and merge
+//! when they meet. Each step reads a bounded number of rows and does not retain its view.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;

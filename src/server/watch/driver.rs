@@ -1,4 +1,4 @@
-//! The hub of a runtime, where its calls, its batches and its history meet.
+//! Connects a runtime's hub to applied batches, watch streams and the catch-up task.
 
 use std::cell::{RefCell, RefMut};
 use std::future::poll_fn;

@@ -1,12 +1,11 @@
-//! An event, encoded once for all who are told.
+//! A watch event, encoded once for all its watchers.
 //!
 //! ```text
 //!  WatchResponse   header 0a .. | watch_id 10 .. | fragment 38 01 | events 5a .. 5a .. 5a ..
 //!                  `-- a few bytes, for each watcher anew --'       `- Event::body, shared -'
 //!  an event        5a len ( 08 01 if a deletion | 12 len KeyValue | 1a len KeyValue before )
 //! ```
-//! The `KeyValue` is the row as it is stored; of a deletion, which is stored as a name alone, it is
-//! name and revision.
+//! A put's `KeyValue` is the stored row. A delete's holds only the key and the revision.
 
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;

@@ -9,9 +9,8 @@
 //!    outlet full        `-- caught up -----|          | outlet drained
 //!              `------> parked: waits at a revision --'
 //! ```
-//! A watcher that falls behind keeps the revision to go on from, and nothing else. Nothing is
-//! dropped, and nothing is told twice: what a watcher has been told is always a
-//! whole number of revisions, from its start on.
+//! A watcher that falls behind stores only the revision to resume from. It receives every event
+//! exactly once, in whole revisions.
 
 use std::collections::{BTreeSet, HashMap};
 use std::ops::ControlFlow;

@@ -1,4 +1,4 @@
-//! Ranges of keys, and which of them hold a key: an interval tree.
+//! An interval tree that finds the key ranges containing a key.
 //!
 //! ```text
 //!              [c, k)  far k
@@ -7,8 +7,8 @@
 //!        \
 //!     [b, m)  far m              in order of start, then end; `far` is the furthest end below
 //! ```
-//! A treap: a node stands above those of lower priority, which is drawn by chance, so that no order
-//! of requests makes it deep. Watchers of one and the same range share a node.
+//! The tree is a treap with random priorities, so no insertion order makes it deep. Watchers of the
+//! same range share a node.
 
 use std::cmp::Ordering;
 use std::rc::Rc;

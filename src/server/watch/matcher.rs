@@ -1,4 +1,4 @@
-//! Who watches a key: those of that key alone in a hash, those of a range in a tree.
+//! Finds the watchers of a key, using a hash map for single keys and an interval tree for ranges.
 
 use std::collections::HashMap;
 use std::rc::Rc;

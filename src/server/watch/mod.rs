@@ -1,4 +1,4 @@
-//! Events of what was applied, to those who watch.
+//! Delivers applied changes to watchers.
 //!
 //! ```text
 //!  batch applied -> view -> Hub::feed ------- who watches this key: matcher (hash, interval tree)
@@ -8,10 +8,9 @@
 //!                              |                  ^
 //!  view, when there is time -> Hub::catch_up -----'   history, for those who are behind
 //! ```
-//! One [`Hub`] a runtime, which alone touches it: no locks. An event's body is encoded once and
-//! shared; what differs by watcher, header and watch id, is a few bytes in front of it. Each stream
-//! is woken once for all that a batch brings it. A slow client costs a bounded number of bytes: its
-//! watchers keep the revision to go on from.
+//! Each runtime owns one [`Hub`], which needs no locks. An event is encoded once and shared by its
+//! watchers. A stream is woken once per batch. A slow client uses bounded memory, because its
+//! watchers store only the revision to resume from.
 
 mod catch_up;
 pub(crate) mod driver;

@@ -1,11 +1,8 @@
-//! What waits to be sent on one stream: references to shared events, a bounded number of bytes.
+//! The bounded send queue of one watch stream.
 //!
-//! ```text
-//!  push ->  [ created 0 | events rev 7 of 0 | events rev 7 of 1 | ... ]  -> next, as the client reads
-//!              allowance: a share of what all outlets of the hub have left together
-//! ```
-//! An outlet that is full takes no events: its watchers fall behind and read history later. Answers
-//! to requests it always takes; whoever reads requests stops while many of them wait.
+//! All queues of a hub share one byte budget. A full queue accepts no events, so its watchers catch
+//! up from history later. It always accepts replies to requests, and the stream stops reading
+//! requests while many replies are queued.
 
 use std::collections::VecDeque;
 use std::task::Waker;

@@ -1,4 +1,4 @@
-//! What a stream is told: answers to its requests, and events.
+//! Encodes watch responses.
 
 use std::borrow::Cow;
 

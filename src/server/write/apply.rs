@@ -1,13 +1,9 @@
-//! Step 5: durable entries change the key space and the cluster; what came of it goes out.
+//! Applies durable entries to the key space, the cluster and the auth state.
 //!
-//! ```text
-//!   Durable -> each entry in turn -> one view of the whole batch, published
-//!                                 -> Changes   for the watchers of each runtime
-//!                                 -> outcomes  for who waits, by runtime
-//! ```
-//! In this order (ENGINE rule 2): who has a reply sees its effect, and no event is ahead of the view
-//! that shows it. The one writer of state. It has no thread and no clock: a thread steps it, or a
-//! simulation, or `recover` with what the log holds beyond the file.
+//! After a batch, the server publishes its view, then queues watch events, then sends replies. A
+//! client that has a reply or an event can therefore read its effect.
+//!
+//! [`Applier`] has no thread or clock. The apply thread, recovery and simulations all drive it.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! The apply thread: batches in turn, and between them what others ask for, disk snapshots, commits.
+//! The apply thread. Between batches it answers queries and schedules commits and disk snapshots.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
@@ -38,10 +38,10 @@ pub(crate) enum Snapshot {
 }
 
 /// As etcd: its version monitor looks this often.
-const MONITOR: Duration = Duration::from_secs(4);
+const VERSION_CHECK_INTERVAL: Duration = Duration::from_secs(4);
 
 /// How soon to look again for a commit under way when the next is due.
-pub(crate) const LOOK: Duration = Duration::from_millis(1);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 /// Rows in memory at which entries wait for the commit thread.
 const ROWS_AHEAD: usize = 80_000;
@@ -60,12 +60,12 @@ impl ApplyThread {
     }
 
     /// How long to wait for work; none is without end.
-    fn patience(&self, now: Instant) -> Option<Duration> {
-        let due = self.applier.writer.due(now).map(|due| due.max(LOOK));
+    fn timeout(&self, now: Instant) -> Option<Duration> {
+        let due = self.applier.writer.due(now).map(|due| due.max(POLL_INTERVAL));
         let snapshot = match &self.snapshot {
             Snapshot::None => None,
-            Snapshot::Committing(_) => Some(LOOK),
-            Snapshot::Writing(_) => Some(10 * LOOK),
+            Snapshot::Committing(_) => Some(POLL_INTERVAL),
+            Snapshot::Writing(_) => Some(10 * POLL_INTERVAL),
         };
         let version = self.version.as_ref().map(|(at, _)| at.saturating_duration_since(now));
         [due, snapshot, version, self.applier.writer.untidy()].into_iter().flatten().min()
@@ -73,9 +73,9 @@ impl ApplyThread {
 
     fn serve(&mut self) -> Result<(), Error> {
         loop {
-            let work = match self.patience(Instant::now()) {
+            let work = match self.timeout(Instant::now()) {
                 None => self.worked.recv().map_err(|_| RecvTimeoutError::Disconnected),
-                Some(patience) => self.worked.recv_timeout(patience),
+                Some(timeout) => self.worked.recv_timeout(timeout),
             };
             match work {
                 Ok(Work::Batch(batch)) => {
@@ -98,7 +98,7 @@ impl ApplyThread {
                 Ok(Work::Settle(reply)) => {
                     while !matches!(self.snapshot, Snapshot::None) {
                         self.step_snapshot()?;
-                        std::thread::sleep(LOOK);
+                        std::thread::sleep(POLL_INTERVAL);
                     }
                     self.snapshots = None;
                     let _ = reply.send(());
@@ -113,7 +113,7 @@ impl ApplyThread {
             if self.applier.writer.due(Instant::now()).is_some_and(|due| due.is_zero()) {
                 self.freeze()?;
                 while self.is_far_ahead() {
-                    std::thread::sleep(LOOK);
+                    std::thread::sleep(POLL_INTERVAL);
                     self.freeze()?;
                 }
             }
@@ -168,11 +168,13 @@ impl ApplyThread {
             (Some(target), Some((at, last))) if *last == target => {
                 if *at <= Instant::now() {
                     let change = ClusterChange::Version(target.clone());
-                    self.version = Some((Instant::now() + MONITOR, target));
+                    self.version = Some((Instant::now() + VERSION_CHECK_INTERVAL, target));
                     self.propose(Checked::Cluster(Box::new(change)));
                 }
             }
-            (Some(target), _) => self.version = Some((Instant::now() + MONITOR, target)),
+            (Some(target), _) => {
+                self.version = Some((Instant::now() + VERSION_CHECK_INTERVAL, target))
+            }
         }
     }
 
@@ -246,11 +248,11 @@ impl ApplyThread {
     /// Waits until all that is applied is in the file.
     fn commit_all(&mut self) -> Result<(), store::Error> {
         while !self.freeze()? {
-            std::thread::sleep(LOOK);
+            std::thread::sleep(POLL_INTERVAL);
         }
         while self.applier.writer.commits() {
             self.background.check()?;
-            std::thread::sleep(LOOK);
+            std::thread::sleep(POLL_INTERVAL);
         }
         Ok(())
     }

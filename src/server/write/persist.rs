@@ -1,16 +1,10 @@
-//! Step 4: proposals become entries, and the entries durable.
+//! Appends a batch of proposals to the WAL with one write and one fsync.
 //!
-//! ```text
-//!   [Proposal] -> index and term -> frames, and the commit index behind them -> one write, one sync
-//!                                                                             -> Durable, to apply
-//! ```
-//! With one voter what is durable is committed, so the hard state that ends a batch commits the
-//! batch itself: it is in the log only if the entries before it are. (etcd's comes with the next
-//! batch. Then what is acknowledged may lie above the last commit index, and who forces a new
-//! cluster out of the directory would drop it.)
+//! With a single voter, a durable entry is committed. Each batch therefore ends with a hard state
+//! that commits it. etcd writes that hard state with the next batch, so forcing a new cluster from
+//! its directory can drop acknowledged entries.
 //!
-//! Invariant: a [`Durable`] is made here alone, after the sync. After the first failure there is
-//! none any more (ENGINE rule 3).
+//! Only this module constructs [`Durable`], after the fsync, and never again after a failure.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The persist thread: gathers what waits, has it written and synced, hands it on.
+//! The persist thread: batches proposals, makes them durable and passes them to the apply thread.
 
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
@@ -16,7 +16,7 @@ const BATCH_ENTRIES: usize = 8192;
 const BATCH_BYTES: usize = 16 << 20;
 
 /// The persist thread.
-pub(crate) struct Persisting {
+pub(crate) struct PersistThread {
     pub(crate) node: Node,
     pub(crate) persister: Persister,
     pub(crate) ordered: Receiver<Order>,
@@ -27,7 +27,7 @@ pub(crate) struct Persisting {
     pub(crate) unanswered: Vec<Waiter>,
 }
 
-impl Persisting {
+impl PersistThread {
     pub(crate) fn run(mut self) {
         if let Err(error) = self.serve() {
             self.node.state.fail(&error.to_string());
@@ -115,13 +115,13 @@ impl Persisting {
         match self.persister.mark(record) {
             // The next one can be marked: see `wal::Refusal`.
             Err(WriteError::Refused(refusal)) => {
-                tracing::warn!(%refusal, "a disk snapshot is not marked in the log");
+                tracing::warn!(%refusal, "cannot record the snapshot in the WAL; the next one will retry");
                 return Ok(());
             }
             outcome => outcome?,
         }
         for path in self.persister.purge(self.node.state.max_wals)? {
-            tracing::info!(path = %path.display(), "purged a segment of the log");
+            tracing::info!(path = %path.display(), "purged a WAL segment");
         }
         purge.run(&*self.node.storage)?;
         Ok(())

@@ -1,10 +1,7 @@
-//! Step 3: a checked request becomes a proposal: its bytes for the log, and who waits for it.
+//! Encodes a validated request as a proposal for the WAL.
 //!
-//! ```text
-//!   Checked --encode, on the runtime's thread--> Proposal { bytes, request, waiter } --> persist
-//!      the bytes are an InternalRaftRequest, header and all: written to the log as they are
-//!      the request itself goes along and is what `apply` runs: nothing is decoded twice
-//! ```
+//! Encoding happens on the runtime's thread. The proposal also keeps the decoded request, so the
+//! apply thread does not decode it again.
 
 use prost::Message;
 use tokio::sync::oneshot;

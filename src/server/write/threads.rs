@@ -1,4 +1,4 @@
-//! The threads of a server: how they are started, and ended in the order that requests pass them.
+//! Starts the write path's threads and stops them in pipeline order.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use crate::disk::Storage;
 use crate::store::{self, Background};
 
 use super::apply_worker::{ApplyThread, Snapshot};
-use super::persist_worker::Persisting;
+use super::persist_worker::PersistThread;
 use crate::server::bootstrap::start::{Error, Parts};
 use crate::server::node::{Node, Order, Work};
 use crate::server::state::{Life, lock};
@@ -46,7 +46,7 @@ impl Parts {
         };
         let unanswered = Vec::new();
         let persist =
-            Persisting { node: node.clone(), persister, ordered, work, begun, unanswered };
+            PersistThread { node: node.clone(), persister, ordered, work, begun, unanswered };
         let apply = ApplyThread {
             node: node.clone(),
             applier,

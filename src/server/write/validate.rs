@@ -1,6 +1,6 @@
-//! Step 2: what can be said against a request without looking at the key space. Pure.
+//! Validates a request without reading the key space.
 //!
-//! In etcd's order, since the first thing that is wrong is what the client hears (server facts 4, 5).
+//! The checks run in etcd's order, because the client sees only the first failure.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;

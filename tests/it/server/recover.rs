@@ -260,7 +260,7 @@ fn a_removed_member_is_no_cluster_of_its_own() {
     set(&db_of(&options), "members", b"5", Some(other));
     let before = files(&wal_of(&options));
     let text = refused(&options);
-    assert!(text.contains("cannot be made a cluster of its own"), "{text}");
+    assert!(text.contains("cannot force a new cluster"), "{text}");
     assert!(text.contains("Peer URLs already exists"), "{text}");
     assert!(files(&wal_of(&options)) == before);
     options.new.peer_urls = vec!["http://localhost:2390".into()];

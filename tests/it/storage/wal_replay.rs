@@ -220,7 +220,7 @@ fn a_torn_end_is_told() {
     let replayed = replay(&options.data_dir, None, Opening::default()).unwrap();
     assert_eq!((replayed.to, replayed.count().unwrap()), (last, 2));
     let warning = replayed.warnings.join("; ");
-    assert!(warning.contains(&format!("byte {at}: the log is torn here")), "{warning}");
+    assert!(warning.contains(&format!("byte {at}: ignored a torn write")), "{warning}");
 }
 
 /// Where the one voter is another, it alone knows what is committed.

@@ -1,6 +1,6 @@
-//! `etcdserverpb.Cluster`. What may be changed is judged by [`crate::server::cluster::members`].
+//! The `etcdserverpb.Cluster` service. [`crate::server::cluster::members`] validates changes.
 //!
-//! As etcd, headers here have no revision.
+//! As in etcd, its response headers have no revision.
 
 use std::rc::Rc;
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -1,7 +1,6 @@
-//! `grpc.health.v1.Health`: whether the server serves, for load balancers and kubelets.
+//! The `grpc.health.v1.Health` service, for load balancers and kubelets.
 //!
-//! There is one service to ask about, the server as a whole, named `""`. As etcd: it serves from the
-//! moment that the port answers, whether or not there is a leader.
+//! The only service name is `""`. As in etcd, it reports SERVING even without a leader.
 
 use std::collections::HashMap;
 use std::rc::Rc;

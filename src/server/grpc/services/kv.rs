@@ -1,7 +1,7 @@
-//! `etcdserverpb.KV`.
+//! The `etcdserverpb.KV` service.
 //!
-//! The order of checks is etcd's (server facts 1.4): quota, then fields, then the log. Ranges do not
-//! enter the log, and neither does a transaction that only reads.
+//! As in etcd, the quota is checked first, then the fields, then permissions. Ranges and read-only
+//! transactions bypass the WAL.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -144,7 +144,7 @@ pub(crate) async fn txn(
 }
 
 /// How soon to look again whether a compaction has deleted what it was to delete.
-const LOOK: Duration = Duration::from_millis(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 async fn compact(
     local: Rc<Local>,
@@ -160,7 +160,7 @@ async fn compact(
             if local.node.life() != Life::Serving {
                 return Err(texts::STOPPED);
             }
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         local.node.committed().await?;
     }
@@ -170,5 +170,8 @@ async fn compact(
 
 /// `apply` answers a request in kind; what else it says is a fault of ours, and no panic.
 pub(crate) fn unexpected(outcome: &Outcome) -> Refused {
-    Refused::unknown(format!("etcdserver: an answer of another kind: {:?}", outcome.applied))
+    Refused::unknown(format!(
+        "etcdserver: internal error: unexpected response type: {:?}",
+        outcome.applied
+    ))
 }

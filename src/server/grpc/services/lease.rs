@@ -1,5 +1,5 @@
-//! `etcdserverpb.Lease`. Granting and revoking go through the log; a keepalive, and what is left of a
-//! lease, are between the caller and the lessor.
+//! The `etcdserverpb.Lease` service. Grants and revocations go through the WAL. Keepalives and TTL
+//! queries go to the lessor.
 
 use std::rc::Rc;
 use std::time::Instant;

@@ -1,6 +1,6 @@
-//! `etcdserverpb.Maintenance`: state, alarms, hashes, snapshots, and what is done to the database.
+//! The `etcdserverpb.Maintenance` service.
 //!
-//! What reads the whole database runs on a thread of its own, one at a time for each runtime.
+//! Hashes read the whole database, so each runtime runs one at a time on a blocking thread.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -48,7 +48,7 @@ async fn alarm(
     }
     if !(0..=2).contains(&request.action) {
         // Unlike etcd, which dies of it.
-        let text = "etcdserver: alarm action is none of GET, ACTIVATE, DEACTIVATE";
+        let text = "etcdserver: alarm action must be GET, ACTIVATE or DEACTIVATE";
         return Err(Refused::new(Code::InvalidArgument, text));
     }
     let known = [AlarmType::Nospace, AlarmType::Corrupt].map(|kind| kind as i32);
@@ -59,7 +59,7 @@ async fn alarm(
             let header = Some(local.node.header_now());
             return Ok(AlarmResponse { header, alarms: Vec::new() });
         }
-        let text = "etcdserver: alarm is none of NOSPACE, CORRUPT, and no other is in the log of this directory's version";
+        let text = "etcdserver: alarm type must be NOSPACE or CORRUPT before storage version 3.6";
         return Err(Refused::new(Code::InvalidArgument, text));
     }
     match local.node.write_for(&call, Checked::Alarm(request)).await? {

@@ -1,4 +1,4 @@
-//! `etcdserverpb.Watch`: requests to the hub of the runtime, and what the hub has to say back.
+//! The `etcdserverpb.Watch` service, which connects each stream to its runtime's watch hub.
 
 use std::pin::Pin;
 use std::rc::Rc;
@@ -33,10 +33,10 @@ impl Reply for Response {
 
 /// Bytes handed on at a time, and one response more: a client that stops reading leaves so much on its
 /// way, and a larger piece would be cut into frames of this size anyhow.
-const PIECE: usize = 16 << 10;
+const MAX_SEND_BYTES: usize = 16 << 10;
 
 /// Requests that are looked at before others get their turn.
-const REQUESTS: usize = 256;
+const MAX_REQUESTS_PER_POLL: usize = 256;
 
 /// A stream of the hub, for as long as its call is open.
 struct Open {
@@ -104,14 +104,14 @@ impl Future for Work<'_> {
             this.open.local.watching.hub().notify(stream);
             this.notify.as_mut().reset(next);
         }
-        this.say(cx)
+        this.send_responses(cx)
     }
 }
 
 impl Work<'_> {
     fn take_requests(&mut self, cx: &mut Context<'_>) -> Result<(), Refused> {
         let (local, stream) = (&self.open.local, self.open.stream);
-        for _ in 0..REQUESTS {
+        for _ in 0..MAX_REQUESTS_PER_POLL {
             // As many answers may wait as the client likes to read, but not more.
             self.held = !local.watching.hub().takes_requests(stream);
             if !self.more || self.held {
@@ -154,11 +154,11 @@ impl Work<'_> {
     }
 
     /// Hands on what the hub has to say, as far as the client takes it.
-    fn say(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Refused>> {
+    fn send_responses(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Refused>> {
         let (local, stream) = (&self.open.local, self.open.stream);
         let mut hub = local.watching.hub();
         let mut bytes = 0;
-        while self.out.has_room() && bytes < PIECE {
+        while self.out.has_room() && bytes < MAX_SEND_BYTES {
             let Some(response) = hub.next(stream, cx.waker()) else { break };
             bytes += response.encoded_len();
             if self.out.push(&response).is_err() {

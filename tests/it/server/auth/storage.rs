@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::harness::*;
-use crate::server::recover::{db_of, disk, served, set, small};
+use crate::server::recover::{db_of, served, set, small};
 use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
 
@@ -143,6 +143,8 @@ fn damaged_user_record_blocks_the_start_only_with_auth_enabled() {
     set(&db_of(&options), "authUsers", b"root", Some(b"\xff"));
     served(&options, 1);
     set(&db_of(&options), "auth", b"authEnabled", Some(&[1]));
-    let error = etcdkit::server::start(&disk(), &options).unwrap_err().to_string();
-    assert!(error.contains("records are damaged; run `ekutl doctor"), "{error}");
+    let mut ekd = Command::new(EKD);
+    ekd.env_clear().arg("--data-dir").arg(&options.data_dir).arg("--port=0");
+    let error = String::from_utf8(ekd.output().unwrap().stderr).unwrap();
+    assert!(error.contains("records are damaged") && error.contains("`ekutl doctor "), "{error}");
 }

@@ -1,0 +1,68 @@
+//! Detects which etcd release wrote a data directory.
+
+use std::path::Path;
+
+use super::{Database, Places, Refused};
+use crate::pb::write::Release;
+use crate::schema::{StorageVersion, Version};
+use crate::server::bootstrap::start::Options;
+use crate::server::write::entry;
+use crate::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
+
+/// Uses the stored storage version, then the cluster version, then the snapshot record format.
+pub(super) fn detect_release(
+    options: &Options,
+    places: &Places,
+    db: &Path,
+    database: &Database,
+    wal: &Wal,
+    snapshots: &[SnapshotRecord],
+) -> Result<Release, Refused> {
+    let cluster_version = database.cluster.version.clone();
+    if let Some(found) = cluster_version.clone().filter(|found| minor(found) > 7) {
+        return Err(Refused::NewerCluster { place: db.to_owned(), found });
+    }
+    let stored = database.meta.version();
+    if let StorageVersion::Stored(version) = stored {
+        return Release::of_minor(minor(&version))
+            .ok_or_else(|| Refused::Newer { db: db.to_owned(), version });
+    }
+    // A 3.6 or 3.7 database looks like 3.5 until shortly after the entry that raises the cluster
+    // version. An unmarked database is from 3.4 or has no commit yet. The WAL decides both cases.
+    let marked = matches!(stored, StorageVersion::V3_5);
+    let known = if marked && cluster_version.is_some() { database.index() } else { 0 };
+    let mut logged_version = None;
+    let mut cursor = Cursor::new(wal);
+    while let Some(Ok(located)) = cursor.next() {
+        if located.record.kind == RecordKind::Entry
+            && let Ok(entry) = Entry::decode(located.record.data())
+            && entry.index > known
+        {
+            logged_version = entry::version(&entry).or(logged_version);
+        }
+    }
+    if marked {
+        let raised = [cluster_version, logged_version]
+            .into_iter()
+            .flatten()
+            .map(|version| minor(&version))
+            .max();
+        let raised = raised.and_then(Release::of_minor).unwrap_or(Release::V3_5);
+        return Ok(raised.max(Release::V3_5));
+    }
+    let cluster_version = cluster_version.or(logged_version);
+    let first = snapshots.iter().find(|snapshot| snapshot.index > 0);
+    Ok(match (cluster_version, first) {
+        (Some(version), _) => Release::of_minor(minor(&version)).ok_or_else(|| {
+            Refused::NewerCluster { place: places.wal.clone(), found: version.clone() }
+        })?,
+        (None, Some(record)) if record.conf_state.is_none() => Release::V3_4,
+        (None, Some(_)) => Release::V3_5,
+        (None, None) => options.new.release,
+    })
+}
+
+/// Returns x for version 3.x. Any other major version counts as newer than all.
+pub(super) fn minor(version: &Version) -> i64 {
+    if version.major == 3 { version.minor } else { i64::MAX }
+}
