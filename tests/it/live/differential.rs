@@ -384,7 +384,7 @@ async fn explore(
     auth: bool,
 ) -> (Vec<Step>, Option<Difference>) {
     let (mut pair, server, mut cluster) = Pair::start(etcd).await;
-    let mut requests = Requests { random: Random::new(seed), revision: 1, newest };
+    let mut requests = Requests { random: Random::new(seed), revision: 1, newest, auth };
     let mut steps = Vec::new();
     let mut found = None;
     'all: while steps.len() < count {

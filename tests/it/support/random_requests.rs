@@ -26,6 +26,7 @@ pub(crate) struct Requests {
     pub(crate) revision: i64,
     /// Whether to ask what only etcd 3.7 answers as it does.
     pub(crate) newest: bool,
+    pub(crate) auth: bool,
 }
 
 fn step(method: &str, request: &impl Message) -> Step {
@@ -51,6 +52,12 @@ impl Requests {
             4..6 => Bytes::from_static(b"\0"),
             _ => Bytes::from_static(self.one(&KEYS)),
         }
+    }
+
+    /// With auth, turns an inverted range into a single key. Whether etcd permits such a range
+    /// depends on the shape of its interval tree, and old releases store it as a permission.
+    fn ordered_end(&self, key: &Bytes, end: Bytes) -> Bytes {
+        if self.auth && end <= *key && *end != [0] { Bytes::new() } else { end }
     }
 
     fn value(&mut self) -> Bytes {
@@ -120,6 +127,7 @@ impl Requests {
         if self.newest && self.random.one_in(60) {
             range.sort_target = self.one(&[5, -1]);
         }
+        range.range_end = self.ordered_end(&range.key, range.range_end.clone());
         range
     }
 
@@ -136,7 +144,8 @@ impl Requests {
         if self.chance(50) {
             range_end = Bytes::new();
         }
-        DeleteRangeRequest { key: self.key(), range_end, prev_kv }
+        let key = self.key();
+        DeleteRangeRequest { range_end: self.ordered_end(&key, range_end), key, prev_kv }
     }
 
     fn compare(&mut self) -> Compare {
@@ -158,7 +167,8 @@ impl Requests {
         };
         let range_end = if self.chance(70) { Bytes::new() } else { self.end() };
         let result = self.one(&[0, 1, 2, 3, 0, 1, 2, 3, 0, 1, 2, 3, 9]);
-        Compare { result, target, key: self.key(), range_end, target_union }
+        let key = self.key();
+        Compare { result, target, range_end: self.ordered_end(&key, range_end), key, target_union }
     }
 
     fn txn(&mut self, depth: u64) -> TxnRequest {
@@ -336,9 +346,8 @@ impl Requests {
         let (user, role_name) = (self.one(&USERS), self.one(&ROLES));
         let (name, role) = (user.to_owned(), role_name.to_owned());
         let (key, mut range_end) = (Bytes::from_static(self.one(&KEYS)), self.end());
-        // Older releases store an inverted range.
-        if !self.newest && range_end <= key && *range_end != [0] {
-            range_end.clear();
+        if !self.newest {
+            range_end = self.ordered_end(&key, range_end);
         }
         match self.random.below(40) {
             0 => {

@@ -9,7 +9,6 @@ use std::time::{Duration, Instant};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use http_body_util::BodyExt as _;
-use hyper_util::rt::TokioIo;
 use jsonwebtoken::{EncodingKey, Header};
 use prost_reflect::{DescriptorPool, DynamicMessage, Kind, MessageDescriptor, MethodDescriptor};
 use rustix::process::{Pid, Signal, kill_process};
@@ -17,6 +16,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::live::client::free_ports;
+use crate::server::gateway::http_client;
 use crate::server::node::block;
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::wire::{self, GRPC};
@@ -162,20 +162,16 @@ impl Server {
     /// Like [`Server::call`], but through the gateway at `/v3/ROUTE`.
     pub(super) fn post(&self, token: &str, rpc: &str, route: &str, mut request: Value) -> Reply {
         encode_bytes(&method(rpc).input(), &mut request);
-        let mut post = http::Request::post(format!("/v3/{route}")).header("host", "localhost");
-        if !token.is_empty() {
-            post = post.header("authorization", token);
-        }
-        let post = post.body(request.to_string()).unwrap();
+        let (path, mut headers) = (format!("/v3/{route}"), vec![("authorization", token)]);
+        headers.retain(|_| !token.is_empty());
         finish(async {
-            let io = TokioIo::new(tokio::net::TcpStream::connect(self.address).await.unwrap());
-            let (mut sender, connection) = hyper::client::conn::http1::handshake(io).await.unwrap();
-            tokio::spawn(connection);
-            let (mut response, mut data) = (sender.send_request(post).await.unwrap(), Vec::new());
+            let mut response = http_client::send(self.address, &path, &headers, request).await;
+            let mut data = Vec::new();
             while let Some(frame) = response.frame().await {
                 data.extend(frame.unwrap().into_data().unwrap_or_default());
                 let first = serde_json::Deserializer::from_slice(&data).into_iter::<Value>().next();
                 let Some(Ok(first)) = first else { continue };
+                assert!(first.is_object(), "{route}: {first}");
                 let inner = first.get("result").or(first.get("error")).unwrap_or(&first);
                 return inner["message"]
                     .as_str()

@@ -109,7 +109,7 @@ fn fixtures_are_served_and_replayed_after_a_crash() {
             assert_eq!(stdout(get.args(["get", "--replay", key]).arg(data.path())).trim(), key);
         }
         let mut ekd = Command::new(EKD);
-        ekd.arg("--from").arg(data.path()).args(["--port=0", "--", env!("CARGO_BIN_EXE_ekctl")]);
+        ekd.args(["run", "--from"]).arg(data.path()).args(["--", env!("CARGO_BIN_EXE_ekctl")]);
         ekd.args(["--dial-timeout=60s", "--user=user1:changed", "user", "get", "user1"]);
         assert_eq!(stdout(&mut ekd), "User: user1\nRoles: user1\n");
     }
