@@ -44,7 +44,7 @@ pub enum ReplayError {
     #[error(transparent)]
     Segments(wal::Error),
     #[error(
-        "{}: no log is there; if the WAL is in another directory, pass --wal-dir", folder.display()
+        "{}: no WAL found; if it is stored elsewhere, use --wal-dir", folder.display()
     )]
     NoLog { folder: PathBuf },
     #[error(transparent)]

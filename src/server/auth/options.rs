@@ -104,3 +104,29 @@ fn read_key(option: &'static str, path: Option<&str>) -> Result<Option<Vec<u8>>,
         Err(source) => Err(TokenConfigError::Read { option, path: path.to_owned(), source }),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unusable_options_name_the_problem() {
+        let keys = concat!("-key=", env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/auth/");
+        for (spec, expected) in [
+            ("JWT", "must be simple or jwt"),
+            ("jwt,RS256", "expected NAME=VALUE"),
+            ("jwt,ttl=1m,ttl=2m", "ttl is set twice"),
+            ("jwt,ttl=10", "ttl must be a duration"),
+            ("jwt,sign-method=none", "sign-method must be"),
+            ("jwt,sign-method=HS256", "missing key data"),
+            ("jwt,sign-method=RS256,pub-key=missing", "cannot read pub-key"),
+            ("jwt,sign-method=RS256,priv-key=rsa.pub", "priv-key must be"),
+            ("jwt,sign-method=ES256,pub-key=p384.pub", "of type P-256"),
+            ("jwt,sign-method=ES256,priv-key=p256.key,pub-key=../tls/leaf.crt", "don't match"),
+        ] {
+            let spec = spec.replace("-key=", keys);
+            let error = TokenProvider::parse(&spec, Duration::ZERO, |_| None).unwrap_err();
+            assert!(error.to_string().contains(expected), "{spec}: {error}");
+        }
+    }
+}

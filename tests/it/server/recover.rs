@@ -174,9 +174,9 @@ fn a_log_damaged_below_the_database_is_left_as_it_is() {
     }
 }
 
-/// Above the database it may have been a crash: it starts, and what it cuts off is kept.
+/// Valid records after the gap show corruption, not a torn write.
 #[test]
-fn what_follows_a_zero_length_is_kept_aside() {
+fn records_after_a_zeroed_length_stop_the_start() {
     let folder = tempfile::tempdir().unwrap();
     let options = small(folder.path(), Release::V3_7);
     let last = served(&options, 2);
@@ -188,12 +188,9 @@ fn what_follows_a_zero_length_is_kept_aside() {
     let mut damaged = std::fs::read(segment(&options)).unwrap();
     damaged[at..at + 8].fill(0);
     std::fs::write(segment(&options), &damaged).unwrap();
-    let (node, running) = serve(&options);
-    assert_eq!(node.view().count(KeyRange::all(), 0).unwrap(), 3);
-    drop(node);
-    running.stop().unwrap();
-    let copy = segment(&options).with_extension("wal.broken");
-    assert!(std::fs::read(copy).unwrap() == damaged);
+    let text = refused(&options);
+    assert!(text.contains("nothing was changed") && text.contains("ekutl doctor"), "{text}");
+    assert!(std::fs::read(segment(&options)).unwrap() == damaged);
 }
 
 /// The v2 store of a `.snap` is carried on: what changed it after the `.snap` would be lost.
@@ -545,19 +542,11 @@ fn entries_beyond_the_database_are_counted_committed_or_not() {
         let done = command.args(["get", "k"]).arg(&options.data_dir).output().unwrap();
         String::from_utf8(done.stderr).unwrap()
     };
-    assert!(
-        told().contains(": 1 committed entry of the log lies beyond the database"),
-        "{}",
-        told()
-    );
+    assert!(told().contains(": the WAL has 1 entry beyond the database (1 known"), "{}", told());
     write(&options, Release::V3_7, EntryKind::Normal, &[&data, &data], false);
     let beyond = etcdkit::inspect::beyond(&options.data_dir, None, last).unwrap().ahead.unwrap();
     assert_eq!((beyond.entries, beyond.committed), (3, 1));
-    assert!(
-        told().contains("3 entries of the log lie beyond the database, 1 of them known"),
-        "{}",
-        told()
-    );
+    assert!(told().contains("3 entries beyond the database (1 known"), "{}", told());
 }
 
 /// A file that is large by name alone is not read into memory.

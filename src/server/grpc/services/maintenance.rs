@@ -180,11 +180,13 @@ async fn hash_kv(
 
 async fn snapshot(
     local: Rc<Local>,
-    _: Call,
+    call: Call,
     _: SnapshotRequest,
     out: Outgoing<SnapshotResponse>,
 ) -> Result<(), Refused> {
     let view = local.node.committed().await?;
+    // A stream is admitted when it opens, which may be long before its request arrives.
+    local.node.caller(&call)?.check_admin()?;
     let begun = Instant::now();
     backup::send(view, storage_version(&local.node.facts()), out).await?;
     local.node.counters().snapshots.record(begun.elapsed());

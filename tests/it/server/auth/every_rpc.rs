@@ -2,10 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use etcdkit::pb::etcdserverpb::{SnapshotRequest, SnapshotResponse};
 use serde_json::{Value, json};
 
 use super::harness::*;
-use crate::support::etcd;
+use crate::server::node::block;
+use crate::server::watch::Stream;
+use crate::support::{etcd, wire};
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Needs {
@@ -204,4 +207,16 @@ fn monitoring_endpoints_need_no_user() {
         assert!(server.get(path).unwrap().starts_with("HTTP/1.1 200"), "{path}");
     }
     assert!(server.get("/metrics").unwrap().contains("\netcd_debugging_auth_revision 8\n"));
+}
+
+#[test]
+fn snapshot_stream_opened_before_auth_was_enabled_is_denied() {
+    let server = Server::start(EKD, None, &[]);
+    let sender = block(wire::connect(server.address));
+    let mut stream = block(Stream::open(&sender, "Maintenance/Snapshot", &[]));
+    let _server = server.enable_auth();
+    stream.send(&SnapshotRequest {});
+    stream.half_close();
+    assert_eq!(block(stream.next::<SnapshotResponse>()), None);
+    assert_eq!(stream.end.unwrap().1, NO_USER);
 }

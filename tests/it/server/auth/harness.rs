@@ -3,7 +3,7 @@
 use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
-use std::process::{Child, Command};
+use std::process::{Child, Command, Stdio};
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
@@ -68,6 +68,7 @@ impl Server {
             .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
             .args(["--initial-cluster", &format!("auth={peer}")])
             .args(flags.iter().map(|flag| flag.replace("CLIENT", &client)))
+            .stdout(Stdio::null())
             .stderr(std::fs::File::create(scratch.path().join("log")).unwrap())
             .spawn()
             .unwrap();
