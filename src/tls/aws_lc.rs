@@ -65,9 +65,16 @@ fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Reje
 
     // SAFETY: all pointers are live, and outlive the context. Both stacks hold only `X509`
     // pointers, which is what the casts to `STACK_OF(X509)` claim. Neither call takes ownership.
+    // The policy OID is a static object, which AWS-LC never frees.
     let verified = unsafe {
         let (leaf, untrusted) = (parsed[0].raw, untrusted.raw.cast());
         if sys::X509_STORE_CTX_init(context.raw, store.raw, leaf, untrusted) != 1 {
+            return Err(out_of_memory());
+        }
+        // Without an initial policy set, AWS-LC fails every chain that requires an explicit policy.
+        let parameters = sys::X509_STORE_CTX_get0_param(context.raw);
+        let any_policy = sys::OBJ_nid2obj(sys::NID_any_policy);
+        if sys::X509_VERIFY_PARAM_add0_policy(parameters, any_policy) != 1 {
             return Err(out_of_memory());
         }
         sys::X509_STORE_CTX_set0_trusted_stack(context.raw, trusted.raw.cast());

@@ -13,6 +13,20 @@ use super::error::rejected;
 
 const MIN_ISSUER_RSA_BITS: usize = 1024;
 
+/// The extensions that Go allows to be critical.
+const KNOWN_CRITICAL: [oid::Oid<'static>; 10] = [
+    oid::OID_X509_EXT_KEY_USAGE,
+    oid::OID_X509_EXT_SUBJECT_ALT_NAME,
+    oid::OID_X509_EXT_BASIC_CONSTRAINTS,
+    oid::OID_X509_EXT_NAME_CONSTRAINTS,
+    oid::OID_X509_EXT_CRL_DISTRIBUTION_POINTS,
+    oid::OID_X509_EXT_CERTIFICATE_POLICIES,
+    oid::OID_X509_EXT_POLICY_MAPPINGS,
+    oid::OID_X509_EXT_POLICY_CONSTRAINTS,
+    oid::OID_X509_EXT_EXTENDED_KEY_USAGE,
+    oid::OID_X509_EXT_INHIBIT_ANY_POLICY,
+];
+
 /// The role in which a peer presents its certificate.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Usage {
@@ -51,9 +65,15 @@ fn check_fields(certificate: &X509Certificate<'_>) -> Result<(), CertificateErro
     if certificate.raw_serial().first().is_some_and(|byte| byte & 0x80 != 0) {
         return Err(rejected("has a negative serial number"));
     }
+    let names =
+        certificate.subject_alternative_name().map_err(|_| CertificateError::BadEncoding)?;
+    if !names.iter().flat_map(|it| &it.value.general_names).all(is_well_formed) {
+        return Err(rejected("has a malformed subject alternative name"));
+    }
     let extensions =
         certificate.extensions_map().map_err(|_| rejected("has a duplicate extension"))?;
-    let netscape = extensions.get(&oid::OID_X509_EXT_CERT_TYPE).is_some_and(|it| it.critical);
+    let unknown_extension =
+        extensions.values().any(|it| it.critical && !KNOWN_CRITICAL.contains(&it.oid));
     let constraints = certificate.name_constraints().map_err(|_| CertificateError::BadEncoding)?;
     let unknown_constraint = constraints.filter(|it| it.critical).is_some_and(|it| {
         let subtrees = it.value.permitted_subtrees.iter().chain(&it.value.excluded_subtrees);
@@ -62,10 +82,21 @@ fn check_fields(certificate: &X509Certificate<'_>) -> Result<(), CertificateErro
             !matches!(subtree.base, DNSName(_) | IPAddress(_) | RFC822Name(_) | URI(_))
         })
     });
-    if netscape || unknown_constraint {
+    if unknown_extension || unknown_constraint {
         return Err(CertificateError::UnhandledCriticalExtension);
     }
     Ok(())
+}
+
+fn is_well_formed(name: &GeneralName<'_>) -> bool {
+    match name {
+        GeneralName::DNSName(text) | GeneralName::RFC822Name(text) | GeneralName::URI(text) => {
+            text.is_ascii()
+        }
+        GeneralName::IPAddress(octets) => matches!(octets.len(), 4 | 16),
+        GeneralName::Invalid(..) => false,
+        _ => true,
+    }
 }
 
 /// AWS-LC's own purpose check is not used: it rejects `anyExtendedKeyUsage` and tests the leaf's

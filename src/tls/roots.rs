@@ -139,6 +139,12 @@ impl Peer<'_> {
         let used: Vec<_> = path.intermediate_certificates().map(|each| each.der()).collect();
         let mut chain = vec![&self.leaf[..]];
         chain.extend(used.iter().map(|der| &der[..]));
+        // webpki does not enforce policy constraints.
+        for der in &chain {
+            if parse(der).ok()?.policy_constraints().ok()?.is_some() {
+                return None;
+            }
+        }
         chain.push(root);
         Some(policy::check(&chain, self.usage))
     }
@@ -167,6 +173,29 @@ impl Peer<'_> {
             }
             Rejection::Policy => rejected("violates a policy constraint of its CA"),
             Rejection::Other(reason) => rejected(format!("failed chain validation: {reason}")),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::*;
+
+    #[test]
+    fn every_damaged_certificate_is_rejected() {
+        let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/tls");
+        let read = |name: &str| PemFile::read(&fixtures.join(name)).unwrap();
+        let roots = Roots::from_pem(&read("roots.crt")).unwrap();
+        let verify = |der: &[u8]| roots.verify(&der.into(), &[], Usage::Client, UnixTime::now());
+        let leaf = read("leaf.crt").certificates().unwrap().remove(0).to_vec();
+        assert_eq!(verify(&leaf), Ok(()));
+        for offset in 0..leaf.len() {
+            let mut changed = leaf.clone();
+            changed[offset] ^= 1;
+            assert!(verify(&changed).is_err(), "byte {offset} changed");
+            assert!(verify(&leaf[..offset]).is_err(), "truncated at {offset}");
         }
     }
 }

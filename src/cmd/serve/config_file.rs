@@ -151,10 +151,7 @@ impl Reader<'_> {
             (Some(flag), _) => self.set(&source, flag, value)?,
             (None, Some(old)) => self.set_legacy(&source, old, value),
             (None, None) => {
-                let known = FLAGS.iter().map(|flag| flag.name);
-                let sections = NESTED_KEYS.iter().filter_map(|(key, _)| key.split('.').next());
-                let known = known.chain(sections).chain(NESTED_KEYS.iter().map(|(key, _)| *key));
-                let hint = closest(&key, known).map(|similar| format!("; did you mean {similar}?"));
+                let hint = suggest(&key).map(|similar| format!("; did you mean {similar}?"));
                 let hint = hint.unwrap_or_default();
                 self.values.warn(format!("{source} is not a known setting and is ignored{hint}"));
             }
@@ -199,6 +196,21 @@ impl Reader<'_> {
             self.values.warn(format!("{source} is ignored: {error}"));
         }
     }
+}
+
+/// Returns the key that an unknown one probably stands for.
+fn suggest(key: &str) -> Option<String> {
+    let flags = FLAGS.iter().map(|flag| flag.name);
+    let nested = NESTED_KEYS.iter().filter_map(|(key, _)| key.split_once('.'));
+    let Some((section, key)) = key.split_once('.') else {
+        return closest(key, flags.chain(nested.map(|(section, _)| section))).map(str::to_owned);
+    };
+    let siblings = nested.filter(|(own, _)| *own == section).map(|(_, key)| key);
+    // `ca-file` stands for `trusted-ca-file`, although `cert-file` is closer.
+    let extends = |name: &&str| *name == key || name.ends_with(&format!("-{key}"));
+    (siblings.clone().find(extends).map(str::to_owned))
+        .or_else(|| flags.clone().find(extends).map(|name| format!("{name} at the top level")))
+        .or_else(|| closest(key, siblings).map(str::to_owned))
 }
 
 /// Converts a value to command-line syntax.
@@ -366,6 +378,17 @@ mod tests {
             ),
         ] {
             assert_eq!(read(text).unwrap().warnings, [warning]);
+        }
+    }
+
+    #[test]
+    fn suggestions_respect_sections() {
+        for (key, expected) in [
+            ("ca-file", "trusted-ca-file"),
+            ("crl-file", "client-crl-file at the top level"),
+            ("cert_file", "cert-file"),
+        ] {
+            assert_eq!(suggest(&format!("client-transport-security.{key}")).unwrap(), expected);
         }
     }
 

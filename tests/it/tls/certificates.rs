@@ -8,11 +8,12 @@ use crate::live::client::free_ports;
 use crate::support::etcd;
 
 /// Valid for both servers and clients.
-const VALID: [&str; 17] = [
+const VALID: [&str; 18] = [
     "leaf",
     "ca-true",
     "sha512",
     "critical-policy",
+    "required-policy",
     "any-usage",
     "rotated-ca",
     "named-as-ca",
@@ -29,7 +30,7 @@ const VALID: [&str; 17] = [
 ];
 
 /// Invalid for servers, with part of `ekctl`'s message.
-const INVALID: [(&str, &str); 19] = [
+const INVALID: [(&str, &str); 21] = [
     ("v1", "\"127.0.0.1\""),
     ("wrong-name", "other"),
     ("client-only", "wrong extended key usage"),
@@ -41,6 +42,8 @@ const INVALID: [(&str, &str); 19] = [
     ("not-yet-valid", "not valid yet"),
     ("sha1", "insecure algorithm"),
     ("critical-extension", "critical extension"),
+    ("missing-policy", "policy constraint"),
+    ("non-ascii-name", "malformed"),
     ("outside-constraints", "permitted subtree"),
     ("issued-by-leaf", "invalid CA"),
     ("issued-by-v1", "invalid CA"),

@@ -2,7 +2,7 @@
 //!
 //! `ekd` serves the data directories of those versions, so it also takes their command lines.
 
-use super::table::{Flag, Kind, flag};
+use super::table::{Flag, Kind, Support, flag};
 use super::values::Values;
 use crate::cmd::compat::go_flags;
 
@@ -100,7 +100,13 @@ impl Legacy {
             Self::Renamed(Flag { name, .. }) if values.is_set(name) => {
                 values.warn(format!("{source} is ignored because --{name} is also set"));
             }
-            Self::Renamed(flag) => {
+            // These can fail the start, which a variable or a key that etcd 3.7 ignores must not do.
+            Self::Renamed(Flag { name: name @ ("memory-mlock" | "log-outputs"), .. })
+                if !source.starts_with("--") =>
+            {
+                return Err(format!("the setting is now named {name}"));
+            }
+            Self::Renamed(flag) if flag.support != Support::NoEffect => {
                 values.set(flag, value)?;
                 values.notes.push(format!("{source} is applied as --{}", flag.name));
             }
