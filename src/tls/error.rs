@@ -106,6 +106,7 @@ pub(crate) fn describe(error: &rustls::Error, peer: &str) -> String {
             | Alert::UnknownCA
             | Alert::UnsupportedCertificate,
         ) => "rejected the certificate that it was sent; check its CA file and the host name",
+        E::AlertReceived(Alert::DecodeError) => "could not parse a certificate or another message",
         E::AlertReceived(alert) => {
             &format!("closed the connection with alert {}", u8::from(*alert))
         }
