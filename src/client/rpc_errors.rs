@@ -1,6 +1,7 @@
 //! etcd's error messages. Like clientv3, the client classifies errors by message, not by code.
 
 use super::error::{Code, Outcome};
+use crate::pb::errors;
 
 /// One text of the table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -15,21 +16,25 @@ pub(super) struct Known {
 
 const PREFIX: &str = "etcdserver: ";
 
-pub(super) const NO_LEADER: &str = "no leader";
-pub(super) const LEARNER: &str = "rpc not supported for learner";
-pub(super) const INVALID_TOKEN: &str = "invalid auth token";
-pub(super) const DENIED: &str = "permission denied";
-pub(super) const NO_USER: &str = "user name is empty";
-pub(super) const OLD_REVISION: &str = "revision of auth store is old";
+const fn unprefixed(message: &str) -> &str {
+    message.split_at(PREFIX.len()).1
+}
+
+pub(super) const NO_LEADER: &str = unprefixed(errors::NO_LEADER);
+pub(super) const LEARNER: &str = unprefixed(errors::NOT_FOR_LEARNER);
+pub(super) const INVALID_TOKEN: &str = unprefixed(errors::INVALID_AUTH_TOKEN);
+pub(super) const DENIED: &str = unprefixed(errors::PERMISSION_DENIED);
+pub(super) const NO_USER: &str = unprefixed(errors::USER_EMPTY);
+pub(super) const OLD_REVISION: &str = unprefixed(errors::AUTH_OLD_REVISION);
 /// The same from a server that has no text of its own for it: 3.4 and early 3.5.
 pub(super) const OLD_HEADER: &str = "auth: revision in header is old";
-pub(super) const AUTH_NOT_ENABLED: &str = "authentication is not enabled";
-pub(super) const LEASE_NOT_FOUND: &str = "requested lease not found";
-pub(super) const LEASE_EXISTS: &str = "lease already exists";
-pub(super) const COMPACTED: &str = "mvcc: required revision has been compacted";
+pub(super) const AUTH_NOT_ENABLED: &str = unprefixed(errors::AUTH_NOT_ENABLED);
+pub(super) const LEASE_NOT_FOUND: &str = unprefixed(errors::LEASE_NOT_FOUND);
+pub(super) const LEASE_EXISTS: &str = unprefixed(errors::LEASE_EXISTS);
+pub(super) const COMPACTED: &str = unprefixed(errors::COMPACTED);
 /// A member is too far behind with applying to take another write, and says so before it proposes.
-pub(super) const TOO_MANY: &str = "too many requests";
-const NO_SPACE: &str = "mvcc: database space exceeded";
+pub(super) const TOO_MANY: &str = unprefixed(errors::TOO_MANY_REQUESTS);
+const NO_SPACE: &str = unprefixed(errors::NO_SPACE);
 pub(super) const DROPPED: &str = "raft proposal dropped";
 /// How gRPC words a message beyond the receiver's limit.
 pub(super) const TOO_LARGE_REPLY: &str = "grpc: received message larger than max";
@@ -63,11 +68,17 @@ pub(super) fn known(message: &str) -> Option<Known> {
         // A server applies what brings the quota to its end, and says this all the same.
         .or_else(|| find(&[NO_SPACE], Code::ResourceExhausted, Unknown))
         .or_else(|| find(&[TOO_MANY], Code::ResourceExhausted, NotApplied))
-        .or_else(|| find(&[LEASE_NOT_FOUND, "member not found"], Code::NotFound, NotApplied))
+        .or_else(|| {
+            find(
+                &[LEASE_NOT_FOUND, unprefixed(errors::MEMBER_NOT_FOUND)],
+                Code::NotFound,
+                NotApplied,
+            )
+        })
         .or_else(|| find(FAILED_PRECONDITION, Code::FailedPrecondition, NotApplied))
-        .or_else(|| find(&["unhealthy cluster"], Code::Unavailable, NotApplied))
+        .or_else(|| find(&[unprefixed(errors::UNHEALTHY)], Code::Unavailable, NotApplied))
         .or_else(|| find(UNAVAILABLE, Code::Unavailable, Unknown))
-        .or_else(|| find(&["corrupt cluster"], Code::DataLoss, NotApplied))
+        .or_else(|| find(&[unprefixed(errors::CORRUPT)], Code::DataLoss, NotApplied))
 }
 
 /// What a write that was answered so left behind. A text that is not known may mean anything.
@@ -81,12 +92,7 @@ pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -
         };
     }
     match bare(message) {
-        DROPPED
-        | OLD_HEADER
-        | "permission not given"
-        | "invalid client api version"
-        | "value is provided"
-        | "authentication failed, invalid user ID or password" => Outcome::NotApplied,
+        text if REJECTED_EARLY.contains(&text) => Outcome::NotApplied,
         // The receiver's limit is checked before the request is decoded.
         text if text.starts_with(TOO_LARGE_REPLY) => Outcome::NotApplied,
         // No such method, as an old server says it of a new call.
@@ -95,62 +101,72 @@ pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -
     }
 }
 
+/// Other messages that a server sends only before it applies a write.
+const REJECTED_EARLY: &[&str] = &[
+    DROPPED,
+    OLD_HEADER,
+    unprefixed(errors::PERMISSION_NOT_GIVEN),
+    unprefixed(errors::INVALID_CLIENT_API_VERSION),
+    unprefixed(errors::VALUE_PROVIDED),
+    unprefixed(errors::AUTH_FAILED),
+];
+
 const INVALID_ARGUMENT: &[&str] = &[
-    "key is not provided",
-    "key not found",
-    "value is provided",
-    "lease is provided",
-    "too many operations in txn request",
-    "duplicate key given in txn request",
-    "invalid sort option",
-    "request is too large",
-    "given member URLs are invalid",
-    "wrong downgrade target version format",
-    "invalid downgrade target version",
+    unprefixed(errors::EMPTY_KEY),
+    unprefixed(errors::KEY_NOT_FOUND),
+    unprefixed(errors::VALUE_PROVIDED),
+    unprefixed(errors::LEASE_PROVIDED),
+    unprefixed(errors::TOO_MANY_OPS),
+    unprefixed(errors::DUPLICATE_KEY),
+    unprefixed(errors::INVALID_SORT_OPTION),
+    unprefixed(errors::REQUEST_TOO_LARGE),
+    unprefixed(errors::MEMBER_BAD_URLS),
+    unprefixed(errors::DOWNGRADE_VERSION_FORMAT),
+    unprefixed(errors::DOWNGRADE_TARGET),
     NO_USER,
-    "role name is empty",
-    "authentication failed, invalid user ID or password",
-    "invalid auth management",
+    unprefixed(errors::ROLE_EMPTY),
+    unprefixed(errors::AUTH_FAILED),
+    unprefixed(errors::INVALID_AUTH_MANAGEMENT),
     OLD_REVISION,
 ];
 
 const OUT_OF_RANGE: &[&str] =
-    &[COMPACTED, "mvcc: required revision is a future revision", "too large lease TTL"];
+    &[COMPACTED, unprefixed(errors::FUTURE_REVISION), unprefixed(errors::LEASE_TTL)];
 
 const FAILED_PRECONDITION: &[&str] = &[
     LEASE_EXISTS,
-    "member ID already exist",
-    "Peer URLs already exists",
-    "re-configuration failed due to not enough started members",
-    "can only promote a learner member",
-    "can only promote a learner member which is in sync with leader",
-    "too many learner members in cluster",
-    "cluster ID mismatch",
-    "root user does not exist",
-    "root user does not have root role",
-    "user name already exists",
-    "user name not found",
-    "role name already exists",
-    "role name not found",
-    "role is not granted to the user",
-    "permission is not granted to the role",
+    unprefixed(errors::MEMBER_EXISTS),
+    unprefixed(errors::PEER_URL_EXISTS),
+    unprefixed(errors::MEMBERS_NOT_STARTED),
+    unprefixed(errors::MEMBER_NOT_LEARNER),
+    unprefixed(errors::LEARNER_NOT_READY),
+    unprefixed(errors::TOO_MANY_LEARNERS),
+    unprefixed(errors::CLUSTER_ID_MISMATCH),
+    unprefixed(errors::ROOT_USER_MISSING),
+    unprefixed(errors::ROOT_ROLE_MISSING),
+    unprefixed(errors::USER_EXISTS),
+    unprefixed(errors::USER_NOT_FOUND),
+    unprefixed(errors::ROLE_EXISTS),
+    unprefixed(errors::ROLE_NOT_FOUND),
+    unprefixed(errors::ROLE_NOT_GRANTED),
+    unprefixed(errors::PERMISSION_NOT_GRANTED),
     AUTH_NOT_ENABLED,
-    "not leader",
-    "not capable",
-    "bad leader transferee",
-    "cluster version not found during downgrade",
-    "cluster has a downgrade job in progress",
-    "no inflight downgrade job",
+    unprefixed(errors::NOT_LEADER),
+    unprefixed(errors::NOT_CAPABLE),
+    unprefixed(errors::BAD_TRANSFEREE),
+    unprefixed(errors::CLUSTER_VERSION_UNKNOWN),
+    unprefixed(errors::DOWNGRADE_IN_PROCESS),
+    unprefixed(errors::NO_DOWNGRADE),
     LEARNER,
 ];
 
 const UNAVAILABLE: &[&str] = &[
     NO_LEADER,
-    "leader changed",
-    "request timed out",
-    "request timed out, possibly due to previous leader failure",
-    "request timed out, possibly due to connection lost",
-    "server stopped",
+    unprefixed(errors::LEADER_CHANGED),
+    unprefixed(errors::TIMEOUT),
+    unprefixed(errors::TIMEOUT_LEADER_FAILURE),
+    unprefixed(errors::TIMEOUT_CONNECTION_LOST),
+    unprefixed(errors::STOPPED),
 ];
 
 #[cfg(test)]

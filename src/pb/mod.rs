@@ -12,6 +12,7 @@
 
 #[doc(hidden)]
 pub mod base64;
+pub(crate) mod errors;
 #[doc(hidden)]
 pub mod fields;
 #[doc(hidden)]

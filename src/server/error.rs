@@ -41,81 +41,81 @@ pub mod texts {
     use super::{Code, Refused};
 
     macro_rules! table {
-        ($($name:ident $code:ident $text:literal)*) => {
-            $(pub const $name: Refused = Refused::new(Code::$code, $text);)*
+        ($($name:ident $code:ident)*) => {
+            $(pub const $name: Refused = Refused::new(Code::$code, crate::pb::errors::$name);)*
         };
     }
 
     table! {
-        EMPTY_KEY InvalidArgument "etcdserver: key is not provided"
-        KEY_NOT_FOUND InvalidArgument "etcdserver: key not found"
-        VALUE_PROVIDED InvalidArgument "etcdserver: value is provided"
-        LEASE_PROVIDED InvalidArgument "etcdserver: lease is provided"
-        TOO_MANY_OPS InvalidArgument "etcdserver: too many operations in txn request"
-        DUPLICATE_KEY InvalidArgument "etcdserver: duplicate key given in txn request"
-        INVALID_CLIENT_API_VERSION InvalidArgument "etcdserver: invalid client api version"
-        INVALID_SORT_OPTION InvalidArgument "etcdserver: invalid sort option"
-        COMPACTED OutOfRange "etcdserver: mvcc: required revision has been compacted"
-        FUTURE_REVISION OutOfRange "etcdserver: mvcc: required revision is a future revision"
-        NO_SPACE ResourceExhausted "etcdserver: mvcc: database space exceeded"
-        LEASE_NOT_FOUND NotFound "etcdserver: requested lease not found"
-        LEASE_EXISTS FailedPrecondition "etcdserver: lease already exists"
-        LEASE_TTL OutOfRange "etcdserver: too large lease TTL"
-        WATCH_CANCELED Canceled "etcdserver: watch canceled"
-        MEMBER_EXISTS FailedPrecondition "etcdserver: member ID already exist"
-        PEER_URL_EXISTS FailedPrecondition "etcdserver: Peer URLs already exists"
-        MEMBER_BAD_URLS InvalidArgument "etcdserver: given member URLs are invalid"
-        MEMBER_NOT_FOUND NotFound "etcdserver: member not found"
-        MEMBER_NOT_LEARNER FailedPrecondition "etcdserver: can only promote a learner member"
-        LEARNER_NOT_READY FailedPrecondition "etcdserver: can only promote a learner member which is in sync with leader"
-        TOO_MANY_LEARNERS FailedPrecondition "etcdserver: too many learner members in cluster"
-        CLUSTER_ID_MISMATCH FailedPrecondition "etcdserver: cluster ID mismatch"
-        REQUEST_TOO_LARGE InvalidArgument "etcdserver: request is too large"
+        EMPTY_KEY InvalidArgument
+        KEY_NOT_FOUND InvalidArgument
+        VALUE_PROVIDED InvalidArgument
+        LEASE_PROVIDED InvalidArgument
+        TOO_MANY_OPS InvalidArgument
+        DUPLICATE_KEY InvalidArgument
+        INVALID_CLIENT_API_VERSION InvalidArgument
+        INVALID_SORT_OPTION InvalidArgument
+        COMPACTED OutOfRange
+        FUTURE_REVISION OutOfRange
+        NO_SPACE ResourceExhausted
+        LEASE_NOT_FOUND NotFound
+        LEASE_EXISTS FailedPrecondition
+        LEASE_TTL OutOfRange
+        WATCH_CANCELED Canceled
+        MEMBER_EXISTS FailedPrecondition
+        PEER_URL_EXISTS FailedPrecondition
+        MEMBER_BAD_URLS InvalidArgument
+        MEMBER_NOT_FOUND NotFound
+        MEMBER_NOT_LEARNER FailedPrecondition
+        LEARNER_NOT_READY FailedPrecondition
+        TOO_MANY_LEARNERS FailedPrecondition
+        CLUSTER_ID_MISMATCH FailedPrecondition
+        REQUEST_TOO_LARGE InvalidArgument
         // As etcd: these two leave without a status of their own, so that gRPC says Unknown.
-        MEMBERS_NOT_STARTED Unknown "etcdserver: re-configuration failed due to not enough started members"
-        TOO_MANY_REQUESTS Unknown "etcdserver: too many requests"
-        USER_EMPTY InvalidArgument "etcdserver: user name is empty"
-        PERMISSION_DENIED PermissionDenied "etcdserver: permission denied"
-        AUTH_NOT_ENABLED FailedPrecondition "etcdserver: authentication is not enabled"
-        INVALID_AUTH_TOKEN Unauthenticated "etcdserver: invalid auth token"
-        AUTH_OLD_REVISION InvalidArgument "etcdserver: revision of auth store is old"
-        AUTH_FAILED InvalidArgument "etcdserver: authentication failed, invalid user ID or password"
-        INVALID_AUTH_MANAGEMENT InvalidArgument "etcdserver: invalid auth management"
-        ROOT_USER_MISSING FailedPrecondition "etcdserver: root user does not exist"
-        ROOT_ROLE_MISSING FailedPrecondition "etcdserver: root user does not have root role"
-        USER_EXISTS FailedPrecondition "etcdserver: user name already exists"
-        USER_NOT_FOUND FailedPrecondition "etcdserver: user name not found"
-        ROLE_EMPTY InvalidArgument "etcdserver: role name is empty"
-        ROLE_EXISTS FailedPrecondition "etcdserver: role name already exists"
-        ROLE_NOT_FOUND FailedPrecondition "etcdserver: role name not found"
-        ROLE_NOT_GRANTED FailedPrecondition "etcdserver: role is not granted to the user"
-        PERMISSION_NOT_GIVEN InvalidArgument "etcdserver: permission not given"
-        PERMISSION_NOT_GRANTED FailedPrecondition "etcdserver: permission is not granted to the role"
-        NO_PASSWORD_USER Unknown "auth: authentication failed, password was given for no password user"
-        VERIFY_ONLY Unknown "auth: token signing attempted with verify-only key"
-        PASSWORD_TOO_LONG Unknown "bcrypt: password length exceeds 72 bytes"
-        NO_LEADER Unavailable "etcdserver: no leader"
-        NOT_LEADER FailedPrecondition "etcdserver: not leader"
-        LEADER_CHANGED Unavailable "etcdserver: leader changed"
-        NOT_CAPABLE FailedPrecondition "etcdserver: not capable"
-        STOPPED Unavailable "etcdserver: server stopped"
-        TIMEOUT Unavailable "etcdserver: request timed out"
-        UNHEALTHY Unavailable "etcdserver: unhealthy cluster"
-        CORRUPT DataLoss "etcdserver: corrupt cluster"
-        NOT_FOR_LEARNER FailedPrecondition "etcdserver: rpc not supported for learner"
-        BAD_TRANSFEREE FailedPrecondition "etcdserver: bad leader transferee"
-        DOWNGRADE_VERSION_FORMAT InvalidArgument "etcdserver: wrong downgrade target version format"
-        DOWNGRADE_TARGET InvalidArgument "etcdserver: invalid downgrade target version"
-        CLUSTER_VERSION_UNKNOWN FailedPrecondition "etcdserver: cluster version not found during downgrade"
-        DOWNGRADE_IN_PROCESS FailedPrecondition "etcdserver: cluster has a downgrade job in progress"
-        NO_DOWNGRADE FailedPrecondition "etcdserver: no inflight downgrade job"
-        CANCELED Canceled "etcdserver: request canceled"
-        UNKNOWN_METHOD Unknown "etcdserver: unknown method"
+        MEMBERS_NOT_STARTED Unknown
+        TOO_MANY_REQUESTS Unknown
+        USER_EMPTY InvalidArgument
+        PERMISSION_DENIED PermissionDenied
+        AUTH_NOT_ENABLED FailedPrecondition
+        INVALID_AUTH_TOKEN Unauthenticated
+        AUTH_OLD_REVISION InvalidArgument
+        AUTH_FAILED InvalidArgument
+        INVALID_AUTH_MANAGEMENT InvalidArgument
+        ROOT_USER_MISSING FailedPrecondition
+        ROOT_ROLE_MISSING FailedPrecondition
+        USER_EXISTS FailedPrecondition
+        USER_NOT_FOUND FailedPrecondition
+        ROLE_EMPTY InvalidArgument
+        ROLE_EXISTS FailedPrecondition
+        ROLE_NOT_FOUND FailedPrecondition
+        ROLE_NOT_GRANTED FailedPrecondition
+        PERMISSION_NOT_GIVEN InvalidArgument
+        PERMISSION_NOT_GRANTED FailedPrecondition
+        NO_PASSWORD_USER Unknown
+        VERIFY_ONLY Unknown
+        PASSWORD_TOO_LONG Unknown
+        NO_LEADER Unavailable
+        NOT_LEADER FailedPrecondition
+        LEADER_CHANGED Unavailable
+        NOT_CAPABLE FailedPrecondition
+        STOPPED Unavailable
+        TIMEOUT Unavailable
+        UNHEALTHY Unavailable
+        CORRUPT DataLoss
+        NOT_FOR_LEARNER FailedPrecondition
+        BAD_TRANSFEREE FailedPrecondition
+        DOWNGRADE_VERSION_FORMAT InvalidArgument
+        DOWNGRADE_TARGET InvalidArgument
+        CLUSTER_VERSION_UNKNOWN FailedPrecondition
+        DOWNGRADE_IN_PROCESS FailedPrecondition
+        NO_DOWNGRADE FailedPrecondition
+        CANCELED Canceled
+        UNKNOWN_METHOD Unknown
         // The caller's own deadline, passed on raw.
-        DEADLINE DeadlineExceeded "context deadline exceeded"
-        STREAM_SORTS Unimplemented "RangeStream does not support custom sort orders"
-        STREAM_FILTERS Unimplemented "RangeStream does not support revision filters"
-        UNKNOWN_SERVICE NotFound "unknown service"
+        DEADLINE DeadlineExceeded
+        STREAM_SORTS Unimplemented
+        STREAM_FILTERS Unimplemented
+        UNKNOWN_SERVICE NotFound
     }
 }
 
