@@ -1,15 +1,15 @@
-//! Which pages are free, which will be, and who still looks at them.
+//! Allocates pages, and tracks which freed pages readers can still see.
 //!
 //! ```text
-//!  free        spans, neighbours joined; taken by best fit: the exact size, else the least larger
-//!  pending     freed by transaction T: the snapshots before T still show them
-//!  past hwm    never allocated: taken when no span fits
+//!  free        merged spans of pages; an allocation takes the smallest span that fits
+//!  pending     freed by transaction T, and still visible to snapshots before T
+//!  past hwm    never allocated; used when no span fits
 //! ```
-//! A page allocated by transaction A and freed by T is seen by the snapshots A..T, half-open. It
-//! is free again as soon as no reader holds one of them; with A unknown, none below T.
+//! A page that transaction A allocates and T frees is visible to the snapshots A..T. It is reused
+//! once no reader holds one of them. If A is unknown, no reader may hold a snapshot below T.
 //!
-//! Invariant: pages freed by T are taken again by T+1 at the earliest, so whatever a crash leaves
-//! of T+1, the meta page of T still stands on whole pages.
+//! Invariant: T+1 is the first transaction that may reuse pages freed by T. A crash during T+1
+//! therefore leaves the tree of T intact.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};

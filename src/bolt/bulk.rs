@@ -1,4 +1,4 @@
-//! A database written from sorted entries, front to back, in bounded memory: for defrag and restore.
+//! Builds a new database from sorted entries in one pass, with bounded memory.
 //!
 //! ```text
 //!  page 0 1     2 3 4 ...                                            hwm
@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use super::commit::meta_page;
 use super::cursor::Cursor;
-use super::db::{KEY_MOST, VALUE_MOST, WriteError};
+use super::db::{MAX_KEY_BYTES, MAX_VALUE_BYTES, WriteError};
 use super::meta::{MAGIC, Meta, VERSION};
 use super::node::{Spilled, bucket_value};
 use super::page::{PageHeader, Pgid};
@@ -383,11 +383,12 @@ impl Bulk {
 fn blame(tx: Tx<'_>, cursor: &Cursor<'_>, error: WriteError) -> WriteError {
     let (expected, found) = match &error {
         WriteError::Key { length, .. } => {
-            (format!("a key of 1 to {KEY_MOST} bytes"), format!("one of {length} bytes"))
+            (format!("a key of 1 to {MAX_KEY_BYTES} bytes"), format!("one of {length} bytes"))
         }
-        WriteError::Value { length, .. } => {
-            (format!("a value of at most {VALUE_MOST} bytes"), format!("one of {length} bytes"))
-        }
+        WriteError::Value { length, .. } => (
+            format!("a value of at most {MAX_VALUE_BYTES} bytes"),
+            format!("one of {length} bytes"),
+        ),
         WriteError::Order { last, key, .. } => {
             (format!("a key above {last:02x?}"), format!("{key:02x?}"))
         }
@@ -407,10 +408,10 @@ fn check(
     value: &[u8],
 ) -> Result<(), WriteError> {
     let file = || handle.path().to_owned();
-    if key.is_empty() || key.len() > KEY_MOST {
+    if key.is_empty() || key.len() > MAX_KEY_BYTES {
         return Err(WriteError::Key { file: file(), length: key.len() });
     }
-    if value.len() > VALUE_MOST {
+    if value.len() > MAX_VALUE_BYTES {
         return Err(WriteError::Value { file: file(), length: value.len() });
     }
     if levels.any && key <= levels.last.as_slice() {

@@ -1,15 +1,15 @@
-//! A commit, and the first four pages of a new file.
+//! Commits a transaction, and initializes a new file.
 //!
 //! ```text
-//!  1  join what deletes left small, cut what is too large, child buckets before the root tree
-//!  2  free the pages of a stored freelist; none is stored again
-//!  3  lengthen the file if the high-water mark has passed its end, fsync
-//!  4  write the new pages in the order of their ids, fdatasync
-//!  5  write the whole page of meta txid mod 2, fdatasync
+//!  1  merge small nodes and split large ones, child buckets before the root tree
+//!  2  free the pages of a stored freelist; no new freelist is stored
+//!  3  grow the file if the high-water mark has passed its end, fsync
+//!  4  write the new pages in ID order, fdatasync
+//!  5  write meta page (txid mod 2), fdatasync
 //! ```
-//! As bbolt (storage facts 1.10). Until step 5 is on the disk the other meta counts, whose pages
-//! none of the steps before has touched. A failure from step 1 on poisons the database: what is on
-//! the disk is not known, and a second sync would not tell (ENGINE rule 3).
+//! This is bbolt's order. Until step 5 is durable the other meta page is current, and no step touches
+//! its tree. Any failure poisons the database, because retrying a failed fsync proves nothing. See
+//! "Invariants" in docs/ARCHITECTURE.md.
 
 use super::alloc::Run;
 use super::db::{Opened, State, WriteError, WriteTx};
@@ -163,7 +163,7 @@ mod tests {
     use super::*;
     use crate::disk::{InMemory, Open, Storage};
 
-    /// The checksums of a new file of 4 KiB pages, as stored (storage facts 1.4).
+    /// The checksums of a new file of 4 KiB pages, as stored.
     #[test]
     fn a_new_file_is_as_bbolt_makes_it() {
         let storage = InMemory::new();

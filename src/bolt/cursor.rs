@@ -1,4 +1,4 @@
-//! A cursor: a place among the entries of a bucket, moved by key or one by one, either way.
+//! A cursor that seeks and steps through the entries of a bucket in either direction.
 //!
 //! ```text
 //!  cursor.seek(b"k")?;                            // or first, last

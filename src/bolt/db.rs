@@ -1,4 +1,4 @@
-//! A database that we write: its one writer, and the snapshots that readers hold meanwhile.
+//! A writable database: one write transaction at a time, and snapshots for concurrent readers.
 //!
 //! ```text
 //!  Db ---- begin ----> WriteTx ---- commit ----> the next meta
@@ -6,7 +6,8 @@
 //!   +---- snapshot --> Snapshot, as many as wanted, each pinned to the last commit at its making
 //! ```
 //! A snapshot reads the mapped file while later transactions are written beside it: copy-on-write
-//! leaves its pages alone until it is dropped (`alloc`). Invariants, ENGINE rule 10: the file is
+//! leaves its pages alone until it is dropped (`alloc`). Invariants (docs/ARCHITECTURE.md):
+//! the file is
 //! never shortened; no page beyond the high-water mark of a snapshot's meta is read through it; a
 //! file that outgrows its map gets a new one, and the old map dies with its snapshots.
 
@@ -37,9 +38,9 @@ pub enum WriteError {
     #[error("{}: writes are disabled because an earlier write or fsync failed; check the \
          disk, then restart", file.display())]
     Poisoned { file: PathBuf },
-    #[error("{}: a key must be 1 to {} bytes long, found {length} bytes", file.display(), KEY_MOST)]
+    #[error("{}: a key must be 1 to {} bytes long, found {length} bytes", file.display(), MAX_KEY_BYTES)]
     Key { file: PathBuf, length: usize },
-    #[error("{}: a value must be at most {} bytes long, found {length} bytes", file.display(), VALUE_MOST)]
+    #[error("{}: a value must be at most {} bytes long, found {length} bytes", file.display(), MAX_VALUE_BYTES)]
     Value { file: PathBuf, length: usize },
     /// A plain key was written where a bucket is, or the other way round.
     #[error("{}: key {key:02x?} is {found}, not {expected}", file.display())]
@@ -61,8 +62,8 @@ impl WriteError {
 }
 
 /// bbolt's limits.
-pub(super) const KEY_MOST: usize = 32_768;
-pub(super) const VALUE_MOST: usize = (1 << 31) - 2;
+pub(super) const MAX_KEY_BYTES: usize = 32_768;
+pub(super) const MAX_VALUE_BYTES: usize = (1 << 31) - 2;
 
 /// How a database is opened for writing.
 #[derive(Debug, Clone, Copy)]
@@ -469,10 +470,10 @@ impl<'a> WriteTx<'a> {
     }
 
     fn fits(&self, key: &[u8], value: &[u8]) -> Result<(), WriteError> {
-        if key.is_empty() || key.len() > KEY_MOST {
+        if key.is_empty() || key.len() > MAX_KEY_BYTES {
             return Err(WriteError::Key { file: self.file(), length: key.len() });
         }
-        if value.len() > VALUE_MOST {
+        if value.len() > MAX_VALUE_BYTES {
             return Err(WriteError::Value { file: self.file(), length: value.len() });
         }
         Ok(())

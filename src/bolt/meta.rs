@@ -1,4 +1,4 @@
-//! A meta page: which tree counts. Pages 0 and 1 hold one each.
+//! The two meta pages, which name the root of the current and the previous commit.
 //!
 //! ```text
 //!  offset in the page

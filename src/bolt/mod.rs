@@ -1,17 +1,37 @@
-//! bbolt files: pages, buckets and the B+tree, read.
+//! Reads and writes bbolt files, the database format of etcd.
 //!
 //! ```text
-//!  page 0      1      2 ...                                   hwm
+//!  page 0      1      2 ...                      high-water mark
 //!   +------+------+--------+------+--------+------------------+
-//!   | meta | meta | branch | leaf | free   | ...              |   what follows is nobody's
+//!   | meta | meta | branch | leaf | free   | ...              |   unused space follows
 //!   +------+------+--------+------+--------+------------------+
-//!     the valid one with the higher txid
-//!        -> root: a tree whose leaves name the buckets
-//!             -> a tree each, whose leaves hold keys and values
+//!     the valid meta page with the higher transaction ID
+//!        -> the root tree, whose leaves name the buckets
+//!             -> one tree per bucket, whose leaves hold keys and values
 //! ```
-//! A [`Reader`] is an opened file, a [`Tx`] what one of its metas shows, a [`Bucket`] one tree of
-//! it, a [`Cursor`] a place in that tree. All borrow the bytes of a [`crate::disk::Image`]: out of
-//! a map nothing is copied. Any bytes may be given: an answer, or an error that names the byte.
+//!
+//! To read, open a [`Reader`], take its [`Tx`], look up a [`Bucket`] and move a [`Cursor`] through
+//! it. These types borrow from a [`crate::disk::Image`], so a mapped file is never copied. They
+//! accept any bytes, and report corruption as an error with its offset. [`check`] lists all
+//! structural damage in a file.
+//!
+//! To write, use [`Db`] for transactions, or [`Bulk`] to build a new file from sorted keys.
+//!
+//! # Examples
+//!
+//! ```no_run
+//! use std::path::Path;
+//!
+//! use etcdkit::{bolt, disk};
+//!
+//! let path = Path::new("backup.db");
+//! let file = disk::open_read_only(path)?;
+//! let image = disk::image(path, &file, false)?;
+//! for (name, _) in bolt::Reader::open(&*image)?.tx().buckets()? {
+//!     println!("{}", name.escape_ascii());
+//! }
+//! # Ok::<(), bolt::Error>(())
+//! ```
 
 #![warn(clippy::indexing_slicing, clippy::unwrap_used, clippy::cast_possible_truncation)]
 

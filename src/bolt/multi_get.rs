@@ -1,14 +1,13 @@
-//! Several keys of a bucket at once.
+//! Looks up several keys of a bucket together, so that their cache misses overlap.
 //!
 //! ```text
-//!  level    page of each key       about where in it
+//!  level    page of each key       estimated position in that page
 //!  root     3   3   3   3          0    0    0    0
-//!  branch   8   5   8   6          1/2  1/8  2/3  1/4    of what the branch above says lies there
+//!  branch   8   5   8   6          1/2  1/8  2/3  1/4    interpolated from the parent's keys
 //!  leaf     31  7   12  9          ..
-//!           of each level the headers, then the keys: all are asked for before one is waited for
 //! ```
-//! A database is larger than any cache, and what a user lists together was written apart: a look-up by
-//! itself waits for memory some ten times, one after the other. Those of several keys wait together.
+//! A single lookup waits for memory about ten times in a row. Here each level prefetches the page
+//! headers of all keys, then their elements, before any of them is searched.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -19,13 +18,15 @@ use super::cursor::DEPTH;
 use super::page::{Fault, Page, Pgid};
 use super::reader::Error;
 
-/// Bytes of a value that are asked for ahead, and how many come at a time.
-const AHEAD: usize = 1024;
-const LINE: usize = 64;
+/// The number of bytes of each value that are prefetched.
+const PREFETCH_BYTES: usize = 1024;
+const CACHE_LINE: usize = 64;
 
 impl<'i> Bucket<'i> {
-    /// The values of plain keys, as far as they can be lent out of a mapped file. None says nothing:
-    /// [`Bucket::get`] tells whether that key is there, or what is damaged.
+    /// Borrows the values of several keys from a mapped file.
+    ///
+    /// `None` only means that a value could not be borrowed. Call [`Bucket::get`] to learn whether
+    /// that key is absent or the file is damaged.
     pub fn lend<K: AsRef<[u8]>>(&self, keys: &[K]) -> Vec<Option<&'i [u8]>> {
         // A fault on the way is told to whoever then asks for that key.
         let mut values = self.lend_all(keys).unwrap_or_default();
@@ -37,14 +38,14 @@ impl<'i> Bucket<'i> {
         let Root::Page(root) = *self.root() else { return Ok(Vec::new()) };
         let tx = self.tx();
         let (reader, image) = (tx.reader(), tx.reader().image());
-        let mut places = vec![(root, Share::default()); keys.len()];
+        let mut places = vec![(root, Fraction::default()); keys.len()];
         let mut pages: Vec<(Page<'i>, usize)> = Vec::with_capacity(keys.len());
         for _level in 0..DEPTH {
             for (id, _) in &places {
                 black_box(image.warm(reader.offset(*id)));
             }
             pages.clear();
-            for (id, share) in &places {
+            for (id, fraction) in &places {
                 let page = match pages.last() {
                     Some((page, _)) if page.id() == *id => page.clone(),
                     _ => tx.tree_page(*id)?,
@@ -52,7 +53,7 @@ impl<'i> Bucket<'i> {
                 if matches!(page.cow(), Cow::Owned(_)) {
                     return Ok(Vec::new());
                 }
-                let guess = share.of(page.count());
+                let guess = fraction.of(page.count());
                 pages.push((page, guess));
             }
             for (page, guess) in &pages {
@@ -72,7 +73,7 @@ impl<'i> Bucket<'i> {
         let values = near.map(|(key, (page, guess))| value_near(page, *guess, key.as_ref()));
         let values: Vec<_> = values.collect();
         for value in values.iter().flatten() {
-            let lines = value.iter().take(AHEAD).step_by(LINE);
+            let lines = value.iter().take(PREFETCH_BYTES).step_by(CACHE_LINE);
             black_box(lines.fold(0, |all, byte| all ^ byte));
         }
         Ok(values)
@@ -84,23 +85,23 @@ fn key_at<'p>(page: &'p Page<'_>, at: usize) -> Result<&'p [u8], Fault> {
 }
 
 /// The child of a branch that may hold `key`, and about where in it.
-fn child_near(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<(Pgid, Share), Fault> {
-    let at = near(page, guess, key)?.unwrap_or_else(|behind| behind.saturating_sub(1));
+fn child_near(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<(Pgid, Fraction), Fault> {
+    let at = gallop(page, guess, key)?.unwrap_or_else(|behind| behind.saturating_sub(1));
     let element = page.branch(at)?;
-    let share = page.branch(at + 1).map(|next| Share::between(element.key, key, next.key));
-    Ok((element.child, share.unwrap_or_default()))
+    let fraction = page.branch(at + 1).map(|next| Fraction::between(element.key, key, next.key));
+    Ok((element.child, fraction.unwrap_or_default()))
 }
 
 /// The value of a plain key of a leaf.
 fn value_near<'i>(page: &Page<'i>, guess: usize, key: &[u8]) -> Option<&'i [u8]> {
     let Cow::Borrowed(bytes) = *page.cow() else { return None };
-    let at = near(page, guess, key).ok()?.ok()?;
+    let at = gallop(page, guess, key).ok()?.ok()?;
     let (flags, _, start, end) = page.leaf_range(at).ok()?;
     if page.is_leaf() && flags & 1 == 0 { bytes.get(start..end) } else { None }
 }
 
 /// As `binary_search` among the keys of a page, from a guess on in steps that grow.
-fn near(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<Result<usize, usize>, Fault> {
+fn gallop(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<Result<usize, usize>, Fault> {
     let (mut low, mut high, mut at, mut step) = (0, page.count(), guess, 1);
     while low < high {
         at = at.clamp(low, high - 1);
@@ -119,9 +120,9 @@ fn near(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<Result<usize, usize
 
 /// About how far a key is on the way from one to another, in parts of 65,536.
 #[derive(Debug, Clone, Copy, Default)]
-struct Share(u16);
+struct Fraction(u16);
 
-impl Share {
+impl Fraction {
     fn between(from: &[u8], key: &[u8], to: &[u8]) -> Self {
         let common = from.iter().zip(to).take_while(|(one, other)| one == other).count();
         // The eight bytes from where the two differ.

@@ -10,7 +10,7 @@
 //!  rebalance     joins what deletes have left too small, from the leaves up
 //!  spill         cuts what is too large, gives each part new pages, tells the parent, from the leaves up
 //! ```
-//! As bbolt does (storage facts 1.11): a page is cut only if it has more than 4 elements and does
+//! As bbolt does: a page is cut only if it has more than 4 elements and does
 //! not fit; before the first element, third or later, that would pass the fill threshold, with at
 //! least two left for the right part. A leaf below half of the threshold, or without elements, is
 //! joined with the sibling on the left, the first with that on the right.

@@ -1,4 +1,4 @@
-//! An opened file: its page size and both metas. Everything else starts from one meta, a [`Tx`].
+//! Opens a file for reading: detects the page size and validates both meta pages.
 //!
 //! The page size is found as bbolt finds it: from the meta at byte 0 if that is valid, else from
 //! the first valid one at 512, 1024, 2048 ... 16 MiB, where page 1 of each page size would lie

@@ -1,4 +1,4 @@
-//! One thing that is wrong, and where.
+//! The findings of the structural check, and their messages.
 
 use std::fmt;
 use std::ops::Range;

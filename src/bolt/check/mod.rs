@@ -1,4 +1,4 @@
-//! The structural check: everything that is wrong with a file, each with its place.
+//! Checks the page structure of a file, and reports each problem with its location.
 //!
 //! ```text
 //!  metas -> high-water mark against the length of the file

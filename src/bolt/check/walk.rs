@@ -1,4 +1,4 @@
-//! The walk of the check: each page once, its elements, and what its ancestors say of its keys.
+//! Visits each page once, and checks its elements and the key bounds from its ancestors.
 
 use std::cmp::Ordering as Order;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(super) const REACHABLE: u8 = 1;
 pub(super) const FREE: u8 = 2;
 
 /// Longest key that bbolt writes.
-const KEY_AT_MOST: usize = 32768;
+const MAX_KEY_BYTES: usize = 32768;
 /// Enough pieces of work that the cores end at about the same time.
 const PIECES: usize = 256;
 
@@ -403,7 +403,7 @@ impl<'p> Keys<'p> {
             add(self.byte_of(index), Wrong::Layout { expected, found: at });
         }
         self.expected = Some(end);
-        if key.is_empty() || key.len() > KEY_AT_MOST {
+        if key.is_empty() || key.len() > MAX_KEY_BYTES {
             add(self.byte_of(index), Wrong::KeySize { ksize: key.len() });
         }
         match self.before {

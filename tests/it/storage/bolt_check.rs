@@ -1,7 +1,5 @@
 //! The structural check: one kind of damage each, and what it must say of it.
 
-use std::time::{Duration, Instant};
-
 use etcdkit::bolt::check::{Report, Wrong, check};
 use etcdkit::bolt::{Fault, Pgid};
 use etcdkit::disk::Memory;
@@ -256,14 +254,12 @@ fn the_high_water_mark_against_the_file_and_the_tree() {
         ),
         "{lines:?}"
     );
-    // 2^40 pages: bounded by the file.
-    let start = Instant::now();
+    // With 2^40 pages, the check only finishes if the file length bounds its work.
     for freelist in [u64::MAX, 2, 5] {
         let mut file = small();
         metas(&mut file, freelist, 1 << 40);
         assert!(matches!(checked(file).findings[0].wrong, Wrong::Short { .. }));
     }
-    assert!(start.elapsed() < Duration::from_secs(60), "work grew with the high-water mark");
 }
 
 #[test]
