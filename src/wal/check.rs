@@ -344,12 +344,17 @@ impl<'a> Walk<'a> {
             RecordKind::Entry => Entry::decode(located.record.data()).ok(),
             _ => None,
         };
+        // A hard state ends a batch only if an entry precedes it. One that just moves the commit
+        // index is buffered, and written at the front of the next batch without an fsync.
+        let follows_entry = self.report.beyond.is_some()
+            || entry.is_some_and(|entry| entry.index.saturating_sub(1) > self.last_index());
         if let Some(entry) = entry {
             self.report.beyond = Some(entry.index);
         }
         if let Some((place, state)) = self.torn.filter(|_| located.checked) {
             match (located.record.kind, entry) {
                 (RecordKind::State, _) => self.torn = Some((place, true)),
+                (_, Some(_)) if !follows_entry => self.torn = Some((place, false)),
                 (_, Some(entry)) if state => {
                     self.torn = None;
                     let (entry, byte) = (entry.index, located.at.offset);

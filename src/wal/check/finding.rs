@@ -5,20 +5,20 @@ use std::path::PathBuf;
 
 use crate::wal::{EntryKind, Metadata, RecordKind, SegmentName};
 
-/// How bad a finding is.
+/// The severity of a finding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
-    /// What a crash leaves behind; etcd repairs it by cutting the tail.
+    /// A crash interrupted the last write. etcd repairs this by truncating the WAL.
     Torn,
-    /// Bytes that nobody wrote so, or bytes that are gone.
+    /// Data is corrupt or missing.
     Damaged,
 }
 
-/// One thing that is wrong, and where.
+/// One problem and its location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
     pub file: PathBuf,
-    /// Of the record in question, from the start of the file; none if the file as a whole is meant.
+    /// The file offset of the record, or `None` if the finding concerns the whole file.
     pub offset: Option<u64>,
     pub severity: Severity,
     pub fault: Fault,
@@ -37,29 +37,29 @@ pub enum Fault {
     SameSequence { other: SegmentName },
     /// The name's index is not what the records say.
     SegmentName { claimed: u64, found: u64 },
-    /// A record is not what its checksum says.
+    /// A record fails its checksum.
     Crc {
         stored: u32,
         computed: u32,
         kind: RecordKind,
-        /// The index an entry has to have that stands there.
+        /// The expected index of the entry at this position.
         entry: Option<u64>,
         /// Records after it whose checksums are right.
         whole_after: u64,
-        /// Where a sector of it begins that was never written.
+        /// The offset of a sector of the record that is all zeros.
         empty: Option<u64>,
     },
     /// A crc record does not continue the records before it.
     Chain { stored: u32, computed: u32 },
     /// The segment ends inside a record: what a crash leaves, in the last segment.
     Cut { sentence: String },
-    /// A length field that no record can have; where records go on, if they do.
+    /// An impossible length field. `next_frame` is the offset at which records resume.
     Length { record: u64, left: u64, next_frame: Option<u64> },
     /// A frame without a record in it.
     NotARecord { sentence: String },
-    /// What looks torn was synced once: an entry behind it, and behind a hard state, was written later.
+    /// Data that looks torn had been synced, because an entry of a later batch follows it.
     Synced { entry: u64, byte: u64 },
-    /// A zero length field with records behind it, out of etcd's sight.
+    /// Records follow a zero length field, where etcd stops reading.
     Hidden { next_frame: u64, records: u64, last_entry: Option<u64> },
     /// A record type that no version writes.
     UnknownType { kind: i64 },
@@ -67,11 +67,11 @@ pub enum Fault {
     Payload { kind: RecordKind, sentence: String },
     /// An entry holds no request, or no membership change, that etcd could decode.
     Request { entry: u64, kind: EntryKind, bytes: usize },
-    /// A request that no etcd from 3.4 to 3.7 applies: it ends every server that comes to it.
+    /// A request that no etcd from 3.4 to 3.7 can apply. Servers panic on it.
     Unserved { entry: u64, why: Unserved },
-    /// An entry of index 0: there is none, and every reader passes it by.
+    /// An entry with index 0, which all readers skip.
     NoIndex,
-    /// An entry of a type that no server applies: it ends every one that comes to it.
+    /// An entry of a type that servers panic on.
     EntryType { entry: u64, kind: EntryKind },
     /// The member in a membership change cannot be read: a server that comes to it panics.
     Context { entry: u64, bytes: usize, sentence: String },
@@ -93,16 +93,16 @@ pub enum Fault {
     Commit { commit: u64, last: u64 },
     /// A record with a hole in it.
     Hollow { sentence: String },
-    /// The bytes cannot be had, which says nothing of what they are.
+    /// An I/O error. The data itself may be intact.
     Disk { sentence: String },
-    /// As many findings more.
+    /// The number of further findings that are not listed.
     More { count: u64 },
 }
 
-/// Why a request that can be decoded is none.
+/// Why etcd cannot apply a request that decodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Unserved {
-    /// It has none of the fields that ask for something; the first of those that nobody knows, if any.
+    /// It has no known operation. `unknown` is the number of its first unknown field.
     Nothing { unknown: Option<u32> },
     /// It has neither a header nor an id.
     NoHeader,
@@ -292,7 +292,7 @@ impl Fault {
     }
 }
 
-/// What a crash leaves where the disk did not come to a sector.
+/// Describes a sector that a crash kept from being written.
 pub(super) fn never_written(sector: u64) -> String {
     format!("the sector at byte {sector} is all zeros, as if never written")
 }

@@ -668,9 +668,31 @@ fn roles_that_differ_are_noted() {
     assert_eq!(
         report.disagreements,
         [
-            "member 9: role: the store in the .snap says no member, the ConfState beside it voter",
-            "member 9174365267f7af9: role: the store in the .snap says voter, the ConfState beside \
-             it no member",
+            "member 9: role: the .snap file has no member in its store but voter in its conf state",
+            "member 9174365267f7af9: role: the .snap file has voter in its store but no member in \
+             its conf state",
         ]
     );
+}
+
+#[test]
+fn buffered_hard_states_do_not_make_a_torn_write_corruption() {
+    for (later_batch, verdict) in [(false, Severity::Torn), (true, Severity::Damaged)] {
+        let changed = Changed::of("data-3.6", |records| {
+            records.extend(vec![state(2, VOTE, 718); 60]);
+            records.push(entry(0, 2, 719, b""));
+            if later_batch {
+                records.extend([state(2, VOTE, 719), entry(0, 2, 720, b"")]);
+            }
+        });
+        let segment = changed.wal().join(SEGMENT);
+        let mut bytes = fs::read(&segment).unwrap();
+        // Zero the body of one of the hard states.
+        let is_state = |at: &usize| bytes[*at..].starts_with(&[8, 3, 0x10]);
+        let start = (bytes.len() - 1600..).step_by(8).find(is_state).unwrap();
+        let length = usize::from(bytes[start - 8]);
+        bytes[start..start + length].fill(0);
+        fs::write(&segment, bytes).unwrap();
+        changed.says(verdict, &[SEGMENT]);
+    }
 }
