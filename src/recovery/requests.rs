@@ -1,5 +1,6 @@
 //! Lists the keys and leases that a logged request refers to, without applying it.
 
+use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{InternalRaftRequest, PutRequest, TxnRequest};
 use crate::store::entry::Payload;
@@ -79,4 +80,9 @@ pub(super) fn changes_auth(request: &InternalRaftRequest) -> bool {
         || request.auth_role_delete.is_some()
         || request.auth_role_grant_permission.is_some()
         || request.auth_role_revoke_permission.is_some()
+}
+
+/// Returns whether a request raises or clears an alarm.
+pub(super) fn changes_alarm(request: &InternalRaftRequest) -> bool {
+    request.alarm.as_ref().is_some_and(|alarm| alarm.action() != AlarmAction::Get)
 }

@@ -51,7 +51,7 @@ impl<'a> Advisor<'a> {
             self.add("Copy the file again from its source, or use another backup.", []);
             self.salvage("Otherwise, salvage this file and restore the result.");
         } else if others.is_empty() {
-            self.salvage("Salvage the data and restore it to a new directory.");
+            self.salvage("Stop etcd, salvage the data and restore it to a new directory.");
             self.add(
                 "If salvage reports lost data, consider restoring your latest backup instead.",
                 [],

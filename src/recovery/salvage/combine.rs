@@ -53,6 +53,8 @@ impl Combiner<'_, '_> {
             *self.database = Database::lost(self.database.table.database);
         }
         let end_problem = self.end_problem();
+        // The lost end of the WAL may have enabled auth.
+        let auth_is_unknown = end_problem.is_some() && self.database.buckets.auth_is_damaged();
         let mut replayed = 0;
         if let Some(last) = initial_run
             && self.replay_from_start(last)?
@@ -71,6 +73,9 @@ impl Combiner<'_, '_> {
             self.replay_unapplied(&mut matches)?;
             Coverage::Partial(matches)
         };
+        if auth_is_unknown {
+            self.database.buckets.damaged.insert(Bucket::Auth);
+        }
         if self.target > self.database.last_revision() {
             self.report.problems.extend(end_problem);
         }

@@ -8,7 +8,7 @@
 //!  output     writes the snapshot and its SHA-256
 //! ```
 //! Database pages have no checksums. If any file is damaged, the result therefore counts as complete
-//! only if the WAL confirms every row. Each reason for doubt is a problem in the report.
+//! only if the WAL reproduces it all. Each reason for doubt is a problem in the report.
 
 mod align;
 mod combine;

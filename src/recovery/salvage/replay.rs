@@ -16,7 +16,7 @@ use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::Database;
 use crate::recovery::log::Log;
-use crate::recovery::requests::{Access, Branches, changes_auth, each_access};
+use crate::recovery::requests::{Access, Branches, changes_alarm, changes_auth, each_access};
 use crate::recovery::rows::{END, Row};
 use crate::recovery::scratch::{ScratchStore, Spill, write_row};
 use crate::schema::Bucket;
@@ -123,7 +123,7 @@ fn rewind(
         if index <= applied && changes_auth(request) {
             skipped.insert(index);
         }
-        if index <= applied && request.alarm.as_ref().is_some_and(|alarm| alarm.action != 0) {
+        if index <= applied && changes_alarm(request) {
             buckets.get_mut(Bucket::Alarm).clear();
         }
         let deduce = index <= applied || leases_are_damaged;

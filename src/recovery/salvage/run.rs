@@ -69,6 +69,13 @@ pub(in crate::recovery) fn salvage_with(
         if to_revision.is_some() || !report.is_complete() {
             repair::restore_leases(&mut database.buckets, leases, log.as_ref(), &mut report)?;
         }
+        if to_revision.is_some() || database.table.holes.is_open_ended() {
+            report.notes.push(
+                "clients may have seen a higher revision; if they cache or watch keys, as \
+                 Kubernetes does, restore with --bump-revision and --mark-compacted"
+                    .to_owned(),
+            );
+        }
         if auth_was_enabled && !report.is_complete() {
             database.buckets.set_auth_enabled(true);
         }
@@ -158,17 +165,12 @@ fn check_unconfirmed(
     if !report.is_complete() {
         return Ok(());
     }
-    let all_confirmed = database.table.rows.iter().all(|row| row.confirmed);
     let findings = verify(input.path, None, input.wal_dir, input.opening)?.findings;
-    let relevant = findings.iter().find(|finding| {
-        finding.severity >= Severity::Unread
-            && (!all_confirmed || finding.file == database.table.database.path())
-    });
-    if let Some(finding) = relevant {
+    if let Some(finding) = findings.iter().find(|finding| finding.severity >= Severity::Unread) {
         let (file, what) = (finding.file.display(), &finding.what);
         report.problems.push(format!(
-            "nothing is known to be lost, but the input is damaged and no checksum covers all keys \
-             ({file}: {what})"
+            "nothing is known to be lost, but the input is damaged and no checksum covers all of \
+             the result ({file}: {what})"
         ));
     }
     Ok(())

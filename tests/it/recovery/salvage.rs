@@ -98,6 +98,30 @@ fn purged_wal_supplies_values_below_the_compaction() {
 }
 
 #[test]
+fn purged_wal_exposes_a_changed_value_below_the_compaction() {
+    let puts = [("a", "old-1"), ("a", "old-2"), ("a", "first"), ("b", "middle"), ("c", "last")];
+    let requests = puts.map(|(key, value)| put(key, value)).into_iter().chain([compact(6)]);
+    let healthy = Workspace::serving(requests).purged(5);
+    for value in ["first", "middle", "last"] {
+        let work = Workspace::copy_of(&healthy.path("data"));
+        work.edit_at(DB, value.as_bytes(), |db, at| db[at] = b'?');
+        assert_eq!(work.salvage(1, "data")["uncertainKeys"]["count"], 1, "{value}");
+        assert_eq!(pairs(&work.keys("out.db")), pairs(&healthy.keys("data")), "{value}");
+    }
+}
+
+#[test]
+fn healthy_directory_is_complete_wherever_its_wal_starts() {
+    let full = Workspace::mixed_workload();
+    let keys = full.keys("data");
+    for index in (5..210).step_by(17) {
+        let work = full.purged(index);
+        work.salvage(0, "data");
+        assert_eq!(work.keys("out.db"), keys, "{index}");
+    }
+}
+
+#[test]
 fn rows_survive_a_destroyed_element_table() {
     let work = Workspace::mixed_workload();
     let keys = work.keys("data");
