@@ -136,8 +136,9 @@ impl Session {
                 (Some(failure.endpoint.clone()), error.upstream_text())
             }
             client::Error::Unreachable(failures) | client::Error::Deadline { failures, .. } => {
-                // The time was over before anything could be tried.
-                let at_once = matches!(error, client::Error::Deadline { after, .. }
+                // The deadline passed before any attempt. On a busy machine only the flag shows that.
+                let at_once = self.timeout().as_millis() < 3
+                    || matches!(error, client::Error::Deadline { after, .. }
                     if after.as_millis() < 3);
                 // A server that took the request and does not answer it.
                 let asked = self
