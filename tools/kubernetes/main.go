@@ -35,24 +35,38 @@ func newTable() table {
 	return table{map[string]string{}, map[string]map[int]field{}}
 }
 
+// optional returns a field that prints no null when it is absent, for releases that lack it.
+func (f field) optional() field {
+	if f.rule == "always" && (f.shape != "value" || f.element == "bytes") {
+		f.rule = "omitempty"
+	}
+	return f
+}
+
 // merge adds the kinds, messages and fields that t lacks.
-func (t table) merge(other table) {
+func (t table) merge(other, first table) {
 	maps.Copy(t.kinds, other.kinds)
-	for name, fields := range other.messages {
-		known, ok := t.messages[name]
-		if !ok {
-			t.messages[name] = fields
-			continue
+	for _, name := range slices.Sorted(maps.Keys(other.messages)) {
+		if t.messages[name] == nil {
+			t.messages[name] = maps.Clone(other.messages[name])
 		}
-		for number, f := range fields {
-			if _, ok := known[number]; ok {
-				continue
+		t.addFields(name, other, name)
+		for number, f := range t.messages[name] {
+			if _, ok := other.messages[name][number]; !ok && first.messages[name] == nil {
+				t.messages[name][number] = f.optional()
 			}
-			// A release that lacks the field must not get a null for it.
-			if f.rule == "always" && f.shape != "value" {
-				f.rule = "omitempty"
-			}
-			known[number] = f
+		}
+	}
+}
+
+func (t table) addFields(name string, other table, otherName string) {
+	for number, f := range other.messages[otherName] {
+		known, ok := t.messages[name][number]
+		if !ok {
+			t.messages[name][number] = f.optional()
+		} else if known.name == f.name && known.element != f.element && t.messages[known.element] != nil {
+			// The field's type was renamed, and the old type can have more fields.
+			t.addFields(known.element, other, f.element)
 		}
 	}
 }
@@ -73,14 +87,18 @@ func (t table) print() {
 }
 
 func main() {
-	all := newTable()
+	all, first := newTable(), newTable()
 	for i, version := range releases {
 		modules := []string{"k8s.io/api", "k8s.io/apimachinery"}
-		// These modules have never dropped a field, so older releases add nothing.
+		// API servers store these kinds as JSON, so recent definitions are enough.
 		if i < 2 {
 			modules = append(modules, "k8s.io/apiextensions-apiserver", "k8s.io/kube-aggregator")
 		}
-		all.merge(readRelease(modules, version))
+		release := readRelease(modules, version)
+		if i == 0 {
+			first = release
+		}
+		all.merge(release, first)
 	}
 	all.print()
 }

@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""Compares the decoder with the compatibility data that k8s.io/api publishes.
+
+That module has each built-in kind as protobuf and as JSON, with every field set. This script
+stores the protobuf in a temporary ekd and compares `ekctl get -w k8s-json` with the JSON.
+
+usage: check.py BIN_DIR MODULE_VERSION...
+"""
+
+import base64
+import json
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+
+def differences(want: object, got: object, path: str = "") -> Iterator[str]:
+    if isinstance(want, dict) and isinstance(got, dict):
+        for name in want | got:
+            yield from differences(want.get(name, ...), got.get(name, ...), f"{path}.{name}")
+    elif isinstance(want, list) and isinstance(got, list) and len(want) == len(got):
+        for one, other in zip(want, got, strict=True):
+            yield from differences(one, other, f"{path}[]")
+    # The decoder takes resourceVersion from etcd.
+    elif want != got and path != ".metadata.resourceVersion":
+        yield f"{path}: expected {want!r:.60}, found {got!r:.60}"
+
+
+def check(binaries: Path, version: str) -> int:
+    download = ["go", "mod", "download", "-json", f"k8s.io/api@{version}"]
+    directory = Path(json.loads(subprocess.check_output(download))["Dir"], "testdata/HEAD")
+    expected = {}
+    for file in sorted(directory.glob("*.json")):
+        document = json.loads(file.read_text())
+        # Kinds without a name, such as request options, are never stored.
+        if "name" in document.get("metadata", {}):
+            expected[file.stem] = document
+    records = []
+    for name in expected:
+        value = base64.b64encode((directory / f"{name}.pb").read_bytes()).decode()
+        records.append(json.dumps({"type": "key", "key": name, "value_b64": value}))
+    script = (
+        '"$0" import --skip-checksum >/dev/null && "$0" get "" --prefix -w k8s-json --show-secrets'
+    )
+    output = subprocess.check_output(
+        [binaries / "ekd", "run", "--", "sh", "-c", script, binaries / "ekctl"],
+        input="\n".join(records).encode(),
+    )
+    failed = 0
+    for name, line in zip(sorted(expected), output.splitlines(), strict=True):
+        if found := list(differences(expected[name], json.loads(line))):
+            print(f"FAIL {name}: {found[0]} ({len(found)} differences)")
+            failed += 1
+    print(f"{version}: {len(expected) - failed} passed, {failed} failed")
+    return failed
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 3:
+        sys.exit(__doc__)
+    sys.exit(sum(check(Path(sys.argv[1]).resolve(), version) for version in sys.argv[2:]) > 0)
