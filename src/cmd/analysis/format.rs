@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use serde::Serialize;
 
-pub(crate) use crate::cmd::ctl::commands::lock::list::printable_bytes as escape;
+pub(crate) use crate::cmd::output::printable_bytes as escape;
 use crate::cmd::output::{Format, ShowError, yaml};
 
 /// The formats of a result that is not an etcd response.

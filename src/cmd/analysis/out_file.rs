@@ -1,16 +1,21 @@
 //! The file that `--out` names.
 
-use std::fs::File;
-use std::io::{self, BufWriter, Read, Write};
+use std::fs::{File, Permissions};
+use std::io::{self, BufWriter, Read, Seek, Write};
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use tempfile::NamedTempFile;
+use rustix::fs::{AtFlags, CWD, linkat};
+use tempfile::TempPath;
 
 /// A file with mode 0600 that appears under its name only when it is complete.
+///
+/// Until then it has no name, so an interrupted command leaves nothing behind.
 #[derive(Debug)]
 pub(crate) struct OutFile {
     path: PathBuf,
-    file: BufWriter<NamedTempFile>,
+    file: BufWriter<File>,
 }
 
 impl OutFile {
@@ -24,9 +29,7 @@ impl OutFile {
             ));
         }
         let file =
-            tempfile::Builder::new().prefix(".etcdkit-partial-").tempfile_in(directory(path));
-        let file =
-            file.map_err(|error| format!("cannot create {}: {}", path.display(), reason(&error)))?;
+            tempfile::tempfile_in(directory(path)).map_err(|error| describe(path, &error))?;
         Ok(Self { path: path.to_owned(), file: BufWriter::with_capacity(1 << 16, file) })
     }
 
@@ -39,26 +42,39 @@ impl OutFile {
         describe(&self.path, error)
     }
 
-    /// Syncs the file and renames it.
+    /// Syncs the file and gives it its name.
     pub(crate) fn commit(self) -> Result<(), String> {
         let Self { path, file } = self;
         let commit = || {
-            let file = file.into_inner()?;
-            file.as_file().sync_all()?;
-            file.persist(&path)?;
+            link(file.into_inner()?, directory(&path))?.persist(&path)?;
             File::open(directory(&path))?.sync_all()
         };
         commit().map_err(|error| describe(&path, &error))
     }
 }
 
-fn describe(path: &Path, error: &io::Error) -> String {
-    format!("cannot write {}: {}", path.display(), reason(error))
+/// Gives an unnamed file a temporary name, and syncs it. Only Linux can do so without a copy.
+fn link(mut file: File, directory: &Path) -> io::Result<TempPath> {
+    let (builder, source) =
+        (tempfile::Builder::new(), format!("/proc/self/fd/{}", file.as_raw_fd()));
+    let link = |name: &Path| Ok(linkat(CWD, source.as_str(), CWD, name, AtFlags::SYMLINK_FOLLOW)?);
+    let private = file.set_permissions(Permissions::from_mode(0o600));
+    if let Ok(linked) = private.and_then(|()| builder.make_in(directory, link)) {
+        file.sync_all()?;
+        return Ok(linked.into_temp_path());
+    }
+    let (mut copy, name) = builder.tempfile_in(directory)?.into_parts();
+    file.rewind()?;
+    io::copy(&mut file, &mut copy)?;
+    copy.sync_all()?;
+    Ok(name)
 }
 
-/// Drops the temporary file's name, which tempfile appends to its errors.
-fn reason(error: &io::Error) -> String {
-    error.to_string().split(" at path ").next().unwrap_or_default().to_owned()
+fn describe(path: &Path, error: &io::Error) -> String {
+    // tempfile appends the temporary name to its errors.
+    let error = error.to_string();
+    let reason = error.split(" at path ").next().unwrap_or_default();
+    format!("cannot write {}: {reason}", path.display())
 }
 
 fn directory(path: &Path) -> &Path {

@@ -69,7 +69,7 @@ impl Show for View<'_> {
             if let Some(printer) = self.printer {
                 return printer.write_pair(&pair, out);
             }
-            if !look.value_only {
+            if !look.value_only && !look.keys_only {
                 let (deleted, written) = (key.deleted_revision, pair.mod_revision);
                 writeln!(
                     out,

@@ -3,17 +3,18 @@
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 
+use crate::cmd::utl::context::describe_unapplied;
 use crate::cmd::utl::{Context, Failure};
 use crate::inspect::analysis::Rows;
 use crate::inspect::{self, Database};
 use crate::store;
 
-#[derive(Debug, Default, clap::Args)]
+#[derive(Debug, clap::Args)]
 pub(super) struct SourceArgs {
     /// Apply the data directory's WAL in memory first, to include the latest writes
     #[arg(long)]
     replay: bool,
-    /// WAL directory for --replay, if it is outside the data directory
+    /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "dir")]
     wal_dir: Option<PathBuf>,
 }
@@ -39,11 +40,15 @@ impl SourceArgs {
             }
             return read(&Rows::open(&Database::of(&*replayed.image)?)?, context);
         }
-        if self.wal_dir.is_some() {
-            return Err(Failure::Args("--wal-dir needs --replay".into()));
-        }
         inspect::with_steady_database(path, &opening, |database| {
-            context.warn_unapplied(path, inspect::applied(database));
+            if let Some(beyond) =
+                inspect::beyond(path, self.wal_dir.as_deref(), inspect::applied(database))
+                && let Some(message) = describe_unapplied(&beyond)
+            {
+                let hint =
+                    if beyond.ahead.is_ok() { "; pass --replay to include them" } else { "" };
+                context.note(format_args!("{}: {message}{hint}", path.display()));
+            }
             read(&Rows::open(database)?, context)
         })
     }

@@ -14,6 +14,8 @@ use crate::inspect::analysis::{Top, top};
 pub(in crate::cmd::utl) struct TopArgs {
     #[command(flatten)]
     query: QueryArgs,
+    #[command(flatten)]
+    source: SourceArgs,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -22,7 +24,7 @@ pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Failure
     let query = args.query.query().map_err(Failure::Args)?;
     let format = SummaryFormat::of(context.look()?.format)?;
     let path = context.database(one_input("top", &args.args)?)?;
-    let found = SourceArgs::default().open(&path, context, |rows, context| {
+    let found = args.source.open(&path, context, |rows, context| {
         let progress = Progress::until_done(context.voice, "scanning");
         Ok(top(rows, &query, &|done, total| progress.update(done, total))?)
     })?;
