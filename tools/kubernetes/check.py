@@ -4,7 +4,7 @@
 That module has each built-in kind as protobuf and as JSON, with every field set. This script
 stores the protobuf in a temporary ekd and compares `ekctl get -w k8s-json` with the JSON.
 
-usage: check.py BIN_DIR MODULE_VERSION...
+usage: check.py BIN_DIR MODULE_VERSION...    (v0.24.0 or later)
 """
 
 import base64

@@ -1,1 +1,9 @@
-//! Tests of `analysis`.
+//! Tests of Kubernetes decoding and the analysis commands, run through the binaries.
+
+mod diff;
+mod export;
+mod harness;
+mod history;
+mod kubernetes;
+mod report;
+mod top;
