@@ -103,6 +103,7 @@ fn is_default(signal: Signal) -> bool {
     }
 }
 
+#[expect(clippy::disallowed_methods, reason = "a termination signal must end the process")]
 fn start_cleanup_thread(cleanup: fn()) -> io::Result<()> {
     let (mut reader, writer) = io::pipe()?;
     std::thread::Builder::new().name("cleanup".to_owned()).spawn(move || {

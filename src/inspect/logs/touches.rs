@@ -1,5 +1,6 @@
 //! Filters WAL entries by the keys that they read or write.
 
+use crate::mvcc::range_order::prefix_end;
 use crate::pb::fields::{self, Kind, Message};
 use crate::pb::wire::{MAX_DEPTH, Wire};
 use crate::wal::{Entry, EntryKind};
@@ -19,13 +20,7 @@ impl KeyFilter {
 
     /// Matches all keys that start with `prefix`.
     pub fn prefix(prefix: &[u8]) -> Self {
-        let kept = prefix.iter().rposition(|&byte| byte != 0xff);
-        let end = kept.and_then(|last| {
-            let mut end = prefix.get(..=last)?.to_vec();
-            *end.last_mut()? += 1;
-            Some(end)
-        });
-        Self { start: prefix.to_vec(), end }
+        Self { start: prefix.to_vec(), end: prefix_end(prefix) }
     }
 
     /// Returns whether a request, comparison or permission in the entry covers a matching key.

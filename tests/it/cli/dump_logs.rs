@@ -590,10 +590,7 @@ fn a_log_can_be_read_without_its_data_directory() {
     assert_eq!(code, 1, "{stderr}");
     fs::rename(case.wal(), case.path("elsewhere")).unwrap();
     let (code, _, stderr) = case.ours(&["data"]);
-    assert!(
-        code == 1 && stderr.contains("hint: --wal-dir names the folder of the log"),
-        "{stderr}"
-    );
+    assert!(code == 1 && stderr.contains("stored elsewhere, use --wal-dir"), "{stderr}");
     assert_eq!(case.ours(&["--wal-dir", "elsewhere", "data"]).0, 0);
 }
 

@@ -23,6 +23,7 @@ const DATABASE_COMMANDS: &[&str] = &[
     "ekutl get '' --prefix --deleted input",
     "ekutl top input -w json",
     "ekutl export input",
+    "ekutl auth show input",
     "ek-dump-db iterate-bucket input key --decode",
     "ek-dump-db hash input",
     "ek-dump-db check input",
