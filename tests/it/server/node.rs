@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use etcdkit::bolt::Db;
-use etcdkit::disk::{OnDisk, Storage};
+use etcdkit::disk::{OnDisk, Storage, Unsynced};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::response_op::Response;
 use etcdkit::pb::etcdserverpb::{
@@ -32,8 +32,10 @@ pub(crate) fn options(folder: &Path) -> Options {
     Options { ahead: etcdkit::wal::Ahead::Never, ..Options::new(folder.join("data"), range) }
 }
 
+/// Starts a node without fsync, which can outlast the proposal timeout on a busy disk. The crash
+/// tests cover durability.
 pub(crate) fn serve(options: &Options) -> (Node, Running) {
-    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
+    let storage: Arc<dyn Storage> = Arc::new(Unsynced(OnDisk::default()));
     start(&storage, options).unwrap().run(storage).unwrap()
 }
 
