@@ -1,7 +1,7 @@
 //! What a put costs from proposal to answer, below any gRPC: log, key space, commit.
 //!
 //! ```text
-//!  [ETCDKIT_LIVE=folder] cargo bench --profile quick --bench node -- [puts] [folder] [keys]
+//!  [ETCDKIT_LIVE=folder] cargo bench --bench node -- [puts] [folder] [keys]
 //! ```
 //! Two runtimes of one thread each, 500 tasks on each, one put of 256 bytes in flight a task; fsync
 //! is on. CPU is counted until all is committed to the file. Then the directory is taken up again, by

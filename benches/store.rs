@@ -1,7 +1,7 @@
 //! What a put, a read and an opening of the store cost, apart from any server.
 //!
 //! ```text
-//!  cargo bench --profile quick --bench store -- [keys] [folder] [last line]
+//!  cargo bench --bench store -- [keys] [folder] [last line]
 //!  valgrind --tool=callgrind target/quick/deps/store-* 20000 /tmp/s put
 //!  valgrind --tool=callgrind --toggle-collect='*measured*' target/quick/deps/store-* 20000 /tmp/s count
 //! ```

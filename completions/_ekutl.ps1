@@ -21,71 +21,94 @@ Register-ArgumentCompleter -Native -CommandName 'ekutl' -ScriptBlock {
 
     $completions = @(switch ($command) {
         'ekutl' {
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'time to wait to obtain a file lock on db file, 0 to block indefinitely')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long to wait for the database lock; 0 waits forever')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             [CompletionResult]::new('-V', '-V ', [CompletionResultType]::ParameterName, 'Print version')
             [CompletionResult]::new('--version', '--version', [CompletionResultType]::ParameterName, 'Print version')
-            [CompletionResult]::new('snapshot', 'snapshot', [CompletionResultType]::ParameterValue, 'Manages etcd node snapshots')
-            [CompletionResult]::new('defrag', 'defrag', [CompletionResultType]::ParameterValue, 'Defragments the storage of the etcd')
-            [CompletionResult]::new('hashkv', 'hashkv', [CompletionResultType]::ParameterValue, 'Prints the KV history hash of a given file')
-            [CompletionResult]::new('migrate', 'migrate', [CompletionResultType]::ParameterValue, 'Migrates schema of etcd data dir files to make them compatible with different etcd version')
-            [CompletionResult]::new('members', 'members', [CompletionResultType]::ParameterValue, 'Shows the membership as database, .snap and log tell it, and where they disagree')
-            [CompletionResult]::new('verify', 'verify', [CompletionResultType]::ParameterValue, 'Tell whether a data directory, database or snapshot is sound, and where it is broken')
-            [CompletionResult]::new('get', 'get', [CompletionResultType]::ParameterValue, 'Shows keys of a database, a saved snapshot or a data directory, at any retained revision')
-            [CompletionResult]::new('version', 'version', [CompletionResultType]::ParameterValue, 'Prints the version of etcdutl')
-            [CompletionResult]::new('completion', 'completion', [CompletionResultType]::ParameterValue, 'Generate completion script')
+            [CompletionResult]::new('snapshot', 'snapshot', [CompletionResultType]::ParameterValue, 'Show the status of a snapshot, or restore it')
+            [CompletionResult]::new('defrag', 'defrag', [CompletionResultType]::ParameterValue, 'Shrink the database of a stopped member by removing free pages')
+            [CompletionResult]::new('hashkv', 'hashkv', [CompletionResultType]::ParameterValue, 'Compute the key history hash that members use to compare their data')
+            [CompletionResult]::new('migrate', 'migrate', [CompletionResultType]::ParameterValue, 'Change the storage version of a stopped member')
+            [CompletionResult]::new('members', 'members', [CompletionResultType]::ParameterValue, 'Compare the membership in the database, the .snap file and the WAL')
+            [CompletionResult]::new('snap', 'snap', [CompletionResultType]::ParameterValue, 'Print a raft .snap file, or list those of a data directory')
+            [CompletionResult]::new('verify', 'verify', [CompletionResultType]::ParameterValue, 'Check a snapshot, data directory, .wal or .snap file for damage')
+            [CompletionResult]::new('get', 'get', [CompletionResultType]::ParameterValue, 'Read keys from a snapshot or data directory')
+            [CompletionResult]::new('top', 'top', [CompletionResultType]::ParameterValue, 'Show what fills a database, and what compaction and defragmentation would free')
+            [CompletionResult]::new('churn', 'churn', [CompletionResultType]::ParameterValue, 'Count the writes in a WAL by prefix and by key')
+            [CompletionResult]::new('history', 'history', [CompletionResultType]::ParameterValue, 'Show every stored revision of a key')
+            [CompletionResult]::new('diff', 'diff', [CompletionResultType]::ParameterValue, 'Compare two snapshots, members or revisions')
+            [CompletionResult]::new('export', 'export', [CompletionResultType]::ParameterValue, 'Write keys and their leases as NDJSON for `ekctl import`')
+            [CompletionResult]::new('report', 'report', [CompletionResultType]::ParameterValue, 'Write a self-contained HTML report about a database')
+            [CompletionResult]::new('doctor', 'doctor', [CompletionResultType]::ParameterValue, 'Explain why etcd does not start, and what to do about it')
+            [CompletionResult]::new('salvage', 'salvage', [CompletionResultType]::ParameterValue, 'Recover the keys of a damaged directory or file into a new snapshot')
+            [CompletionResult]::new('auth', 'auth', [CompletionResultType]::ParameterValue, 'List users and roles, or reset the root password, without a server')
+            [CompletionResult]::new('version', 'version', [CompletionResultType]::ParameterValue, 'Show the tool and API versions')
+            [CompletionResult]::new('completion', 'completion', [CompletionResultType]::ParameterValue, 'Print a tab completion script for a shell')
             [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
             break
         }
         'ekutl;snapshot' {
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'time to wait to obtain a file lock on db file, 0 to block indefinitely')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Restores an etcd member snapshot to an etcd directory')
-            [CompletionResult]::new('status', 'status', [CompletionResultType]::ParameterValue, 'Gets backend snapshot status of a given file')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long to wait for the database lock; 0 waits forever')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Create the data directory of a new cluster from a backup')
+            [CompletionResult]::new('status', 'status', [CompletionResultType]::ParameterValue, 'Show the hash, revision, key count and size of a snapshot')
             [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
             break
         }
         'ekutl;snapshot;restore' {
-            [CompletionResult]::new('--bump-revision', '--bump-revision', [CompletionResultType]::ParameterName, 'How much to increase the latest revision after restore')
-            [CompletionResult]::new('--data-dir', '--data-dir', [CompletionResultType]::ParameterName, 'Path to the output data directory')
-            [CompletionResult]::new('--initial-advertise-peer-urls', '--initial-advertise-peer-urls', [CompletionResultType]::ParameterName, 'List of this member''s peer URLs to advertise to the rest of the cluster')
-            [CompletionResult]::new('--initial-cluster', '--initial-cluster', [CompletionResultType]::ParameterName, 'Initial cluster configuration for restore bootstrap')
-            [CompletionResult]::new('--initial-cluster-token', '--initial-cluster-token', [CompletionResultType]::ParameterName, 'Initial cluster token for the etcd cluster during restore bootstrap')
-            [CompletionResult]::new('--initial-memory-map-size', '--initial-memory-map-size', [CompletionResultType]::ParameterName, 'Initial memory map size of the database in bytes. It uses the default value if not defined or defined to 0')
-            [CompletionResult]::new('--name', '--name', [CompletionResultType]::ParameterName, 'Human-readable name for this member')
-            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'Path to the WAL directory (use --data-dir if none given)')
-            [CompletionResult]::new('--member', '--member', [CompletionResultType]::ParameterName, 'Make the data directories of all these members (name=URL,name=URL), each under its name in --out')
-            [CompletionResult]::new('--out', '--out', [CompletionResultType]::ParameterName, 'Where the directories of --member go')
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'No effect here')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'No effect here')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'No effect here')
-            [CompletionResult]::new('--mark-compacted', '--mark-compacted', [CompletionResultType]::ParameterName, 'Mark the latest revision after restore as the point of scheduled compaction (required if --bump-revision > 0, disallowed otherwise)')
-            [CompletionResult]::new('--skip-hash-check', '--skip-hash-check', [CompletionResultType]::ParameterName, 'Ignore snapshot integrity hash value (required if copied from data directory)')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--bump-revision', '--bump-revision', [CompletionResultType]::ParameterName, 'Raise the restored revision by this amount')
+            [CompletionResult]::new('--data-dir', '--data-dir', [CompletionResultType]::ParameterName, 'Data directory to create (default NAME.etcd)')
+            [CompletionResult]::new('--initial-advertise-peer-urls', '--initial-advertise-peer-urls', [CompletionResultType]::ParameterName, 'Comma-separated peer URLs of this member')
+            [CompletionResult]::new('--initial-cluster', '--initial-cluster', [CompletionResultType]::ParameterName, 'All members of the new cluster, as name=URL pairs')
+            [CompletionResult]::new('--initial-cluster-token', '--initial-cluster-token', [CompletionResultType]::ParameterName, 'Token from which the new cluster and member IDs are derived')
+            [CompletionResult]::new('--initial-memory-map-size', '--initial-memory-map-size', [CompletionResultType]::ParameterName, 'Accepted for compatibility and ignored')
+            [CompletionResult]::new('--name', '--name', [CompletionResultType]::ParameterName, 'Name of this member in --initial-cluster')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'Create the WAL here instead of in the data directory')
+            [CompletionResult]::new('--member', '--member', [CompletionResultType]::ParameterName, 'Restore all of these members at once, as name=URL pairs')
+            [CompletionResult]::new('--out', '--out', [CompletionResultType]::ParameterName, 'Directory that receives one data directory per --member')
+            [CompletionResult]::new('--source-wal-dir', '--source-wal-dir', [CompletionResultType]::ParameterName, 'WAL directory of the input, if it is outside the input''s data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--mark-compacted', '--mark-compacted', [CompletionResultType]::ParameterName, 'Treat all earlier revisions as compacted; use with --bump-revision')
+            [CompletionResult]::new('--skip-hash-check', '--skip-hash-check', [CompletionResultType]::ParameterName, 'Accept a file whose SHA-256 is missing or wrong')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;snapshot;status' {
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (fields, json, simple, table)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (fields, json, simple, table)')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (fields, json, simple, table)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (fields, json, simple, table)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;snapshot;help' {
-            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Restores an etcd member snapshot to an etcd directory')
-            [CompletionResult]::new('status', 'status', [CompletionResultType]::ParameterValue, 'Gets backend snapshot status of a given file')
+            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Create the data directory of a new cluster from a backup')
+            [CompletionResult]::new('status', 'status', [CompletionResultType]::ParameterValue, 'Show the hash, revision, key count and size of a snapshot')
             [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
             break
         }
@@ -99,119 +122,365 @@ Register-ArgumentCompleter -Native -CommandName 'ekutl' -ScriptBlock {
             break
         }
         'ekutl;defrag' {
-            [CompletionResult]::new('--data-dir', '--data-dir', [CompletionResultType]::ParameterName, 'Required. Defragments a data directory not in use by etcd.')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'No effect here')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'No effect here')
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'time to wait to obtain a file lock on db file, 0 to block indefinitely')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--data-dir', '--data-dir', [CompletionResultType]::ParameterName, 'Data directory of a stopped member')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long to wait for the database lock; 0 waits forever')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;hashkv' {
-            [CompletionResult]::new('--rev', '--rev', [CompletionResultType]::ParameterName, 'maximum revision to hash (default: latest revision)')
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (fields, json, simple, table)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (fields, json, simple, table)')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--rev', '--rev', [CompletionResultType]::ParameterName, 'Hash the history up to this revision instead of the latest')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (fields, json, simple, table)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (fields, json, simple, table)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;migrate' {
-            [CompletionResult]::new('--data-dir', '--data-dir', [CompletionResultType]::ParameterName, 'Path to the etcd data dir')
-            [CompletionResult]::new('--target-version', '--target-version', [CompletionResultType]::ParameterName, 'Target etcd version to migrate contents of data dir. Minimal value 3.5. Format "X.Y" for example 3.6.')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'No effect here')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'No effect here')
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'time to wait to obtain a file lock on db file, 0 to block indefinitely')
-            [CompletionResult]::new('--force', '--force', [CompletionResultType]::ParameterName, 'Ignore migration failure and forcefully override storage version. Not recommended.')
-            [CompletionResult]::new('--dry-run', '--dry-run', [CompletionResultType]::ParameterName, 'Say what would be done and what stands in the way, and write nothing')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--data-dir', '--data-dir', [CompletionResultType]::ParameterName, 'Data directory of a stopped member')
+            [CompletionResult]::new('--target-version', '--target-version', [CompletionResultType]::ParameterName, 'Storage version to convert to, such as 3.6; the oldest is 3.5')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long to wait for the database lock; 0 waits forever')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--force', '--force', [CompletionResultType]::ParameterName, 'Set the version even if the data is not compatible with it')
+            [CompletionResult]::new('--dry-run', '--dry-run', [CompletionResultType]::ParameterName, 'Show the steps and what blocks them, without changing anything')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;members' {
-            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'Where the log is, if not in the data directory')
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (json, simple, table)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (json, simple, table)')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple, table)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple, table)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;snap' {
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--data', '--data', [CompletionResultType]::ParameterName, 'Print only the raw payload, which is the v2 store as JSON')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;verify' {
-            [CompletionResult]::new('--as', '--as', [CompletionResultType]::ParameterName, 'Take a file for this, whatever its name: db or snapshot')
-            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'Where the log is, if not in the data directory')
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (json, simple)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (json, simple)')
-            [CompletionResult]::new('--all', '--all', [CompletionResultType]::ParameterName, 'Print every finding, however many there are')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--as', '--as', [CompletionResultType]::ParameterName, 'Override file type detection: db or snapshot')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--all', '--all', [CompletionResultType]::ParameterName, 'Print all findings instead of the first 200')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;get' {
-            [CompletionResult]::new('--order', '--order', [CompletionResultType]::ParameterName, 'Order of results; ASCEND or DESCEND (ASCEND by default)')
-            [CompletionResult]::new('--sort-by', '--sort-by', [CompletionResultType]::ParameterName, 'Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION')
-            [CompletionResult]::new('--limit', '--limit', [CompletionResultType]::ParameterName, 'Maximum number of results')
-            [CompletionResult]::new('--rev', '--rev', [CompletionResultType]::ParameterName, 'Specify the kv revision')
-            [CompletionResult]::new('--min-create-rev', '--min-create-rev', [CompletionResultType]::ParameterName, 'Minimum create revision')
-            [CompletionResult]::new('--max-create-rev', '--max-create-rev', [CompletionResultType]::ParameterName, 'Maximum create revision')
-            [CompletionResult]::new('--min-mod-rev', '--min-mod-rev', [CompletionResultType]::ParameterName, 'Minimum modification revision')
-            [CompletionResult]::new('--max-mod-rev', '--max-mod-rev', [CompletionResultType]::ParameterName, 'Maximum modification revision')
-            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'Where the log is, if not in the data directory')
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple)')
-            [CompletionResult]::new('--prefix', '--prefix', [CompletionResultType]::ParameterName, 'Get keys with matching prefix')
-            [CompletionResult]::new('--from-key', '--from-key', [CompletionResultType]::ParameterName, 'Get keys that are greater than or equal to the given key using byte compare')
-            [CompletionResult]::new('--keys-only', '--keys-only', [CompletionResultType]::ParameterName, 'Get only the keys')
-            [CompletionResult]::new('--count-only', '--count-only', [CompletionResultType]::ParameterName, 'Get only the count')
-            [CompletionResult]::new('--print-value-only', '--print-value-only', [CompletionResultType]::ParameterName, 'Only write values when using the "simple" output format')
-            [CompletionResult]::new('--hex', '--hex', [CompletionResultType]::ParameterName, 'Print byte strings as hex encoded strings')
-            [CompletionResult]::new('--replay', '--replay', [CompletionResultType]::ParameterName, 'Show the key space as the server would have it after a start: the log of the data directory is applied in memory, and nothing is written')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--order', '--order', [CompletionResultType]::ParameterName, 'Sort direction: ASCEND or DESCEND')
+            [CompletionResult]::new('--sort-by', '--sort-by', [CompletionResultType]::ParameterName, 'Field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION')
+            [CompletionResult]::new('--limit', '--limit', [CompletionResultType]::ParameterName, 'Print at most this many keys')
+            [CompletionResult]::new('--rev', '--rev', [CompletionResultType]::ParameterName, 'Read at this revision instead of the latest')
+            [CompletionResult]::new('--min-create-rev', '--min-create-rev', [CompletionResultType]::ParameterName, 'Skip keys created before this revision')
+            [CompletionResult]::new('--max-create-rev', '--max-create-rev', [CompletionResultType]::ParameterName, 'Skip keys created after this revision')
+            [CompletionResult]::new('--min-mod-rev', '--min-mod-rev', [CompletionResultType]::ParameterName, 'Skip keys last changed before this revision')
+            [CompletionResult]::new('--max-mod-rev', '--max-mod-rev', [CompletionResultType]::ParameterName, 'Skip keys last changed after this revision')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--encryption-config', '--encryption-config', [CompletionResultType]::ParameterName, 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (fields, json, k8s-json, k8s-yaml, ndjson, protobuf, raw, simple, table, yaml)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (fields, json, k8s-json, k8s-yaml, ndjson, protobuf, raw, simple, table, yaml)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--prefix', '--prefix', [CompletionResultType]::ParameterName, 'Match every key that starts with the given key')
+            [CompletionResult]::new('--from-key', '--from-key', [CompletionResultType]::ParameterName, 'Match the given key and every key after it')
+            [CompletionResult]::new('--keys-only', '--keys-only', [CompletionResultType]::ParameterName, 'Omit the values')
+            [CompletionResult]::new('--count-only', '--count-only', [CompletionResultType]::ParameterName, 'Print the number of matching keys')
+            [CompletionResult]::new('--print-value-only', '--print-value-only', [CompletionResultType]::ParameterName, 'Print each value and a newline; -w raw prints the exact bytes')
+            [CompletionResult]::new('--hex', '--hex', [CompletionResultType]::ParameterName, 'Show keys and values in hexadecimal')
+            [CompletionResult]::new('--replay', '--replay', [CompletionResultType]::ParameterName, 'Apply the data directory''s WAL in memory first')
+            [CompletionResult]::new('--deleted', '--deleted', [CompletionResultType]::ParameterName, 'Show deleted keys with their last value')
+            [CompletionResult]::new('--show-secrets', '--show-secrets', [CompletionResultType]::ParameterName, 'Show the data of decoded Kubernetes Secrets instead of masking it')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;top' {
+            [CompletionResult]::new('--by', '--by', [CompletionResultType]::ParameterName, 'Group keys by prefix, or by Kubernetes resource or namespace')
+            [CompletionResult]::new('--prefix', '--prefix', [CompletionResultType]::ParameterName, 'Count only the keys with this prefix')
+            [CompletionResult]::new('--depth', '--depth', [CompletionResultType]::ParameterName, 'Number of key segments in a group (default: 2, or 1 after --prefix)')
+            [CompletionResult]::new('--delimiter', '--delimiter', [CompletionResultType]::ParameterName, 'Character that separates key segments')
+            [CompletionResult]::new('--limit', '--limit', [CompletionResultType]::ParameterName, 'Maximum rows in each table, or 0 for all')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--replay', '--replay', [CompletionResultType]::ParameterName, 'Apply the data directory''s WAL in memory first, to include the latest writes')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;churn' {
+            [CompletionResult]::new('--by', '--by', [CompletionResultType]::ParameterName, 'Group keys by prefix, or by Kubernetes resource or namespace')
+            [CompletionResult]::new('--prefix', '--prefix', [CompletionResultType]::ParameterName, 'Count only the keys with this prefix')
+            [CompletionResult]::new('--depth', '--depth', [CompletionResultType]::ParameterName, 'Number of key segments in a group (default: 2, or 1 after --prefix)')
+            [CompletionResult]::new('--delimiter', '--delimiter', [CompletionResultType]::ParameterName, 'Character that separates key segments')
+            [CompletionResult]::new('--limit', '--limit', [CompletionResultType]::ParameterName, 'Maximum rows in each table, or 0 for all')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;history' {
+            [CompletionResult]::new('--encryption-config', '--encryption-config', [CompletionResultType]::ParameterName, 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, k8s-json, k8s-yaml, ndjson, simple, yaml)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, k8s-json, k8s-yaml, ndjson, simple, yaml)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--diff', '--diff', [CompletionResultType]::ParameterName, 'Show what changed from each revision to the next')
+            [CompletionResult]::new('--show-secrets', '--show-secrets', [CompletionResultType]::ParameterName, 'Show the data of decoded Kubernetes Secrets instead of masking it')
+            [CompletionResult]::new('--replay', '--replay', [CompletionResultType]::ParameterName, 'Apply the data directory''s WAL in memory first, to include the latest writes')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;diff' {
+            [CompletionResult]::new('--rev-a', '--rev-a', [CompletionResultType]::ParameterName, 'Read A at this revision')
+            [CompletionResult]::new('--rev-b', '--rev-b', [CompletionResultType]::ParameterName, 'Read B at this revision; B defaults to the same file as A')
+            [CompletionResult]::new('--prefix', '--prefix', [CompletionResultType]::ParameterName, 'Compare only the keys with this prefix')
+            [CompletionResult]::new('--encryption-config', '--encryption-config', [CompletionResultType]::ParameterName, 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--strict', '--strict', [CompletionResultType]::ParameterName, 'Also require equal revisions, versions and history, as members of one cluster have')
+            [CompletionResult]::new('--values', '--values', [CompletionResultType]::ParameterName, 'Show how each value changed, with Kubernetes objects decoded')
+            [CompletionResult]::new('--summary', '--summary', [CompletionResultType]::ParameterName, 'Print the totals without listing the keys')
+            [CompletionResult]::new('--replay', '--replay', [CompletionResultType]::ParameterName, 'Apply the WAL of each data directory in memory first')
+            [CompletionResult]::new('--show-secrets', '--show-secrets', [CompletionResultType]::ParameterName, 'Show the data of decoded Kubernetes Secrets instead of masking it')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;export' {
+            [CompletionResult]::new('--prefix', '--prefix', [CompletionResultType]::ParameterName, 'Export only the keys with this prefix')
+            [CompletionResult]::new('--exact-key', '--exact-key', [CompletionResultType]::ParameterName, 'Export only this key')
+            [CompletionResult]::new('--rev', '--rev', [CompletionResultType]::ParameterName, 'Export the keys as they were at this revision')
+            [CompletionResult]::new('--out', '--out', [CompletionResultType]::ParameterName, 'Write to this file instead of stdout')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--deleted', '--deleted', [CompletionResultType]::ParameterName, 'Export the last value of each deleted key instead of the live keys')
+            [CompletionResult]::new('--replay', '--replay', [CompletionResultType]::ParameterName, 'Apply the data directory''s WAL in memory first, to include the latest writes')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;report' {
+            [CompletionResult]::new('--out', '--out', [CompletionResultType]::ParameterName, 'File to write, or - for stdout')
+            [CompletionResult]::new('--delimiter', '--delimiter', [CompletionResultType]::ParameterName, 'Character that separates key segments in the treemap')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory to verify, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;doctor' {
+            [CompletionResult]::new('--etcd-version', '--etcd-version', [CompletionResultType]::ParameterName, 'etcd version to check for, 3.4 to 3.7 (default: the version that wrote the data)')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;salvage' {
+            [CompletionResult]::new('--out', '--out', [CompletionResultType]::ParameterName, 'Snapshot file to create (required)')
+            [CompletionResult]::new('--to-rev', '--to-rev', [CompletionResultType]::ParameterName, 'Recover the keys as they were at this revision')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;auth' {
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long to wait for the database lock; 0 waits forever')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('show', 'show', [CompletionResultType]::ParameterValue, 'List users, roles and permissions')
+            [CompletionResult]::new('reset-root', 'reset-root', [CompletionResultType]::ParameterValue, 'Write a snapshot in which root has a new password')
+            [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
+            break
+        }
+        'ekutl;auth;show' {
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;auth;reset-root' {
+            [CompletionResult]::new('--out', '--out', [CompletionResultType]::ParameterName, 'Snapshot file to create (required)')
+            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'WAL directory, if it is outside the data directory')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'Wait this long for the lock instead of reading a database in use')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;auth;help' {
+            [CompletionResult]::new('show', 'show', [CompletionResultType]::ParameterValue, 'List users, roles and permissions')
+            [CompletionResult]::new('reset-root', 'reset-root', [CompletionResultType]::ParameterValue, 'Write a snapshot in which root has a new password')
+            [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
+            break
+        }
+        'ekutl;auth;help;show' {
+            break
+        }
+        'ekutl;auth;help;reset-root' {
+            break
+        }
+        'ekutl;auth;help;help' {
             break
         }
         'ekutl;version' {
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'time to wait to obtain a file lock on db file, 0 to block indefinitely')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long to wait for the database lock; 0 waits forever')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;completion' {
-            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'time to wait to obtain a file lock on db file, 0 to block indefinitely')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'set the output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read the file by position instead of mapping it into memory')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long to wait for the database lock; 0 waits forever')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
         }
         'ekutl;help' {
-            [CompletionResult]::new('snapshot', 'snapshot', [CompletionResultType]::ParameterValue, 'Manages etcd node snapshots')
-            [CompletionResult]::new('defrag', 'defrag', [CompletionResultType]::ParameterValue, 'Defragments the storage of the etcd')
-            [CompletionResult]::new('hashkv', 'hashkv', [CompletionResultType]::ParameterValue, 'Prints the KV history hash of a given file')
-            [CompletionResult]::new('migrate', 'migrate', [CompletionResultType]::ParameterValue, 'Migrates schema of etcd data dir files to make them compatible with different etcd version')
-            [CompletionResult]::new('members', 'members', [CompletionResultType]::ParameterValue, 'Shows the membership as database, .snap and log tell it, and where they disagree')
-            [CompletionResult]::new('verify', 'verify', [CompletionResultType]::ParameterValue, 'Tell whether a data directory, database or snapshot is sound, and where it is broken')
-            [CompletionResult]::new('get', 'get', [CompletionResultType]::ParameterValue, 'Shows keys of a database, a saved snapshot or a data directory, at any retained revision')
-            [CompletionResult]::new('version', 'version', [CompletionResultType]::ParameterValue, 'Prints the version of etcdutl')
-            [CompletionResult]::new('completion', 'completion', [CompletionResultType]::ParameterValue, 'Generate completion script')
+            [CompletionResult]::new('snapshot', 'snapshot', [CompletionResultType]::ParameterValue, 'Show the status of a snapshot, or restore it')
+            [CompletionResult]::new('defrag', 'defrag', [CompletionResultType]::ParameterValue, 'Shrink the database of a stopped member by removing free pages')
+            [CompletionResult]::new('hashkv', 'hashkv', [CompletionResultType]::ParameterValue, 'Compute the key history hash that members use to compare their data')
+            [CompletionResult]::new('migrate', 'migrate', [CompletionResultType]::ParameterValue, 'Change the storage version of a stopped member')
+            [CompletionResult]::new('members', 'members', [CompletionResultType]::ParameterValue, 'Compare the membership in the database, the .snap file and the WAL')
+            [CompletionResult]::new('snap', 'snap', [CompletionResultType]::ParameterValue, 'Print a raft .snap file, or list those of a data directory')
+            [CompletionResult]::new('verify', 'verify', [CompletionResultType]::ParameterValue, 'Check a snapshot, data directory, .wal or .snap file for damage')
+            [CompletionResult]::new('get', 'get', [CompletionResultType]::ParameterValue, 'Read keys from a snapshot or data directory')
+            [CompletionResult]::new('top', 'top', [CompletionResultType]::ParameterValue, 'Show what fills a database, and what compaction and defragmentation would free')
+            [CompletionResult]::new('churn', 'churn', [CompletionResultType]::ParameterValue, 'Count the writes in a WAL by prefix and by key')
+            [CompletionResult]::new('history', 'history', [CompletionResultType]::ParameterValue, 'Show every stored revision of a key')
+            [CompletionResult]::new('diff', 'diff', [CompletionResultType]::ParameterValue, 'Compare two snapshots, members or revisions')
+            [CompletionResult]::new('export', 'export', [CompletionResultType]::ParameterValue, 'Write keys and their leases as NDJSON for `ekctl import`')
+            [CompletionResult]::new('report', 'report', [CompletionResultType]::ParameterValue, 'Write a self-contained HTML report about a database')
+            [CompletionResult]::new('doctor', 'doctor', [CompletionResultType]::ParameterValue, 'Explain why etcd does not start, and what to do about it')
+            [CompletionResult]::new('salvage', 'salvage', [CompletionResultType]::ParameterValue, 'Recover the keys of a damaged directory or file into a new snapshot')
+            [CompletionResult]::new('auth', 'auth', [CompletionResultType]::ParameterValue, 'List users and roles, or reset the root password, without a server')
+            [CompletionResult]::new('version', 'version', [CompletionResultType]::ParameterValue, 'Show the tool and API versions')
+            [CompletionResult]::new('completion', 'completion', [CompletionResultType]::ParameterValue, 'Print a tab completion script for a shell')
             [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
             break
         }
         'ekutl;help;snapshot' {
-            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Restores an etcd member snapshot to an etcd directory')
-            [CompletionResult]::new('status', 'status', [CompletionResultType]::ParameterValue, 'Gets backend snapshot status of a given file')
+            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Create the data directory of a new cluster from a backup')
+            [CompletionResult]::new('status', 'status', [CompletionResultType]::ParameterValue, 'Show the hash, revision, key count and size of a snapshot')
             break
         }
         'ekutl;help;snapshot;restore' {
@@ -232,10 +501,48 @@ Register-ArgumentCompleter -Native -CommandName 'ekutl' -ScriptBlock {
         'ekutl;help;members' {
             break
         }
+        'ekutl;help;snap' {
+            break
+        }
         'ekutl;help;verify' {
             break
         }
         'ekutl;help;get' {
+            break
+        }
+        'ekutl;help;top' {
+            break
+        }
+        'ekutl;help;churn' {
+            break
+        }
+        'ekutl;help;history' {
+            break
+        }
+        'ekutl;help;diff' {
+            break
+        }
+        'ekutl;help;export' {
+            break
+        }
+        'ekutl;help;report' {
+            break
+        }
+        'ekutl;help;doctor' {
+            break
+        }
+        'ekutl;help;salvage' {
+            break
+        }
+        'ekutl;help;auth' {
+            [CompletionResult]::new('show', 'show', [CompletionResultType]::ParameterValue, 'List users, roles and permissions')
+            [CompletionResult]::new('reset-root', 'reset-root', [CompletionResultType]::ParameterValue, 'Write a snapshot in which root has a new password')
+            break
+        }
+        'ekutl;help;auth;show' {
+            break
+        }
+        'ekutl;help;auth;reset-root' {
             break
         }
         'ekutl;help;version' {

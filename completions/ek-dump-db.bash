@@ -125,7 +125,7 @@ _ek__dump__db() {
 
     case "${cmd}" in
         ek__dump__db)
-            opts="-w -h -V --timeout --no-mmap --write-out --help --version list-bucket iterate-bucket scan-keys hash buckets check dump get info inspect keys page page-item pages stats version help"
+            opts="-w -h -V --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help --version list-bucket iterate-bucket scan-keys hash buckets check dump get info inspect keys page page-item pages stats version help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 1 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -143,6 +143,18 @@ _ek__dump__db() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 *)
                     COMPREPLY=()
                     ;;
@@ -151,7 +163,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__buckets)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -169,6 +181,18 @@ _ek__dump__db() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 *)
                     COMPREPLY=()
                     ;;
@@ -177,7 +201,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__check)
-            opts="-w -h --from-page --timeout --no-mmap --write-out --help"
+            opts="-w -h --from-page --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -199,6 +223,18 @@ _ek__dump__db() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 *)
                     COMPREPLY=()
                     ;;
@@ -207,7 +243,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__dump)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -222,6 +258,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -233,17 +281,17 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__get)
-            opts="-w -h --parse-format --format --timeout --no-mmap --write-out --help"
+            opts="-w -h --format --parse-format --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
             case "${prev}" in
-                --parse-format)
+                --format)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
-                --format)
+                --parse-format)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -256,6 +304,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -267,7 +327,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__hash)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -282,6 +342,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -545,7 +617,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__info)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -560,6 +632,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -571,7 +655,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__inspect)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -586,6 +670,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -597,13 +693,17 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__iterate__subcmd__bucket)
-            opts="-w -h --decode --limit --timeout --no-mmap --write-out --help"
+            opts="-w -h --decode --limit --k8s --encryption-config --show-secrets --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
             case "${prev}" in
                 --limit)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --encryption-config)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -619,6 +719,18 @@ _ek__dump__db() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 *)
                     COMPREPLY=()
                     ;;
@@ -627,7 +739,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__keys)
-            opts="-f -w -h --format --timeout --no-mmap --write-out --help"
+            opts="-f -w -h --format --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -653,6 +765,18 @@ _ek__dump__db() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 *)
                     COMPREPLY=()
                     ;;
@@ -661,7 +785,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__list__subcmd__bucket)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -679,6 +803,18 @@ _ek__dump__db() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 *)
                     COMPREPLY=()
                     ;;
@@ -687,7 +823,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__page)
-            opts="-w -h --all --format-value --timeout --no-mmap --write-out --help"
+            opts="-w -h --all --format-value --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -709,6 +845,18 @@ _ek__dump__db() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 *)
                     COMPREPLY=()
                     ;;
@@ -717,7 +865,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__page__subcmd__item)
-            opts="-w -h --format --key-only --value-only --timeout --no-mmap --write-out --help"
+            opts="-w -h --format --key-only --value-only --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -739,6 +887,18 @@ _ek__dump__db() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 *)
                     COMPREPLY=()
                     ;;
@@ -747,7 +907,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__pages)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -762,6 +922,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -773,12 +945,16 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__scan__subcmd__keys)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --k8s --encryption-config --show-secrets --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
             case "${prev}" in
+                --encryption-config)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 --timeout)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
@@ -788,6 +964,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -799,7 +987,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__stats)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -814,6 +1002,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -825,7 +1025,7 @@ _ek__dump__db() {
             return 0
             ;;
         ek__subcmd__dump__subcmd__db__subcmd__version)
-            opts="-w -h --timeout --no-mmap --write-out --help"
+            opts="-w -h --timeout --no-mmap --write-out --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -840,6 +1040,18 @@ _ek__dump__db() {
                     return 0
                     ;;
                 -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;

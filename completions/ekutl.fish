@@ -1,6 +1,6 @@
 # Print an optspec for argparse to handle cmd's options that are independent of any subcommand.
 function __fish_ekutl_global_optspecs
-    string join \n timeout= w/write-out= no-mmap h/help V/version
+    string join \n timeout= w/write-out= no-mmap archive-path= max-unpacked-size= max-archive-entries= h/help V/version
 end
 
 function __fish_ekutl_needs_command
@@ -24,118 +24,317 @@ function __fish_ekutl_using_subcommand
     contains -- $cmd[1] $argv
 end
 
-complete -c ekutl -n "__fish_ekutl_needs_command" -l timeout -d 'time to wait to obtain a file lock on db file, 0 to block indefinitely' -r
-complete -c ekutl -n "__fish_ekutl_needs_command" -s w -l write-out -d 'set the output format (fields, json, protobuf, simple, table)' -r
-complete -c ekutl -n "__fish_ekutl_needs_command" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_needs_command" -s h -l help -d 'Print help'
+complete -c ekutl -n "__fish_ekutl_needs_command" -l timeout -d 'How long to wait for the database lock; 0 waits forever' -r
+complete -c ekutl -n "__fish_ekutl_needs_command" -s w -l write-out -d 'Output format: fields, json, protobuf, simple or table' -r
+complete -c ekutl -n "__fish_ekutl_needs_command" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_needs_command" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_needs_command" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_needs_command" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_needs_command" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekutl -n "__fish_ekutl_needs_command" -s V -l version -d 'Print version'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "snapshot" -d 'Manages etcd node snapshots'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "defrag" -d 'Defragments the storage of the etcd'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "hashkv" -d 'Prints the KV history hash of a given file'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "migrate" -d 'Migrates schema of etcd data dir files to make them compatible with different etcd version'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "members" -d 'Shows the membership as database, .snap and log tell it, and where they disagree'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "verify" -d 'Tell whether a data directory, database or snapshot is sound, and where it is broken'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "get" -d 'Shows keys of a database, a saved snapshot or a data directory, at any retained revision'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "version" -d 'Prints the version of etcdutl'
-complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "completion" -d 'Generate completion script'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "snapshot" -d 'Show the status of a snapshot, or restore it'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "defrag" -d 'Shrink the database of a stopped member by removing free pages'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "hashkv" -d 'Compute the key history hash that members use to compare their data'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "migrate" -d 'Change the storage version of a stopped member'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "members" -d 'Compare the membership in the database, the .snap file and the WAL'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "snap" -d 'Print a raft .snap file, or list those of a data directory'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "verify" -d 'Check a snapshot, data directory, .wal or .snap file for damage'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "get" -d 'Read keys from a snapshot or data directory'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "top" -d 'Show what fills a database, and what compaction and defragmentation would free'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "churn" -d 'Count the writes in a WAL by prefix and by key'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "history" -d 'Show every stored revision of a key'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "diff" -d 'Compare two snapshots, members or revisions'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "export" -d 'Write keys and their leases as NDJSON for `ekctl import`'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "report" -d 'Write a self-contained HTML report about a database'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "doctor" -d 'Explain why etcd does not start, and what to do about it'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "salvage" -d 'Recover the keys of a damaged directory or file into a new snapshot'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "auth" -d 'List users and roles, or reset the root password, without a server'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "version" -d 'Show the tool and API versions'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "completion" -d 'Print a tab completion script for a shell'
 complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -l timeout -d 'time to wait to obtain a file lock on db file, 0 to block indefinitely' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -s w -l write-out -d 'set the output format (fields, json, protobuf, simple, table)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -f -a "restore" -d 'Restores an etcd member snapshot to an etcd directory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -f -a "status" -d 'Gets backend snapshot status of a given file'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -l timeout -d 'How long to wait for the database lock; 0 waits forever' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -s w -l write-out -d 'Output format: fields, json, protobuf, simple or table' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -f -a "restore" -d 'Create the data directory of a new cluster from a backup'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -f -a "status" -d 'Show the hash, revision, key count and size of a snapshot'
 complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and not __fish_seen_subcommand_from restore status help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l bump-revision -d 'How much to increase the latest revision after restore' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l data-dir -d 'Path to the output data directory' -r -f -a "(__fish_complete_directories)"
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l initial-advertise-peer-urls -d 'List of this member\'s peer URLs to advertise to the rest of the cluster' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l initial-cluster -d 'Initial cluster configuration for restore bootstrap' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l initial-cluster-token -d 'Initial cluster token for the etcd cluster during restore bootstrap' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l initial-memory-map-size -d 'Initial memory map size of the database in bytes. It uses the default value if not defined or defined to 0' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l name -d 'Human-readable name for this member' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l wal-dir -d 'Path to the WAL directory (use --data-dir if none given)' -r -f -a "(__fish_complete_directories)"
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l member -d 'Make the data directories of all these members (name=URL,name=URL), each under its name in --out' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l out -d 'Where the directories of --member go' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l timeout -d 'No effect here' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -s w -l write-out -d 'No effect here' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l mark-compacted -d 'Mark the latest revision after restore as the point of scheduled compaction (required if --bump-revision > 0, disallowed otherwise)'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l skip-hash-check -d 'Ignore snapshot integrity hash value (required if copied from data directory)'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l timeout -d 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -s w -l write-out -d 'set the output format (fields, json, simple, table)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Restores an etcd member snapshot to an etcd directory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "status" -d 'Gets backend snapshot status of a given file'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l bump-revision -d 'Raise the restored revision by this amount' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l data-dir -d 'Data directory to create (default NAME.etcd)' -r -f -a "(__fish_complete_directories)"
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l initial-advertise-peer-urls -d 'Comma-separated peer URLs of this member' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l initial-cluster -d 'All members of the new cluster, as name=URL pairs' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l initial-cluster-token -d 'Token from which the new cluster and member IDs are derived' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l initial-memory-map-size -d 'Accepted for compatibility and ignored' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l name -d 'Name of this member in --initial-cluster' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l wal-dir -d 'Create the WAL here instead of in the data directory' -r -f -a "(__fish_complete_directories)"
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l member -d 'Restore all of these members at once, as name=URL pairs' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l out -d 'Directory that receives one data directory per --member' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l source-wal-dir -d 'WAL directory of the input, if it is outside the input\'s data directory' -r -f -a "(__fish_complete_directories)"
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l timeout -d 'No effect on this command' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -s w -l write-out -d 'No effect on this command' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l mark-compacted -d 'Treat all earlier revisions as compacted; use with --bump-revision'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l skip-hash-check -d 'Accept a file whose SHA-256 is missing or wrong'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -s w -l write-out -d 'Output format (fields, json, simple, table)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "restore" -d 'Create the data directory of a new cluster from a backup'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "status" -d 'Show the hash, revision, key count and size of a snapshot'
 complete -c ekutl -n "__fish_ekutl_using_subcommand snapshot; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l data-dir -d 'Required. Defragments a data directory not in use by etcd.' -r -f -a "(__fish_complete_directories)"
-complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -s w -l write-out -d 'No effect here' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l timeout -d 'time to wait to obtain a file lock on db file, 0 to block indefinitely' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l rev -d 'maximum revision to hash (default: latest revision)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l timeout -d 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -s w -l write-out -d 'set the output format (fields, json, simple, table)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l data-dir -d 'Path to the etcd data dir' -r -f -a "(__fish_complete_directories)"
-complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l target-version -d 'Target etcd version to migrate contents of data dir. Minimal value 3.5. Format "X.Y" for example 3.6.' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -s w -l write-out -d 'No effect here' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l timeout -d 'time to wait to obtain a file lock on db file, 0 to block indefinitely' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l force -d 'Ignore migration failure and forcefully override storage version. Not recommended.'
-complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l dry-run -d 'Say what would be done and what stands in the way, and write nothing'
-complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l wal-dir -d 'Where the log is, if not in the data directory' -r -F
-complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l timeout -d 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand members" -s w -l write-out -d 'set the output format (json, simple, table)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand members" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l as -d 'Take a file for this, whatever its name: db or snapshot' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l wal-dir -d 'Where the log is, if not in the data directory' -r -F
-complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l timeout -d 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -s w -l write-out -d 'set the output format (json, simple)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l all -d 'Print every finding, however many there are'
-complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l order -d 'Order of results; ASCEND or DESCEND (ASCEND by default)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l sort-by -d 'Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l limit -d 'Maximum number of results' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l rev -d 'Specify the kv revision' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l min-create-rev -d 'Minimum create revision' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l max-create-rev -d 'Maximum create revision' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l min-mod-rev -d 'Minimum modification revision' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l max-mod-rev -d 'Maximum modification revision' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l wal-dir -d 'Where the log is, if not in the data directory' -r -F
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l timeout -d 'Wait this long for a writer to let go of the database, 0 without end, and fail if it does not; without the flag a database in use is read beside its writer' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -s w -l write-out -d 'set the output format (fields, json, protobuf, simple)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l prefix -d 'Get keys with matching prefix'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l from-key -d 'Get keys that are greater than or equal to the given key using byte compare'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l keys-only -d 'Get only the keys'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l count-only -d 'Get only the count'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l print-value-only -d 'Only write values when using the "simple" output format'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l hex -d 'Print byte strings as hex encoded strings'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l replay -d 'Show the key space as the server would have it after a start: the log of the data directory is applied in memory, and nothing is written'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand get" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand version" -l timeout -d 'time to wait to obtain a file lock on db file, 0 to block indefinitely' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand version" -s w -l write-out -d 'set the output format (fields, json, protobuf, simple, table)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand version" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand version" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l timeout -d 'time to wait to obtain a file lock on db file, 0 to block indefinitely' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -s w -l write-out -d 'set the output format (fields, json, protobuf, simple, table)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l no-mmap -d 'Read the file by position instead of mapping it into memory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -s h -l help -d 'Print help'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "snapshot" -d 'Manages etcd node snapshots'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "defrag" -d 'Defragments the storage of the etcd'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "hashkv" -d 'Prints the KV history hash of a given file'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "migrate" -d 'Migrates schema of etcd data dir files to make them compatible with different etcd version'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "members" -d 'Shows the membership as database, .snap and log tell it, and where they disagree'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "verify" -d 'Tell whether a data directory, database or snapshot is sound, and where it is broken'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "get" -d 'Shows keys of a database, a saved snapshot or a data directory, at any retained revision'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "version" -d 'Prints the version of etcdutl'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "completion" -d 'Generate completion script'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members verify get version completion help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "restore" -d 'Restores an etcd member snapshot to an etcd directory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "status" -d 'Gets backend snapshot status of a given file'
+complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l data-dir -d 'Data directory of a stopped member' -r -f -a "(__fish_complete_directories)"
+complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -s w -l write-out -d 'No effect on this command' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l timeout -d 'How long to wait for the database lock; 0 waits forever' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand defrag" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l rev -d 'Hash the history up to this revision instead of the latest' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -s w -l write-out -d 'Output format (fields, json, simple, table)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand hashkv" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l data-dir -d 'Data directory of a stopped member' -r -f -a "(__fish_complete_directories)"
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l target-version -d 'Storage version to convert to, such as 3.6; the oldest is 3.5' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -f -a "(__fish_complete_directories)"
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -s w -l write-out -d 'No effect on this command' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l timeout -d 'How long to wait for the database lock; 0 waits forever' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l force -d 'Set the version even if the data is not compatible with it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l dry-run -d 'Show the steps and what blocks them, without changing anything'
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand migrate" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand members" -s w -l write-out -d 'Output format (json, simple, table)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand members" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand members" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -l data -d 'Print only the raw payload, which is the v2 store as JSON'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand snap" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l as -d 'Override file type detection: db or snapshot' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l all -d 'Print all findings instead of the first 200'
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand verify" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l order -d 'Sort direction: ASCEND or DESCEND' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l sort-by -d 'Field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l limit -d 'Print at most this many keys' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l rev -d 'Read at this revision instead of the latest' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l min-create-rev -d 'Skip keys created before this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l max-create-rev -d 'Skip keys created after this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l min-mod-rev -d 'Skip keys last changed before this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l max-mod-rev -d 'Skip keys last changed after this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -s w -l write-out -d 'Output format (fields, json, k8s-json, k8s-yaml, ndjson, protobuf, raw, simple, table, yaml)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l prefix -d 'Match every key that starts with the given key'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l from-key -d 'Match the given key and every key after it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l keys-only -d 'Omit the values'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l count-only -d 'Print the number of matching keys'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l print-value-only -d 'Print each value and a newline; -w raw prints the exact bytes'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l hex -d 'Show keys and values in hexadecimal'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l replay -d 'Apply the data directory\'s WAL in memory first'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l deleted -d 'Show deleted keys with their last value'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l by -d 'Group keys by prefix, or by Kubernetes resource or namespace' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l prefix -d 'Count only the keys with this prefix' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l depth -d 'Number of key segments in a group (default: 2, or 1 after --prefix)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l delimiter -d 'Character that separates key segments' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l limit -d 'Maximum rows in each table, or 0 for all' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l by -d 'Group keys by prefix, or by Kubernetes resource or namespace' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l prefix -d 'Count only the keys with this prefix' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l depth -d 'Number of key segments in a group (default: 2, or 1 after --prefix)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l delimiter -d 'Character that separates key segments' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l limit -d 'Maximum rows in each table, or 0 for all' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -s w -l write-out -d 'Output format (json, k8s-json, k8s-yaml, ndjson, simple, yaml)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l diff -d 'Show what changed from each revision to the next'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l rev-a -d 'Read A at this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l rev-b -d 'Read B at this revision; B defaults to the same file as A' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l prefix -d 'Compare only the keys with this prefix' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l strict -d 'Also require equal revisions, versions and history, as members of one cluster have'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l values -d 'Show how each value changed, with Kubernetes objects decoded'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l summary -d 'Print the totals without listing the keys'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l replay -d 'Apply the WAL of each data directory in memory first'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l prefix -d 'Export only the keys with this prefix' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l exact-key -d 'Export only this key' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l rev -d 'Export the keys as they were at this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l out -d 'Write to this file instead of stdout' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l deleted -d 'Export the last value of each deleted key instead of the live keys'
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -l out -d 'File to write, or - for stdout' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -l delimiter -d 'Character that separates key segments in the treemap' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -l wal-dir -d 'WAL directory to verify, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand report" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l etcd-version -d 'etcd version to check for, 3.4 to 3.7 (default: the version that wrote the data)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l out -d 'Snapshot file to create (required)' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l to-rev -d 'Recover the keys as they were at this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -l timeout -d 'How long to wait for the database lock; 0 waits forever' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -s w -l write-out -d 'Output format: fields, json, protobuf, simple or table' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -f -a "show" -d 'List users, roles and permissions'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -f -a "reset-root" -d 'Write a snapshot in which root has a new password'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from show" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from show" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from show" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from show" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from show" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from show" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from show" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from show" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -l out -d 'Snapshot file to create (required)' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from reset-root" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from help" -f -a "show" -d 'List users, roles and permissions'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from help" -f -a "reset-root" -d 'Write a snapshot in which root has a new password'
+complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and __fish_seen_subcommand_from help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c ekutl -n "__fish_ekutl_using_subcommand version" -l timeout -d 'How long to wait for the database lock; 0 waits forever' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand version" -s w -l write-out -d 'Output format: fields, json, protobuf, simple or table' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand version" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand version" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand version" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand version" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand version" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l timeout -d 'How long to wait for the database lock; 0 waits forever' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -s w -l write-out -d 'Output format: fields, json, protobuf, simple or table' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "snapshot" -d 'Show the status of a snapshot, or restore it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "defrag" -d 'Shrink the database of a stopped member by removing free pages'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "hashkv" -d 'Compute the key history hash that members use to compare their data'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "migrate" -d 'Change the storage version of a stopped member'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "members" -d 'Compare the membership in the database, the .snap file and the WAL'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "snap" -d 'Print a raft .snap file, or list those of a data directory'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "verify" -d 'Check a snapshot, data directory, .wal or .snap file for damage'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "get" -d 'Read keys from a snapshot or data directory'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "top" -d 'Show what fills a database, and what compaction and defragmentation would free'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "churn" -d 'Count the writes in a WAL by prefix and by key'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "history" -d 'Show every stored revision of a key'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "diff" -d 'Compare two snapshots, members or revisions'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "export" -d 'Write keys and their leases as NDJSON for `ekctl import`'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "report" -d 'Write a self-contained HTML report about a database'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "doctor" -d 'Explain why etcd does not start, and what to do about it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "salvage" -d 'Recover the keys of a damaged directory or file into a new snapshot'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "auth" -d 'List users and roles, or reset the root password, without a server'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "version" -d 'Show the tool and API versions'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "completion" -d 'Print a tab completion script for a shell'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "restore" -d 'Create the data directory of a new cluster from a backup'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "status" -d 'Show the hash, revision, key count and size of a snapshot'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from auth" -f -a "show" -d 'List users, roles and permissions'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from auth" -f -a "reset-root" -d 'Write a snapshot in which root has a new password'

@@ -58,6 +58,7 @@ pub mod pb;
 mod recovery;
 pub mod schema;
 pub mod server;
+mod shell;
 pub mod snap;
 #[doc(hidden)]
 pub mod store;

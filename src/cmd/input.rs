@@ -9,6 +9,7 @@ use super::compat::cobra::BEYOND;
 use super::{Progress, Voice};
 use crate::input::{self, Input, Options};
 use crate::inspect::{self, TerminationHook};
+use crate::shell::quote_path;
 
 // The flags that control unpacking. A doc comment here would replace the tool's description.
 #[derive(Debug, Clone, Default, PartialEq, Eq, clap::Args)]
@@ -94,21 +95,12 @@ pub(crate) fn describe_truncation(file: &Path) -> Option<String> {
 
 /// Returns the next step for an input that turned out to be damaged.
 pub(crate) fn damage_hint(input: &Input) -> String {
-    let (path, name) = (input.path(), shell_word(Path::new(input.name())));
+    let (path, name) = (input.path(), quote_path(Path::new(input.name())));
     let doctor = format!("run `ekutl doctor {name}` to see what can be recovered");
     match describe_truncation(path) {
         Some(truncated) => format!("{truncated}; download it again, or {doctor}"),
         None => doctor,
     }
-}
-
-/// Quotes a path for a command that a message suggests.
-pub(crate) fn shell_word(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    if text.chars().all(|c| c.is_alphanumeric() || "/._-+:@,=".contains(c)) {
-        return text.into_owned();
-    }
-    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 /// A writer that replaces the temporary paths of unpacked inputs with their names.

@@ -7,7 +7,7 @@
 //! ```
 //! Nothing else differs in the database. Lowering has to look at the log: entries after the newest
 //! snapshot record that the older server does not know stand in the way, and so does everything that
-//! no server of the target would start on (storage facts 7.4). As etcdutl 3.7.
+//! no server of the target would start on. As etcdutl 3.7.
 
 use std::convert::Infallible;
 use std::fmt;

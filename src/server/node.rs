@@ -132,7 +132,7 @@ impl Node {
         Ids { cluster: cluster_id, member, term }
     }
 
-    /// A reply's header. `revision` is the reply's own: see server facts 3.
+    /// A reply's header. `revision` is the reply's own.
     pub fn header(&self, revision: i64) -> ResponseHeader {
         let Ids { cluster, member, term } = self.ids();
         ResponseHeader { cluster_id: cluster, member_id: member, revision, raft_term: term }

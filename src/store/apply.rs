@@ -15,6 +15,7 @@ use super::view::{View, Walked};
 use super::writer::{Txn, Writer};
 use super::{Error, load};
 use crate::mvcc::{KeyValue, OutOfRange};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
@@ -30,19 +31,19 @@ use crate::schema::{Bucket, Row};
 /// Why a request is answered with an error, in etcd's words.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
-    #[error("etcdserver: key not found")]
+    #[error("{}", errors::KEY_NOT_FOUND)]
     KeyNotFound,
-    #[error("etcdserver: requested lease not found")]
+    #[error("{}", errors::LEASE_NOT_FOUND)]
     LeaseNotFound,
-    #[error("etcdserver: lease already exists")]
+    #[error("{}", errors::LEASE_EXISTS)]
     LeaseExists,
-    #[error("etcdserver: too large lease TTL")]
+    #[error("{}", errors::LEASE_TTL)]
     LeaseTtl,
     #[error("etcdserver: {0}")]
     OutOfRange(#[from] OutOfRange),
-    #[error("etcdserver: mvcc: database space exceeded")]
+    #[error("{}", errors::NO_SPACE)]
     NoSpace,
-    #[error("etcdserver: corrupt cluster")]
+    #[error("{}", errors::CORRUPT)]
     Corrupt,
 }
 

@@ -37,10 +37,9 @@ mod overlay;
 mod overlay_fs;
 mod pace;
 mod range;
-mod replay;
-mod replayer;
 mod rows;
 mod view;
+mod wal_replay;
 mod writer;
 
 use std::path::PathBuf;
@@ -60,10 +59,10 @@ pub(crate) use overlay::Overlay;
 pub use overlay_fs::Beside;
 pub use pace::Pace;
 pub use range::{End, KeyRange};
-pub(crate) use replay::replay_image;
-pub use replay::{Opening, ReplayError, Replayed, replay};
-pub(crate) use replayer::Replayer;
 pub use view::{Answer, Counting, Found, View, Walked};
+pub(crate) use wal_replay::replay_image;
+pub(crate) use wal_replay::replayer::Replayer;
+pub use wal_replay::{Opening, ReplayError, Replayed, replay};
 pub use writer::{BATCH_BYTES, Txn, Writer};
 
 use index::Entry;

@@ -21,7 +21,7 @@ pub(crate) use crate::tls::io_text;
 use crate::tls::{self, PemFile, Roots, ServerVerifier};
 
 /// The server requested a certificate, received none and closed the connection.
-pub(crate) const HUNG_UP: &str = "it asked for one, and hung up";
+pub(crate) const HUNG_UP: &str = "the server asked for one and none was configured";
 /// The server received a certificate and closed the connection.
 pub(crate) const HUNG_UP_ON_IT: &str = "the server closed the connection after receiving it";
 

@@ -100,7 +100,7 @@ fn conflict(key: &[u8], condition: &Condition, reply: &TxnResponse) -> String {
         Some(pair) => format!("at revision {}, version {}", pair.mod_revision, pair.version),
         None => "absent".to_owned(),
     };
-    format!("conflict: {} is not {}: it is {found}", quoted(key), condition.wanted())
+    format!("conflict: expected {} to be {}, but it is {found}", quoted(key), condition.wanted())
 }
 
 #[cfg(test)]
@@ -136,15 +136,15 @@ mod tests {
         let pair = KeyValue { mod_revision: 7, version: 3, ..Default::default() };
         assert_eq!(
             conflict(b"k", &Condition::Revision(0), &reply(vec![pair.clone()])),
-            "conflict: \"k\" is not absent: it is at revision 7, version 3"
+            "conflict: expected \"k\" to be absent, but it is at revision 7, version 3"
         );
         assert_eq!(
             conflict(b"k", &Condition::Revision(5), &reply(vec![pair])),
-            "conflict: \"k\" is not at revision 5: it is at revision 7, version 3"
+            "conflict: expected \"k\" to be at revision 5, but it is at revision 7, version 3"
         );
         assert_eq!(
             conflict(b"k\n", &Condition::Value("v".into()), &reply(Vec::new())),
-            "conflict: \"k\\n\" is not equal to \"v\": it is absent"
+            "conflict: expected \"k\\n\" to be equal to \"v\", but it is absent"
         );
     }
 }

@@ -5,6 +5,7 @@ use std::io;
 use super::super::output::ShowError;
 use super::super::{Exit, Voice};
 use crate::client::{self, Cause, Code, Outcome};
+use crate::pb::errors;
 
 /// A failed command.
 #[derive(Debug)]
@@ -29,23 +30,28 @@ impl Failure {
 
     /// Reports an unknown value of `--write-out`.
     pub(crate) fn unknown_format(voice: Voice) -> Self {
-        let hint = match voice {
-            Voice::Original => "",
-            Voice::Ours => "\nhint: the command's --help lists the values of --write-out",
-        };
-        Self::with(Exit::Unsupported, format!("unsupported output format{hint}"))
+        Self::with(Exit::Unsupported, "unsupported output format")
+            .hint(voice, "the command's --help lists the values of --write-out")
     }
 
     pub(crate) fn with(exit: Exit, text: impl Into<String>) -> Self {
         Self::Said { exit, text: text.into() }
     }
 
-    /// What it says, for a line of the command's own.
+    /// Returns the message without the `Error:` prefix.
     pub(crate) fn text(&self) -> String {
         match self {
             Self::Said { text, .. } => text.clone(),
             Self::Quiet(_) => String::new(),
             Self::Stdout(error) => error.to_string(),
+        }
+    }
+
+    /// Adds a hint in native mode. Compatibility mode keeps etcdctl's exact message.
+    pub(crate) fn hint(self, voice: Voice, hint: &str) -> Self {
+        match voice {
+            Voice::Original => self,
+            Voice::Ours => self.saying(|text| format!("{text}{HINT}{hint}")),
         }
     }
 
@@ -57,7 +63,7 @@ impl Failure {
         }
     }
 
-    /// The same failure with words around its text.
+    /// Rewrites the message.
     pub(crate) fn saying(self, words: impl FnOnce(String) -> String) -> Self {
         match self {
             Self::Said { exit, text } => Self::Said { exit, text: words(text) },
@@ -121,24 +127,24 @@ fn version_hint(text: &str) -> Option<&'static str> {
 fn hint(error: &client::Error) -> Option<&'static str> {
     let text = error.status().map(|status| status.message.as_str()).unwrap_or_default();
     match text {
-        "etcdserver: user name is empty" => {
+        errors::USER_EMPTY => {
             return Some("authentication is enabled; pass --user NAME or a client certificate");
         }
-        "etcdserver: mvcc: database space exceeded" => {
+        errors::NO_SPACE => {
             return Some(
                 "the write may still have been applied; free space with `compaction` and `defrag`, then run `alarm disarm`",
             );
         }
-        "etcdserver: rpc not supported for learner" => {
+        errors::NOT_FOR_LEARNER => {
             return Some(
                 "a learner serves only `get --consistency=s` and `endpoint status`; use another endpoint, or run `member promote`",
             );
         }
-        "etcdserver: root user does not exist" => {
+        errors::ROOT_USER_MISSING => {
             return Some("create it with `ekctl user add root`");
         }
-        "etcdserver: no leader" => return Some(NO_LEADER),
-        "etcdserver: mvcc: required revision has been compacted" => {
+        errors::NO_LEADER => return Some(NO_LEADER),
+        errors::COMPACTED => {
             return Some(
                 "use a newer revision; `ekctl endpoint status -w fields` shows the current one",
             );
@@ -154,7 +160,7 @@ fn hint(error: &client::Error) -> Option<&'static str> {
     let failures = error.failures();
     let leaderless = |cause: &Cause| match cause {
         Cause::Leaderless(_) => true,
-        Cause::Status(status) => status.message == "etcdserver: no leader",
+        Cause::Status(status) => status.message == errors::NO_LEADER,
         _ => false,
     };
     if failures.iter().any(|failure| leaderless(&failure.cause)) {
@@ -170,9 +176,9 @@ fn hint(error: &client::Error) -> Option<&'static str> {
         Cause::ClientCertificate(text) if text.contains("asked for one") => {
             Some("pass a client certificate with --cert and --key")
         }
-        Cause::ClientCertificate(_) => {
-            Some("--cert must be signed by a CA in the server's --trusted-ca-file")
-        }
+        Cause::ClientCertificate(_) => Some(
+            "--cert must allow clientAuth and be signed by a CA in the server's --trusted-ca-file",
+        ),
         Cause::BadAddress(_) => Some("endpoints look like 127.0.0.1:2379 or https://host:2379"),
         Cause::Refused => {
             Some("check that etcd is running and that --endpoints has the right port")

@@ -132,7 +132,7 @@ pub struct Globals {
         hide_short_help = true
     )]
     pub user: String,
-    /// Password for --user, which is then taken as a plain name
+    /// Password for --user; the user name may then contain colons
     #[arg(
         long,
         global = true,

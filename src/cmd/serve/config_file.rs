@@ -148,7 +148,14 @@ impl Reader<'_> {
             {
                 self.values.notes.push(format!("{source} has no effect"));
             }
-            (Some(flag), _) => self.set(&source, flag, value)?,
+            (Some(flag), _) => {
+                // The same file would leave a real etcd without these security settings.
+                if let Some(proper) = nested_key(&key) {
+                    self.values
+                        .warn(format!("{source} applies to ekd only; etcd needs it as {proper}"));
+                }
+                self.set(&source, flag, value)?;
+            }
             (None, Some(old)) => self.set_legacy(&source, old, value),
             (None, None) => {
                 let hint = suggest(&key).map(|similar| format!("; did you mean {similar}?"));
@@ -198,6 +205,11 @@ impl Reader<'_> {
     }
 }
 
+/// Returns the key inside a section that sets this flag.
+fn nested_key(flag: &str) -> Option<&'static str> {
+    NESTED_KEYS.iter().find(|(_, name)| *name == flag).map(|(key, _)| *key)
+}
+
 /// Returns the key that an unknown one probably stands for.
 fn suggest(key: &str) -> Option<String> {
     let flags = FLAGS.iter().map(|flag| flag.name);
@@ -208,7 +220,7 @@ fn suggest(key: &str) -> Option<String> {
     let siblings = nested.filter(|(own, _)| *own == section).map(|(_, key)| key);
     // `ca-file` stands for `trusted-ca-file`, although `cert-file` is closer.
     let extends = |name: &&str| *name == key || name.ends_with(&format!("-{key}"));
-    (siblings.clone().find(extends).map(str::to_owned))
+    (nested_key(key).or_else(|| siblings.clone().find(extends)).map(str::to_owned))
         .or_else(|| flags.clone().find(extends).map(|name| format!("{name} at the top level")))
         .or_else(|| closest(key, siblings).map(str::to_owned))
 }
@@ -277,6 +289,15 @@ mod tests {
         assert_eq!(values.list("log-outputs"), ["stderr", "/tmp/log"]);
         assert_eq!(values.list("listen-client-urls").len(), 2);
         assert_eq!((values.text("cert-file"), values.boolean("auto-tls")), ("c", true));
+    }
+
+    #[test]
+    fn misplaced_security_keys_name_their_section() {
+        let values = read("client-cert-auth: true").unwrap();
+        assert!(values.boolean("client-cert-auth"));
+        assert!(values.warnings[0].ends_with("as client-transport-security.client-cert-auth"));
+        let values = read("client-transport-security: {client-cert-allowed-cn: web}").unwrap();
+        assert!(values.warnings[0].ends_with("mean client-transport-security.allowed-cn?"));
     }
 
     #[test]

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::cmd::compat::go_error;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
+use crate::shell::quote_path;
 use crate::{input, tls};
 
 #[derive(Debug, thiserror::Error)]
@@ -76,18 +77,9 @@ impl Error {
             Self::Input(error) => error.hint(),
             Self::Data { damaged: Some(path), .. } => Some(format!(
                 "run `ekutl doctor {}` to see what is damaged and how to recover",
-                shell_word(path)
+                quote_path(path)
             )),
             _ => None,
         }
-    }
-}
-
-/// Quotes a path for a suggested command.
-fn shell_word(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    match text.chars().all(|c| c.is_alphanumeric() || "/._-".contains(c)) {
-        true => text.into_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
     }
 }

@@ -15,6 +15,8 @@ use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
 use crate::store;
 use print::{Origin, Printer};
 
+use crate::pb::errors;
+
 #[derive(Debug, clap::Args)]
 pub(super) struct GetArgs {
     /// Sort direction: ASCEND or DESCEND
@@ -183,7 +185,7 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
     let modified = between("ModRev", args.min_mod_rev, args.max_mod_rev)?;
     if no_key {
         // A server's answer, and its exit code.
-        return Err(Failure::Refused("etcdserver: key is not provided".into()));
+        return Err(Failure::Refused(errors::EMPTY_KEY.into()));
     }
     let request = GetRequest {
         keys,

@@ -17,12 +17,13 @@ use clap::ValueHint::DirPath;
 use super::{Context, Failure, Voice};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra::BEYOND;
-use crate::cmd::input::shell_word;
 use crate::maintain::{
     ClusterError, InitialCluster, OnDisk, PeerUrl, Release, Resolver, Restore, RestoreOptions,
     Restored, SEGMENT_BYTES, Storage,
 };
 use source::Source;
+
+use crate::shell::quote_path;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct RestoreArgs {
@@ -236,7 +237,7 @@ fn warn_about_owner(data_dir: &Path, context: &Context) {
         context.note(format_args!(
             "warning: only root can read the restored files\n\
              hint: if the server runs as user {user}, run `chown -R {user}:{group} {}`",
-            shell_word(data_dir)
+            quote_path(data_dir)
         ));
     }
 }

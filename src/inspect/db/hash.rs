@@ -5,8 +5,9 @@
 
 use super::buckets;
 use crate::bolt::{self, Tx};
-use crate::inspect::keyspace::leaves::{Leaves, in_ranges};
+use crate::inspect::keyspace::leaves::Leaves;
 use crate::mvcc::Checksum;
+use crate::parallel::in_ranges;
 use crate::schema::Bucket as Known;
 
 /// Computes the CRC-32C of all buckets, as `etcd-dump-db hash` does.

@@ -1,9 +1,9 @@
 //! Computes etcd's `HashKV` checksum from a database file.
 
 use super::history::{History, HistoryError, Kept};
-use super::leaves::{ranges, side_by_side};
 use crate::bolt::Tx;
 use crate::mvcc::{Checksum, HashKv};
+use crate::parallel::{self, ranges};
 
 /// The result of [`hashkv`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,7 +49,7 @@ fn hash_history(history: &History<'_>, revision: i64) -> Result<HashKvReport, Hi
     };
     let mut sums = Vec::new();
     let mut kept = None;
-    for done in side_by_side(pieces.len() + first, work) {
+    for done in parallel::map(0..pieces.len() + first, work) {
         match done {
             Done::Kept(answer) => kept = Some(answer?),
             Done::Sum(answer) => sums.push(answer?),
@@ -57,7 +57,7 @@ fn hash_history(history: &History<'_>, revision: i64) -> Result<HashKvReport, Hi
     }
     sums.reverse();
     let again: Vec<usize> = (0..sums.len()).filter(|&piece| sums[piece].is_none()).collect();
-    let answers = side_by_side(again.len(), |number| {
+    let answers = parallel::map(0..again.len(), |number| {
         history.sum(pieces[again[number]].clone(), hash, kept.as_ref())
     });
     for (&piece, answer) in again.iter().zip(answers) {

@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::bolt::{self, Bucket, Fault, Page, Parts, Pgid, Root, Tx};
 use crate::disk::Corrupt;
 use crate::mvcc::Checksum;
-pub(crate) use crate::parallel::{in_ranges, ranges};
+use crate::parallel::in_ranges;
 
 /// The leaf pages of one bucket, each readable by itself.
 #[derive(Debug)]
@@ -255,8 +255,4 @@ impl Run {
     pub(crate) fn end(self, sum: &mut Checksum, page: &[u8]) {
         sum.bytes(&page[self.0]);
     }
-}
-
-pub(crate) fn side_by_side<T: Send>(count: usize, work: impl Fn(usize) -> T + Sync) -> Vec<T> {
-    crate::parallel::map(0..count, work)
 }

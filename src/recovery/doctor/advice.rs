@@ -8,6 +8,7 @@ use super::evidence::Evidence;
 use crate::disk::{beside, parent_of};
 use crate::inspect::MemberFacts;
 use crate::recovery::Input;
+use crate::shell::{quote, quote_path};
 
 /// One recommendation, with shell commands that carry it out.
 #[derive(Debug, Serialize)]
@@ -183,18 +184,4 @@ fn unused(path: &Path, suffix: &str) -> PathBuf {
 
 fn rename(from: &Path, to: &Path) -> String {
     format!("mv {} {}", quote_path(from), quote_path(to))
-}
-
-fn quote_path(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    if text.starts_with('-') && text != "-" { quote(&format!("./{text}")) } else { quote(&text) }
-}
-
-/// Quotes one word for a POSIX shell. Member names and URLs come from untrusted files.
-fn quote(word: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "_-+=:,./@%".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', r"'\''"))
 }

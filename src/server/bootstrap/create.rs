@@ -6,7 +6,7 @@
 //!                    entry 1, term 1: the conf change that adds the one member; state(1, no vote, 1)
 //! ```
 //! What follows is as after any start: state(2, self, 1), the leader's empty entry, the member's
-//! attributes, the cluster version. As etcd of the version writes them (storage facts 7.2).
+//! attributes, the cluster version. As etcd of the version writes them.
 
 use std::path::Path;
 use std::sync::Arc;

@@ -8,6 +8,7 @@ use crate::pb::write::Release;
 use crate::schema::Version;
 
 use super::members::Cluster;
+use crate::pb::errors;
 use crate::server::bootstrap::start::version_of;
 use crate::server::node::Node;
 use crate::server::write::propose::{ClusterChange, Unanswered};
@@ -24,16 +25,16 @@ pub enum Downgrade {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
     /// InvalidArgument.
-    #[error("etcdserver: wrong downgrade target version format")]
+    #[error("{}", errors::DOWNGRADE_VERSION_FORMAT)]
     Format,
     /// InvalidArgument.
-    #[error("etcdserver: invalid downgrade target version")]
+    #[error("{}", errors::DOWNGRADE_TARGET)]
     Target,
     /// FailedPrecondition.
-    #[error("etcdserver: cluster version not found during downgrade")]
+    #[error("{}", errors::CLUSTER_VERSION_UNKNOWN)]
     NoVersion,
     /// FailedPrecondition.
-    #[error("etcdserver: cluster has a downgrade job in progress")]
+    #[error("{}", errors::DOWNGRADE_IN_PROCESS)]
     InProcess,
     #[error(transparent)]
     Unanswered(#[from] Unanswered),

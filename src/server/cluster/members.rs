@@ -16,40 +16,41 @@ use crate::schema::{
 use crate::store::Writer;
 use crate::wal::ConfChangeType;
 
+use crate::pb::errors;
 use crate::server::write::propose::{ClusterChange, Conf};
 
 /// Why a membership change is refused, in etcd's words.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
     /// FailedPrecondition.
-    #[error("etcdserver: member ID already exist")]
+    #[error("{}", errors::MEMBER_EXISTS)]
     Exists,
     /// FailedPrecondition.
-    #[error("etcdserver: Peer URLs already exists")]
+    #[error("{}", errors::PEER_URL_EXISTS)]
     UrlExists,
     /// As etcd, code Unknown.
-    #[error("etcdserver: re-configuration failed due to not enough started members")]
+    #[error("{}", errors::MEMBERS_NOT_STARTED)]
     NotEnoughStarted,
     /// Unavailable.
-    #[error("etcdserver: unhealthy cluster")]
+    #[error("{}", errors::UNHEALTHY)]
     Unhealthy,
     /// Unavailable.
-    #[error("etcdserver: no leader")]
+    #[error("{}", errors::NO_LEADER)]
     NoLeader,
     /// InvalidArgument.
-    #[error("etcdserver: given member URLs are invalid")]
+    #[error("{}", errors::MEMBER_BAD_URLS)]
     BadUrls,
     /// NotFound.
-    #[error("etcdserver: member not found")]
+    #[error("{}", errors::MEMBER_NOT_FOUND)]
     NotFound,
     /// FailedPrecondition.
-    #[error("etcdserver: can only promote a learner member")]
+    #[error("{}", errors::MEMBER_NOT_LEARNER)]
     NotLearner,
     /// FailedPrecondition.
-    #[error("etcdserver: can only promote a learner member which is in sync with leader")]
+    #[error("{}", errors::LEARNER_NOT_READY)]
     LearnerNotReady,
     /// FailedPrecondition.
-    #[error("etcdserver: too many learner members in cluster")]
+    #[error("{}", errors::TOO_MANY_LEARNERS)]
     TooManyLearners,
     /// FailedPrecondition. Unlike etcd, and only if asked for by `guard_membership`.
     #[error(

@@ -23,6 +23,7 @@ use super::matcher::{End, Keys, Matcher};
 use super::outlet::Outlet;
 use super::response::{Ids, NO_WATCHER, Response, Says, Told};
 use crate::mvcc::KeyValue;
+use crate::pb::errors;
 use crate::pb::etcdserverpb::WatchCreateRequest;
 use crate::store::{Change, Error, View};
 
@@ -226,7 +227,7 @@ impl Hub {
         current: i64,
     ) -> Result<u32, &'static str> {
         if request.start_revision < 0 {
-            return Err("etcdserver: mvcc: required revision has been compacted");
+            return Err(errors::COMPACTED);
         }
         // As etcd: no key is the first one there can be.
         let start: &[u8] = if request.key.is_empty() { b"\0" } else { &request.key };

@@ -7,6 +7,7 @@ use prost::Message;
 use tokio::sync::oneshot;
 
 use super::entry::{self, Unserved};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
     AlarmRequest, CompactionRequest, DeleteRangeRequest, InternalRaftRequest,
@@ -312,19 +313,19 @@ pub enum Unanswered {
     #[error(transparent)]
     Refused(#[from] Refusal),
     /// Larger than `--max-request-bytes` once encoded. InvalidArgument.
-    #[error("etcdserver: request is too large")]
+    #[error("{}", errors::REQUEST_TOO_LARGE)]
     TooLarge,
     /// More is on its way than the log can take. As etcd, code Unknown.
-    #[error("etcdserver: too many requests")]
+    #[error("{}", errors::TOO_MANY_REQUESTS)]
     TooMany,
     /// It did not come out of the log in time; it may yet. Unavailable.
-    #[error("etcdserver: request timed out")]
+    #[error("{}", errors::TIMEOUT)]
     TimedOut,
     /// No leader: one of several voters, alone. It was not written. DeadlineExceeded.
     #[error("context deadline exceeded")]
     NoLeader,
     /// The server ends, or has failed: it may have been written or not. Unavailable.
-    #[error("etcdserver: server stopped")]
+    #[error("{}", errors::STOPPED)]
     Stopped,
     /// A membership change was refused.
     #[error(transparent)]
@@ -429,7 +430,7 @@ mod tests {
         assert!(leader.encode(5, Release::V3_7).is_empty());
     }
 
-    /// Storage facts 5.4: the version entry of a 3.4.23.
+    /// The version entry of a 3.4.23.
     #[test]
     fn a_v2_request_is_what_3_4_writes() {
         let version = ClusterChange::Version(Version::new(3, 4, 0));

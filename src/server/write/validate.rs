@@ -307,7 +307,7 @@ mod tests {
         assert_eq!(txn(&txn_of(vec![none], vec![]), 128), Err(texts::KEY_NOT_FOUND));
     }
 
-    /// Server facts 5.2, each as real etcd answers it.
+    /// The expected results come from real etcd.
     #[test]
     fn writing_a_key_twice_is_refused_where_etcd_refuses_it() {
         let duplicate = Err(texts::DUPLICATE_KEY);

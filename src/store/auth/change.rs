@@ -10,9 +10,9 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use prost::Message;
 
-use super::check::Identity;
 use super::error::AuthError;
 use super::password::{DEFAULT_BCRYPT_COST, hash_password};
+use super::permission_check::Identity;
 use super::state::{Account, AuthState, ROOT};
 use crate::pb::authpb::{Permission, Role, User};
 use crate::pb::etcdserverpb::{self as pb, InternalRaftRequest};

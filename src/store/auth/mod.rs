@@ -7,16 +7,16 @@
 //! Tokens are not part of this state. They live in `server::auth`.
 
 mod change;
-mod check;
 mod error;
 mod key_set;
 mod password;
+mod permission_check;
 mod state;
 
 pub(crate) use change::AuthChange;
-pub(crate) use check::{Access, Identity};
 pub(crate) use error::AuthError;
 pub(crate) use password::{
     DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, hash_password, verify_password,
 };
+pub(crate) use permission_check::{Access, Identity};
 pub(crate) use state::{AuthState, ROOT};

@@ -1,7 +1,7 @@
 //! Benchmarks a paged listing at an old revision under concurrent writes, on `ekd` and etcd 3.7.1.
 //!
 //! ```text
-//!  ETCDKIT_LIVE=.. cargo test --profile quick --test it -- --ignored --nocapture listing_beside_writers
+//!  ETCDKIT_LIVE=.. cargo test --release --test it -- --ignored --nocapture listing_beside_writers
 //!  ETCDKIT_KEYS=100000  ETCDKIT_PAGE=500  ETCDKIT_ROUNDS=3
 //! ```
 //! A tenth of the keys change after the listed revision, and 500 puts a second continue. The CPU

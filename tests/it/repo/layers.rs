@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 6] = [
-    &["disk", "pb", "calendar", "framing", "parallel", "tls"],
+    &["disk", "pb", "calendar", "framing", "parallel", "shell", "tls"],
     &["bolt", "wal", "snap", "mvcc", "kubernetes"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client"],
@@ -14,7 +14,8 @@ const LAYERS: [&[&str]; 6] = [
 ];
 
 /// The modules that `cmd` may use. The file formats are not among them.
-const CMD_MAY_USE: [&str; 13] = [
+const CMD_MAY_USE: &[&str] = &[
+    "shell",
     "cmd",
     "inspect",
     "maintain",

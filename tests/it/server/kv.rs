@@ -1,5 +1,5 @@
 //! The KV service over a socket, against a server in this process: right values, as real etcd 3.7
-//! gives them (server facts 3 to 6).
+//! gives them.
 
 use std::net::SocketAddr;
 use std::path::Path;

@@ -1,5 +1,4 @@
-//! Leases over a socket, against a server in this process: right values, as real etcd 3.7 gives them
-//! (server facts 8).
+//! Leases over a socket, against a server in this process: right values, as real etcd 3.7 gives them.
 
 use bytes::Bytes;
 use etcdkit::pb::etcdserverpb::{

@@ -1,5 +1,5 @@
 //! Cluster, Maintenance and Health over a socket, against a server in this process: right values, as
-//! real etcd 3.7 gives them (server facts 10, 11).
+//! real etcd 3.7 gives them.
 
 use etcdkit::client::Code;
 use etcdkit::pb::etcdserverpb::{

@@ -194,7 +194,7 @@ fn a_second_voter_stops_all_writes() {
     running.stop().unwrap();
 }
 
-/// Bytes of the log of a new directory, against those of a real one (storage facts 7.2).
+/// Bytes of the log of a new directory, against those of a real one.
 #[test]
 fn a_new_log_is_what_etcd_writes() {
     for (release, attributes) in

@@ -3,7 +3,7 @@
 //! `cargo test` runs each scenario at a small scale. For the full scale, run:
 //!
 //! ```sh
-//! ETCDKIT_HOSTILE=1 cargo test --profile quick --test it server::overload -- --nocapture
+//! ETCDKIT_HOSTILE=1 cargo test --release --test it server::overload -- --nocapture
 //! ```
 //!
 //! Set `ETCDKIT_HOSTILE_SERVER` to an etcd binary to measure etcd instead.

@@ -1,5 +1,4 @@
-//! Watch over a socket, against a server in this process: right values, as real etcd 3.7 gives them
-//! (server facts 7).
+//! Watch over a socket, against a server in this process: right values, as real etcd 3.7 gives them.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

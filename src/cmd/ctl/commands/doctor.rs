@@ -43,8 +43,16 @@ pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Resu
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client.within(session.timeout());
     let survey = session.call("Maintenance/Status", doctor::survey(&client, !args.skip_hash));
-    let survey =
-        session.block_on(survey).map_err(|failure| failure.exiting(Exit::BadConnection))?;
+    let survey = session.block_on(survey).map_err(|failure| {
+        let failure = failure.exiting(Exit::BadConnection);
+        if setup.globals.user.is_empty() {
+            return failure;
+        }
+        failure.hint(
+            setup.voice,
+            "a password login needs a quorum; check that most members are running",
+        )
+    })?;
     let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed();
     let findings = doctor::diagnose(&survey, now);
     let report = Report { flags: connection_flags(&survey, &setup.globals), survey, findings };
@@ -184,15 +192,7 @@ fn connection_flags(survey: &Survey, globals: &Globals) -> String {
     }
     let user = globals.user.split(':').next().filter(|user| !user.is_empty());
     flags.extend(user.map(|user| format!("--user={user}")));
-    flags.iter().map(|flag| shell_quote(flag)).collect::<Vec<_>>().join(" ")
-}
-
-fn shell_quote(word: &str) -> String {
-    if word.chars().all(|c| c.is_ascii_alphanumeric() || "-_=./:,@".contains(c)) {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
+    flags.iter().map(|flag| crate::shell::quote(flag)).collect::<Vec<_>>().join(" ")
 }
 
 /// Replaces control characters, since names and errors come from the servers.

@@ -31,7 +31,8 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Failure
     let session = setup.connect(&setup.globals.endpoints)?;
     let name = args.args[0].as_bytes();
     match (args.args.get(1), args.listen) {
-        (None, false) => Err(Failure::args("no proposal argument but -l not set")),
+        (None, false) => Err(Failure::args("no proposal argument but -l not set")
+            .hint(setup.voice, "give a value to campaign with, or pass -l to follow the leader")),
         (Some(_), true) => Err(Failure::args("proposal given but -l is set")),
         (None, true) => session.block_on(observe(name, &session, context)),
         (Some(proposal), false) => {

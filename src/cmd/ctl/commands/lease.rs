@@ -12,6 +12,7 @@ use crate::cmd::output::Format;
 use crate::cmd::output::fields::lease_hex;
 use crate::cmd::output::lease::{Revoked, TimeToLive};
 use crate::cmd::{Exit, Voice};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse,
     LeaseRevokeRequest, LeaseTimeToLiveRequest,
@@ -98,8 +99,10 @@ fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
     let [ttl] = &args.args[..] else {
         return Err(Failure::args("lease grant command needs TTL argument"));
     };
-    let ttl = go_flags::int(ttl.as_bytes(), 10)
-        .map_err(|error| Failure::args(format!("bad TTL ({error})")))?;
+    let ttl = go_flags::int(ttl.as_bytes(), 10).map_err(|error| {
+        Failure::args(format!("bad TTL ({error})"))
+            .hint(context.voice, "give the TTL in whole seconds, such as 10")
+    })?;
     let setup = context.configure()?;
     setup.can_show::<LeaseGrantResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
@@ -190,7 +193,7 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
 /// etcd's own text for a lease that is gone; the client's for the rest.
 fn gone_text(gone: &Gone, voice: Voice) -> String {
     match (gone, voice) {
-        (Gone::Expired(_), Voice::Original) => "etcdserver: requested lease not found".to_owned(),
+        (Gone::Expired(_), Voice::Original) => errors::LEASE_NOT_FOUND.to_owned(),
         (Gone::Failed(error), _) => words(error, voice),
         _ => gone.to_string(),
     }

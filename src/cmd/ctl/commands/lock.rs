@@ -48,6 +48,9 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Failure>
     if context.voice == Voice::Ours && name == "ls" && !after_dash {
         return list::run(command, context);
     }
+    if context.voice == Voice::Ours && name == "list" {
+        complain("note: taking a lock named \"list\"; to list locks, run `ekctl lock ls`\n");
+    }
     if args.wait.is_some_and(|wait| wait.0 < 0) {
         return Err(Failure::args("--wait cannot be negative"));
     }

@@ -12,6 +12,7 @@ use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain, runtime};
 use crate::cmd::{Exit, Voice};
+use crate::pb::errors;
 
 #[derive(Debug, clap::Args)]
 pub struct MirrorArgs {
@@ -150,7 +151,7 @@ fn explain(error: MirrorError, source: &Session, destination: &Session) -> Failu
         }
         MirrorError::Read(error) => source.failed("KV/Range", &error),
         MirrorError::Watch(WatchError::Compacted { .. }) if !native => {
-            Failure::error("etcdserver: mvcc: required revision has been compacted")
+            Failure::error(errors::COMPACTED)
         }
         MirrorError::Watch(WatchError::Failed(error)) => source.failed("Watch/Watch", &error),
         MirrorError::Watch(error) => Failure::error(error.to_string()),

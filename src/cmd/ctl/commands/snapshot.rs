@@ -91,6 +91,15 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
         return Err(Failure::args("snapshot save expects one argument <filename>"));
     };
     let compression = args.compress.as_deref().map(parse_compression).transpose()?;
+    for (extension, format) in [("gz", "gzip"), ("zst", "zstd")] {
+        let misnamed =
+            compression.is_none() && Path::new(path).extension() == Some(extension.as_ref());
+        if misnamed && context.voice == Voice::Ours {
+            complain(&format!(
+                "warning: this .{extension} file is not compressed; add --compress {format}\n"
+            ));
+        }
+    }
     // etcdctl creates a file named "-".
     let to_stdout = path == "-" && context.voice == Voice::Ours;
     if to_stdout && context.out.is_terminal() {

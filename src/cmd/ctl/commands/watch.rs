@@ -24,6 +24,7 @@ use crate::cmd::ctl::session::{Context, Session, complain, diagnose_no_leader};
 use crate::cmd::output::kv::event_name;
 use crate::cmd::output::permission::prefix_end;
 use crate::cmd::{Exit, Voice};
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader, WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::{Event, event::EventType};
 
@@ -406,9 +407,7 @@ fn print(
 /// Why a watch is over, in the voice's words.
 fn reason(error: &WatchError, voice: Voice) -> String {
     match (error, voice) {
-        (WatchError::Compacted { .. }, Voice::Original) => {
-            "etcdserver: mvcc: required revision has been compacted".to_owned()
-        }
+        (WatchError::Compacted { .. }, Voice::Original) => errors::COMPACTED.to_owned(),
         // The reason as the server gave it; a refusal has its code in it already.
         (WatchError::Canceled { reply, .. }, Voice::Original)
             if !reply.cancel_reason.is_empty() =>

@@ -21,7 +21,8 @@ pub(crate) enum CompareError {
 impl CompareError {
     pub(crate) fn failure(self, voice: Voice) -> Failure {
         match (self, voice) {
-            (Self::Line(text), _) => Failure::with(Exit::InvalidInput, text),
+            (Self::Line(text), _) => Failure::with(Exit::InvalidInput, text)
+                .hint(voice, r#"quote the key and the value, as in version("key") = "0""#),
             (Self::Operator { .. }, Voice::Original) => {
                 crate::cmd::ctl::session::complain("panic: Unknown result op\n");
                 Failure::Quiet(Exit::BadConnection)

@@ -259,6 +259,9 @@ impl Context {
             self.asked_for_password = true;
             (globals.user.clone(), self.ask("Password: ")?)
         };
+        if password.is_empty() && self.voice == Voice::Ours {
+            complain("warning: the password is empty, so --user is ignored\n");
+        }
         Ok(Identity::Password { user, password })
     }
 

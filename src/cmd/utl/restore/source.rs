@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 use super::super::context::describe_unapplied;
 use super::{Context, Failure, Voice};
 use crate::cmd::Progress;
-use crate::cmd::input::{describe_truncation, shell_word};
+use crate::cmd::input::describe_truncation;
 use crate::inspect::{self, OpenError, Opening};
 use crate::maintain::RestoreError;
+use crate::shell::quote_path;
 use crate::store::{self, ReplayError, Replayed};
 
 pub(super) struct Source {
@@ -43,7 +44,7 @@ impl Source {
         }
         if let Some(message) = describe_truncation(&self.path) {
             let name = context.display(&self.path.to_string_lossy());
-            let name = shell_word(Path::new(&name));
+            let name = quote_path(Path::new(&name));
             return Failure::new(message)
                 .with_hint(format!("download it again, or run `ekutl doctor {name}`"));
         }

@@ -172,7 +172,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "get k --endpoints=https://EP --cacert=DIR/ca.crt",
             asking.endpoint(),
-            "Error: https://EP: client certificate rejected: it asked for one, and hung up\nhint: pass a client certificate with --cert and --key",
+            "Error: https://EP: client certificate rejected: the server asked for one and none was configured\nhint: pass a client certificate with --cert and --key",
             1,
             late,
             1,
@@ -188,7 +188,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "lease grant 5 --endpoints=https://EP --cacert=DIR/ca.crt",
             asking.endpoint(),
-            "Error: failed to grant lease (https://EP: client certificate rejected: it asked for one, and hung up)\nhint: pass a client certificate with --cert and --key",
+            "Error: failed to grant lease (https://EP: client certificate rejected: the server asked for one and none was configured)\nhint: pass a client certificate with --cert and --key",
             1,
             "Error: failed to grant lease (context deadline exceeded)",
             1,
@@ -274,7 +274,7 @@ async fn each_cause_has_its_message_in_both_modes() {
     // Whether a server's last word of TLS arrives is a matter of chance; the next step is the same.
     let line = "get k --endpoints=https://EP --cacert=DIR/ca.crt --cert=DIR/stranger.crt --key=DIR/stranger.key";
     let (text, code) = say("ekctl", line, &asking.endpoint(), folder.path()).await;
-    let hint = "hint: --cert must be signed by a CA in the server's --trusted-ca-file";
+    let hint = "hint: --cert must allow clientAuth and be signed by a CA in the server's --trusted-ca-file";
     assert!(text.starts_with("Error: https://EP: client certificate rejected: "), "{text}");
     assert!(text.ends_with(hint) && !text.contains("asked for one") && code == 1, "{text}");
 }

@@ -7,6 +7,7 @@ mod connection;
 pub(crate) mod errors;
 pub(crate) mod harness;
 mod help;
+mod hints;
 pub(crate) mod output;
 pub(crate) mod recorded;
 pub(crate) mod terminal;

@@ -1,8 +1,8 @@
 //! Authentication and permissions, tested against `ekd` as a process.
 
 mod advisories;
-mod every_rpc;
 mod harness;
 mod limits;
+mod permission_check;
 mod storage;
 mod tokens;

@@ -8,7 +8,7 @@ use crate::client::{Client, Error};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
-pub(crate) use crate::cmd::output::printable_bytes;
+use crate::cmd::output::printable_bytes;
 use crate::cmd::output::{Format, Look, Show, json, table};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};

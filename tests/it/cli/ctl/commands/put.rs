@@ -29,7 +29,7 @@ async fn false_condition_exits_7() {
         call("ekctl", &fake, &["put", "k", "v", "--if-rev=5"], "").await,
         said(
             "",
-            "Error: conflict: \"k\" is not at revision 5: it is at revision 7, version 1\n",
+            "Error: conflict: expected \"k\" to be at revision 5, but it is at revision 7, version 1\n",
             7
         )
     );

@@ -13,6 +13,8 @@
 //! If the database is older than the newest snapshot record, a matching `.snap.db` replaces it.
 //! Without one, the WAL must hold every entry in between. A copy of a live directory can look so.
 
+pub(super) mod replayer;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};

@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 use std::time::Instant;
 
-use super::apply::{Alarms, Applied, Failure, Op, apply};
-use super::auth::{AuthChange, AuthState, Identity};
-use super::entry::{Payload, PayloadError};
-use super::load::Loaded;
-use super::{Error, ReplayError};
 use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::schema::StorageVersion;
+use crate::store::apply::{Alarms, Applied, Failure, Op, apply};
+use crate::store::auth::{AuthChange, AuthState, Identity};
+use crate::store::entry::{Payload, PayloadError};
+use crate::store::load::Loaded;
+use crate::store::{Error, ReplayError};
 use crate::wal::Entry;
 
 /// Applies changes to keys, leases, alarms and auth. It skips membership and version changes.
