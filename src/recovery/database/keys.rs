@@ -87,6 +87,17 @@ impl<'i> Database<'i> {
             if !is_last_tree {
                 found.table.holes.add_after(last);
             }
+            let is_stale = !pages.meta_roots.is_empty() && !commits[number].has_meta_page;
+            if is_stale && reader.used.iter().filter(|used| **used).count() * 2 < reader.used.len()
+            {
+                // The page that a stale root names may have been reused for a mere subtree.
+                let rows = &found.table.rows;
+                let (first, next) = (
+                    rows.first().map_or(END, Row::revision),
+                    rows.last().map_or(END, Row::successor),
+                );
+                found.table.holes.add([START..first, next..END]);
+            }
             found.damaged = commits[0].damaged || !found.buckets.damaged.is_empty();
         }
         if !found.table.holes.0.is_empty() {

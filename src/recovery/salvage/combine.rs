@@ -42,7 +42,11 @@ impl Combiner<'_, '_> {
         let (log, initial_run) = (self.log, self.log.initial_run_end());
         if self.is_other_cluster() {
             let mismatch = "the database and the WAL come from different clusters";
-            if initial_run.is_none() {
+            let mut has_keys = false;
+            log.each_request(1..=initial_run.unwrap_or(0), |_, request| {
+                has_keys |= request.put.is_some() || request.txn.is_some();
+            })?;
+            if !has_keys {
                 self.report.problems.push(format!("{mismatch}, so only the database was used"));
                 return Ok(Coverage::None);
             }

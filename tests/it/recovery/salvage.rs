@@ -52,6 +52,17 @@ fn wal_of_a_restored_cluster_is_not_its_full_history() {
 }
 
 #[test]
+fn files_of_different_clusters_are_not_mixed() {
+    let other = Workspace::fixture("data-3.6");
+    let (written, unused) = (Workspace::serving([put("a", "1")]), Workspace::serving([]));
+    for (keys, work) in [(written.keys("data"), written), (other.keys("data"), unused)] {
+        fs::copy(other.path(DB), work.path(DB)).unwrap();
+        assert!(work.salvage(1, "data")["problems"].to_string().contains("different clusters"));
+        assert_eq!(work.keys("out.db"), keys);
+    }
+}
+
+#[test]
 fn file_without_meta_pages_keeps_keys_and_auth() {
     let work = Workspace::fixture("data-3.7");
     let (keys, auth) = (work.keys("data"), work.json(0, "ekutl auth show data"));
