@@ -1,4 +1,4 @@
-//! Days and dates, without zones: day 0 is 1 January 1970.
+//! Converts between day numbers and dates. Day 0 is 1 January 1970.
 //!
 //! ```text
 //!  a year here begins in March, so that a leap day is the last of its year

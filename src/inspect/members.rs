@@ -252,7 +252,7 @@ fn of_snap(
             }
         }
         let found = Membership { file, index, members, removed, unread: Vec::new() };
-        left_out.extend(passed_over.into_iter().map(|error| format!("passed over: {error}")));
+        left_out.extend(passed_over.into_iter().map(|error| format!("skipped: {error}")));
         return (Ok(found), false);
     }
     if passed_over.is_empty() {

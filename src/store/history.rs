@@ -13,7 +13,7 @@
 
 use std::collections::VecDeque;
 
-use super::Entry;
+use super::index::Entry;
 
 /// A row: which, and whether it is a tombstone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

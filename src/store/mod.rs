@@ -28,6 +28,7 @@ mod committer;
 mod compactions;
 mod durations;
 pub(crate) mod entry;
+mod error;
 mod fresh;
 mod history;
 mod index;
@@ -38,13 +39,10 @@ mod overlay_fs;
 mod pace;
 mod range;
 mod rows;
+mod shared;
 mod view;
 mod wal_replay;
 mod writer;
-
-use std::path::PathBuf;
-use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 
 pub use apply::{Alarms, Applied, Comparing, Failure, Op, Ranges, Refusal, apply, put, txn};
 pub use background::{Background, Commits};
@@ -52,6 +50,7 @@ pub use changes::Change;
 pub use committer::{Committer, Defrag, Job};
 pub use compactions::Compactions;
 pub use durations::Durations;
+pub use error::Error;
 pub use fresh::{Fresh, FreshRow};
 pub use leases::{Lease, Leases};
 pub use load::{Loaded, each_row, load, read_meta};
@@ -59,98 +58,9 @@ pub(crate) use overlay::Overlay;
 pub use overlay_fs::Beside;
 pub use pace::Pace;
 pub use range::{End, KeyRange};
+pub use shared::Shared;
 pub use view::{Answer, Counting, Found, View, Walked};
 pub(crate) use wal_replay::replay_image;
 pub(crate) use wal_replay::replayer::Replayer;
 pub use wal_replay::{Opening, ReplayError, Replayed, replay};
 pub use writer::{BATCH_BYTES, Txn, Writer};
-
-use index::Entry;
-
-use crate::bolt;
-use crate::disk;
-use crate::mvcc::{BadRowKey, OutOfRange, Revision};
-
-/// Why the key space could not answer, or could not be changed.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    #[error(transparent)]
-    Read(#[from] bolt::Error),
-    #[error(transparent)]
-    Write(#[from] bolt::WriteError),
-    #[error(transparent)]
-    Disk(#[from] disk::Error),
-    #[error(transparent)]
-    OutOfRange(#[from] OutOfRange),
-    /// The index knows a row that the file does not have.
-    #[error("{}: bucket key has no row {}.{}", file.display(), row.main, row.sub)]
-    Missing { file: PathBuf, row: Revision },
-    #[error("{}: bucket key: {source}: {}", file.display(), key.escape_ascii())]
-    RowKey { file: PathBuf, key: Vec<u8>, source: BadRowKey },
-    #[error("bucket key, row {}.{}: {reason}", row.main, row.sub)]
-    Row { row: Revision, reason: String },
-    #[error("{}: {source}", file.display())]
-    Schema { file: PathBuf, source: crate::schema::Undecodable },
-    /// The thread that writes the file has ended.
-    #[error("database writes have stopped: {reason}")]
-    Stopped { reason: String },
-}
-
-/// What the writer, the committer and the readers share.
-#[derive(Debug)]
-pub struct Shared {
-    view: Mutex<Arc<View>>,
-    /// Tombstones that compaction has deleted: their keys are to leave the index.
-    dead: Mutex<Vec<(Box<[u8]>, history::RowId)>>,
-    /// Of the file and of its pages in use, in bytes, as of the last commit.
-    sizes: [AtomicU64; 2],
-    /// The last compaction whose deletions are done; -1 if none is known.
-    compacted: AtomicI64,
-    /// How long commits took.
-    commits: Durations,
-    compactions: Compactions,
-}
-
-impl Shared {
-    /// How long commits took, from 1 ms on in 14 classes, as etcd's.
-    pub fn commit_durations(&self) -> &Durations {
-        &self.commits
-    }
-
-    /// What compactions have come to.
-    pub fn compactions(&self) -> &Compactions {
-        &self.compactions
-    }
-
-    /// What is visible now.
-    pub fn view(&self) -> Arc<View> {
-        Arc::clone(&self.view.lock().unwrap_or_else(PoisonError::into_inner))
-    }
-
-    /// Bytes of the file up to its last page, and of its pages in use, as of the last commit: etcd's
-    /// `dbSize` and `dbSizeInUse`.
-    pub fn sizes(&self) -> (u64, u64) {
-        let [all, used] = &self.sizes;
-        (all.load(Ordering::Relaxed), used.load(Ordering::Relaxed))
-    }
-
-    fn note_sizes(&self, (all, used): (u64, u64)) {
-        self.sizes[0].store(all, Ordering::Relaxed);
-        self.sizes[1].store(used, Ordering::Relaxed);
-    }
-
-    /// The revision up to which compactions have deleted what they were to delete; -1 if none has.
-    pub fn finished_compaction(&self) -> i64 {
-        self.compacted.load(Ordering::Relaxed)
-    }
-
-    /// Makes a new view of the present one.
-    fn publish(&self, change: impl FnOnce(&View) -> View) {
-        let mut slot = self.view.lock().unwrap_or_else(PoisonError::into_inner);
-        let new = Arc::new(change(&slot));
-        let old = std::mem::replace(&mut *slot, new);
-        drop(slot);
-        // Where it was the last reference, pages and nodes are given back here, not under the lock.
-        drop(old);
-    }
-}

@@ -408,7 +408,7 @@ fn members_say_what_they_left_out() {
     assert!(record.starts_with(&format!("damaged: {data}/member/snap/db: byte ")), "{record}");
     let words = "bucket members, key 9174365267f7af9: expected JSON of a member, found ";
     assert!(record.contains(words), "{record}");
-    assert_eq!(snap, format!("damaged: passed over: {}: the file is empty", newest.display()));
+    assert_eq!(snap, format!("damaged: skipped: {}: the file is empty", newest.display()));
     assert!(!stdout.contains("disagreement"), "{stdout}");
     let (json, _, code) = called("ekutl", &["members", &data, "-w", "json"]);
     assert_eq!(code, 1);

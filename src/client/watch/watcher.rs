@@ -1,0 +1,246 @@
+//! [`Watcher`] and the methods that create one.
+
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
+
+use bytes::Bytes;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::{Instant, timeout_at};
+
+use super::hub::{Command, Hub};
+use super::track::Track;
+use crate::client::core::{Core, Options};
+use crate::client::error::{Error, Status};
+use crate::client::rpc::Client;
+use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
+
+/// Why a watch ended.
+#[derive(Debug, Clone, thiserror::Error)]
+pub enum WatchError {
+    /// Undelivered events were compacted. Read the keys again, and watch from that revision plus one.
+    #[error(
+        "revisions {wanted} to {} are gone: required revision has been compacted; the oldest available revision is {compacted}",
+        .compacted - 1
+    )]
+    Compacted {
+        /// The first revision that was not delivered.
+        wanted: i64,
+        /// The store's compact revision.
+        compacted: i64,
+        /// The server's response.
+        reply: Box<WatchResponse>,
+    },
+    /// The server rejected or canceled the watch.
+    #[error("the watch was canceled: {}", .status.message)]
+    Canceled { status: Status, reply: Box<WatchResponse> },
+    /// The stream could not be opened, or failed permanently.
+    #[error(transparent)]
+    Failed(#[from] Error),
+}
+
+/// An active watch, returned by [`Client::watch`]. Dropping it cancels the watch.
+///
+/// Events arrive once each and in revision order, even across reconnects. The events of one revision
+/// arrive together. If 32 MiB of events are unread, the watch pauses until the reader catches up.
+#[derive(Debug)]
+pub struct Watcher {
+    id: u64,
+    created: WatchResponse,
+    queue: mpsc::UnboundedReceiver<(Result<WatchResponse, WatchError>, usize)>,
+    gauge: Arc<Gauge>,
+    hub: mpsc::UnboundedSender<Command>,
+    /// The connections live as long as a watch needs them.
+    _core: Arc<Core>,
+}
+
+/// How much waits in a queue.
+#[derive(Debug, Default)]
+pub(super) struct Gauge {
+    pub(super) bytes: AtomicUsize,
+    pub(super) parked: AtomicBool,
+}
+
+/// Watches of one kind share a stream: what the server was told about them is the same.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+struct Kind {
+    leader: bool,
+    named: Option<String>,
+    number: u32,
+}
+
+/// The hubs of a client.
+#[derive(Debug, Default)]
+pub(in crate::client) struct Hubs {
+    running: Mutex<HashMap<Kind, mpsc::UnboundedSender<Command>>>,
+    last_id: AtomicU64,
+}
+
+impl Client {
+    /// Starts a watch, and returns when the server has created it.
+    ///
+    /// The handle's deadline applies only to the creation. By default, the watch leaves a member that has
+    /// no leader. The client overrides the request's `fragment` and `watch_id`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the cluster is unreachable or the server rejects the watch.
+    ///
+    /// # Examples
+    ///
+    /// ```no_run
+    /// use etcdkit::pb::etcdserverpb::WatchCreateRequest;
+    ///
+    /// # async fn example(client: etcdkit::client::Client) -> Result<(), etcdkit::client::WatchError> {
+    /// let request = WatchCreateRequest { key: "config".into(), ..Default::default() };
+    /// let mut watcher = client.watch(request).await?;
+    /// while let Some(response) = watcher.next().await? {
+    ///     println!("{:?}", response.events);
+    /// }
+    /// # Ok(()) }
+    /// ```
+    pub async fn watch(&self, request: WatchCreateRequest) -> Result<Watcher, WatchError> {
+        let began = Instant::now();
+        let by = self.limit();
+        let leader = self.options.leader.unwrap_or(true);
+        let begin = self.begin_watch(request, leader);
+        match by {
+            None => begin.await,
+            Some(by) => match timeout_at(by, begin).await {
+                Ok(result) => result,
+                Err(_) => Err(WatchError::Failed(Error::Deadline {
+                    after: began.elapsed(),
+                    failures: self.core.channel_failures(&self.options),
+                    outcome: crate::client::error::Outcome::NotApplied,
+                })),
+            },
+        }
+    }
+
+    async fn begin_watch(
+        &self,
+        request: WatchCreateRequest,
+        leader: bool,
+    ) -> Result<Watcher, WatchError> {
+        let now = if request.start_revision == 0 {
+            self.revision_before(&request, leader).await?
+        } else {
+            None
+        };
+        let (queue_sender, queue) = mpsc::unbounded_channel();
+        let (done, created) = oneshot::channel();
+        let gauge = Arc::new(Gauge::default());
+        let wait = self.options.wait.unwrap_or(self.core.config.wait_for_ready);
+        let id = self.core.hubs.last_id.fetch_add(1, Ordering::Relaxed);
+        let mut add = Command::Add {
+            id,
+            track: Track::new(request, now),
+            queue: queue_sender,
+            gauge: gauge.clone(),
+            done,
+            wait,
+        };
+        let named = self.options.named.as_ref().map(|channel| channel.endpoint.text.clone());
+        let kind = Kind { leader, named, number: self.options.watch_stream };
+        let hub = loop {
+            self.core.open_for_calls()?;
+            let hub = self.hub(&kind);
+            match hub.send(add) {
+                Ok(()) => break hub,
+                // It ended between the look-up and now.
+                Err(back) => add = back.0,
+            }
+        };
+        // Made before the answer, so that giving up while it is on its way cancels the watch.
+        let reply = WatchResponse::default();
+        let core = self.core.clone();
+        let mut watcher = Watcher { id, created: reply, queue, gauge, hub, _core: core };
+        match created.await {
+            Ok(Ok(created)) => {
+                watcher.created = created;
+                Ok(watcher)
+            }
+            Ok(Err(error)) => Err(error),
+            Err(_) => Err(WatchError::Failed(Error::Closed)),
+        }
+    }
+
+    fn hub(&self, kind: &Kind) -> mpsc::UnboundedSender<Command> {
+        let mut hubs = self.core.hubs.running.lock().expect("no panic while it is held");
+        if let Some(hub) = hubs.get(kind)
+            && !hub.is_closed()
+        {
+            return hub.clone();
+        }
+        let options = Options {
+            named: self.options.named.clone(),
+            leader: Some(kind.leader),
+            wait: Some(false),
+            ..Options::default()
+        };
+        let (sender, commands) = mpsc::unbounded_channel();
+        let hub = Hub::new(Arc::downgrade(&self.core), options, commands);
+        self.core.balancer.shared.tasks.spawn(hub.run());
+        hubs.insert(kind.clone(), sender.clone());
+        sender
+    }
+
+    /// The store's revision now, if it may be read. Only failures to reach anyone are errors.
+    async fn revision_before(
+        &self,
+        request: &WatchCreateRequest,
+        leader: bool,
+    ) -> Result<Option<i64>, Error> {
+        let empty = request.key.is_empty();
+        let key = if empty { Bytes::from_static(b"\0") } else { request.key.clone() };
+        let read = RangeRequest {
+            key,
+            count_only: true,
+            // A member without a leader would keep a linearizable read for 7 s.
+            serializable: !leader,
+            ..Default::default()
+        };
+        match self.require_leader(leader).range(read).await {
+            Ok(reply) => Ok(reply.header.map(|header| header.revision)),
+            Err(Error::Status { .. } | Error::Reply { .. }) => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+impl Watcher {
+    /// Returns the server's response to the creation request.
+    pub fn created(&self) -> &WatchResponse {
+        &self.created
+    }
+
+    /// Returns the next events, or a progress notification without events. This method is cancel safe.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the watch cannot continue. Later calls return `None`.
+    pub async fn next(&mut self) -> Result<Option<WatchResponse>, WatchError> {
+        let Some((message, bytes)) = self.queue.recv().await else { return Ok(None) };
+        let left = self.gauge.bytes.fetch_sub(bytes, Ordering::SeqCst) - bytes;
+        if left == 0 && self.gauge.parked.swap(false, Ordering::SeqCst) {
+            let _ = self.hub.send(Command::Unpark(self.id));
+        }
+        if message.is_err() {
+            self.queue.close();
+        }
+        message.map(Some)
+    }
+
+    /// Requests a progress notification for all watches on this stream.
+    ///
+    /// The server sends one only if all of them are up to date.
+    pub fn request_progress(&self) {
+        let _ = self.hub.send(Command::Progress);
+    }
+}
+
+impl Drop for Watcher {
+    fn drop(&mut self) {
+        let _ = self.hub.send(Command::Cancel(self.id));
+    }
+}
