@@ -85,6 +85,10 @@ impl Buckets {
         self.messages(Bucket::AuthRoles)
     }
 
+    pub(super) fn leases(&self) -> Vec<leasepb::Lease> {
+        self.messages(Bucket::Lease)
+    }
+
     fn messages<M: Message + Default>(&self, bucket: Bucket) -> Vec<M> {
         self.get(bucket).values().filter_map(|value| M::decode(&value[..]).ok()).collect()
     }

@@ -59,6 +59,8 @@ pub(super) struct Summary {
     pub(super) closed: bool,
     /// The cluster may have been restored from a snapshot, whose keys are not in the WAL.
     restored: bool,
+    /// The highest index in the name of a `.snap` file.
+    newest_snap_file: u64,
     snapshots: Vec<SnapshotRecord>,
     /// The index, kind and member of each membership change.
     changes: Vec<(u64, ConfChangeType, u64)>,
@@ -80,10 +82,12 @@ impl Log {
             Err(_) => Wal::new(Vec::new()),
         };
         let mut summary = Summary::scan(&wal);
-        let snaps = snap::list(&directory.snap()).unwrap_or_default();
-        summary.restored |= snaps
-            .iter()
-            .any(|(_, kind)| matches!(kind, FileKind::Snap(Some(name)) if name.term == 1));
+        for (_, kind) in snap::list(&directory.snap()).unwrap_or_default() {
+            if let FileKind::Snap(Some(name)) = kind {
+                summary.restored |= name.term == 1;
+                summary.newest_snap_file = summary.newest_snap_file.max(name.index);
+            }
+        }
         Ok(Self { wal, summary })
     }
 
@@ -109,6 +113,33 @@ impl Log {
     /// Returns the index of the newest committed snapshot record, or 0.
     pub(super) fn snapshot_index(&self) -> u64 {
         self.summary.snapshot().map_or(0, |snapshot| snapshot.index)
+    }
+
+    /// Returns why entries may be missing from the end of the WAL.
+    pub(super) fn end_problem(
+        &self,
+        applied: Option<u64>,
+        database_is_damaged: bool,
+    ) -> Option<String> {
+        let summary = &self.summary;
+        let last = self.last_index().max(self.snapshot_index());
+        // A crash can leave a `.snap` file ahead of the WAL, so it only stands in for the database.
+        let snap = if database_is_damaged { summary.newest_snap_file } else { 0 };
+        let known = summary.commit.max(applied.unwrap_or(0)).max(snap);
+        // Other damage makes it likely that no crash caused a torn tail.
+        let suspicious = summary.tail == Tail::Torn && (summary.damaged || database_is_damaged);
+        let reason = if last == 0 {
+            "the WAL is missing or has no valid entry".to_owned()
+        } else if last < known {
+            format!("the WAL ends at entry {last}, but entry {known} was committed")
+        } else if summary.tail == Tail::Damaged || suspicious {
+            format!("the WAL is damaged after entry {last}")
+        } else if summary.closed && applied.is_none() {
+            format!("a WAL segment may be missing after entry {last}")
+        } else {
+            return None;
+        };
+        Some(format!("{reason}, so the last writes may be missing"))
     }
 
     /// Drops the entries that the cluster is not known to have committed, and returns how many of

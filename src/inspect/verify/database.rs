@@ -196,8 +196,8 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
     Ok(match end {
         Some(end) if length == end => format!(
             "{expected} none: the file ends with its last page, at byte {end}. It is either a \
-             truncated snapshot or a copy of member/snap/db, which has no hash. If it is such a \
-             copy, use --as db"
+             truncated snapshot or a copy of member/snap/db, which has no hash. Check such a copy \
+             with `ekutl verify --as db`, and restore it with --skip-hash-check"
         ),
         Some(end) if length < end => {
             format!("{expected} none: cut short by {} bytes", end.saturating_add(32) - length)

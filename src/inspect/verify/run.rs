@@ -107,8 +107,7 @@ pub(crate) fn examine(
             let directory = directory.with_wal_in(wal);
             let file = directory.database();
             if is_missing(&file).is_ok_and(|missing| missing) {
-                let what = "expected the database, found no such file; only etcd 3.6 and later \
-                     rebuild it, and only from a WAL that starts at index 1";
+                let what = "expected the database, found no such file";
                 findings.damaged(Cause::DatabaseMissing, &file, what.into());
             } else {
                 match check_database(&file, opening, &mut report, &mut findings) {

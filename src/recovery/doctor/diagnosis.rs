@@ -51,6 +51,7 @@ pub(crate) fn diagnose(
     archive: Option<&Path>,
 ) -> Result<Diagnosis, Error> {
     let evidence = Evidence::gather(input)?;
+    let is_assumed = version.is_none() && evidence.required_version().is_none();
     let version = version.unwrap_or_else(|| evidence.written_by());
     let boot = Boot::new(&evidence, version);
     let mut causes = Vec::new();
@@ -75,6 +76,12 @@ pub(crate) fn diagnose(
     let alarms = alarms(&evidence);
     let (size_bytes, free_bytes) = sizes(&evidence);
     let mut warnings = warnings(&evidence, &alarms);
+    if is_assumed {
+        warnings.push(format!(
+            "the input records no readable etcd version, so {version} is assumed; set yours with \
+             --etcd-version"
+        ));
+    }
     let mut advisor = Advisor::new(&evidence, input, archive);
     for blocker in &blockers {
         advisor.add(&blocker.remedy, []);
@@ -230,9 +237,19 @@ fn risk(evidence: &Evidence) -> String {
         _ if has(|cause| *cause == Cause::OtherCluster) => {
             "All keys: either the database or the WAL does not belong to this member."
         }
+        _ if evidence.wal.is_full_history && evidence.wal.end_problem.is_some() => &format!(
+            "The most recent writes. Salvage can rebuild the database from the WAL, but {}.",
+            evidence.wal.end_problem.as_deref().unwrap_or_default()
+        ),
         _ if evidence.wal.is_full_history => {
             "Probably none. The WAL reaches back to the cluster's first write, so salvage can \
              rebuild the database from it."
+        }
+        _ if has(|cause| {
+            matches!(cause, Cause::DatabaseMissing | Cause::Structure(Wrong::Empty))
+        }) =>
+        {
+            "All keys, except those whose last write is still in a WAL."
         }
         _ if database_is_damaged && evidence.directory.is_some() => {
             "The data in the damaged part of the database. The WAL can replace only some of it."

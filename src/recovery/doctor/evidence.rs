@@ -31,8 +31,10 @@ pub(super) struct Evidence {
 /// What the usable WAL entries hold.
 #[derive(Default)]
 pub(super) struct WalContent {
-    /// Every entry since the cluster was created is usable.
+    /// The entries run without a gap from the cluster's creation past the database's index.
     pub(super) is_full_history: bool,
+    /// Why entries may be missing from the end, given that the input is damaged.
+    pub(super) end_problem: Option<String>,
     /// The index of the last v2 request, or 0. etcd 3.7 cannot decode these.
     pub(super) last_v2: u64,
     /// The same without the two kinds that etcd 3.6 converts: member attributes and the version.
@@ -41,10 +43,11 @@ pub(super) struct WalContent {
 }
 
 impl WalContent {
-    fn read(log: &Log, applied: u64) -> Result<Self, Error> {
+    fn read(log: &Log, applied: Option<u64>) -> Result<Self, Error> {
         let last = log.last_index();
-        let is_full_history = log.initial_run_end() == Some(last) && last >= applied;
-        let mut content = Self { is_full_history, ..Self::default() };
+        let is_full_history = log.initial_run_end() == Some(last) && Some(last) >= applied;
+        let end_problem = log.end_problem(applied, true);
+        let mut content = Self { is_full_history, end_problem, ..Self::default() };
         log.each_entry(0..=last, |entry| {
             match Payload::decode(entry) {
                 Ok(Payload::V2(request)) => {
@@ -77,7 +80,7 @@ impl Evidence {
             examine(input.path, None, input.wal_dir, input.opening)?;
         let content = input.open(|image, log| {
             let buckets = read_buckets(image);
-            let applied = buckets.meta().consistent_index.unwrap_or(0);
+            let applied = buckets.meta().consistent_index;
             let wal = log.map(|log| WalContent::read(&log, applied)).transpose()?;
             let page_size = Metas::read(image)?.page_size.map_or(0, u64::from);
             Ok((buckets, page_size, wal.unwrap_or_default()))

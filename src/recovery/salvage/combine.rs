@@ -10,7 +10,7 @@ use crate::mvcc::Revision;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::Database;
-use crate::recovery::log::{Log, Tail};
+use crate::recovery::log::Log;
 use crate::recovery::rows::{END, START, Source};
 use crate::recovery::scratch::replay_without_keys;
 use crate::schema::Bucket;
@@ -56,7 +56,7 @@ impl Combiner<'_, '_> {
             ));
             *self.database = Database::lost(self.database.table.database);
         }
-        let end_problem = self.end_problem();
+        let end_problem = log.end_problem(self.database.index, self.database.damaged);
         // The lost end of the WAL may have enabled auth.
         let auth_is_unknown = end_problem.is_some() && self.database.buckets.auth_is_damaged();
         let mut replayed = 0;
@@ -99,27 +99,6 @@ impl Combiner<'_, '_> {
             && !buckets.get(Bucket::Members).is_empty()
             && lacks_own(Bucket::Members)
             && lacks_own(Bucket::MembersRemoved)
-    }
-
-    /// Returns why entries may be missing from the end of the WAL.
-    fn end_problem(&self) -> Option<String> {
-        let (summary, database) = (&self.log.summary, &*self.database);
-        let last = self.log.last_index().max(self.log.snapshot_index());
-        let known = summary.commit.max(database.index.unwrap_or(0));
-        // Other damage makes it likely that no crash caused a torn tail.
-        let suspicious = summary.tail == Tail::Torn && (summary.damaged || database.damaged);
-        let reason = if last == 0 {
-            "the WAL is missing or has no valid entry".to_owned()
-        } else if last < known {
-            format!("the WAL ends at entry {last}, but entry {known} was committed")
-        } else if summary.tail == Tail::Damaged || suspicious {
-            format!("the WAL is damaged after entry {last}")
-        } else if summary.closed && database.index.is_none() {
-            format!("a WAL segment may be missing after entry {last}")
-        } else {
-            return None;
-        };
-        Some(format!("{reason}, so the last writes may be missing"))
     }
 
     /// Runs a replay. An entry that cannot be applied is a problem, not an error.
@@ -291,12 +270,16 @@ impl Combiner<'_, '_> {
 
 /// Names the differences between stored and replayed buckets.
 fn differing_buckets(stored: &Buckets, replayed: &Buckets) -> Vec<&'static str> {
-    // Password hashes and TTLs may differ: etcd 3.4 salts on apply, and servers raise short TTLs.
+    // By default, servers raise a shorter TTL to two seconds.
+    let leases = |buckets: &Buckets| -> Vec<_> {
+        buckets.leases().iter().map(|lease| (lease.id, lease.ttl.max(2))).collect()
+    };
+    // Password hashes may differ, because etcd 3.4 salts them when it applies the entry.
     let users = |buckets: &Buckets| -> Vec<_> {
         buckets.users().into_iter().map(|user| (user.name, user.roles)).collect()
     };
     let checks = [
-        ("leases", stored.get(Bucket::Lease).keys().ne(replayed.get(Bucket::Lease).keys())),
+        ("leases", leases(stored) != leases(replayed)),
         ("users", users(stored) != users(replayed)),
         ("roles", stored.roles() != replayed.roles()),
         ("whether auth is enabled", stored.auth_enabled() != replayed.auth_enabled()),

@@ -93,8 +93,9 @@ pub(super) fn repair_auth(
              missing or outdated, so review them with `ekutl auth show`"
                 .to_owned()
         } else {
-            "the auth data is damaged, and auth is DISABLED in the snapshot; if the cluster used \
-             auth, set it up again before clients can connect"
+            "the auth data is damaged, and auth is DISABLED in the snapshot: anyone who can \
+             connect has full access; if the cluster used auth, block client access until you have \
+             set it up again"
                 .to_owned()
         });
     }

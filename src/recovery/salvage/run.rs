@@ -5,6 +5,7 @@ use std::path::Path;
 use super::combine::{Combiner, Coverage};
 use super::{Revisions, SalvageReport, history, infer, output, repair};
 use crate::disk::parent_of;
+use crate::inspect::trailer;
 use crate::inspect::verify::{Severity, verify};
 use crate::mvcc::Revision;
 use crate::recovery::buckets::Buckets;
@@ -171,6 +172,14 @@ fn check_unconfirmed(
         report.problems.push(format!(
             "nothing is known to be lost, but the input is damaged and no checksum covers all of \
              the result ({file}: {what})"
+        ));
+    } else if trailer(database.table.database)?.is_none()
+        && report.rows.confirmed_by_wal < report.rows.total
+    {
+        let (count, total) = (report.rows.total - report.rows.confirmed_by_wal, report.rows.total);
+        report.notes.push(format!(
+            "no checksum covers {count} of the {total} key revisions, so a changed value in them \
+             cannot be detected"
         ));
     }
     Ok(())

@@ -121,3 +121,26 @@ fn recommended_defrag_removes_fragmentation() {
     work.expect(0, commands(&diagnosis, 0)[0]);
     assert_eq!(work.json(0, "ekutl doctor data")["freeBytes"], 0);
 }
+
+#[test]
+fn risk_includes_a_lost_end_of_the_wal() {
+    let work = Workspace::fixture("data-3.6");
+    fs::remove_file(work.path(DB)).unwrap();
+    work.edit(WAL, |wal| wal[80_000..].fill(0));
+    let diagnosis = work.json(1, "ekutl doctor data");
+    assert_eq!(diagnosis["causes"][1], "member/snap/db: expected the database, found no such file");
+    assert!(diagnosis["risk"].to_string().contains("but entry 714 was committed"), "{diagnosis}");
+}
+
+#[test]
+fn truncated_snapshot_names_the_flags_that_help() {
+    let work = Workspace::fixture("data-3.6");
+    work.salvage(0, "data");
+    work.edit("out.db", |file| file.truncate(file.len() - 32));
+    let diagnosis = work.json(1, "ekutl doctor out.db");
+    assert!(diagnosis["causes"].to_string().contains("--skip-hash-check"), "{diagnosis}");
+    assert_eq!(diagnosis["warnings"], json!([]));
+    work.edit("out.db", |file| file.truncate(4 * PAGE));
+    let warnings = work.json(1, "ekutl doctor out.db")["warnings"].to_string();
+    assert!(warnings.contains("3.7 is assumed; set yours with --etcd-version"), "{warnings}");
+}

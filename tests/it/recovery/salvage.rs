@@ -63,6 +63,22 @@ fn files_of_different_clusters_are_not_mixed() {
 }
 
 #[test]
+fn rows_without_a_checksum_are_noted() {
+    let work = Workspace::fixture("data-3.6");
+    let notes = work.salvage(0, DB)["notes"].to_string();
+    assert!(notes.contains("no checksum covers 712 of the 712 key revisions"), "{notes}");
+    assert_eq!(work.json(0, "ekutl salvage out.db --out again.db")["notes"], json!([]));
+}
+
+#[test]
+fn corrected_lease_ttl_is_noted() {
+    let work = Workspace::mixed_workload();
+    set(&work.path(DB), "lease", &2_i64.to_be_bytes(), Some(&[0x08, 2, 0x10, 99]));
+    let notes = work.salvage(0, "data")["notes"].to_string();
+    assert!(notes.contains("disagrees with the WAL about leases"), "{notes}");
+}
+
+#[test]
 fn file_without_meta_pages_keeps_keys_and_auth() {
     let work = Workspace::fixture("data-3.7");
     let (keys, auth) = (work.keys("data"), work.json(0, "ekutl auth show data"));

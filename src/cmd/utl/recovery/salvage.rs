@@ -116,6 +116,7 @@ fn ranges(ranges: &[Revisions]) -> Vec<String> {
     let texts = ranges.iter().map(|Revisions { from, to }| match to {
         Some(to) if to == from => from.to_string(),
         Some(to) => format!("{from} to {to}"),
+        None if *from <= 1 => "all".to_owned(),
         None => format!("{from} and later, if any"),
     });
     abridge(texts, ranges.len(), MAX_ITEMS)
