@@ -238,7 +238,7 @@ fn risk(evidence: &Evidence) -> String {
             "All keys: either the database or the WAL does not belong to this member."
         }
         _ if evidence.wal.is_full_history && evidence.wal.end_problem.is_some() => &format!(
-            "The most recent writes. Salvage can rebuild the database from the WAL, but {}.",
+            "The most recent writes: {}. Salvage can rebuild the rest from the WAL.",
             evidence.wal.end_problem.as_deref().unwrap_or_default()
         ),
         _ if evidence.wal.is_full_history => {
