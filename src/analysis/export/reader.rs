@@ -20,6 +20,8 @@ pub(crate) enum ReadError {
     Empty,
     #[error("the input is UTF-16, but an export must be UTF-8")]
     Utf16,
+    #[error("line {line} is not UTF-8")]
+    NotUtf8 { line: u64 },
     #[error("the input does not start with an {FORMAT} header")]
     NoHeader,
     #[error("the export has format version {0}, but this release reads only version {VERSION}")]
@@ -133,6 +135,7 @@ impl<R: BufRead> Reader<R> {
             }
             _ if self.verify && !self.started => Err(ReadError::NoHeader),
             Ok(line) => Ok(line),
+            Err(_) if str::from_utf8(text).is_err() => Err(ReadError::NotUtf8 { line: self.line }),
             // serde_json saw only this line, so its line number is always 1.
             Err(error) => Err(self.invalid(error.to_string().replace(" at line 1 ", " at "))),
         }

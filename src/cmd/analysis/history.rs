@@ -56,7 +56,9 @@ impl<T> Show for HistoryView<'_, T> {
         }
         match (self.items, compacted) {
             ([], 0) => writeln!(out, "the key was never put")?,
-            ([], _) => writeln!(out, "no revision of the key is left")?,
+            ([], _) => {
+                writeln!(out, "key not found: it never existed, or its deletion was compacted")?
+            }
             _ => {}
         }
         let mut previous: Option<KeyValue> = None;

@@ -82,6 +82,9 @@ fn invalid_input_writes_nothing() {
     ] {
         sandbox.pipe(&input, &format!("import {flags}")).exits(3).warns(message);
     }
+    let latin1 = b"{\"type\":\"key\",\"key\":\"caf\xe9\",\"value\":\"\"}\n";
+    std::fs::write(sandbox.path("latin1"), latin1).unwrap();
+    sandbox.ctl("import --skip-checksum latin1").exits(3).warns("line 1 is not UTF-8");
     assert_eq!(sandbox.ctl("top -w json").json()["revision"], 1);
 }
 

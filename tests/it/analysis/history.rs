@@ -17,7 +17,10 @@ fn check_history(sandbox: &Sandbox) {
     for (line, expected) in [
         ("history k", format!("{start}a\nc\n\nrevision 5: DELETE\n")),
         ("history k --diff", format!("{start} a\n-b\n+c\n\nrevision 5: DELETE\n-a\n-c\n")),
-        ("history none", format!("{compacted}no revision of the key is left\n")),
+        (
+            "history none",
+            format!("{compacted}key not found: it never existed, or its deletion was compacted\n"),
+        ),
         ("history later", format!("{compacted}\nrevision 6: PUT, version 1\n1\n")),
     ] {
         assert_eq!(sandbox.ctl(line).ok(), expected);

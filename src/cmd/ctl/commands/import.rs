@@ -102,6 +102,7 @@ fn rejected(path: Option<&OsStr>, error: &ReadError) -> Failure {
             "create the input with `ekctl export` or `ekutl export`"
         }
         ReadError::Utf16 => "convert it with `iconv -f UTF-16 -t UTF-8`",
+        ReadError::NotUtf8 { .. } => "save the file with UTF-8 encoding",
         ReadError::Version(_) => "use a newer ekctl",
         ReadError::Invalid { .. } => "correct that line, or export again",
         ReadError::Truncated { .. }
