@@ -67,7 +67,11 @@ impl Error {
             ErrorKind::Foreign(foreign) => foreign.hint,
             ErrorKind::Empty => "check the command that produced it",
             ErrorKind::Terminal => "pipe a backup into the command, or name a file",
-            ErrorKind::Truncated | ErrorKind::Corrupt(_) => "download or copy it again",
+            ErrorKind::Truncated | ErrorKind::Corrupt(_) => {
+                "download it again. If this is the only copy, unpack the readable part, for \
+                 example with `gzip -dc FILE > part.db`, and run `ekutl salvage part.db --out \
+                 recovered.db`"
+            }
             ErrorKind::Unsupported(_) | ErrorKind::TooDeep(_) => {
                 "unpack it with another tool first"
             }

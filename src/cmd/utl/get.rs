@@ -79,7 +79,12 @@ pub(super) struct GetArgs {
 pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
     let printer = Printer::new(args, context)?;
     let (request, file) = request(args)?;
-    let path = context.database(file)?;
+    let path = context.database(file).map_err(|failure| match failure {
+        Failure::Stat { .. } if Path::new(&args.args[0]).exists() => {
+            failure.with_hint("the file is the last argument: `ekutl get KEY FILE`")
+        }
+        failure => failure,
+    })?;
     let wal_dir = args.wal_dir.as_deref();
     if args.replay {
         let replayed = replay(&path, wal_dir, context)?;

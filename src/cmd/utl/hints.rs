@@ -3,7 +3,7 @@
 use super::{Context, Failure, Voice};
 use crate::cmd::input::damage_hint;
 use crate::inspect::{DiskError, HistoryError, OpenError, StatusError};
-use crate::maintain::{DefragError, MigrateError, Occupant, RestoreError};
+use crate::maintain::{ClusterError, DefragError, MigrateError, Occupant, RestoreError};
 use crate::store::ReplayError;
 
 const STOP_SERVER: &str = "stop the server that uses this directory, or raise --timeout";
@@ -33,6 +33,12 @@ pub(super) fn hint(failure: &Failure, context: &Context) -> Option<String> {
         }
         Failure::Defrag { source, .. } if matches!(**source, DefragError::Read(_)) => RUN_DOCTOR,
         Failure::Migrate(error) => migrate_hint(error)?,
+        Failure::Restore(RestoreError::Cluster(ClusterError::NoLocalName { name })) => {
+            return Some(format!(
+                "list this member with --initial-cluster {name}=PEER_URL, and pass the same URL \
+                 to --initial-advertise-peer-urls"
+            ));
+        }
         Failure::Restore(error) => restore_hint(error)?,
         _ => return None,
     };

@@ -214,11 +214,11 @@ fn restore_members(
             options.restore(&storage, &plan).map_err(|error| source.explain(error, context))?;
         drop(progress);
         context.note(format_args!(
-            "restored revision {revision} as member {} ({member_id:x}) of {} in cluster \
-             {cluster_id:x}: {}",
+            "restored revision {revision} to {} as member {} ({member_id:x}) of the {}-member \
+             cluster {cluster_id:x}",
+            plan.data_dir.display(),
             plan.name,
-            members.len(),
-            plan.data_dir.display()
+            members.len()
         ));
         warn_about_owner(plan.data_dir, context);
     }

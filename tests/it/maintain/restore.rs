@@ -633,7 +633,10 @@ fn the_command_speaks_as_etcdutl() {
     assert!(!folder.join("default.etcd").exists());
     let (stdout, stderr, code) = called("ekutl", folder, &["snapshot", "restore", "s.db"]);
     assert_eq!((stdout.as_str(), code), ("", 0), "{stderr}");
-    assert!(stderr.starts_with("restored revision 703 as member default ("), "{stderr}");
+    assert!(
+        stderr.starts_with("restored revision 703 to default.etcd as member default ("),
+        "{stderr}"
+    );
     assert!(folder.join("default.etcd/member/snap/db").exists());
 
     let all = ["--member", "a=http://h:1,b=http://h:2", "--out", "cluster"];

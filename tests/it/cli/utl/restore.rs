@@ -119,6 +119,15 @@ fn corrupt_wal_is_not_mistaken_for_a_torn_one() {
 }
 
 #[test]
+fn common_mistakes_get_a_hint() {
+    let sandbox = Sandbox::with_input(SNAPSHOT);
+    sandbox.fails(&format!("{RESTORE} --name m1"), 1, "--initial-cluster m1=PEER_URL");
+    sandbox.fails("ekutl get input some-key", 1, "the file is the last argument");
+    sandbox.edit("input", |bytes| *bytes = zstd::encode_all(&bytes[..], 1).unwrap()[..1000].into());
+    sandbox.fails(RESTORE, 1, "ekutl salvage part.db");
+}
+
+#[test]
 fn hole_after_the_last_page_is_not_copied() {
     let sandbox = Sandbox::with_input("data-3.7/member/snap/db");
     File::options().write(true).open(sandbox.path("input")).unwrap().set_len(1 << 30).unwrap();
