@@ -8,6 +8,6 @@ mod hub;
 mod track;
 mod watcher;
 
-pub(super) use watcher::Hubs;
 use watcher::Gauge;
+pub(super) use watcher::Hubs;
 pub use watcher::{WatchError, Watcher};
