@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use libmimalloc_sys::{mi_option_set_default, mi_option_t};
+use libmimalloc_sys::{mi_collect, mi_option_set_default, mi_option_t};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -20,5 +20,12 @@ const PURGE_AFTER: i64 = 50;
 fn main() -> ExitCode {
     // SAFETY: it takes two numbers, and may be called at any time.
     unsafe { mi_option_set_default(PURGE_DELAY, PURGE_AFTER) };
-    etcdkit::cmd::serve::main(std::env::args_os())
+    etcdkit::cmd::serve::main_with(std::env::args_os(), release_free_memory)
+}
+
+/// Returns the buffers of the index build to the system. An idle server would keep them.
+#[expect(unsafe_code, reason = "mimalloc has only a C function for this")]
+fn release_free_memory() {
+    // SAFETY: it touches only free memory, and may be called at any time.
+    unsafe { mi_collect(true) };
 }

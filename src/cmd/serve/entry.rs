@@ -16,19 +16,24 @@ use crate::cmd::{Exit, Output, Voice};
 use crate::server;
 
 /// Runs `ekd` until it is stopped. The first argument is the program name.
-pub fn main(mut args: impl Iterator<Item = OsString>) -> ExitCode {
+pub fn main(args: impl Iterator<Item = OsString>) -> ExitCode {
+    main_with(args, || {})
+}
+
+/// Like [`main`], and calls `on_ready` once the server accepts requests.
+pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> ExitCode {
     let program = args.next().unwrap_or_default();
     let as_etcd = Path::new(&program).file_name() == Some(OsStr::new("etcd"));
     let exit = match &args.collect::<Vec<_>>()[..] {
         [flag, program, args @ ..] if flag == child::EXEC_FLAG => {
             report_exec_failure(Path::new(program), &child::exec(program, args))
         }
-        args => run(args, as_etcd).unwrap_or_else(|exit| exit),
+        args => run(args, as_etcd, on_ready).unwrap_or_else(|exit| exit),
     };
     exit.into()
 }
 
-fn run(args: &[OsString], as_etcd: bool) -> Result<Exit, Exit> {
+fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     let (args, command) = split_command(args).map_err(usage_error)?;
     let values = match flags::parse(args) {
         Parsed::Values(values) => values,
@@ -60,7 +65,7 @@ fn run(args: &[OsString], as_etcd: bool) -> Result<Exit, Exit> {
     let _ = tracing::subscriber::set_global_default(log);
     log_configuration(&values);
     let voice = if as_etcd { Voice::Original } else { Voice::Ours };
-    match process::run(Plan { settings, command, quiet, voice }, signals) {
+    match process::run(Plan { settings, command, quiet, voice, on_ready }, signals) {
         Ok(Ended::Signal(signal)) => signals::die_by(signal),
         Ok(Ended::Child(status)) => Ok(Exit::Status(status)),
         Err(Error::Command { program, source }) => Err(report_exec_failure(&program, &source)),

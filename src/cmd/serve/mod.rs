@@ -24,5 +24,5 @@ mod settings;
 mod signals;
 mod sockets;
 
-pub use entry::main;
+pub use entry::{main, main_with};
 pub use help::command;

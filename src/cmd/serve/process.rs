@@ -29,6 +29,7 @@ pub(super) struct Plan<'a> {
     /// Print nothing on stdout.
     pub(super) quiet: bool,
     pub(super) voice: Voice,
+    pub(super) on_ready: fn(),
 }
 
 /// Why the server stopped.
@@ -45,7 +46,7 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     if limit <= server::OWN_FILES {
         return Err(Error::FileLimit { limit });
     }
-    let Plan { mut settings, command, quiet, voice } = plan;
+    let Plan { mut settings, command, quiet, voice, on_ready } = plan;
     let mut ready_file = settings.ready_file.take().map(ReadyFile::new).transpose()?;
     // Bind first, so that a port in use leaves no data directory behind.
     let (sockets, endpoint) = bind(&mut settings)?;
@@ -64,6 +65,7 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let ended = ready_file.as_mut().map_or(Ok(()), |file| file.write(&endpoint)).and_then(|()| {
         let revision = serving.node().view().revision();
         ready::announce(&endpoint, settings.source(), revision, started.elapsed(), quiet);
+        on_ready();
         watch_for_failure(serving.node().clone(), sender.clone()).map_err(Error::Thread)?;
         let Some(command) = command else { return wait_for_signal(&serving, &events) };
         let ca = settings.tls.as_ref().and_then(|tls| tls.self_signed_certificate(root));

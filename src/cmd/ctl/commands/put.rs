@@ -82,7 +82,13 @@ impl PutArgs {
 pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> {
     let value = args.if_value.clone().map(|value| value.into_vec().into());
     let condition = Condition::of(args.if_rev, args.if_absent, value)?;
-    let request = args.request(&mut io::stdin().lock())?;
+    let request = args.request(&mut io::stdin().lock()).map_err(|failure| {
+        if args.args.len() == 1 && failure.text() == ARITY {
+            return failure
+                .hint(context.voice, "stdin was empty; to store an empty value, pass ''");
+        }
+        failure
+    })?;
     let setup = context.configure()?;
     setup.can_show::<PutResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
