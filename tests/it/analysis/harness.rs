@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::live::client::free_ports;
 use crate::support::fixtures::{fixture, read_fixture};
+use crate::support::process::free_ports;
 
 #[derive(Debug)]
 pub(super) struct Run {

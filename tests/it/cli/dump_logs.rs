@@ -6,17 +6,11 @@ use std::path::{Path, PathBuf};
 
 use assert_cmd::Command;
 
+use etcdkit::pb::write::varint;
+
 use crate::support::fixtures::read_fixture;
 
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
-
-fn varint(out: &mut Vec<u8>, mut value: u64) {
-    while value >= 0x80 {
-        out.push((value & 0x7f) as u8 | 0x80);
-        value >>= 7;
-    }
-    out.push(value as u8);
-}
 
 /// A message of one field of bytes.
 fn bytes(number: u64, content: &[u8]) -> Vec<u8> {

@@ -30,10 +30,10 @@ use etcdkit::pb::mvccpb;
 use etcdkit::pb::mvccpb::event::EventType;
 
 use crate::cli::ekd::ekd;
-use crate::live::client::free_ports;
 use crate::support::linearizability::{
     Answer, Call, History, Kv, Op, Outcome, Step, Watched, Write,
 };
+use crate::support::process::free_ports;
 
 const KEYS: u64 = 10;
 /// After every other key, and the last to be written.

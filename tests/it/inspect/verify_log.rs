@@ -2,14 +2,17 @@
 //! in it made another, every checksum right. What real servers do with each stands beside it.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use etcdkit::inspect::members;
 use etcdkit::inspect::verify::{Report, Severity, verify};
 use etcdkit::pb::raftpb::HardState;
+use etcdkit::pb::write::varint;
 use etcdkit::snap::Snap;
 use etcdkit::wal::{Access, Cursor, Entry, EntryKind, Listing, RecordKind, SnapshotRecord, Wal};
 use prost::Message as _;
+
+use crate::support::fixtures;
 
 const DB: &str = "member/snap/db";
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
@@ -24,14 +27,6 @@ pub(crate) struct Record {
 enum Field<'a> {
     Number(u32, u64),
     Bytes(u32, &'a [u8]),
-}
-
-fn varint(out: &mut Vec<u8>, mut value: u64) {
-    while value >= 0x80 {
-        out.push((value & 0x7f) as u8 | 0x80);
-        value >>= 7;
-    }
-    out.push(value as u8);
 }
 
 fn message(fields: &[Field<'_>]) -> Vec<u8> {
@@ -74,7 +69,7 @@ pub(crate) struct Changed {
 
 impl Changed {
     pub(crate) fn of(name: &str, change: impl FnOnce(&mut Vec<Record>)) -> Self {
-        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name);
+        let source = fixtures::fixture(name);
         let folder = tempfile::tempdir().unwrap();
         for part in ["member/snap", "member/wal"] {
             fs::create_dir_all(folder.path().join(part)).unwrap();
@@ -222,7 +217,7 @@ fn members_of_a_purged_log_of_3_4_are_those_of_the_snap_and_what_came_after() {
     });
     let kept = purged.wal().join("0000000000000002-00000000000000ce.wal");
     fs::rename(purged.wal().join(SEGMENT), kept).unwrap();
-    let snap = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/snap");
+    let snap = fixtures::fixture("snap");
     let to = purged.folder.path().join("member/snap").join(SNAP);
     fs::copy(snap.join(format!("3.4.23-purged-{SNAP}")), to).unwrap();
     let report = members(purged.folder.path(), None, &Default::default()).unwrap();

@@ -1,6 +1,5 @@
 //! The client against real etcd: `ETCDKIT_LIVE=<folder with a folder of binaries per version>`.
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, AtomicU16, Ordering};
@@ -14,16 +13,8 @@ use etcdkit::client::{
 use etcdkit::pb::etcdserverpb::*;
 
 use crate::support::etcd;
+use crate::support::process::free_ports;
 use crate::support::proxy::Proxy;
-
-/// Returns unused ports below the ephemeral range, so that no outgoing connection takes one while
-/// its member is down. Each port is handed out once per process.
-pub(crate) fn free_ports(count: usize) -> Vec<u16> {
-    static NEXT: LazyLock<AtomicU16> =
-        LazyLock::new(|| AtomicU16::new(fastrand::u16(10_000..28_000)));
-    let candidates = std::iter::repeat_with(|| NEXT.fetch_add(1, Ordering::Relaxed));
-    candidates.filter(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).take(count).collect()
-}
 
 /// Members on loopback, their data in a folder that goes when they do.
 pub(crate) struct Cluster {

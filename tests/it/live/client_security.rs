@@ -14,8 +14,9 @@ use rcgen::DnType;
 
 use crate::client::retry::client_of;
 use crate::client::tls::{Authority, write};
-use crate::live::client::{Cluster, free_ports};
+use crate::live::client::Cluster;
 use crate::support::etcd;
+use crate::support::process::free_ports;
 
 fn get(key: &str) -> RangeRequest {
     RangeRequest { key: key.to_owned().into(), ..Default::default() }

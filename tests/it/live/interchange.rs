@@ -30,10 +30,10 @@ use etcdkit::store::{KeyRange, View};
 use prost::Message;
 use tokio::task::JoinSet;
 
-use crate::live::client::free_ports;
 use crate::server::node::{block, put, range, serve};
 use crate::storage::wal_replay::{holds, number};
 use crate::support::etcd;
+use crate::support::process::free_ports;
 
 /// A directory of real servers, unpacked.
 pub(crate) struct Fixture {

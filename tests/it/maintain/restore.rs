@@ -18,10 +18,10 @@ use etcdkit::wal::{self, Ahead, Start};
 use sha2::{Digest, Sha256};
 
 use crate::support::faulty_fs::{Act, Meddler, meddling};
+use crate::support::fixtures;
 
 fn snapshot() -> Vec<u8> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("tests/fixtures/bolt/compacted-3.6.14.snapshot.db");
+    let path = fixtures::fixture("bolt/compacted-3.6.14.snapshot.db");
     std::fs::read(path).unwrap()
 }
 

@@ -27,7 +27,7 @@ use etcdkit::pb::etcdserverpb::{
 use etcdkit::pb::write::varint;
 
 use crate::cli::ekd::within;
-use crate::live::client::free_ports;
+use crate::support::process::free_ports;
 use crate::support::wire::{framed, raw};
 
 const DATA: u8 = 0;

@@ -20,6 +20,7 @@ use etcdkit::wal::{
 use prost::Message;
 
 use crate::server::node::{block, options, put, serve};
+use crate::support::fixtures;
 
 /// A directory, small.
 pub(crate) fn small(folder: &Path, release: Release) -> Options {
@@ -384,7 +385,7 @@ fn a_received_database_is_judged_where_it_lies() {
 fn a_downgrade_to_3_4_is_not_ended_by_an_entry() {
     let folder = tempfile::tempdir().unwrap();
     let mut options = small(folder.path(), Release::V3_4);
-    let original = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/data-3.4");
+    let original = fixtures::fixture("data-3.4");
     crate::live::interchange::copy(&original, &options.data_dir);
     // It counts with a `.snap` alone.
     options.snapshot_count = Some(1);

@@ -1,16 +1,16 @@
 //! The reading half of bolt: on files of real etcd, on trees built here, and on broken ones.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use etcdkit::bolt::{Bucket, Error, Reader, Tx};
 use etcdkit::disk::{Image, Mapped, Memory, Positioned, open_read_only};
 use proptest::prelude::*;
 
 use crate::support::bolt_builder::{self, Builder, Content};
+use crate::support::fixtures;
 
 pub(crate) fn fixture(name: &str) -> std::path::PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/bolt").join(name)
+    fixtures::fixture("bolt").join(name)
 }
 
 type Rows = Vec<(Vec<u8>, Vec<u8>)>;

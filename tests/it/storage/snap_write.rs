@@ -12,8 +12,10 @@ use etcdkit::snap::{
     release_databases, remove_leftovers, save,
 };
 
+use crate::support::fixtures;
+
 fn fixture(name: &str) -> (Vec<u8>, Snap) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/snap").join(name);
+    let path = fixtures::fixture("snap").join(name);
     let content = std::fs::read(&path).unwrap_or_else(|error| panic!("{name}: {error}"));
     let snap = Snap::from_image(&Memory { name: path, content: content.clone() }).unwrap();
     (content, snap)

@@ -23,13 +23,14 @@ use serde_json::Value;
 
 use crate::server::node::put;
 use crate::server::recover::{db_of, segment, served, small};
+use crate::support::fixtures;
 
 pub(crate) fn number(value: &Value) -> i64 {
     value.as_i64().or_else(|| value.as_str().and_then(|text| text.parse().ok())).unwrap_or(0)
 }
 
 pub(crate) fn base64(text: &str) -> Vec<u8> {
-    BASE64_STANDARD.decode(text).unwrap()
+    etcdkit::pb::base64::decode(text).unwrap()
 }
 
 /// Everything a server that was started on a copy answered, and every acknowledged write.
@@ -100,7 +101,7 @@ fn command_holds(folder: &Path, answers: &dyn Fn(&str) -> Option<String>, name: 
 
 /// A small directory of a killed server, and what that server answered when it was started again.
 pub(crate) fn killed(version: &str) -> (PathBuf, impl Fn(&str) -> Option<String>) {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
+    let folder = fixtures::fixture("");
     let folder = folder.join(format!("killed-{version}"));
     let answers = folder.clone();
     (folder, move |file: &str| std::fs::read_to_string(answers.join(file)).ok())

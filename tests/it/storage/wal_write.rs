@@ -15,6 +15,7 @@ use etcdkit::wal::{
 use rustix::io::Errno;
 
 use crate::support::faulty_fs::{Act, Meddler, meddling};
+use crate::support::fixtures;
 
 const FOLDER: &str = "member/wal";
 
@@ -70,7 +71,7 @@ fn entries(opened: &Opened) -> Vec<Owned> {
 /// Reads a real log's records and writes them again by a writer of that release.
 #[test]
 fn written_again_a_log_of_each_release_is_the_same_bytes() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/wal");
+    let folder = fixtures::fixture("wal");
     let mut seen = Vec::new();
     for file in std::fs::read_dir(folder).unwrap() {
         let path = file.unwrap().path();

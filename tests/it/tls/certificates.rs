@@ -4,8 +4,8 @@ use std::process::Stdio;
 
 use super::setup::{EKCTL, IDENTITY, MUTUAL, Site, put};
 use crate::cli::ekd::{Server, wait_until, within};
-use crate::live::client::free_ports;
 use crate::support::etcd;
+use crate::support::process::free_ports;
 
 /// Valid for both servers and clients.
 const VALID: [&str; 18] = [

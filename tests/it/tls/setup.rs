@@ -7,13 +7,14 @@ use std::process::Command;
 use tempfile::TempDir;
 
 use crate::cli::ekd::{Server, within};
+use crate::support::fixtures;
 
 pub(super) const EKCTL: &str = env!("CARGO_BIN_EXE_ekctl");
 pub(super) const IDENTITY: [&str; 2] = ["--cert-file=server.crt", "--key-file=server.key"];
 pub(super) const MUTUAL: &str = "--trusted-ca-file=ca.crt";
 
 pub(super) fn fixture(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/tls").join(name)
+    fixtures::fixture("tls").join(name)
 }
 
 fn key_of(name: &str) -> String {

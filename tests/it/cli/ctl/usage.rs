@@ -3,8 +3,9 @@
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::CommandExt;
-use std::path::Path;
 use std::process::{Command, Stdio};
+
+use crate::support::fixtures;
 
 /// One call and its answer, as tests/fixtures/ctl holds them.
 struct Step {
@@ -119,7 +120,7 @@ fn outline(text: &str) -> String {
 }
 
 fn play(file: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/ctl").join(file);
+    let path = fixtures::fixture("ctl").join(file);
     let steps = steps(&std::fs::read_to_string(path).unwrap());
     assert!(steps.len() > 10, "{file} was read");
     for step in steps {

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::net::TcpListener;
-use std::path::Path;
 
 use rustix::process::Signal;
 
 use super::harness::{Server, wait_until};
+use crate::support::fixtures;
 
 #[test]
 fn health_version_and_metrics_are_on_the_client_port_and_on_their_own() {
@@ -157,7 +157,7 @@ fn metrics_match_the_names_buckets_and_labels_of_etcd() {
     assert!(both("sum").0 > 0.0 && both("sum").1 > 0.0);
 
     let ours = metrics_of(&text);
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/metrics-3.7.1.txt");
+    let path = fixtures::fixture("metrics-3.7.1.txt");
     for line in fs::read_to_string(path).unwrap().lines() {
         let [name, kind, bounds, labels] = line.split(' ').collect::<Vec<_>>()[..] else {
             panic!("{line}")

@@ -12,8 +12,8 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::harness::{Server, ekd, rejected, text, within};
 use crate::cli::ctl::terminal::terminal;
-use crate::live::client::free_ports;
 use crate::support::etcd;
+use crate::support::process::free_ports;
 
 #[test]
 fn log_lines_follow_the_order_of_etcd() {

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::live::interchange::copy;
+use crate::support::fixtures;
 
 /// stdout, stderr and exit code of a call, by the name it is made under.
 fn called(name: &str, args: &[&str]) -> (String, String, i32) {
@@ -30,7 +31,7 @@ fn refused(args: &[&str]) -> (String, i32) {
 }
 
 fn fixture(name: &str) -> String {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name).display().to_string()
+    fixtures::fixture(name).display().to_string()
 }
 
 fn compacted() -> String {

@@ -15,10 +15,10 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::live::client::free_ports;
 use crate::server::gateway::http_client;
 use crate::server::node::block;
 use crate::support::fixtures::{fixture, read_fixture};
+use crate::support::process::free_ports;
 use crate::support::wire::{self, GRPC};
 
 pub(super) const EKD: &str = env!("CARGO_BIN_EXE_ekd");

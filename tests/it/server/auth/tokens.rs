@@ -10,9 +10,9 @@ use rustix::process::Signal;
 use serde_json::json;
 
 use super::harness::*;
-use crate::live::client::free_ports;
 use crate::support::etcd;
 use crate::support::fixtures::{fixture, read_fixture};
+use crate::support::process::free_ports;
 
 fn read(server: &Server, token: &str) -> Result<(), String> {
     server.call(token, "Range", json!({"key": "app/k"})).map(drop)
