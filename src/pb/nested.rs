@@ -5,7 +5,7 @@
 //!  RequestOp  = range | put | delete | TxnRequest
 //! ```
 //! Prost takes a hundred messages within each other, which is 49 transactions; etcd, whose decoder takes ten
-//! thousand, by default admits 128. Here [`LEVELS`] are taken apart one by one, what lies deeper is
+//! thousand, by default admits 128. Here `LEVELS` are taken apart one by one, what lies deeper is
 //! prost's again and meets its limit.
 
 use ::bytes::{Buf, BufMut, Bytes};

@@ -96,7 +96,7 @@ pub struct Summary {
     pub torn: Option<Break>,
     /// Just past the last record.
     pub end: Position,
-    /// The first frame, and one every [`STRETCH`] bytes or so.
+    /// The first frame, and one every `STRETCH` bytes or so.
     pub marks: Vec<Mark>,
 }
 

@@ -35,7 +35,7 @@ pub(super) const OPERATIONS: [&str; 22] = [
     "AuthRoleRevokePermission",
 ];
 
-/// Where a request stands in [`OPERATIONS`].
+/// Where a request stands in `OPERATIONS`.
 fn place(request: &Checked) -> Option<usize> {
     Some(match request {
         Checked::Put(_) => 0,
@@ -55,7 +55,7 @@ fn place(request: &Checked) -> Option<usize> {
     })
 }
 
-/// The entries of a batch, by place in [`OPERATIONS`]: refused, and done.
+/// The entries of a batch, by place in `OPERATIONS`: refused, and done.
 #[derive(Debug, Default)]
 pub struct Tally([[u32; 2]; OPERATIONS.len()]);
 
@@ -82,7 +82,7 @@ impl Tally {
 /// Written by the apply thread.
 #[derive(Debug)]
 pub(in super::super) struct Applies {
-    /// By place in [`OPERATIONS`]: refused, and done.
+    /// By place in `OPERATIONS`: refused, and done.
     pub(super) took: [[Durations; 2]; OPERATIONS.len()],
     /// Batches that took long.
     pub(super) slow: Count,
