@@ -80,6 +80,18 @@ impl<'i> Bucket<'i> {
     }
 }
 
+/// Compares two keys. Revision keys have 17 bytes, and comparing those as integers avoids a call.
+#[inline(always)]
+fn compare(a: &[u8], b: &[u8]) -> Ordering {
+    match (a.split_first_chunk(), b.split_first_chunk()) {
+        (Some((a, [a_last])), Some((b, [b_last]))) => {
+            (u128::from_be_bytes(*a), a_last).cmp(&(u128::from_be_bytes(*b), b_last))
+        }
+        _ => a.cmp(b),
+    }
+}
+
+#[inline(always)]
 fn key_at<'p>(page: &'p Page<'_>, at: usize) -> Result<&'p [u8], Fault> {
     if page.is_leaf() { Ok(page.leaf(at)?.key) } else { Ok(page.branch(at)?.key) }
 }
@@ -105,7 +117,7 @@ fn gallop(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<Result<usize, usi
     let (mut low, mut high, mut at, mut step) = (0, page.count(), guess, 1);
     while low < high {
         at = at.clamp(low, high - 1);
-        match key_at(page, at)?.cmp(key) {
+        match compare(key_at(page, at)?, key) {
             Ordering::Equal => return Ok(Ok(at)),
             Ordering::Less => (low, at) = (at + 1, at + step),
             Ordering::Greater => (high, at) = (at, at.saturating_sub(step)),
@@ -127,8 +139,11 @@ impl Fraction {
         let common = from.iter().zip(to).take_while(|(one, other)| one == other).count();
         // The eight bytes from where the two differ.
         let number = |key: &[u8]| {
-            let mut eight = [0; 8];
             let bytes = key.get(common..).unwrap_or_default();
+            if let Some(eight) = bytes.first_chunk() {
+                return u64::from_be_bytes(*eight);
+            }
+            let mut eight = [0; 8];
             eight.iter_mut().zip(bytes).for_each(|(into, byte)| *into = *byte);
             u64::from_be_bytes(eight)
         };

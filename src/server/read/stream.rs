@@ -86,7 +86,7 @@ impl Pieces {
         // Every piece reads the revision that the first one reads.
         request.revision = view.at(request.revision)?;
         let left = u64::try_from(request.limit).ok().filter(|limit| *limit > 0);
-        // As etcd: an order is allowed where it is none.
+        // etcd accepts only the default order here, so the field has no effect.
         request.sort_order = 0;
         let left = left.unwrap_or(u64::MAX);
         // As etcd: below zero there is no limit, not even of a piece.

@@ -67,7 +67,7 @@ fn joining_a_cluster_creates_no_member() {
     let server = Server::start(dir.path(), &["--data-dir=d"]);
     assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
     drop(server);
-    // A directory that is there is taken up whatever is log of new ones, as etcd does.
+    // As in etcd, the bootstrap flags do not apply to an existing directory.
     let again = [flags[0], flags[2], "--initial-cluster=other=http://x:1"];
     let server = Server::start(dir.path(), &again);
     assert_eq!(server.stdout(&["get", "a"]), "a\n1\n");
