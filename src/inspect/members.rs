@@ -14,18 +14,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 
-use prost::Message;
-
 use super::unapplied::{BeyondError, unreadable};
 use super::{OpenError, Opening, with_database};
 use crate::data_dir::DataDir;
-use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::pb::raftpb::ConfState;
-use crate::pb::wire::Wire;
 use crate::schema::{self, Asked, Bucket, MemberChange, Roster, Row};
 use crate::snap::{self, Attributes, FileKind, Snap};
 use crate::wal::{
-    self, Access, Break, ConfChange, ConfChangeType, Entry, EntryKind, Listing, Metadata,
+    self, Access, Break, ConfChange, ConfChangeType, Entry, EntryKind, Listing, Metadata, Payload,
     ReadAllError, SnapshotRecord, Start, Wal, first_metadata, read_across, read_all,
     valid_snapshots,
 };
@@ -375,7 +371,7 @@ impl Log {
                 }
             }
             EntryKind::Normal => {
-                if let Some((id, name, client_urls)) = published(entry.data()) {
+                if let Some((id, name, client_urls)) = published(entry) {
                     self.changes.entry(id).or_default().push(entry.index);
                     if committed && let Some(facts) = self.membership.members.get_mut(&id) {
                         (facts.name, facts.client_urls) = (Some(name), Some(client_urls));
@@ -419,31 +415,21 @@ impl Log {
 }
 
 /// Id, name and client URLs, if the request is one in which a member publishes them.
-fn published(data: &[u8]) -> Option<(u64, String, Vec<String>)> {
-    // Nearly every entry is another request: look at the tags before decoding it.
-    let mut wire = Wire::new(data);
-    let (mut attributes, mut method) = (false, false);
-    while let Ok(Some(tag)) = wire.tag() {
-        attributes |= tag.number == 1301;
-        method |= tag.number == 2;
-        if wire.skip(tag).is_err() {
-            break;
+fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
+    match Payload::decode(entry).ok()? {
+        Payload::V3(request) => {
+            let request = request.cluster_member_attr_set?;
+            let attributes = request.member_attributes.unwrap_or_default();
+            Some((request.member_id, attributes.name, attributes.client_urls))
         }
+        // etcd 3.5 and older publish to the v2 store.
+        Payload::V2(request) => {
+            let id = Attributes::member_at(request.path())?;
+            let Attributes { name, client_urls } = serde_json::from_str(request.val()).ok()?;
+            Some((id, name, client_urls))
+        }
+        Payload::Empty | Payload::ConfChange => None,
     }
-    if attributes {
-        let request = InternalRaftRequest::decode(data).ok()?.cluster_member_attr_set?;
-        let attributes = request.member_attributes.unwrap_or_default();
-        return Some((request.member_id, attributes.name, attributes.client_urls));
-    }
-    if !method {
-        return None;
-    }
-    // As etcd up to 3.5 writes it: a v2 request, bare or in the v2 field.
-    let request = InternalRaftRequest::decode(data).ok().and_then(|request| request.v2);
-    let request = request.or_else(|| Request::decode(data).ok())?;
-    let id = Attributes::member_at(request.path())?;
-    let Attributes { name, client_urls } = serde_json::from_str(request.val()).ok()?;
-    Some((id, name, client_urls))
 }
 
 /// What two sources say differently of a member that no entry between them changed.

@@ -15,16 +15,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use prost::Message;
-
 use super::lock::{Access, LockError, lock_database};
 use crate::bolt::{self, Db, Options, Reader, Tx};
 use crate::data_dir::DataDir;
 use crate::disk::{self, Storage};
-use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
-use crate::pb::nested::Deep;
+use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::schema::{Bucket, Meta, StorageVersion, Undecodable, Version, keys};
-use crate::wal::{self, Entry, EntryKind, Start};
+use crate::wal::{self, Entry, Payload, PayloadError, Start};
 
 /// The newest version that is known, and the oldest that can be asked for.
 const NEWEST: (i64, i64) = (3, 7);
@@ -300,16 +297,17 @@ impl Log {
     }
 
     fn entry(&mut self, entry: &Entry<'_>) {
-        if entry.kind != EntryKind::Normal || entry.data().is_empty() {
-            return;
-        }
-        let Ok(Deep(request)) = Deep::<InternalRaftRequest>::decode(entry.data()) else {
-            // As etcd up to 3.5: a v2 request says what is to be done, and to what.
-            let v2 = Request::decode(entry.data())
-                .is_ok_and(|request| request.method.is_some() && request.path.is_some());
-            let found = if v2 { &mut self.v2_request } else { &mut self.no_request };
-            found.get_or_insert(entry.index);
-            return;
+        let request = match Payload::decode(entry) {
+            Ok(Payload::V3(request)) => request,
+            Ok(Payload::Empty | Payload::ConfChange) | Err(PayloadError::Kind(_)) => return,
+            Ok(Payload::V2(request)) if request.path.is_some() => {
+                self.v2_request.get_or_insert(entry.index);
+                return;
+            }
+            Ok(Payload::V2(_)) | Err(PayloadError::Decode(_)) => {
+                self.no_request.get_or_insert(entry.index);
+                return;
+            }
         };
         let needs = needed_by(&request);
         if self.needs.as_ref().is_none_or(|(highest, _)| (highest.major, highest.minor) < needs) {

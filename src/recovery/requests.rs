@@ -3,9 +3,9 @@
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{InternalRaftRequest, PutRequest, TxnRequest};
-use crate::store::entry::Payload;
 use crate::store::{KeyRange, Op};
 use crate::wal::Entry;
+use crate::wal::Payload;
 
 /// One use of a key or a lease.
 #[derive(Debug, Clone, Copy)]

@@ -27,7 +27,6 @@ mod changes;
 mod committer;
 mod compactions;
 mod durations;
-pub(crate) mod entry;
 mod error;
 mod fresh;
 mod history;

@@ -29,6 +29,7 @@ mod cursor;
 mod frame;
 mod log;
 mod payload;
+mod request;
 mod segment;
 mod tail;
 
@@ -53,6 +54,7 @@ pub use payload::{
     ConfChange, ConfChangeType, Entry, EntryKind, Metadata, SnapshotRecord, hard_state,
 };
 pub use prepare::Ahead;
+pub(crate) use request::{Payload, PayloadError};
 pub use segment::{Access, Error, Listing, Segment, SegmentName, Wal, begins, is_named_segment};
 pub(crate) use tail::corrupt_tail;
 pub use writer::{Appender, Options, WriteError, Writer, create, unfinished};

@@ -6,10 +6,9 @@ use serde_json::Value;
 use super::args::{Format, Options};
 use crate::cmd::analysis::KubernetesPrinter;
 use crate::cmd::dump_db::kubernetes::append;
-use crate::inspect::logs::{Entry, EntryKind};
+use crate::inspect::logs::{Entry, Payload};
 use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::{InternalRaftRequest, PutRequest, TxnRequest};
-use crate::pb::nested::Deep;
+use crate::pb::etcdserverpb::{PutRequest, TxnRequest};
 
 /// Appends an entry's line with `write_line`, moving decoded values to a list at its end.
 pub(super) fn write_entry(
@@ -26,10 +25,7 @@ pub(super) fn write_entry(
 
 /// Returns the request without its Kubernetes values, and those values as objects.
 fn split_entry(printer: &KubernetesPrinter, entry: &Entry<'_>) -> Option<(Vec<u8>, Value)> {
-    if entry.kind != EntryKind::Normal {
-        return None;
-    }
-    let Deep(mut request) = Deep::<InternalRaftRequest>::decode(entry.data()).ok()?;
+    let Ok(Payload::V3(mut request)) = Payload::decode(entry) else { return None };
     let mut objects = Vec::new();
     let mut take = |put: &mut PutRequest| {
         if let Some(object) = printer.object(&put.key, &put.value, 0) {

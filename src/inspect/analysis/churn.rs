@@ -3,14 +3,13 @@
 use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 
-use prost::Message;
 use serde::Serialize;
 
 use crate::analysis::{Churn, ChurnCounter, OnProgress, Query};
 use crate::data_dir::{self, DataDir, Kind};
-use crate::inspect::logs::{Content, EntryKind, Fault, Log, Severity};
+use crate::inspect::logs::{Content, Fault, Log, Severity};
 use crate::pb::etcdserverpb::{InternalRaftRequest, RequestOp, TxnRequest, request_op::Request};
-use crate::wal::{self, Listing, SegmentName};
+use crate::wal::{self, Listing, Payload, SegmentName};
 
 #[derive(Debug, Serialize)]
 pub(crate) struct WalChurn {
@@ -62,10 +61,7 @@ pub(crate) fn churn(log: &Log, query: &Query, progress: OnProgress<'_>) -> WalCh
         {
             first_index.get_or_insert(entry.index);
             (last_index, entries) = (entry.index, entries + 1);
-            // An entry that does not decode is a v2 request, which writes no v3 key.
-            if entry.kind == EntryKind::Normal
-                && let Ok(request) = InternalRaftRequest::decode(entry.data())
-            {
+            if let Ok(Payload::V3(request)) = Payload::decode(&entry) {
                 count_request(&request, &mut counter);
             }
         }
@@ -99,7 +95,7 @@ fn count_request(request: &InternalRaftRequest, counter: &mut ChurnCounter<'_>) 
 }
 
 /// Counts the first branch that writes, because the WAL does not record which branch ran.
-/// Returns whether there is one. prost has already limited the nesting depth.
+/// Returns whether there is one. The decoder has already limited the nesting depth.
 fn count_txn(txn: &TxnRequest, counter: &mut ChurnCounter<'_>) -> bool {
     count_branch(&txn.success, counter)
         || (!txn.compare.is_empty() && count_branch(&txn.failure, counter))

@@ -13,7 +13,7 @@ use crate::recovery::log::Log;
 use crate::recovery::{Error, Input};
 use crate::schema::{Bucket, Row, Version};
 use crate::snap::Attributes;
-use crate::store::entry::Payload;
+use crate::wal::Payload;
 
 pub(super) struct Evidence {
     pub(super) report: Report,

@@ -8,8 +8,7 @@ use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::schema::{MemberChange, Version};
 use crate::snap::Attributes;
 use crate::store::auth::{AuthChange, Identity};
-use crate::store::entry::{Payload, PayloadError};
-use crate::wal::{ConfChange, Entry, EntryKind};
+use crate::wal::{ConfChange, Entry, EntryKind, Payload, PayloadError};
 
 use super::propose::{Checked, ClusterChange, Command, Conf};
 
@@ -155,10 +154,7 @@ fn v2(request: &Request) -> Result<Checked, Unserved> {
 
 /// Returns the cluster version that the entry sets, if it sets one.
 pub(crate) fn version(entry: &Entry<'_>) -> Option<Version> {
-    match cluster_change(entry) {
-        Ok(Some(ClusterChange::Version(version))) => Some(version),
-        _ => None,
-    }
+    Version::parse(Payload::decode(entry).ok()?.cluster_version()?)
 }
 
 #[cfg(test)]

@@ -7,10 +7,9 @@ use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::schema::StorageVersion;
 use crate::store::apply::{Alarms, Applied, Failure, Op, apply};
 use crate::store::auth::{AuthChange, AuthState, Identity};
-use crate::store::entry::{Payload, PayloadError};
 use crate::store::load::Loaded;
 use crate::store::{Error, ReplayError};
-use crate::wal::Entry;
+use crate::wal::{Entry, Payload, PayloadError};
 
 /// Applies changes to keys, leases, alarms and auth. It skips membership and version changes.
 pub(crate) struct Replayer {

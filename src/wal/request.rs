@@ -1,4 +1,4 @@
-//! Decodes the payload of a WAL entry. Server recovery and offline replay share this decoder.
+//! Decodes the payload of a WAL entry.
 //!
 //! ```text
 //!   entry kind   data
@@ -8,9 +8,9 @@
 
 use prost::Message;
 
+use super::{Entry, EntryKind};
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::pb::nested::Deep;
-use crate::wal::{Entry, EntryKind};
 
 /// The content of a WAL entry.
 #[expect(clippy::large_enum_variant, reason = "nearly every entry is V3, and none is stored")]
@@ -48,6 +48,17 @@ impl Payload {
                 Ok(request) if request.method.is_some() => Ok(Self::V2(request)),
                 _ => Err(PayloadError::Decode(error)),
             },
+        }
+    }
+
+    /// Returns the cluster version that the entry sets.
+    pub(crate) fn cluster_version(&self) -> Option<&str> {
+        match self {
+            Self::V3(request) => request.cluster_version_set.as_ref().map(|set| set.ver.as_str()),
+            Self::V2(request) if (request.method(), request.path()) == ("PUT", "/0/version") => {
+                Some(request.val())
+            }
+            _ => None,
         }
     }
 }
