@@ -16,7 +16,7 @@ use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::bolt::{MetaFault, Metas};
+use crate::bolt::{MetaFault, Metas, trailer};
 use crate::disk::{self, Image, Positioned};
 use crate::{snap, wal};
 
@@ -147,8 +147,10 @@ impl Kind {
         }
         // A database is a multiple of 512 bytes long. A snapshot that has lost its SHA-256 is still
         // told from a database by its metas, and by having nothing behind its last page.
-        let saved = image.len() % 512 == 32
-            || metas.copied_pages().is_some_and(|end| image.len() < end.saturating_add(32));
+        let saved = trailer::offset(image.len()).is_some()
+            || metas
+                .copied_pages()
+                .is_some_and(|end| image.len() < end.saturating_add(trailer::LENGTH));
         Ok(if saved { Self::Snapshot(path) } else { Self::Database(path) })
     }
 

@@ -47,6 +47,7 @@ mod multi_get;
 mod node;
 mod page;
 mod reader;
+pub(crate) mod trailer;
 mod tx;
 
 pub use bucket::{Bucket, Parts, Root};

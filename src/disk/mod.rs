@@ -6,6 +6,7 @@
 //! Writers go through the [`Storage`] trait, which [`OnDisk`] implements for the real filesystem.
 //! The `test-util` feature adds `InMemory` and the crash-injecting `Simulator`.
 
+mod atomic_file;
 mod error;
 mod fields;
 mod image;
@@ -23,6 +24,7 @@ mod sparse;
 mod storage;
 mod unsynced;
 
+pub(crate) use atomic_file::AtomicFile;
 pub use error::{Corrupt, Error};
 pub use fields::{Fields, Short};
 pub use image::{Image, Memory, is_hollow};

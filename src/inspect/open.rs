@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use super::live::{MAX_ATTEMPTS, read_consistently};
-use crate::bolt::{self, Pgid, Reader, Tx};
+use crate::bolt::{self, Pgid, Reader, Tx, trailer};
 use crate::data_dir::{self, DataDir};
 use crate::disk::{self, Image, Lockable};
 
@@ -142,10 +142,7 @@ pub fn expect_data_dir(path: &Path) -> Result<DataDir, data_dir::Error> {
 ///
 /// A database's length is a multiple of 512, so 32 extra bytes identify the hash.
 pub fn trailer(image: &dyn Image) -> Result<Option<[u8; 32]>, disk::Error> {
-    if image.len() % 512 != 32 {
-        return Ok(None);
-    }
-    Ok(image.bytes(image.len() - 32, 32)?.first_chunk().copied())
+    trailer::read(image)
 }
 
 /// Returns the expected and the actual length of a database file that is too short.
@@ -153,7 +150,7 @@ pub(crate) fn truncation(file: &Path) -> Option<(u64, u64)> {
     let image = disk::Positioned::new(file, disk::open_read_only(file).ok()?).ok()?;
     let reader = Reader::open(&image).ok()?;
     let pages = reader.offset(reader.tx().meta().hwm);
-    let hash = if reader.metas().copied_pages().is_some() { 32 } else { 0 };
+    let hash = if reader.metas().copied_pages().is_some() { trailer::LENGTH } else { 0 };
     let expected = pages.saturating_add(hash);
     // A file that ends at its last page is a complete database without a hash.
     (image.len() < expected && image.len() != pages).then_some((expected, image.len()))

@@ -19,6 +19,7 @@ mod migrate;
 mod peer_url;
 mod restore;
 
+pub(crate) use crate::disk::AtomicFile;
 pub use crate::disk::{Error as DiskError, OnDisk, Storage};
 pub use crate::pb::write::Release;
 pub use crate::schema::Version;

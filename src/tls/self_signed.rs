@@ -1,7 +1,6 @@
 //! Generates the self-signed server certificate for `--auto-tls`.
 
 use std::fs::DirBuilder;
-use std::io::{self, Write as _};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 use std::time::Duration;
@@ -13,6 +12,7 @@ use super::certificate::CertificateInfo;
 use super::error::Error;
 use super::pem::read_certificates;
 use super::server::KeyPairFiles;
+use crate::disk::AtomicFile;
 
 const YEAR_SECONDS: u64 = 365 * 86_400;
 /// X.509 dates end with the year 9999.
@@ -54,17 +54,8 @@ pub(crate) fn self_signed(
         .create(directory)
         .map_err(Error::io(directory))?;
     for (path, text) in [(&files.key, key.serialize_pem()), (&files.cert, certificate.pem())] {
-        write_private(directory, path, &text).map_err(Error::io(path))?;
+        AtomicFile::write(path, text.as_bytes()).map_err(Error::io(path))?;
     }
     tracing::info!(path = %files.cert.display(), "generated a self-signed certificate");
     Ok(files)
-}
-
-/// Writes a file atomically, with mode 0600.
-fn write_private(directory: &Path, path: &Path, text: &str) -> io::Result<()> {
-    let mut file = tempfile::NamedTempFile::new_in(directory)?;
-    file.write_all(text.as_bytes())?;
-    file.as_file().sync_all()?;
-    file.persist(path)?;
-    Ok(())
 }

@@ -1,15 +1,12 @@
 //! Saves a snapshot to a file, or streams it to a writer.
 
-use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
-
-use tempfile::TempPath;
 
 use super::compress::{Compression, Encoder};
 use super::verify::Verifier;
 use crate::client::{Client, Error};
+use crate::disk::{AtomicFile, parent_of};
 
 /// A progress report from [`Client::save_snapshot`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -75,6 +72,7 @@ impl Client {
     ///
     /// Choose the member with [`Client::at`]. The data goes to `PATH.part` with mode 0600. That
     /// file is verified, synced and then renamed, so `path` never holds a partial snapshot.
+    /// If another save is using `PATH.part`, this one uses an unnamed file instead.
     /// File writes block the current thread.
     ///
     /// # Errors
@@ -98,20 +96,19 @@ impl Client {
     ) -> Result<Saved, SaveError> {
         let mut part = path.to_owned();
         part.as_mut_os_string().push(".part");
-        let (mut file, cleanup) = create_private(&part)
+        let mut file = AtomicFile::create_at(path, &part)
             .map_err(|source| SaveError::Create { part: part.clone(), source })?;
         progress(Saving::Created(&part));
         let mut saved = self.stream_snapshot(&mut file, &part, compression, &mut progress).await?;
-        file.sync_all().map_err(|source| SaveError::Sync { part: part.clone(), source })?;
+        file.file().sync_all().map_err(|source| SaveError::Sync { part: part.clone(), source })?;
         progress(Saving::Synced { bytes: saved.bytes, version: &saved.version });
-        if let Err(failure) = cleanup.persist(path) {
-            return Err(SaveError::Rename { part, path: path.to_owned(), source: failure.error });
-        }
-        let directory = path.parent().filter(|parent| !parent.as_os_str().is_empty());
-        let directory = directory.unwrap_or(Path::new("."));
-        // A directory without read permission cannot be synced.
-        let synced = File::open(directory).and_then(|directory| directory.sync_all());
-        saved.unsynced = synced.err().map(|error| format!("{}: {error}", directory.display()));
+        file.rename().map_err(|source| SaveError::Rename {
+            part,
+            path: path.to_owned(),
+            source,
+        })?;
+        let directory = parent_of(path).display();
+        saved.unsynced = file.sync_directory().err().map(|error| format!("{directory}: {error}"));
         progress(Saving::Saved);
         Ok(saved)
     }
@@ -154,14 +151,4 @@ impl Client {
         encoder.finish(out).map_err(write_error)?;
         Ok(Saved { bytes, version, unsynced: None })
     }
-}
-
-/// Creates a file with mode 0600 that is removed on drop. Replaces a file left by an earlier run.
-fn create_private(path: &Path) -> io::Result<(File, TempPath)> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-        _ => {}
-    }
-    let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
-    Ok((file, TempPath::try_from_path(path)?))
 }

@@ -3,10 +3,7 @@
 use sha2::{Digest, Sha256};
 
 use super::save::SaveError;
-
-const DIGEST_LEN: usize = 32;
-/// Every database size is a multiple of this.
-const SECTOR: u64 = 512;
+use crate::bolt::trailer;
 
 /// Hashes all but the last 32 bytes of a stream.
 #[derive(Default)]
@@ -20,7 +17,7 @@ impl Verifier {
     pub(super) fn update(&mut self, chunk: &[u8]) {
         self.bytes += chunk.len() as u64;
         self.tail.extend_from_slice(chunk);
-        let ready = self.tail.len().saturating_sub(DIGEST_LEN);
+        let ready = self.tail.len().saturating_sub(trailer::LENGTH as usize);
         self.hash.update(&self.tail[..ready]);
         self.tail.drain(..ready);
     }
@@ -28,7 +25,7 @@ impl Verifier {
     /// Returns the length of the stream if it ends with the right hash.
     pub(super) fn finish(self) -> Result<u64, SaveError> {
         let Self { hash, tail, bytes } = self;
-        if bytes % SECTOR != DIGEST_LEN as u64 {
+        if trailer::offset(bytes).is_none() {
             return Err(SaveError::NoDigest { bytes });
         }
         let (said, found) = (hex::encode(tail), hex::encode(hash.finalize()));

@@ -1,13 +1,10 @@
 //! The file that `--out` names.
 
-use std::fs::{File, Permissions};
-use std::io::{self, BufWriter, Read, Seek, Write};
-use std::os::fd::AsRawFd;
-use std::os::unix::fs::PermissionsExt;
+use std::fs::File;
+use std::io::{self, BufWriter, Read, Write};
 use std::path::{Path, PathBuf};
 
-use rustix::fs::{AtFlags, CWD, linkat};
-use tempfile::TempPath;
+use crate::maintain::AtomicFile;
 
 /// A file with mode 0600 that appears under its name only when it is complete.
 ///
@@ -15,7 +12,7 @@ use tempfile::TempPath;
 #[derive(Debug)]
 pub(crate) struct OutFile {
     path: PathBuf,
-    file: BufWriter<File>,
+    file: BufWriter<AtomicFile>,
 }
 
 impl OutFile {
@@ -28,8 +25,7 @@ impl OutFile {
                 path.display()
             ));
         }
-        let file =
-            tempfile::tempfile_in(directory(path)).map_err(|error| describe(path, &error))?;
+        let file = AtomicFile::create(path).map_err(|error| describe(path, &error))?;
         Ok(Self { path: path.to_owned(), file: BufWriter::with_capacity(1 << 16, file) })
     }
 
@@ -45,29 +41,9 @@ impl OutFile {
     /// Syncs the file and gives it its name.
     pub(crate) fn commit(self) -> Result<(), String> {
         let Self { path, file } = self;
-        let commit = || {
-            link(file.into_inner()?, directory(&path))?.persist(&path)?;
-            File::open(directory(&path))?.sync_all()
-        };
+        let commit = || file.into_inner()?.commit();
         commit().map_err(|error| describe(&path, &error))
     }
-}
-
-/// Gives an unnamed file a temporary name, and syncs it. Only Linux can do so without a copy.
-fn link(mut file: File, directory: &Path) -> io::Result<TempPath> {
-    let (builder, source) =
-        (tempfile::Builder::new(), format!("/proc/self/fd/{}", file.as_raw_fd()));
-    let link = |name: &Path| Ok(linkat(CWD, source.as_str(), CWD, name, AtFlags::SYMLINK_FOLLOW)?);
-    let private = file.set_permissions(Permissions::from_mode(0o600));
-    if let Ok(linked) = private.and_then(|()| builder.make_in(directory, link)) {
-        file.sync_all()?;
-        return Ok(linked.into_temp_path());
-    }
-    let (mut copy, name) = builder.tempfile_in(directory)?.into_parts();
-    file.rewind()?;
-    io::copy(&mut file, &mut copy)?;
-    copy.sync_all()?;
-    Ok(name)
 }
 
 fn describe(path: &Path, error: &io::Error) -> String {
@@ -75,10 +51,6 @@ fn describe(path: &Path, error: &io::Error) -> String {
     let error = error.to_string();
     let reason = error.split(" at path ").next().unwrap_or_default();
     format!("cannot write {}: {reason}", path.display())
-}
-
-fn directory(path: &Path) -> &Path {
-    path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 fn is_replaceable(path: &Path, signature: &str) -> bool {

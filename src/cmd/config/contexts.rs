@@ -27,6 +27,7 @@ use serde_json::{Map, Value};
 
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::yaml;
+use crate::maintain::AtomicFile;
 
 /// The size limit of the configuration file.
 const MAX_FILE_SIZE: u64 = 1 << 20;
@@ -160,14 +161,7 @@ impl Contexts {
     fn write(&self, file: &Path) -> Result<(), ContextError> {
         // A link stays one: it leads to where the user keeps such files.
         let file = &resolve_symlinks(file);
-        let write = || -> io::Result<()> {
-            let mut temporary =
-                tempfile::NamedTempFile::new_in(file.parent().unwrap_or(Path::new(".")))?;
-            temporary.write_all(self.to_yaml()?.as_bytes())?;
-            temporary.as_file().sync_all()?;
-            temporary.persist(file)?;
-            Ok(())
-        };
+        let write = || AtomicFile::write(file, self.to_yaml()?.as_bytes());
         write().map_err(|source| ContextError::File { file: file.to_owned(), source })
     }
 

@@ -9,12 +9,13 @@ use std::time::Duration;
 
 use super::error::Error;
 use crate::cmd::{Output, config};
+use crate::maintain::AtomicFile;
 
 /// The file of `--ready-file`. It holds the endpoint, and exists only while the server is ready.
 pub(super) struct ReadyFile {
     path: PathBuf,
     /// The contents, and the locked file. The lock shows that the server is still running.
-    written: Option<(String, File)>,
+    written: Option<(String, AtomicFile)>,
 }
 
 impl ReadyFile {
@@ -29,14 +30,12 @@ impl ReadyFile {
     /// Writes the endpoint atomically.
     pub(super) fn write(&mut self, endpoint: &str) -> Result<(), Error> {
         let text = format!("{endpoint}\n");
-        let directory = self.path.parent().unwrap_or(Path::new("."));
-        // `create_new` honors the umask, so that another user can wait for the file.
-        let temporary = tempfile::Builder::new().make_in(directory, |path| File::create_new(path));
-        let file = temporary.and_then(|mut file| {
+        // The mode lets another user wait for the file. It need not survive a power loss.
+        let file = AtomicFile::create_named(&self.path, 0o666).and_then(|(mut file, _)| {
             // Not every file system has locks.
-            let _ = file.as_file().try_lock();
+            let _ = file.file().try_lock();
             file.write_all(text.as_bytes())?;
-            Ok(file.persist(&self.path)?)
+            file.rename().map(|()| file)
         });
         let file = file.map_err(|source| Error::ReadyFile { path: self.path.clone(), source })?;
         self.written = Some((text, file));

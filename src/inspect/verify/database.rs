@@ -1,13 +1,11 @@
 //! Checks one database file: its SHA-256, its page structure and its rows.
 
-use sha2::{Digest, Sha256};
-
 use super::findings::{Cause, Findings};
 use super::rows::Rows;
 use super::{DatabaseFacts, Kind, Place, Severity, VerifyError};
 use crate::bolt::check::{self, Wrong};
 use crate::bolt::{self, MetaFault, Reader};
-use crate::disk::{self, Image};
+use crate::disk::Image;
 use crate::inspect::{OpenError, trailer};
 use crate::mvcc::RowKey;
 use crate::schema::{Bucket, StorageVersion};
@@ -17,9 +15,6 @@ pub(crate) const NEWEST: (i64, i64) = (3, 7);
 
 /// The oldest storage version that etcd 3.6 and 3.7 can migrate from.
 pub(crate) const OLDEST: (i64, i64) = (3, 5);
-
-/// Bytes hashed at once.
-const CHUNK: usize = 1 << 20;
 
 /// Checks a database and returns what it holds.
 pub(super) fn check(
@@ -221,17 +216,5 @@ fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyE
     if end < length && image.data_from(end) != Some(end) {
         return Ok(None);
     }
-    Ok(Some(digest(image, length).map_err(OpenError::from)?))
-}
-
-/// Returns the SHA-256 of the first `length` bytes.
-pub(crate) fn digest(image: &dyn Image, length: u64) -> Result<[u8; 32], disk::Error> {
-    let mut hash = Sha256::new();
-    let mut at = 0;
-    while at < length {
-        let part = usize::try_from(length - at).unwrap_or(CHUNK).min(CHUNK);
-        hash.update(&image.bytes(at, part)?);
-        at += part as u64;
-    }
-    Ok(hash.finalize().into())
+    Ok(Some(bolt::trailer::digest(image, length).map_err(OpenError::from)?))
 }

@@ -38,7 +38,7 @@ mod single_file;
 mod voters;
 
 pub(crate) use cross_check::StartFiles;
-pub(crate) use database::{NEWEST, OLDEST, digest};
+pub(crate) use database::{NEWEST, OLDEST};
 pub(crate) use findings::Cause;
 pub(crate) use latest_rows::LatestRows;
 pub use report::{As, DatabaseFacts, Finding, Kind, LogFacts, Place, Report, Severity};

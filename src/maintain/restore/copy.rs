@@ -3,18 +3,12 @@
 use std::sync::{Arc, mpsc};
 use std::thread;
 
-use sha2::{Digest, Sha256};
-
 use super::{Restore, RestoreError};
-use crate::bolt::Reader;
+use crate::bolt::{Reader, trailer};
 use crate::disk::{self, Handle, Image, Lock, Open, Storage};
 
-/// Bytes of the SHA-256 that `snapshot save` appends.
-const TRAILER: u64 = 32;
 /// Copied at a time, and then hashed.
 const COPY_CHUNK: u64 = 4 << 20;
-/// Read at a time to be hashed: what fits the processor's cache.
-const HASH_CHUNK: usize = 64 << 10;
 
 /// The most unused space after the last page that is copied. etcd grows its file by 16 MiB.
 const MAX_UNUSED: u64 = 32 << 20;
@@ -66,15 +60,15 @@ impl SnapshotFile {
             return Err(RestoreError::InUse { file: plan.snapshot.to_owned() });
         }
         let length = file.length().map_err(RestoreError::Source)?;
-        if length <= TRAILER {
+        if length <= trailer::LENGTH {
             return Err(RestoreError::Short { file: plan.snapshot.to_owned(), length });
         }
-        let has_hash = length % 512 == TRAILER;
-        if !has_hash && !plan.skip_hash_check {
+        let hash_offset = trailer::offset(length);
+        if hash_offset.is_none() && !plan.skip_hash_check {
             return Err(RestoreError::NoHash);
         }
-        let mut end = if has_hash { length - TRAILER } else { length };
-        let compare = has_hash && !plan.skip_hash_check;
+        let mut end = hash_offset.unwrap_or(length);
+        let compare = !plan.skip_hash_check;
         if !compare {
             end = end.min(useful_length(&file.window(length)?)?);
         }
@@ -132,19 +126,12 @@ fn hash(
     file: &dyn Handle,
     progress: impl IntoIterator<Item = u64>,
 ) -> Result<Vec<u8>, disk::Error> {
-    let mut digest = Sha256::new();
-    let mut buffer = vec![0; HASH_CHUNK];
-    let mut at = 0;
-    for length in progress {
-        while at < length {
-            let size = usize::try_from(length - at).map_or(HASH_CHUNK, |rest| rest.min(HASH_CHUNK));
-            let count = file.read_at(&mut buffer[..size], at)?;
-            if count < size {
-                return Err(past_end(file, at, count as u64, size as u64));
-            }
-            digest.update(&buffer[..size]);
-            at += size as u64;
+    let read = |offset, wanted| {
+        let mut buffer = vec![0; wanted];
+        match file.read_at(&mut buffer, offset)? {
+            count if count < wanted => Err(past_end(file, offset, count as u64, wanted as u64)),
+            _ => Ok(buffer),
         }
-    }
-    Ok(digest.finalize().to_vec())
+    };
+    trailer::digest_growing(progress, read).map(Vec::from)
 }

@@ -1,12 +1,11 @@
 //! Writes the snapshot. It gets its name only when it is complete and durable.
 
-use std::fs::File;
 use std::io::ErrorKind;
 use std::path::Path;
 
+use crate::bolt::trailer::digest;
 use crate::data_dir::DataDir;
-use crate::disk::{OnDisk, Storage, parent_of};
-use crate::inspect::verify::digest;
+use crate::disk::{AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
 use crate::recovery::Error;
 use crate::recovery::database::Database;
 use crate::recovery::scratch::{temporary_file, write_database, write_row};
@@ -31,8 +30,8 @@ pub(super) fn check_destination(out: &Path, input: Option<&DataDir>) -> Result<(
 
 pub(super) fn write_snapshot(database: &Database<'_>, out: &Path) -> Result<(), Error> {
     let failed = |source| Error::Output { path: out.to_owned(), source };
-    let (file, temporary) = temporary_file(parent_of(out))?;
-    let durable = File::open(&temporary).map_err(failed)?;
+    let (output, temporary) = AtomicFile::create_named(out, AtomicFile::PRIVATE).map_err(failed)?;
+    let file = Unsynced(OnDisk::default()).open(&temporary, Open::Write)?;
     let table = &database.table;
     write_database(&file, &database.buckets, |bulk| {
         table.rows.iter().try_for_each(|row| write_row(bulk, table, row))
@@ -41,15 +40,13 @@ pub(super) fn write_snapshot(database: &Database<'_>, out: &Path) -> Result<(), 
     let image = file.window(length)?;
     // The disk writes the pages while they are hashed.
     let (hash, synced) = std::thread::scope(|scope| {
-        let sync = std::thread::Builder::new().spawn_scoped(scope, || durable.sync_data());
+        let sync = std::thread::Builder::new().spawn_scoped(scope, || output.file().sync_data());
         (digest(&image, length), sync.ok().and_then(|thread| thread.join().ok()))
     });
     synced.transpose().map_err(failed)?;
     file.write_at(&hash?, length)?;
-    durable.sync_all().map_err(failed)?;
-    temporary.persist_noclobber(out).map_err(|failure| match failure.error.kind() {
+    output.keep_existing().commit().map_err(|error| match error.kind() {
         ErrorKind::AlreadyExists => Error::OutputExists(out.to_owned()),
-        _ => failed(failure.error),
-    })?;
-    Ok(OnDisk::default().sync_dir(parent_of(out))?)
+        _ => failed(error),
+    })
 }

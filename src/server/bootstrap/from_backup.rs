@@ -5,12 +5,11 @@
 //! restore creates a new WAL with this server as the only member.
 
 use std::fs;
-use std::io::{self, Read as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use sha2::{Digest as _, Sha256};
-
+use crate::bolt::trailer;
 use crate::data_dir;
 use crate::disk::{self, OnDisk, Storage, Unsynced};
 use crate::maintain::{self, InitialCluster, Restore};
@@ -55,9 +54,6 @@ pub fn of_writing(error: &(dyn std::error::Error + 'static)) -> bool {
         .any(|error| error.downcast_ref().is_some_and(full))
 }
 
-/// Bytes of the SHA-256 that `snapshot save` appends; a database is whole pages.
-const TRAILER: u64 = 32;
-
 /// Returns a storage in which the empty directory `options.data_dir` holds the backup.
 ///
 /// # Errors
@@ -82,10 +78,10 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
         copy_except(source, &member, &file)?;
         return Ok(Arc::new(overlay));
     }
-    let saved = length % 512 == TRAILER;
-    let length = if saved { length - TRAILER } else { length };
+    let hash_offset = trailer::offset(length);
+    let length = hash_offset.unwrap_or(length);
     let overlay = open_overlay(length, &options.data_dir.join("member.unfinished/snap/db"))?;
-    if saved {
+    if hash_offset.is_some() {
         verify_checksum(&file, length)?;
     }
     let storage: Arc<dyn Storage> = Arc::new(overlay);
@@ -130,18 +126,8 @@ fn copy_except(from: &Path, to: &Path, skip: &Path) -> Result<(), Error> {
 
 /// Verifies the SHA-256 that follows the first `length` bytes.
 fn verify_checksum(path: &Path, length: u64) -> Result<(), Error> {
-    let mut file = fs::File::open(path).map_err(at(path))?;
-    let (mut digest, mut left) = (Sha256::new(), length);
-    let mut piece = vec![0; 1 << 20];
-    while left > 0 {
-        let size = usize::try_from(left).unwrap_or(piece.len()).min(piece.len());
-        file.read_exact(&mut piece[..size]).map_err(at(path))?;
-        digest.update(&piece[..size]);
-        left -= size as u64;
-    }
-    let mut expected = Vec::new();
-    file.read_to_end(&mut expected).map_err(at(path))?;
-    if expected == digest.finalize().to_vec() {
+    let image = disk::Positioned::new(path, disk::open_read_only(path)?)?;
+    if trailer::read(&image)? == Some(trailer::digest(&image, length)?) {
         return Ok(());
     }
     Err(Error::Hash { path: path.to_owned(), length })

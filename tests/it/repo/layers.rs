@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 /// The layers, lowest first. A module may use only lower layers.
 const LAYERS: [&[&str]; 6] = [
-    &["disk", "pb", "calendar", "framing", "parallel", "shell", "tls"],
-    &["bolt", "wal", "snap", "mvcc", "kubernetes"],
+    &["disk", "pb", "calendar", "framing", "parallel", "shell"],
+    &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client"],
     &["server", "recovery"],

@@ -1,0 +1,48 @@
+//! The SHA-256 that follows the database in a saved snapshot.
+//!
+//! ```text
+//!  | database: a multiple of 512 bytes | SHA-256 of the database: 32 bytes |
+//! ```
+
+use sha2::{Digest, Sha256};
+
+use crate::disk::{Error, Image};
+
+/// The length of the trailer in bytes.
+pub(crate) const LENGTH: u64 = 32;
+/// The bytes hashed at a time. They fit in the processor's cache.
+const CHUNK: usize = 128 << 10;
+
+/// Returns the offset of the trailer, if a file of this length has one.
+pub(crate) fn offset(file_length: u64) -> Option<u64> {
+    (file_length % 512 == LENGTH).then(|| file_length - LENGTH)
+}
+
+/// Returns the stored hash, if there is one.
+pub(crate) fn read(image: &dyn Image) -> Result<Option<[u8; 32]>, Error> {
+    let Some(offset) = offset(image.len()) else { return Ok(None) };
+    Ok(image.bytes(offset, 32)?.first_chunk().copied())
+}
+
+/// Computes the hash of the first `length` bytes.
+pub(crate) fn digest(image: &dyn Image, length: u64) -> Result<[u8; 32], Error> {
+    digest_growing([length], |offset, count| image.bytes(offset, count))
+}
+
+/// Computes the hash of a file while it grows to each of `lengths` in turn.
+///
+/// `read` takes an offset and a count, and must return exactly that many bytes.
+pub(crate) fn digest_growing<B: AsRef<[u8]>>(
+    lengths: impl IntoIterator<Item = u64>,
+    mut read: impl FnMut(u64, usize) -> Result<B, Error>,
+) -> Result<[u8; 32], Error> {
+    let (mut hash, mut offset) = (Sha256::new(), 0);
+    for length in lengths {
+        while offset < length {
+            let count = usize::try_from(length - offset).unwrap_or(CHUNK).min(CHUNK);
+            hash.update(read(offset, count)?);
+            offset += count as u64;
+        }
+    }
+    Ok(hash.finalize().into())
+}

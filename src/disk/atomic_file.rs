@@ -1,0 +1,174 @@
+//! Publishes a file atomically: write a temporary file, fsync it, rename it, fsync the directory.
+
+use std::fs::{self, File, Permissions, TryLockError};
+use std::io::{self, ErrorKind, Seek, Write};
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
+use std::path::{Path, PathBuf};
+
+use rustix::fs::{AtFlags, CWD, linkat};
+use tempfile::TempPath;
+
+use super::parent_of;
+
+/// A file that appears at its path only when it is complete. Dropping it discards the content.
+///
+/// Several writers may use the same path at once. Each one publishes only its own content.
+#[derive(Debug)]
+pub(crate) struct AtomicFile {
+    path: PathBuf,
+    file: File,
+    /// `None` while the file has no name.
+    temporary: Option<PathBuf>,
+    replace: bool,
+}
+
+impl AtomicFile {
+    /// The default mode. Only the owner can read and write the file.
+    pub(crate) const PRIVATE: u32 = 0o600;
+
+    /// Creates a file without a name, so that a killed process leaves nothing behind.
+    pub(crate) fn create(path: &Path) -> io::Result<Self> {
+        Ok(Self::new(path, tempfile::tempfile_in(parent_of(path))?, None))
+    }
+
+    /// Creates a file with a random temporary name, and returns that name. The umask limits `mode`.
+    pub(crate) fn create_named(path: &Path, mode: u32) -> io::Result<(Self, PathBuf)> {
+        let (file, name) = with_random_name(path, |name| create_new(name, mode))?;
+        Ok((Self::new(path, file, Some(name.clone())), name))
+    }
+
+    /// Uses the name `temporary`, and replaces a file that an interrupted writer left there.
+    ///
+    /// A lock shows that the name is in use. In that case, this is [`AtomicFile::create`].
+    pub(crate) fn create_at(path: &Path, temporary: &Path) -> io::Result<Self> {
+        match remove_abandoned(temporary) {
+            Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
+            _ => {}
+        }
+        let file = match create_new(temporary, Self::PRIVATE) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => return Self::create(path),
+            file => file?,
+        };
+        // Until the file is locked, another writer can remove it as abandoned.
+        if matches!(file.try_lock(), Err(TryLockError::WouldBlock)) || !is_at(&file, temporary) {
+            return Self::create(path);
+        }
+        Ok(Self::new(path, file, Some(temporary.to_owned())))
+    }
+
+    /// Durably replaces the file at `path` with `content`.
+    pub(crate) fn write(path: &Path, content: &[u8]) -> io::Result<()> {
+        let mut file = Self::create(path)?;
+        file.write_all(content)?;
+        file.commit()
+    }
+
+    fn new(path: &Path, file: File, temporary: Option<PathBuf>) -> Self {
+        Self { path: path.to_owned(), file, temporary, replace: true }
+    }
+
+    /// Makes the rename fail with [`ErrorKind::AlreadyExists`] if the path exists.
+    pub(crate) fn keep_existing(mut self) -> Self {
+        self.replace = false;
+        self
+    }
+
+    pub(crate) fn file(&self) -> &File {
+        &self.file
+    }
+
+    /// Publishes the file durably.
+    pub(crate) fn commit(mut self) -> io::Result<()> {
+        self.file.sync_all()?;
+        self.rename()?;
+        self.sync_directory()
+    }
+
+    /// Publishes the file. It is durable only with the other steps of [`AtomicFile::commit`].
+    pub(crate) fn rename(&mut self) -> io::Result<()> {
+        let name = match self.temporary.take() {
+            Some(name) if is_at(&self.file, &name) => TempPath::try_from_path(name)?,
+            Some(_) => return Err(io::Error::other("another program removed the temporary file")),
+            None => self.link()?,
+        };
+        let path = &self.path;
+        Ok(if self.replace { name.persist(path) } else { name.persist_noclobber(path) }?)
+    }
+
+    /// Closes the file and makes its name durable. This needs read permission on the directory.
+    pub(crate) fn sync_directory(self) -> io::Result<()> {
+        let directory = File::open(parent_of(&self.path));
+        // A reader would take the lock for that of a running server.
+        let _ = self.file.unlock();
+        directory?.sync_all()
+    }
+
+    /// Gives an unnamed file a temporary name. Only Linux can do so without a copy.
+    fn link(&mut self) -> io::Result<TempPath> {
+        let source = format!("/proc/self/fd/{}", self.file.as_raw_fd());
+        let link = |name: &Path| Ok(linkat(CWD, &source, CWD, name, AtFlags::SYMLINK_FOLLOW)?);
+        let private = self.file.set_permissions(Permissions::from_mode(Self::PRIVATE));
+        if let Ok(((), name)) = private.and_then(|()| with_random_name(&self.path, link)) {
+            let name = TempPath::try_from_path(name)?;
+            return self.file.sync_all().map(|()| name);
+        }
+        let (mut copy, name) =
+            with_random_name(&self.path, |name| create_new(name, Self::PRIVATE))?;
+        let name = TempPath::try_from_path(name)?;
+        self.file.rewind()?;
+        io::copy(&mut self.file, &mut copy)?;
+        copy.sync_all().map(|()| name)
+    }
+}
+
+impl Write for AtomicFile {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.file.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.file.flush()
+    }
+}
+
+impl Drop for AtomicFile {
+    fn drop(&mut self) {
+        if let Some(name) = self.temporary.as_ref().filter(|name| is_at(&self.file, name)) {
+            let _ = fs::remove_file(name);
+        }
+    }
+}
+
+fn create_new(path: &Path, mode: u32) -> io::Result<File> {
+    File::options().write(true).create_new(true).mode(mode).open(path)
+}
+
+/// Calls `create` with an unused name in the directory of `path`.
+fn with_random_name<T>(
+    path: &Path,
+    create: impl FnMut(&Path) -> io::Result<T>,
+) -> io::Result<(T, PathBuf)> {
+    let mut builder = tempfile::Builder::new();
+    Ok(builder.prefix("etcdkit-").suffix(".part").make_in(parent_of(path), create)?.keep()?)
+}
+
+/// Removes a temporary file, unless its writer may still be running.
+fn remove_abandoned(path: &Path) -> io::Result<()> {
+    if !path.symlink_metadata()?.is_file() {
+        return fs::remove_file(path);
+    }
+    // NFS grants an exclusive lock only on a file that is open for writing.
+    match File::options().write(true).open(path) {
+        Ok(file) if file.try_lock().is_ok() && is_at(&file, path) => fs::remove_file(path),
+        _ => Ok(()),
+    }
+}
+
+/// Returns whether `path` still refers to the open `file`.
+fn is_at(file: &File, path: &Path) -> bool {
+    match (file.metadata(), path.symlink_metadata()) {
+        (Ok(open), Ok(named)) => (open.dev(), open.ino()) == (named.dev(), named.ino()),
+        _ => false,
+    }
+}
