@@ -18,10 +18,10 @@ use super::unapplied::{BeyondError, unreadable};
 use super::{OpenError, Opening, with_database};
 use crate::data_dir::DataDir;
 use crate::pb::raftpb::ConfState;
-use crate::schema::{self, Asked, Bucket, MemberChange, Roster, Row};
+use crate::schema::{self, Bucket, LoggedChange, Roster, Row, Standing};
 use crate::snap::{self, Attributes, FileKind, Snap};
 use crate::wal::{
-    self, Access, Break, ConfChange, ConfChangeType, Entry, EntryKind, Listing, Metadata, Payload,
+    self, Access, Break, ConfChangeType, Entry, EntryKind, Listing, Metadata, Payload,
     ReadAllError, SnapshotRecord, Start, Wal, first_metadata, read_across, read_all,
     valid_snapshots,
 };
@@ -363,10 +363,10 @@ impl Log {
     fn entry(&mut self, entry: &Entry<'_>, committed: bool) {
         match entry.kind {
             EntryKind::ConfChange => {
-                if let Ok(change) = ConfChange::decode(entry.data()) {
-                    self.changes.entry(change.node_id).or_default().push(entry.index);
+                if let Some(change) = LoggedChange::decode(entry) {
+                    self.changes.entry(change.node).or_default().push(entry.index);
                     if committed {
-                        self.change(&change);
+                        self.change(change);
                     }
                 }
             }
@@ -382,34 +382,20 @@ impl Log {
         }
     }
 
-    fn change(&mut self, change: &ConfChange<'_>) {
-        let id = change.node_id;
-        let members = &mut self.membership.members;
-        let context: MemberChange = serde_json::from_slice(change.context).unwrap_or_default();
-        if self.roster.change(&Asked::new(change.kind, id, &context)).is_err() {
+    /// Copies the outcome of a change from the roster to the report.
+    fn change(&mut self, change: LoggedChange) {
+        if !self.roster.apply(&change) || matches!(change.kind, ConfChangeType::Unknown(_)) {
             return;
         }
-        match change.kind {
-            ConfChangeType::AddNode | ConfChangeType::AddLearnerNode => {
-                let is_learner = change.kind == ConfChangeType::AddLearnerNode;
-                match members.get_mut(&id) {
-                    Some(facts) => facts.is_learner = false,
-                    None => {
-                        let facts = MemberFacts { is_learner, ..context.member.into() };
-                        members.insert(id, facts);
-                    }
-                }
-            }
-            ConfChangeType::RemoveNode => {
-                members.remove(&id);
-                self.membership.removed.push(id);
-            }
-            ConfChangeType::UpdateNode => {
-                if let Some(facts) = members.get_mut(&id) {
-                    facts.peer_urls = Some(context.member.peer_urls);
-                }
-            }
-            ConfChangeType::Unknown(_) => {}
+        let (id, member) = (change.node, change.context.member);
+        let Some(is_learner) = self.roster.learner(id) else {
+            self.membership.members.remove(&id);
+            return self.membership.removed.push(id);
+        };
+        let facts = self.membership.members.entry(id).or_insert_with(|| member.clone().into());
+        facts.is_learner = is_learner;
+        if change.kind == ConfChangeType::UpdateNode {
+            facts.peer_urls = Some(member.peer_urls);
         }
     }
 }

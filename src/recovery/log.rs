@@ -7,10 +7,12 @@ use super::buckets::Buckets;
 use super::{Error, requests};
 use crate::data_dir::DataDir;
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::snap::{self, FileKind};
+use crate::pb::raftpb::ConfState;
+use crate::schema::{Bucket, LoggedChange, Roster, Row};
+use crate::snap::{self, FileKind, Snap, SnapName};
 use crate::wal::{
-    self, Access, Break, BreakKind, ConfChange, ConfChangeType, Cursor, Entry, EntryKind, Listing,
-    Located, Metadata, Position, RecordKind, SnapshotRecord, Wal,
+    self, Access, Break, BreakKind, Cursor, Entry, EntryKind, Listing, Located, Metadata, Position,
+    RecordKind, SnapshotRecord, Wal,
 };
 
 /// What follows the last valid entry.
@@ -41,6 +43,8 @@ impl Run {
 #[derive(Debug)]
 pub(super) struct Log {
     wal: Wal,
+    /// The `.snap` file of the newest committed snapshot record.
+    snap: Option<Snap>,
     pub(super) summary: Summary,
 }
 
@@ -62,8 +66,7 @@ pub(super) struct Summary {
     /// The highest index in the name of a `.snap` file.
     newest_snap_file: u64,
     snapshots: Vec<SnapshotRecord>,
-    /// The index, kind and member of each membership change.
-    changes: Vec<(u64, ConfChangeType, u64)>,
+    changes: Vec<LoggedChange>,
     /// A segment that another member wrote.
     foreign_segment: Option<usize>,
 }
@@ -88,7 +91,10 @@ impl Log {
                 summary.newest_snap_file = summary.newest_snap_file.max(name.index);
             }
         }
-        Ok(Self { wal, summary })
+        let snap = summary.snapshot().and_then(|&SnapshotRecord { term, index, .. }| {
+            Snap::read(&directory.snap().join(SnapName { term, index }.to_string())).ok()
+        });
+        Ok(Self { wal, snap, summary })
     }
 
     /// Returns the index ranges of consecutive usable entries, in ascending order.
@@ -145,12 +151,7 @@ impl Log {
     /// Drops the entries that the cluster is not known to have committed, and returns how many of
     /// them are writes. A sole voter commits everything in its WAL.
     pub(super) fn drop_uncommitted(&mut self, buckets: &Buckets) -> Result<u64, Error> {
-        let own = self.summary.metadata.map(|metadata| metadata.node_id);
-        let voters = self.voters(buckets);
-        if voters.len() == 1 && own.is_none_or(|own| voters.contains(&own)) {
-            return Ok(0);
-        }
-        let committed = self.summary.commit.max(buckets.meta().consistent_index.unwrap_or(0));
+        let committed = self.committed(buckets);
         let mut writes = 0;
         self.each_request(committed.saturating_add(1)..=u64::MAX, |_, request| {
             let mut is_write = requests::changes_auth(request);
@@ -161,26 +162,49 @@ impl Log {
         Ok(writes)
     }
 
-    /// Returns the voting members at the end of the WAL.
+    /// Returns the index of the last entry that is known to be committed.
+    pub(super) fn committed(&self, buckets: &Buckets) -> u64 {
+        self.replay_membership(buckets).1
+    }
+
+    /// Returns the voting members as of the last committed entry.
     pub(super) fn voters(&self, buckets: &Buckets) -> BTreeSet<u64> {
-        let mut voters: BTreeSet<u64> =
-            buckets.members().filter(|member| !member.is_learner).map(|member| member.id).collect();
-        let mut known_at = buckets.meta().consistent_index.unwrap_or(0);
-        // etcd 3.4 and 3.5 do not keep bucket `members` current, so the WAL takes precedence.
-        if let Some(SnapshotRecord { index, conf_state: Some(state), .. }) = self.summary.snapshot()
-        {
-            (voters, known_at) = (state.voters.iter().copied().collect(), *index);
-        } else if self.run_end(1).is_some() {
-            (voters, known_at) = (BTreeSet::new(), 0);
-        }
-        for (_, kind, member) in self.summary.changes.iter().filter(|change| change.0 > known_at) {
-            match kind {
-                ConfChangeType::AddNode => drop(voters.insert(*member)),
-                ConfChangeType::RemoveNode => drop(voters.remove(member)),
-                _ => {}
+        self.replay_membership(buckets).0.voters().collect()
+    }
+
+    fn replay_membership(&self, buckets: &Buckets) -> (Roster, u64) {
+        let applied = buckets.meta().consistent_index.unwrap_or(0);
+        let (mut roster, known_at) = self.initial_roster(buckets, applied);
+        let changes = self.summary.changes.iter().filter(|change| change.index > known_at);
+        let own = self.summary.metadata.map(|metadata| metadata.node_id);
+        let end = roster.replay(changes, own, self.summary.commit.max(applied), self.last_index());
+        (roster, end)
+    }
+
+    /// Returns the most reliable record of the membership, and the index that it reflects.
+    fn initial_roster(&self, buckets: &Buckets, applied: u64) -> (Roster, u64) {
+        let members: Vec<_> = buckets.members().collect();
+        let removed = buckets.decoded(Bucket::MembersRemoved).filter_map(|row| match row {
+            Row::RemovedMember(id) => Some(id),
+            _ => None,
+        });
+        let removed: Vec<_> = removed.collect();
+        let (snap, empty) = (self.snap.as_ref(), ConfState::default());
+        let snapshot = self.summary.snapshot().and_then(|record| {
+            let state = record.conf_state.as_ref().or(snap.map(|snap| &snap.conf_state))?;
+            Some((state, record.index))
+        });
+        // etcd 3.4 and 3.5 do not keep bucket `members` current, so the WAL takes precedence,
+        // unless it has lost entries that the database applied.
+        let intact = !members.is_empty() && !buckets.damaged.contains(&Bucket::Members);
+        let has_gap = |index: u64| index < applied && self.run_end(index + 1) < Some(applied);
+        match snapshot.or(self.run_end(1).map(|_| (&empty, 0))) {
+            Some((state, index)) if !(intact && has_gap(index)) => {
+                let store = snap.and_then(|snap| snap.store().ok());
+                (Roster::from_snapshot(state, store.as_ref(), &members, &removed), index)
             }
+            _ => (Roster::from_members(&members, removed), applied),
         }
-        voters
     }
 
     /// Visits the usable entries with an index in `range`, in order.
@@ -336,8 +360,7 @@ impl Summary {
         }
         self.term = entry.term;
         if entry.kind == EntryKind::ConfChange {
-            let change = ConfChange::decode(entry.data()).ok()?;
-            self.changes.push((entry.index, change.kind, change.node_id));
+            self.changes.push(LoggedChange::decode(entry)?);
         }
         Some(())
     }
@@ -355,7 +378,7 @@ impl Summary {
         if last >= self.last_index() {
             return;
         }
-        self.changes.retain(|change| change.0 <= last);
+        self.changes.retain(|change| change.index <= last);
         self.runs.retain(|run| run.first <= last);
         if let Some(run) = self.runs.last_mut() {
             run.positions.truncate((last - run.first + 1) as usize);

@@ -3,6 +3,8 @@
 //! etcd validates a change when it applies it. A WAL therefore also holds rejected changes, such as
 //! a duplicate peer URL. They affect neither the member list nor raft's ConfState.
 
+pub(super) mod replay;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::wal::ConfChangeType;

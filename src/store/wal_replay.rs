@@ -7,15 +7,14 @@
 //!  db                           consistent index C
 //!                               replayed: from C+1 ---------------->
 //! ```
-//! A sole voter commits everything it has logged, so its replay runs to the last entry. Any other
-//! member's replay stops at the commit index.
+//! `Roster::replay` decides whether the entries above the commit index are replayed.
 //!
 //! If the database is older than the newest snapshot record, a matching `.snap.db` replaces it.
 //! Without one, the WAL must hold every entry in between. A copy of a live directory can look so.
 
 pub(super) mod replayer;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -30,9 +29,9 @@ use crate::bolt::{Db, Options};
 use crate::data_dir::{self, DataDir};
 use crate::disk::{self, Corrupt, Handle, Image, Lockable, Mapped, Positioned, Window};
 use crate::pb::raftpb::ConfState;
-use crate::schema::{self, Asked, Bucket, MemberChange, Roster, Row};
+use crate::schema::{self, Bucket, LoggedChange, Roster, Row};
 use crate::snap::{self, Snap, SnapName};
-use crate::wal::{self, Access, ConfChange, EntryKind, Listing, SnapshotRecord, Start, Wal};
+use crate::wal::{self, Access, EntryKind, Listing, SnapshotRecord, Start, Wal};
 
 /// Why a directory could not be replayed.
 #[derive(Debug, thiserror::Error)]
@@ -212,26 +211,9 @@ fn replay_onto(
     }
     let commit = summary.hard_state.commit();
     let metadata = summary.metadata.unwrap_or_default();
-    let state = match (&begin.conf_state, start.index) {
-        (Some(state), _) => state.clone(),
-        (None, 0) => ConfState::default(),
-        // 3.4 keeps it in the `.snap` alone.
-        (None, index) => {
-            let name = SnapName { term: start.term, index }.to_string();
-            Snap::read(&directory.snap().join(name))?.conf_state
-        }
-    };
-    let mut roster = roster(&state, &loaded)?;
-    summary.each_entry(&wal, |entry| -> Result<(), ReplayError> {
-        if entry.index <= commit && entry.kind == EntryKind::ConfChange {
-            change(&mut roster, entry.data());
-        }
-        Ok(())
-    })?;
-    let voters: BTreeSet<u64> = roster.voters().collect();
-    // A learner applies what its one voter has committed.
-    let alone = voters.iter().eq([&metadata.node_id]);
-    let to = if alone { last } else { commit.clamp(from, last) };
+    let mut roster = roster(directory, &begin, &loaded)?;
+    let changes = LoggedChange::read_after(start.index, &wal, &summary);
+    let to = roster.replay(&changes, Some(metadata.node_id), commit.max(from), last);
 
     let mut replayer = Replayer::new(loaded, path)?;
     summary.each_entry_above(&wal, from, |entry| -> Result<(), ReplayError> {
@@ -252,7 +234,7 @@ fn replay_onto(
         applied,
         refused,
         uncommitted: last.saturating_sub(commit),
-        voters,
+        voters: roster.voters().collect(),
         member_id: metadata.node_id,
         cluster_id: metadata.cluster_id,
         term: summary.hard_state.term(),
@@ -334,37 +316,35 @@ fn log<T>(
     })
 }
 
-/// The members of a ConfState, which has no peer URLs: they are the database's, of later.
-fn roster(state: &ConfState, loaded: &Loaded) -> Result<Roster, Error> {
+/// Returns the members as of the snapshot record `begin`.
+fn roster(
+    directory: &DataDir,
+    begin: &SnapshotRecord,
+    loaded: &Loaded,
+) -> Result<Roster, ReplayError> {
     let view = loaded.writer.shared().view();
-    let (mut roster, mut urls) = (Roster::default(), BTreeMap::new());
+    let (mut members, mut removed) = (Vec::new(), Vec::new());
     for bucket in [Bucket::Members, Bucket::MembersRemoved] {
         load::each(view.base().tx(), bucket, |key, value| {
             match schema::decode(bucket.name().as_bytes(), key, value) {
-                Ok(Row::Member(id, member)) => {
-                    roster.known([id]);
-                    urls.insert(id, member.peer_urls);
-                }
-                Ok(Row::RemovedMember(id)) => roster.known([id]),
-                // Nothing else of a start needs it.
+                Ok(Row::Member(_, member)) => members.push(member),
+                Ok(Row::RemovedMember(id)) => removed.push(id),
+                // A damaged member record does not prevent reading keys.
                 _ => {}
             }
             Ok(())
         })?;
     }
-    for (ids, learner) in [(&state.voters, false), (&state.learners, true)] {
-        for id in ids {
-            roster.insert(*id, learner, urls.get(id).map_or(&[], Vec::as_slice));
-        }
-    }
-    Ok(roster)
-}
-
-fn change(roster: &mut Roster, data: &[u8]) {
-    let Ok(change) = ConfChange::decode(data) else { return };
-    let context: MemberChange = serde_json::from_slice(change.context).unwrap_or_default();
-    // A refused one changes nothing.
-    let _ = roster.change(&Asked::new(change.kind, change.node_id, &context));
+    let name = SnapName { term: begin.term, index: begin.index };
+    let snap = Snap::read(&directory.snap().join(name.to_string()));
+    let store = snap.as_ref().ok().and_then(|snap| snap.store().ok());
+    let state = match &begin.conf_state {
+        Some(state) => state.clone(),
+        None if begin.index == 0 => ConfState::default(),
+        // etcd 3.4 records it only in the `.snap` file.
+        None => snap?.conf_state,
+    };
+    Ok(Roster::from_snapshot(&state, store.as_ref(), &members, &removed))
 }
 
 impl Replayed {

@@ -14,7 +14,7 @@ use std::path::Path;
 
 use super::findings::{Cause, Findings};
 use super::{DatabaseFacts, Severity};
-use crate::schema::{Asked, MemberChange, Roster};
+use crate::schema::{LoggedChange, Roster, Standing};
 use crate::snap::{Snap, Store};
 use crate::wal::{Change, ConfChangeType};
 
@@ -83,15 +83,10 @@ impl Sources<'_> {
     fn changed(&self, mut roles: Roles, mut roster: Roster, from: u64, to: u64) -> Roles {
         for change in self.changes.iter().filter(|change| (from + 1..=to).contains(&change.index)) {
             let id = change.node_id;
-            let context: MemberChange = serde_json::from_slice(&change.context).unwrap_or_default();
-            if roster.change(&Asked::new(change.kind, id, &context)).is_err() {
-                continue;
-            }
-            match change.kind {
-                ConfChangeType::AddNode => drop(roles.insert(id, false)),
-                ConfChangeType::AddLearnerNode => drop(roles.entry(id).or_insert(true)),
-                ConfChangeType::RemoveNode => drop(roles.remove(&id)),
-                ConfChangeType::UpdateNode | ConfChangeType::Unknown(_) => {}
+            let logged = LoggedChange::new(change.index, change.kind, id, &change.context);
+            if roster.apply(&logged) && change.kind != ConfChangeType::UpdateNode {
+                roles.remove(&id);
+                roles.extend(roster.learner(id).map(|learner| (id, learner)));
             }
         }
         roles
@@ -100,25 +95,15 @@ impl Sources<'_> {
     /// The members by which the changes after the `.snap` are judged, which is `store` if it can be
     /// read: those of the ConfState else. Nobody where the log begins at entry 1.
     fn roster(&self, store: Option<&Store>) -> Roster {
-        let mut roster = Roster::default();
-        roster.known(self.database.members.iter().map(|member| member.id));
-        roster.known(self.database.removed.iter().copied());
-        match (store, self.snap) {
-            (Some(store), _) => {
-                for member in &store.members {
-                    roster.insert(member.id, member.is_learner, &member.peer_urls);
-                }
-                roster.removed(store.removed.iter().copied());
-            }
-            (None, Some(snap)) => {
-                for (id, learner) in configured(snap) {
-                    let known = self.database.members.iter().find(|member| member.id == id);
-                    roster.insert(id, learner, known.map_or(&[], |member| &member.peer_urls));
-                }
-            }
-            (None, None) => {}
+        let mut state = self.snap.map(|snap| snap.conf_state.clone()).unwrap_or_default();
+        if let Some(store) = store {
+            let ids = |learner| {
+                let members = store.members.iter().filter(|member| member.is_learner == learner);
+                members.map(|member| member.id).collect()
+            };
+            (state.voters, state.learners) = (ids(false), ids(true));
         }
-        roster
+        Roster::from_snapshot(&state, store, &self.database.members, &self.database.removed)
     }
 
     /// Whether this member was removed from its cluster, which is told elsewhere.
@@ -139,11 +124,8 @@ impl Sources<'_> {
     fn database(&self, found: &mut Findings) {
         let Some(roles) = self.by_database() else { return };
         let applied = self.database.consistent_index.unwrap_or(0);
-        let mut roster = Roster::default();
-        for member in &self.database.members {
-            roster.insert(member.id, member.is_learner, &member.peer_urls);
-        }
-        roster.removed(self.database.removed.iter().copied());
+        let roster =
+            Roster::from_members(&self.database.members, self.database.removed.iter().copied());
         if has_voter(&self.changed(roles.clone(), roster, applied, u64::MAX)) || applied == 0 {
             return;
         }

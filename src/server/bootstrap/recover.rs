@@ -19,7 +19,7 @@ use crate::bolt::Db;
 use crate::disk::Storage;
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
-use crate::schema::{self, Bucket, Member, Row, Version};
+use crate::schema::{self, Bucket, LoggedChange, Member, Roster, Row, Version};
 use crate::snap::{self, Snap, SnapName};
 use crate::store::auth::AuthState;
 use crate::store::{self, Alarms, Loaded};
@@ -273,6 +273,20 @@ impl Recovery<'_> {
         Refused::Entry { wal: self.places.wal.clone(), index, reason }
     }
 
+    /// Returns the index of the last entry to apply.
+    fn replay_end(&self, own: u64, last: u64) -> u64 {
+        let Base { cluster, cluster_at, .. } = &self.base;
+        let mut roster = Roster::from_members(cluster.members(), cluster.removed());
+        roster.allow_learners(self.options.rules.max_learners);
+        if *cluster_at > 0 && cluster.voters().next().is_none() {
+            // The member records are lost. `--force-new-cluster` then keeps every entry.
+            roster.insert(own, false, &[]);
+        }
+        let changes = LoggedChange::read_after(*cluster_at, &self.opened.wal, self.summary());
+        let committed = self.summary().hard_state.commit().max(self.from);
+        roster.replay(&changes, Some(own), committed, last)
+    }
+
     /// Validates the WAL before any entry is applied.
     fn plan(&self) -> Result<Plan, Refused> {
         let (summary, start) = (self.summary(), self.base.start);
@@ -291,21 +305,16 @@ impl Recovery<'_> {
         if written && (commit < start.index || commit > last) {
             return Err(Refused::Commit { wal: wal(), commit, first: start.index, last });
         }
-        // The cluster as it will be, and whether one voter was enough for each entry.
+        // The cluster after the replay.
         let mut cluster = self.base.cluster.clone();
         let rows = &mut Rows { writer: None, release: self.release };
-        let mut to = self.from.max(commit);
+        let to = self.replay_end(metadata.node_id, last);
         // Those below are in the database, and in the cluster.
         let below = self.from.min(self.base.cluster_at);
         summary.each_entry_above(&self.opened.wal, below, |entry| {
-            let single = cluster.voters().count() <= 1;
-            // As etcd: a new cluster is forced from what was committed. Unlike etcd, what the
-            // database holds is not given up, whatever the last commit index says, and neither is
-            // what a voter that is alone already has in its log: it may have acknowledged it.
-            if entry.index > to && !single {
+            if entry.index > to {
                 return Ok(());
             }
-            to = to.max(entry.index);
             if entry.index > self.base.cluster_at
                 && let Some(conf) = entry::conf(entry).map_err(|e| self.refused(entry.index, e))?
             {
@@ -345,6 +354,13 @@ impl Recovery<'_> {
                 cluster
                     .change(conf, self.options.rules.max_learners, rows)
                     .map_err(|reason| Refused::Forced { dir: dir(), member: own, reason })?;
+            }
+            if to < last {
+                tracing::warn!(
+                    first = to + 1,
+                    last,
+                    "discarding WAL entries that this member did not record as committed; they may include acknowledged writes"
+                );
             }
             forced
         } else {

@@ -1,0 +1,130 @@
+//! Follows the membership through a WAL, and decides where a replay ends.
+//!
+//! The commit index reaches the disk later than the entries that it covers. A sole voter commits
+//! each entry when it is durable, so it may have acknowledged all of them. With other voters, one
+//! member's files cannot show whether an entry above the commit index was committed.
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+
+use super::{Asked, Roster};
+use crate::pb::raftpb::ConfState;
+use crate::schema::{Member, MemberChange};
+use crate::snap::Store;
+use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind, Summary, Wal};
+
+/// A membership change in the WAL. The server may have rejected it.
+#[derive(Debug, Clone)]
+pub(crate) struct LoggedChange {
+    pub(crate) index: u64,
+    pub(crate) kind: ConfChangeType,
+    pub(crate) node: u64,
+    pub(crate) context: MemberChange,
+}
+
+impl LoggedChange {
+    /// `context` is the member in JSON. A removal has none.
+    pub(crate) fn new(index: u64, kind: ConfChangeType, node: u64, context: &[u8]) -> Self {
+        let mut context: MemberChange = serde_json::from_slice(context).unwrap_or_default();
+        context.member.is_learner |= kind == ConfChangeType::AddLearnerNode;
+        Self { index, kind, node, context }
+    }
+
+    /// Returns `None` unless the entry is a valid membership change.
+    pub(crate) fn decode(entry: &Entry<'_>) -> Option<Self> {
+        if entry.kind != EntryKind::ConfChange {
+            return None;
+        }
+        let change = ConfChange::decode(entry.data()).ok()?;
+        Some(Self::new(entry.index, change.kind, change.node_id, change.context))
+    }
+
+    /// Returns the changes after entry `index`.
+    pub(crate) fn read_after(index: u64, wal: &Wal, summary: &Summary) -> Vec<Self> {
+        let mut changes = Vec::new();
+        let Ok(()) = summary.each_entry_above::<Infallible>(wal, index, |entry| {
+            changes.extend(Self::decode(entry));
+            Ok(())
+        });
+        changes
+    }
+}
+
+impl Roster {
+    /// Starts from complete member records.
+    pub(crate) fn from_members<'m>(
+        members: impl IntoIterator<Item = &'m Member>,
+        removed: impl IntoIterator<Item = u64>,
+    ) -> Self {
+        let mut roster = Self::default();
+        for member in members {
+            roster.insert(member.id, member.is_learner, &member.peer_urls);
+        }
+        roster.removed(removed);
+        roster
+    }
+
+    /// Starts from a raft snapshot. `members` and `removed` come from the database, which is newer.
+    ///
+    /// A `ConfState` lacks the peer URLs that validation needs. The snapshot's v2 `store` has them.
+    /// Without it, the database's URLs are right for every member that was not updated since.
+    pub(crate) fn from_snapshot(
+        state: &ConfState,
+        store: Option<&Store>,
+        members: &[Member],
+        removed: &[u64],
+    ) -> Self {
+        let mut roster = Self::default();
+        roster.known(members.iter().map(|member| member.id).chain(removed.iter().copied()));
+        roster.removed(store.iter().flat_map(|store| &store.removed).copied());
+        let stored = store.iter().flat_map(|store| &store.members);
+        let urls: BTreeMap<u64, &[String]> = (members.iter())
+            .map(|member| (member.id, &member.peer_urls[..]))
+            .chain(stored.map(|member| (member.id, &member.peer_urls[..])))
+            .collect();
+        for (ids, learner) in [(&state.voters, false), (&state.learners, true)] {
+            for id in ids {
+                roster.insert(*id, learner, urls.get(id).copied().unwrap_or_default());
+            }
+        }
+        roster
+    }
+
+    /// Accepts at least `count` learners, as `--max-learners` does.
+    pub(crate) fn allow_learners(&mut self, count: usize) {
+        self.most_learners = self.most_learners.max(count);
+    }
+
+    /// Applies a change. Returns false if the server rejected it.
+    pub(crate) fn apply(&mut self, change: &LoggedChange) -> bool {
+        self.change(&Asked::new(change.kind, change.node, &change.context)).is_ok()
+    }
+
+    /// Applies the committed `changes`, and returns the index of the last entry to replay.
+    ///
+    /// `own` is the member that wrote the WAL, if known. `committed` is the higher of the commit
+    /// index and the database's consistent index. `last` is the index of the WAL's last entry.
+    pub(crate) fn replay<'c>(
+        &mut self,
+        changes: impl IntoIterator<Item = &'c LoggedChange>,
+        own: Option<u64>,
+        committed: u64,
+        last: u64,
+    ) -> u64 {
+        let mut end = committed;
+        for change in changes {
+            // Entry 1 adds the first member of a new cluster, and needs no vote.
+            if change.index > end.max(1) && !self.is_sole_voter(own) {
+                break;
+            }
+            self.apply(change);
+            end = end.max(change.index);
+        }
+        if self.is_sole_voter(own) { last } else { end.min(last) }
+    }
+
+    fn is_sole_voter(&self, own: Option<u64>) -> bool {
+        let mut voters = self.voters();
+        voters.next().is_some_and(|id| own.is_none_or(|own| own == id)) && voters.next().is_none()
+    }
+}
