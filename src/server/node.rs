@@ -204,7 +204,8 @@ impl Node {
         let state = &*self.state;
         let (reply, answer) = oneshot::channel();
         let waiter = Some(Waiter { runtime: self.runtime, reply });
-        let proposal = Proposal::new_as(identity, command, state.next_id(), state.release, waiter);
+        let id = store::auth::mark_request_id(state.next_id());
+        let proposal = Proposal::new_as(identity, command, id, state.release, waiter);
         if proposal.data.len() > state.max_request_bytes {
             return Err(Unanswered::TooLarge);
         }

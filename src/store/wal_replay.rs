@@ -224,7 +224,10 @@ fn replay_onto(
         Ok(())
     })?;
     replayer.commit()?;
-    let Replayer { loaded, applied, refused, .. } = replayer;
+    let Replayer { mut loaded, applied, refused, ambiguous, .. } = replayer;
+    for (index, ambiguity) in ambiguous {
+        loaded.warnings.push(format!("WAL entry {index}: {ambiguity}"));
+    }
     let view = loaded.writer.shared().view();
     Ok(Replayed {
         image: overlay.window(0)?,

@@ -11,6 +11,7 @@
 
 mod error;
 mod release;
+mod replay;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -436,9 +437,7 @@ impl Recovery<'_> {
             if entry.index > to {
                 return Ok(());
             }
-            let Ok((identity, command)) = entry::decode(entry) else { return Ok(()) };
-            // What was refused is refused again, and changes nothing again.
-            let _ = applier.apply(entry.index, entry.term, identity.as_ref(), &command, false)?;
+            replay::replay_entry(&mut applier, entry)?;
             if applier.writer.due(std::time::Instant::now()).is_some_and(|due| due.is_zero())
                 && let Some(job) = applier.writer.freeze()
             {

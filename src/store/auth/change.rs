@@ -37,6 +37,11 @@ macro_rules! auth_changes {
                 None$(.or_else(|| request.$field.take().map(Self::$variant)))*
             }
 
+            /// Returns whether a logged request holds a change.
+            pub(super) fn is_in(request: &InternalRaftRequest) -> bool {
+                $(request.$field.is_some())||*
+            }
+
             /// Builds the request to log, without a header.
             pub(crate) fn to_request(&self) -> InternalRaftRequest {
                 let mut request = InternalRaftRequest::default();
@@ -246,10 +251,9 @@ impl Edit<'_> {
         &mut self,
         grant: &pb::AuthRoleGrantPermissionRequest,
     ) -> Result<(), AuthError> {
-        let Permission { perm_type, key, range_end } =
-            grant.perm.as_ref().ok_or(AuthError::PermissionNotGiven)?;
-        let is_empty = key.is_empty() || !KeyRange::new(key, range_end).holds(key);
-        reject_if(is_empty, AuthError::InvalidManagement)?;
+        let permission = grant.perm.as_ref().ok_or(AuthError::PermissionNotGiven)?;
+        reject_if(!is_valid_range(permission), AuthError::InvalidManagement)?;
+        let Permission { perm_type, key, range_end } = permission;
         let mut permissions = self.state.role(&grant.name)?.key_permission.clone();
         // etcd only considers the first permission with this key for replacement. Replacing a
         // later one would make a replay reject writes that etcd accepted.
@@ -309,6 +313,11 @@ impl Edit<'_> {
             self.state.index_user(account.record.clone(), account.password_set_at);
         }
     }
+}
+
+/// Returns whether a permission covers at least one key.
+pub(super) fn is_valid_range(Permission { key, range_end, .. }: &Permission) -> bool {
+    !key.is_empty() && KeyRange::new(key, range_end).holds(key)
 }
 
 fn without_role(account: &Account, role: &str) -> User {

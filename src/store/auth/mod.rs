@@ -2,19 +2,22 @@
 //!
 //! Every WAL entry names its user and the auth revision at which that user was identified. The
 //! permission check depends only on that header and on earlier entries. The server, a replay and
-//! etcd therefore accept and reject the same entries.
+//! etcd therefore accept and reject the same entries. `logged` handles the checks that differ
+//! between etcd releases.
 //!
 //! Tokens are not part of this state. They live in `server::auth`.
 
 mod change;
 mod error;
 mod key_set;
+mod logged;
 mod password;
 mod permission_check;
 mod state;
 
 pub(crate) use change::AuthChange;
 pub(crate) use error::AuthError;
+pub(crate) use logged::{Ambiguity, Verdict, mark_request_id};
 pub(crate) use password::{
     DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, hash_password, verify_password,
 };

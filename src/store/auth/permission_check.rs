@@ -33,6 +33,17 @@ pub(crate) enum Access {
     Write,
 }
 
+/// How much of a transaction is checked. Older etcd releases check less.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum TxnChecks {
+    /// The keys of the outermost transaction.
+    TopLevel,
+    /// The keys of nested transactions too.
+    Nested,
+    /// The lease and `prev_kv` of each put too.
+    All,
+}
+
 impl AuthState {
     /// Requires the root role. As in etcd, the identity's auth revision does not matter.
     pub(crate) fn check_admin(&self, who: Option<&Identity>) -> Result<(), AuthError> {
@@ -81,7 +92,7 @@ impl AuthState {
         match op {
             Op::Put(put) => self.check_put(who, put, leases),
             Op::DeleteRange(delete) => self.check_delete(who, delete),
-            Op::Txn(txn) => self.check_txn(who, txn, leases),
+            Op::Txn(txn) => self.check_txn(who, txn, leases, TxnChecks::All),
             Op::LeaseRevoke(revoke) => {
                 self.check_lease(who, Access::Write, leases.and_then(|all| all.get(revoke.id)))
             }
@@ -118,11 +129,12 @@ impl AuthState {
     }
 
     /// Checks both branches, whichever will run. The request decoder bounds the recursion.
-    fn check_txn(
+    pub(super) fn check_txn(
         &self,
         who: Option<&Identity>,
         txn: &TxnRequest,
         leases: Option<&Leases>,
+        checks: TxnChecks,
     ) -> Result<(), AuthError> {
         for compare in &txn.compare {
             self.check_range(who, Access::Read, KeyRange::new(&compare.key, &compare.range_end))?;
@@ -131,14 +143,18 @@ impl AuthState {
             Some(Request::RequestRange(range)) => {
                 self.check_range(who, Access::Read, KeyRange::new(&range.key, &range.range_end))
             }
+            Some(Request::RequestPut(put)) if checks != TxnChecks::All => {
+                self.check_range(who, Access::Write, KeyRange::one(&put.key))
+            }
             Some(Request::RequestPut(put)) => self.check_put(who, put, leases),
             Some(Request::RequestDeleteRange(delete)) => self.check_delete(who, delete),
-            Some(Request::RequestTxn(nested)) => self.check_txn(who, nested, leases),
+            Some(Request::RequestTxn(_)) if checks == TxnChecks::TopLevel => Ok(()),
+            Some(Request::RequestTxn(nested)) => self.check_txn(who, nested, leases, checks),
             None => Ok(()),
         })
     }
 
-    fn check_keys(
+    pub(super) fn check_keys(
         &self,
         who: Option<&Identity>,
         access: Access,

@@ -4,10 +4,10 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use crate::pb::etcdserverpb::InternalRaftRequest;
-use crate::schema::StorageVersion;
+use crate::schema::{Bucket, Row, StorageVersion, Version};
 use crate::store::apply::{Alarms, Applied, Failure, Op, apply};
-use crate::store::auth::{AuthChange, AuthState, Identity};
-use crate::store::load::Loaded;
+use crate::store::auth::{Ambiguity, AuthChange, AuthState, Identity, Verdict};
+use crate::store::load::{Loaded, each_row};
 use crate::store::{Error, ReplayError};
 use crate::wal::{Entry, Payload, PayloadError};
 
@@ -18,6 +18,9 @@ pub(crate) struct Replayer {
     pub(crate) applied: u64,
     /// Requests that the server rejected when it applied them.
     pub(crate) refused: u64,
+    /// The entries whose permission check depends on etcd's patch release. The caller reports them.
+    pub(crate) ambiguous: Vec<(u64, Ambiguity)>,
+    cluster_version: Option<Version>,
     alarms: Alarms,
     auth: AuthState,
     auth_is_damaged: bool,
@@ -31,6 +34,13 @@ impl Replayer {
     pub(crate) fn new(mut loaded: Loaded, path: PathBuf) -> Result<Self, Error> {
         let view = loaded.writer.shared().view();
         let (auth, damaged) = AuthState::load(view.base().tx())?;
+        let mut cluster_version = None;
+        // An unreadable version stays unknown, which only makes more entries ambiguous.
+        let _ = each_row(view.base().tx(), Bucket::Cluster, |row| {
+            if let Row::ClusterVersion(version) = row {
+                cluster_version = Some(version);
+            }
+        });
         let version = loaded.meta.version();
         // A term would make a 3.4 database look like a 3.5 one.
         loaded.committer.set_stores_term(version != StorageVersion::Unmarked);
@@ -38,6 +48,8 @@ impl Replayer {
             loaded,
             applied: 0,
             refused: 0,
+            ambiguous: Vec::new(),
+            cluster_version,
             alarms: Alarms::load(&view)?,
             auth,
             auth_is_damaged: !damaged.is_empty(),
@@ -49,7 +61,11 @@ impl Replayer {
     /// Applies one entry in memory.
     pub(crate) fn apply(&mut self, entry: &Entry<'_>) -> Result<(), ReplayError> {
         let index = entry.index;
-        match Payload::decode(entry) {
+        let payload = Payload::decode(entry);
+        if let Some(version) = payload.as_ref().ok().and_then(Payload::cluster_version) {
+            self.cluster_version = Version::parse(version);
+        }
+        match payload {
             Ok(Payload::V3(request)) => self.apply_request(index, request)?,
             Ok(Payload::Empty | Payload::ConfChange | Payload::V2(_)) => {}
             Err(PayloadError::Kind(kind)) => {
@@ -87,21 +103,31 @@ impl Replayer {
         index: u64,
         mut request: InternalRaftRequest,
     ) -> Result<(), ReplayError> {
+        let (version, leases) = (self.cluster_version.as_ref(), self.loaded.writer.leases());
+        let allowed = match self.auth.check_logged(version, &request, Some(leases)) {
+            Verdict::Allowed => true,
+            Verdict::Denied => false,
+            Verdict::DependsOnPatch(ambiguity) => {
+                let allowed = ambiguity.is_applied();
+                self.ambiguous.push((index, ambiguity));
+                allowed
+            }
+        };
         let identity = Identity::from_header(request.header.as_ref());
         let change = AuthChange::take_from(&mut request);
         let (writer, op) = (&mut self.loaded.writer, Op::of(&request));
-        let permitted = match &change {
-            Some(change) => self.auth.apply(identity.as_ref(), change, writer),
-            None => self.auth.check_op(identity.as_ref(), op, Some(writer.leases())),
-        };
+        let permitted = allowed
+            && change
+                .as_ref()
+                .is_none_or(|change| self.auth.apply(identity.as_ref(), change, writer).is_ok());
         match permitted {
             // The server may have accepted this entry because of a record that is now unreadable.
-            Err(_) if self.auth_is_damaged && self.auth.enabled() => {
+            false if self.auth_is_damaged && self.auth.enabled() => {
                 return Err(ReplayError::Auth { file: self.path.clone(), index });
             }
-            Err(_) => self.refused += 1,
-            Ok(()) if change.is_some() => self.applied += 1,
-            Ok(()) => match apply(writer, &mut self.alarms, op, None, self.stores_checkpoints) {
+            false => self.refused += 1,
+            true if change.is_some() => self.applied += 1,
+            true => match apply(writer, &mut self.alarms, op, None, self.stores_checkpoints) {
                 Ok(Applied::Elsewhere) => {}
                 Ok(_) => self.applied += 1,
                 Err(Failure::Refused(_)) => self.refused += 1,

@@ -1,0 +1,32 @@
+//! Applies a WAL entry at startup, with the permission rules of the server that logged it.
+
+use crate::server::write::apply::Applier;
+use crate::server::write::entry;
+use crate::store::{self, auth::Verdict};
+use crate::wal::{Entry, Payload};
+
+/// A request that the server rejected is rejected again, and changes nothing.
+pub(super) fn replay_entry(applier: &mut Applier, entry: &Entry<'_>) -> Result<(), store::Error> {
+    let mut skip_check = false;
+    let decoded = match Payload::decode(entry) {
+        Ok(Payload::V3(request)) => {
+            let (version, leases) = (applier.cluster.version(), applier.writer.leases());
+            let verdict = applier.auth.check_logged(version, &request, Some(leases));
+            if let Verdict::DependsOnPatch(ambiguity) = verdict {
+                tracing::warn!("WAL entry {}: {ambiguity}", entry.index);
+                skip_check = ambiguity.is_applied();
+            }
+            entry::decode_request(request)
+        }
+        _ => entry::decode(entry),
+    };
+    // The entry was valid when the recovery was planned. The caller detects a WAL that changed.
+    let Ok((identity, command)) = decoded else { return Ok(()) };
+    // Auth is disabled in the default state. Every other verdict matches the applier's own check.
+    let suspended = skip_check.then(|| std::mem::take(&mut applier.auth));
+    let outcome = applier.apply(entry.index, entry.term, identity.as_ref(), &command, false);
+    if let Some(auth) = suspended {
+        applier.auth = auth;
+    }
+    outcome.map(drop)
+}

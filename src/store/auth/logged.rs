@@ -1,0 +1,175 @@
+//! Decides whether the server that logged a request also permitted it.
+//!
+//! etcd logs a request before it checks permissions, and does not log the outcome. Some checks
+//! changed in patch releases, but a data directory records only the minor version. A replay cannot
+//! know the outcome of a request that such a check decides, so it must report the request.
+
+use std::fmt;
+
+use super::change::{AuthChange, is_valid_range};
+use super::permission_check::{Access, Identity, TxnChecks};
+use super::state::AuthState;
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{InternalRaftRequest, TxnRequest};
+use crate::schema::Version;
+use crate::store::{Leases, Op};
+
+/// The bits of a request ID in which etcd stores the upper part of its start time.
+const ID_TIME_BITS: u64 = 0xff_ffff << 24;
+/// "ekd" in ASCII. As a start time, it is one minute in 2018, before etcd 3.4 was released.
+const ID_MARK: u64 = 0x65_6b64 << 24;
+
+/// Marks a request ID as `ekd`'s, which applies the checks of etcd 3.7 at every cluster version.
+///
+/// Without the mark, a replay could apply a write that `ekd` denied.
+pub(crate) fn mark_request_id(id: u64) -> u64 {
+    (id & !ID_TIME_BITS) | ID_MARK
+}
+
+/// The result of [`AuthState::check_logged`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    Allowed,
+    Denied,
+    /// Some patch releases of the cluster version allow the request, and others deny it.
+    DependsOnPatch(Ambiguity),
+}
+
+/// A check that changed in a patch release.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Rule {
+    /// A put in a transaction needs permission for `prev_kv` and for the keys on its lease.
+    TxnPutOptions,
+    /// The operations of a nested transaction need permission.
+    NestedTxn,
+    /// A permission must cover at least one key.
+    EmptyRange,
+    /// Root may revoke a lease with an outdated auth revision. Only this change allows more.
+    OutdatedRoot,
+}
+
+impl Rule {
+    /// Returns the patch release of 3.`minor` that changed the check, if one did.
+    fn changed_in(self, minor: i64) -> Option<u8> {
+        let since_3_4: &[u8] = match self {
+            Self::TxnPutOptions => &[44, 30, 11],
+            Self::NestedTxn => &[42, 28, 9],
+            Self::EmptyRange => &[25, 8],
+            Self::OutdatedRoot => &[27, 10],
+        };
+        since_3_4.get(usize::try_from(minor - 4).ok()?).copied()
+    }
+}
+
+/// A request whose outcome is unknown. `Display` says what a replay did with it, and why.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Ambiguity {
+    rule: Rule,
+    /// The minor and patch version that changed the rule.
+    release: (i64, u8),
+    user: String,
+    /// The keys, lease or role that the request changes.
+    subject: String,
+}
+
+impl Ambiguity {
+    /// Returns whether a replay applies the request.
+    ///
+    /// It keeps a write that may have been acknowledged, unless that would bypass the user's key
+    /// ranges. It skips an empty grant, because wrongly advancing the auth revision would deny
+    /// every later write.
+    pub(crate) fn is_applied(&self) -> bool {
+        matches!(self.rule, Rule::TxnPutOptions | Rule::OutdatedRoot)
+    }
+}
+
+impl fmt::Display for Ambiguity {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { rule, release: (minor, patch), user, subject } = self;
+        let action = if self.is_applied() { "applied" } else { "skipped" };
+        let (reason, before, since) = match rule {
+            Rule::TxnPutOptions => ("lacks permission for a lease or prev_kv", "allows", "denies"),
+            Rule::NestedTxn => ("lacks permission for a nested transaction", "allows", "denies"),
+            Rule::EmptyRange => ("grants a permission on an empty range", "allows", "denies"),
+            Rule::OutdatedRoot => {
+                ("has a token older than a permission change", "denies", "allows")
+            }
+        };
+        write!(
+            f,
+            "{action} a request of user {user:?} that {reason}. etcd {before} it before \
+             3.{minor}.{patch} and {since} it from that release on, so check {subject}"
+        )
+    }
+}
+
+impl AuthState {
+    /// Returns whether a server at cluster `version` permitted a request from its WAL.
+    ///
+    /// `self` and `leases` are the state just before the request. Without `leases`, the rules for
+    /// leases are skipped. An unknown version counts as the oldest. An allowed request can still
+    /// fail for other reasons.
+    pub(crate) fn check_logged(
+        &self,
+        version: Option<&Version>,
+        request: &InternalRaftRequest,
+        leases: Option<&Leases>,
+    ) -> Verdict {
+        let identity = Identity::from_header(request.header.as_ref());
+        let (who, op) = (identity.as_ref(), Op::of(request));
+        let mut allowed = if AuthChange::is_in(request) {
+            self.check_admin(who).is_ok()
+        } else {
+            self.check_op(who, op, leases).is_ok()
+        };
+        let changed = match (op, &request.auth_role_grant_permission) {
+            (Op::Txn(txn), _) if !allowed => {
+                [(TxnChecks::Nested, Rule::TxnPutOptions), (TxnChecks::TopLevel, Rule::NestedTxn)]
+                    .into_iter()
+                    .find(|(checks, _)| self.check_txn(who, txn, leases, *checks).is_ok())
+                    .map(|(_, rule)| (rule, written_keys(txn).join(", ")))
+                    .filter(|(_, keys)| !keys.is_empty())
+            }
+            (Op::LeaseRevoke(revoke), _) if allowed => leases
+                .and_then(|leases| leases.get(revoke.id))
+                .filter(|lease| !lease.keys.is_empty())
+                .filter(|_| self.check_keys(who, Access::Write, |_| true).is_err())
+                .map(|lease| (Rule::OutdatedRoot, format!("the keys of lease {:x}", lease.id))),
+            (_, Some(grant)) if allowed && self.role(&grant.name).is_ok() => {
+                allowed = grant.perm.as_ref().is_none_or(is_valid_range);
+                (!allowed).then(|| (Rule::EmptyRange, format!("role {:?}", grant.name)))
+            }
+            _ => None,
+        };
+        let minor = version.map_or(4, |version| version.minor.max(4));
+        if let Some((rule, subject)) = changed
+            && let Some(patch) = rule.changed_in(minor)
+            && request.header.as_ref().is_none_or(|header| header.id & ID_TIME_BITS != ID_MARK)
+        {
+            let user = who.map(|who| who.user.to_string()).unwrap_or_default();
+            Verdict::DependsOnPatch(Ambiguity { rule, release: (minor, patch), user, subject })
+        } else if allowed {
+            Verdict::Allowed
+        } else {
+            Verdict::Denied
+        }
+    }
+}
+
+/// Quotes the keys and ranges that either branch writes. The decoder bounds the recursion.
+fn written_keys(txn: &TxnRequest) -> Vec<String> {
+    let quote = |key: &[u8]| format!("\"{}\"", key.escape_ascii());
+    let mut keys = Vec::new();
+    for op in txn.success.iter().chain(&txn.failure) {
+        match &op.request {
+            Some(Request::RequestPut(put)) => keys.push(quote(&put.key)),
+            Some(Request::RequestDeleteRange(delete)) => keys.push(match &delete.range_end[..] {
+                [] => quote(&delete.key),
+                end => format!("{} to {}", quote(&delete.key), quote(end)),
+            }),
+            Some(Request::RequestTxn(nested)) => keys.extend(written_keys(nested)),
+            Some(Request::RequestRange(_)) | None => {}
+        }
+    }
+    keys
+}
