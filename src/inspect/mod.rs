@@ -81,5 +81,4 @@ pub use open::{
     trailer, with_database, with_image, with_steady_database, with_steady_image,
 };
 pub(crate) use open::{consistent_copy, truncation};
-pub(crate) use unapplied::corrupt_wal_tail;
 pub use unapplied::{Ahead, Beyond, BeyondError, applied, beyond};

@@ -75,13 +75,6 @@ pub fn applied(database: &Database<'_>) -> u64 {
     found.and_then(|(meta, _)| meta.consistent_index).unwrap_or(0)
 }
 
-/// Returns the corruption that would make a replay of this data directory's WAL end early.
-pub(crate) fn corrupt_wal_tail(path: &Path, wal: Option<&Path>) -> Option<wal::Finding> {
-    let listing = Listing::read(DataDir::open(path).ok()?.with_wal_in(wal).wal()).ok()?;
-    let last = listing.segments.len().checked_sub(1)?;
-    wal::corrupt_tail(&Wal::open(&listing, last..last + 1, Access::Positioned).ok()?)
-}
-
 fn read(
     path: &Path,
     wal: Option<&Path>,

@@ -59,7 +59,7 @@ pub use pace::Pace;
 pub use range::{End, KeyRange};
 pub use shared::Shared;
 pub use view::{Answer, Counting, Found, View, Walked};
-pub(crate) use wal_replay::replay_image;
+pub(crate) use wal_replay::replay_live;
 pub(crate) use wal_replay::replayer::Replayer;
 pub use wal_replay::{Opening, ReplayError, Replayed, replay};
 pub use writer::{BATCH_BYTES, Txn, Writer};

@@ -13,6 +13,7 @@
 //! Without one, the WAL must hold every entry in between. A copy of a live directory can look so.
 
 pub(super) mod replayer;
+mod tail;
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -22,6 +23,7 @@ use std::time::Duration;
 
 use prost::DecodeError;
 
+use self::tail::Tail;
 use super::load::{self, Loaded};
 use super::view::View;
 use super::{Error, KeyRange, Overlay, Replayer};
@@ -108,8 +110,12 @@ pub struct Replayed {
     pub member_id: u64,
     pub cluster_id: u64,
     pub term: u64,
-    /// What was passed over, as etcd does.
+    /// Damage that was skipped, and requests whose outcome is unknown.
     pub warnings: Vec<String>,
+    /// The index of the last readable entry. It is above `to` if entries were left out.
+    pub(crate) last: u64,
+    /// The corruption that ended the replay early. It is also among the warnings.
+    pub(crate) corruption: Option<String>,
     /// Holds the lock against writers for as long as the image is read.
     _locked: Option<Lockable>,
 }
@@ -145,8 +151,8 @@ pub fn replay(path: &Path, wal: Option<&Path>, opening: Opening) -> Result<Repla
     replay_onto(path, wal, None, opening)
 }
 
-/// Like [`replay`], but reads `database` instead of opening and locking `member/snap/db`.
-pub(crate) fn replay_image(
+/// Like [`replay`], for a running member. `database` is a copy of its `member/snap/db`.
+pub(crate) fn replay_live(
     path: &Path,
     wal: Option<&Path>,
     database: Arc<dyn Image>,
@@ -165,6 +171,7 @@ fn replay_onto(
     let access = if opening.no_mmap { Access::Positioned } else { Access::Mapped };
     let wal = open_log(directory, access)?;
     let snapshots = log(&wal, wal::valid_snapshots(&wal), Start::default())?;
+    let live = database.is_some();
     let mut path = directory.database();
     let (mut locked, mut loaded, mut overlay) = match database {
         Some(image) => load_image(None, image)?,
@@ -195,15 +202,9 @@ fn replay_onto(
     let begin = begin.unwrap_or_default();
     let start = Start { index: begin.index, term: begin.term };
     let summary = log(&wal, wal::read_all(&wal, start), start)?;
-    if let Some(torn) = &summary.torn {
-        let (place, problem) = (wal.path(torn.at.segment), torn.words());
-        let (file, offset) = (place.to_owned(), torn.at.offset);
-        // As a start: in the last segment a crash may have torn it.
-        if torn.at.segment + 1 < wal.segments().len() {
-            return Err(ReplayError::Log { file, offset, problem });
-        }
-        let name = file.file_name().unwrap_or_default().display();
-        loaded.warnings.push(format!("{name}: byte {offset}: ignored a torn write: {problem}"));
+    let tail = Tail::check(directory, &wal, &summary, live)?;
+    if let Tail::Torn(message) | Tail::Corrupt(message) = &tail {
+        loaded.warnings.push(message.clone());
     }
     let last = summary.last_index.unwrap_or(0).max(start.index);
     if from > last {
@@ -242,6 +243,8 @@ fn replay_onto(
         cluster_id: metadata.cluster_id,
         term: summary.hard_state.term(),
         warnings: loaded.warnings,
+        last,
+        corruption: if let Tail::Corrupt(message) = tail { Some(message) } else { None },
         _locked: locked,
     })
 }

@@ -7,7 +7,7 @@ use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
-use super::context::describe_unapplied;
+use super::source::{Purpose, Source};
 use super::{Context, Failure};
 use crate::cmd::analysis::KubernetesArgs;
 use crate::cmd::compat::cobra;
@@ -85,15 +85,15 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
         }
         failure => failure,
     })?;
-    let wal_dir = args.wal_dir.as_deref();
+    let source = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
     if args.replay {
-        let replayed = replay(&path, wal_dir, context)?;
+        let replayed = source.replay(Purpose::Inspect, context)?;
         let store::Replayed { cluster_id, member_id, term, .. } = replayed;
         let origin = Origin { cluster_id, member_id, term: Some(term) };
         return printer.print(&Database::of(&*replayed.image)?, &request, origin, &mut context.out);
     }
     let print = |database: &Database<'_>, out: &mut dyn Write| {
-        let beyond = inspect::beyond(&path, wal_dir, inspect::applied(database));
+        let beyond = source.unapplied(database);
         let ids = beyond.as_ref().and_then(|beyond| beyond.metadata).unwrap_or_default();
         let origin = Origin { cluster_id: ids.cluster_id, member_id: ids.node_id, term: None };
         printer.print(database, &request, origin, out).map(|()| beyond)
@@ -111,40 +111,8 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
         inspect::with_steady_database(&path, &context.opening, |db| print(db, &mut context.out))?
     };
     context.out.flush()?;
-    if let Some(beyond) = beyond
-        && let Some(message) = describe_unapplied(&beyond)
-    {
-        let hint = if beyond.ahead.is_ok() { "; --replay applies the WAL" } else { "" };
-        context.note(format_args!("{}: {message}{hint}", path.display()));
-    }
+    source.suggest_replay(beyond, context);
     Ok(())
-}
-
-/// Applies the WAL to the database in memory.
-fn replay(
-    path: &Path,
-    wal_dir: Option<&Path>,
-    context: &Context,
-) -> Result<store::Replayed, Failure> {
-    let opening =
-        store::Opening { no_mmap: context.opening.no_mmap, wait: context.opening.timeout };
-    let (replayed, corruption) = match store::replay(path, wal_dir, opening) {
-        // The tail of a running server's WAL changes while it is read, so it is not checked.
-        Err(store::ReplayError::Disk(inspect::DiskError::Locked { file }))
-            if opening.wait.is_none() =>
-        {
-            let copy = inspect::consistent_copy(&file, &context.opening)?;
-            (store::replay_image(path, wal_dir, copy.into(), opening)?, None)
-        }
-        replayed => (replayed?, inspect::corrupt_wal_tail(path, wal_dir)),
-    };
-    for warning in &replayed.warnings {
-        context.note(format_args!("{}: {warning}", path.display()));
-    }
-    if let Some(finding) = corruption {
-        context.note(format_args!("warning: the replay stopped at corruption: {finding}"));
-    }
-    Ok(replayed)
 }
 
 /// Builds the request and returns the file argument. The checks follow etcdctl's order.

@@ -17,6 +17,7 @@ mod restore;
 mod run;
 mod snap;
 mod snapshot;
+mod source;
 mod verify;
 
 pub use cli::{STYLE, Utl};

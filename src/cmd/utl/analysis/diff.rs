@@ -12,6 +12,7 @@ use crate::analysis::json::member;
 use crate::cmd::analysis::{
     KubernetesArgs, KubernetesFormat, KubernetesPrinter, SummaryFormat, escape,
 };
+use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
 use crate::inspect::analysis::{Change, Diff, Divergence, Rows, Side, diff};
@@ -97,8 +98,10 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
     let paths = args.args.iter().map(|input| context.database(input));
     let paths = paths.collect::<Result<Vec<_>, _>>()?;
     let source = |side: usize| SourceArgs::new(args.replay && paths[side].is_dir());
-    source(0).open(&paths[0], context, |a, context| match paths.get(1) {
-        Some(path) => source(1).open(path, context, |b, context| show(a, b, context)),
+    source(0).open(&paths[0], Purpose::Complete, context, |a, context| match paths.get(1) {
+        Some(path) => {
+            source(1).open(path, Purpose::Complete, context, |b, context| show(a, b, context))
+        }
         None => show(a, a, context),
     })
 }

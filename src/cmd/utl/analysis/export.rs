@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use super::source::{SourceArgs, one_input, resolve};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
+use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
 use crate::inspect::analysis::export;
 
@@ -23,7 +24,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Fail
     let format = SummaryFormat::of(context.look()?.format)?;
     let path = context.database(one_input("export", &args.args)?)?;
     let mut target = args.flags.target().map_err(Failure::new)?;
-    let exported = args.source.open(&path, context, |rows, context| {
+    let exported = args.source.open(&path, Purpose::Complete, context, |rows, context| {
         resolve(rows, selection.revision)?;
         let progress = target.progress(context.voice);
         let out = target.writer(&mut context.out);

@@ -7,6 +7,7 @@ use std::os::unix::ffi::OsStrExt;
 use super::source::SourceArgs;
 use crate::cmd::analysis::{HistoryView, KubernetesArgs, KubernetesFormat};
 use crate::cmd::output::{Format, Look};
+use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
 use crate::inspect::analysis::{RowId, key_history};
@@ -38,7 +39,7 @@ pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Fai
     }
     let printer = args.kubernetes.printer(kubernetes.unwrap_or(KubernetesFormat::Yaml));
     let printer = printer.map_err(|error| Failure::Args(error.to_string()))?;
-    args.source.open(&context.database(input)?, context, |rows, context| {
+    args.source.open(&context.database(input)?, Purpose::Inspect, context, |rows, context| {
         let progress = Progress::until_done(context.voice, "scanning");
         let ids = key_history(rows, key, &|done, total| progress.update(done, total))?;
         drop(progress);

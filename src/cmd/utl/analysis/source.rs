@@ -3,11 +3,9 @@
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 
-use crate::cmd::utl::context::describe_unapplied;
+use crate::cmd::utl::source::{Purpose, Source};
 use crate::cmd::utl::{Context, Failure};
 use crate::inspect::analysis::Rows;
-use crate::inspect::{self, Database};
-use crate::store;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct SourceArgs {
@@ -28,27 +26,12 @@ impl SourceArgs {
     pub(super) fn open<T>(
         &self,
         path: &Path,
+        purpose: Purpose,
         context: &mut Context,
         read: impl FnOnce(&Rows<'_>, &mut Context) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
-        let opening = context.opening.clone();
-        if self.replay {
-            let opening = store::Opening { no_mmap: opening.no_mmap, wait: opening.timeout };
-            let replayed = store::replay(path, self.wal_dir.as_deref(), opening)?;
-            for warning in &replayed.warnings {
-                context.note(format_args!("{}: {warning}", path.display()));
-            }
-            return read(&Rows::open(&Database::of(&*replayed.image)?)?, context);
-        }
-        inspect::with_steady_database(path, &opening, |database| {
-            if let Some(beyond) =
-                inspect::beyond(path, self.wal_dir.as_deref(), inspect::applied(database))
-                && let Some(message) = describe_unapplied(&beyond)
-            {
-                let hint =
-                    if beyond.ahead.is_ok() { "; pass --replay to include them" } else { "" };
-                context.note(format_args!("{}: {message}{hint}", path.display()));
-            }
+        let source = Source { path, wal_dir: self.wal_dir.as_deref() };
+        source.read(self.replay.then_some(purpose), context, |database, context| {
             read(&Rows::open(database)?, context)
         })
     }

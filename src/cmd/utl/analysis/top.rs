@@ -6,6 +6,7 @@ use std::io::{self, Write};
 use super::source::{SourceArgs, one_input};
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, count, tables};
 use crate::cmd::output::humanize;
+use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
 use crate::inspect::analysis::{Top, top};
@@ -24,7 +25,7 @@ pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Failure
     let query = args.query.query().map_err(Failure::Args)?;
     let format = SummaryFormat::of(context.look()?.format)?;
     let path = context.database(one_input("top", &args.args)?)?;
-    let found = args.source.open(&path, context, |rows, context| {
+    let found = args.source.open(&path, Purpose::Inspect, context, |rows, context| {
         let progress = Progress::until_done(context.voice, "scanning");
         Ok(top(rows, &query, &|done, total| progress.update(done, total))?)
     })?;

@@ -4,12 +4,12 @@ use std::path::{Path, PathBuf};
 
 use super::super::context::describe_unapplied;
 use super::{Context, Failure, Voice};
-use crate::cmd::Progress;
 use crate::cmd::input::describe_truncation;
+use crate::cmd::utl::source::{self, Purpose};
 use crate::inspect::{self, OpenError, Opening};
 use crate::maintain::RestoreError;
 use crate::shell::quote_path;
-use crate::store::{self, ReplayError, Replayed};
+use crate::store::{ReplayError, Replayed};
 
 pub(super) struct Source {
     pub(super) path: PathBuf,
@@ -86,39 +86,28 @@ impl Source {
 }
 
 fn replay(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Replayed, Failure> {
-    let opening = store::Opening { no_mmap: context.opening.no_mmap, wait: None };
-    let progress = Progress::until_done(context.voice, "replaying the WAL");
-    let replayed = store::replay(path, wal_dir, opening).map_err(|error| match error {
+    let replayed = source::Source { path, wal_dir }.replay(Purpose::Restore, context);
+    let replayed = replayed.map_err(|failure| match failure {
+        Failure::Replay(error) => explain_replay(*error),
+        failure => failure,
+    })?;
+    if replayed.to > replayed.from {
+        context.note(format_args!("replayed WAL entries {} to {}", replayed.from + 1, replayed.to));
+    }
+    Ok(replayed)
+}
+
+fn explain_replay(error: ReplayError) -> Failure {
+    match error {
         ReplayError::NoLog { folder } => {
             Failure::new(format!("{}: no WAL found", folder.display())).with_hint(
                 "name its directory with --source-wal-dir, or restore only member/snap/db with \
-             --skip-hash-check",
+                 --skip-hash-check",
             )
         }
         ReplayError::Disk(inspect::DiskError::Locked { file }) => {
             RestoreError::InUse { file }.into()
         }
         error => error.into(),
-    })?;
-    if let Some(finding) = inspect::corrupt_wal_tail(path, wal_dir) {
-        return Err(Failure::Damaged(finding.to_string()));
     }
-    drop(progress);
-    for warning in &replayed.warnings {
-        context.note(format_args!("warning: {warning}"));
-    }
-    if replayed.to > replayed.from {
-        context.note(format_args!("replayed WAL entries {} to {}", replayed.from + 1, replayed.to));
-    }
-    let left = inspect::beyond(path, wal_dir, replayed.to).and_then(|beyond| beyond.ahead.ok());
-    if left.is_some_and(|left| left.entries > 0) {
-        context.note(format_args!(
-            "warning: WAL entries after {} are omitted, because this member did not record them \
-             as committed\n\
-             hint: compare the members with `ekutl verify`, and restore the one with the highest \
-             commit index",
-            replayed.to
-        ));
-    }
-    Ok(replayed)
 }
