@@ -6,6 +6,7 @@ use std::ops::{ControlFlow, Deref};
 use std::path::{Path, PathBuf};
 
 use super::compat::cobra::BEYOND;
+use super::output::legible;
 use super::{Progress, Voice};
 use crate::input::{self, Input, Options};
 use crate::inspect::{self, TerminationHook};
@@ -84,7 +85,16 @@ pub(crate) fn open(path: &Path, options: &Options, voice: Voice) -> Result<Opene
         progress.set_position(done);
         ControlFlow::Continue(())
     })?;
-    Ok(Opened { input, _cleanup: unpacking.into_inner().map(|(cleanup, _)| cleanup) })
+    let cleanup = unpacking.into_inner().map(|(cleanup, _)| cleanup);
+    let name = legible(input.name()).to_string();
+    // The user may have taken the directory for a member's current data.
+    if path.is_dir() && input.path() != path {
+        let _ = writeln!(io::stderr(), "reading the snapshot {name}");
+    }
+    for warning in input.warnings() {
+        let _ = writeln!(io::stderr(), "warning: {name}: {warning}");
+    }
+    Ok(Opened { input, _cleanup: cleanup })
 }
 
 /// Describes `file` if it is a truncated database.

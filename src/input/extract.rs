@@ -7,10 +7,10 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt};
 use std::path::{Component, Path, PathBuf};
 
-use super::Options;
 use super::error::ErrorKind;
 use super::open::OnProgress;
 use super::scratch::Scratch;
+use super::{Options, gardener};
 
 /// Files are written in blocks of this size. A block of zeros becomes a hole.
 const BLOCK_SIZE: usize = 128 << 10;
@@ -23,6 +23,8 @@ pub(super) struct Extractor<'a> {
     pub(super) files: BTreeSet<PathBuf>,
     /// The links that were skipped.
     pub(super) links: BTreeSet<PathBuf>,
+    /// The Gardener deltas, including those outside the selection.
+    pub(super) deltas: Vec<PathBuf>,
     pub(super) progress: OnProgress<'a>,
     scratch: &'a Scratch,
     options: &'a Options,
@@ -46,6 +48,7 @@ impl<'a> Extractor<'a> {
             root: scratch.path().join(depth.to_string()),
             files: BTreeSet::new(),
             links: BTreeSet::new(),
+            deltas: Vec::new(),
             progress,
             scratch,
             options,
@@ -68,6 +71,9 @@ impl<'a> Extractor<'a> {
         let path = relative_path(name)
             .filter(|path| !path.ancestors().skip(1).any(|parent| self.links.contains(parent)))
             .ok_or_else(|| ErrorKind::UnsafePath(name.to_owned()))?;
+        if gardener::is_delta(&path) {
+            self.deltas.push(path.clone());
+        }
         let selected = path.starts_with(self.selection) || self.selection.starts_with(&path);
         Ok((selected && !is_macos_metadata(&path)).then_some(path))
     }
@@ -176,6 +182,6 @@ pub(super) fn relative_path(name: &Path) -> Option<PathBuf> {
 }
 
 /// Archivers on macOS store extended attributes in extra files that look like `.wal` or `.snap`.
-fn is_macos_metadata(path: &Path) -> bool {
+pub(super) fn is_macos_metadata(path: &Path) -> bool {
     path.iter().any(|part| part == "__MACOSX" || part.as_bytes().starts_with(b"._"))
 }

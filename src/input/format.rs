@@ -33,7 +33,7 @@ pub(super) struct Foreign {
 const FAILED_DOWNLOAD: &str =
     "a download probably saved an error page; read the file, then check the URL and credentials";
 
-static FOREIGN: [Foreign; 9] = [
+static FOREIGN: [Foreign; 10] = [
     Foreign {
         prefixes: &[b"<!doctype html", b"<html", b"<head", b"<body", b"<a href", b"<!--"],
         description: "an HTML page, not etcd data",
@@ -48,6 +48,11 @@ static FOREIGN: [Foreign; 9] = [
         prefixes: &[b"{\"", b"{ \"", b"{\n ", b"{\r\n"],
         description: "a JSON document, not a snapshot",
         hint: "load an export with `ekctl import`; if it is an error response, repeat the download",
+    },
+    Foreign {
+        prefixes: &[b"[{\"etcdEvent\""],
+        description: "a Gardener delta, which holds only the events after a full snapshot",
+        hint: "read the Full-* file, or apply the deltas with Gardener's `etcdbrctl restore`",
     },
     Foreign {
         prefixes: &[b"version https://git-lfs."],

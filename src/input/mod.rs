@@ -7,12 +7,15 @@
 //! Each step is optional and is detected by content. Plain files and directories are used in
 //! place. Everything else is unpacked into a private temporary directory. Only regular files and
 //! directories are created there, so an archive cannot redirect a write with a link.
+//!
+//! A directory that holds one snapshot, and is not part of a data directory, means that snapshot.
 
 mod archive;
 mod compression;
 mod error;
 mod extract;
 mod format;
+mod gardener;
 mod open;
 mod scratch;
 mod select;

@@ -8,12 +8,12 @@ use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 
 use super::archive::{extract_tar, extract_zip};
-use super::decompress;
 use super::error::{Error, ErrorKind};
 use super::extract::{Extractor, relative_path};
 use super::format::{Format, peek};
 use super::scratch::Scratch;
-use super::select::choose;
+use super::select::{choose, siblings, snapshot_in};
+use super::{decompress, gardener};
 
 /// The most layers of packaging. A compressed tar archive counts as one.
 const MAX_DEPTH: usize = 4;
@@ -47,6 +47,7 @@ pub(crate) struct Input {
     name: String,
     path: PathBuf,
     scratch: Option<Scratch>,
+    warnings: Vec<String>,
 }
 
 impl Input {
@@ -57,6 +58,18 @@ impl Input {
     /// Returns the name that the user knows the input by.
     pub(crate) fn name(&self) -> &str {
         &self.name
+    }
+
+    /// Describes the parts of the backup that are not read.
+    pub(crate) fn warnings(&self) -> &[String] {
+        &self.warnings
+    }
+
+    /// Writes the warnings to a server's log.
+    pub(crate) fn log_warnings(&self) {
+        for warning in &self.warnings {
+            tracing::warn!(backup = self.name, "{warning}");
+        }
     }
 
     /// Returns whether [`Input::path`] is a temporary copy.
@@ -82,9 +95,16 @@ pub(crate) fn open(
     options: &Options,
     progress: OnProgress<'_>,
 ) -> Result<Input, Error> {
+    let inner = if is_stdin(path) { Ok(None) } else { snapshot_in(path) };
+    let inner = inner.map_err(|kind| Error { name: path.display().to_string(), kind })?;
+    let path = inner.as_deref().unwrap_or(path);
+    let mut warnings = Vec::new();
+    if inner.is_some() || gardener::is_full(path) {
+        warnings.extend(gardener::omitted_deltas(path, &siblings(path)));
+    }
     let name = if is_stdin(path) { "<stdin>".to_owned() } else { path.display().to_string() };
-    match unpack(path, options, progress) {
-        Ok((path, scratch)) => Ok(Input { name, path, scratch }),
+    match unpack(path, options, progress, &mut warnings) {
+        Ok((path, scratch)) => Ok(Input { name, path, scratch, warnings }),
         Err(kind) => Err(Error { name, kind }),
     }
 }
@@ -93,6 +113,7 @@ fn unpack(
     path: &Path,
     options: &Options,
     progress: OnProgress<'_>,
+    warnings: &mut Vec<String>,
 ) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
     let Some(mut source) = Source::open(path)? else { return Ok((path.to_owned(), None)) };
     if progress(0, None).is_break() {
@@ -111,6 +132,7 @@ fn unpack(
             Some(file) => file,
             None => {
                 let entry = choose(&extractor, selection.as_deref(), &nested)?;
+                warnings.extend(gardener::omitted_deltas(&entry, &extractor.deltas));
                 let rest = wanted.strip_prefix(&entry).ok();
                 selection = rest.filter(|rest| !rest.as_os_str().is_empty()).map(PathBuf::from);
                 nested.push(&entry);

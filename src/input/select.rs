@@ -1,4 +1,4 @@
-//! Finds the etcd data among the files of an unpacked archive.
+//! Finds the etcd data among the files of an unpacked archive or a backup directory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 
 use super::decompress;
 use super::error::ErrorKind;
-use super::extract::Extractor;
+use super::extract::{Extractor, is_macos_metadata};
 use super::format::{Format, peek};
+use crate::disk::parent_of;
 use crate::{snap, wal};
 
 /// How likely an entry is to be what the user means, best first.
@@ -63,6 +64,36 @@ pub(super) fn choose(
         Some(link) => Err(ErrorKind::Link(link.clone())),
         None => Ok(chosen.to_owned()),
     }
+}
+
+/// Returns the only snapshot directly inside a backup directory, as OpenShift and kOps write them.
+///
+/// Returns `None` for a file, for a data directory or a part of one, and if there is no snapshot.
+pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind> {
+    let mut files: Vec<_> = names_in(directory).map(|name| directory.join(name)).collect();
+    let is_server_file = |file: &PathBuf| {
+        is_raft_file(file)
+            || ["member", "snap", "wal", "db"].iter().any(|name| file.ends_with(name))
+    };
+    if files.iter().any(is_server_file) {
+        return Ok(None);
+    }
+    // A `.part` file is an unfinished download.
+    files.retain(|file| file.is_file() && file.extension().is_none_or(|end| end != "part"));
+    files.retain(|file| rank(file) == Rank::Backup);
+    files.sort();
+    if files.len() > 1 { Err(ErrorKind::SeveralSnapshots(files)) } else { Ok(files.pop()) }
+}
+
+/// Returns the entries of the directory that holds `file`.
+pub(super) fn siblings(file: &Path) -> Vec<PathBuf> {
+    names_in(parent_of(file)).map(|name| file.with_file_name(name)).collect()
+}
+
+/// An unreadable directory counts as empty. The reader that opens it reports the error.
+fn names_in(directory: &Path) -> impl Iterator<Item = PathBuf> {
+    let entries = directory.read_dir().into_iter().flatten().flatten();
+    entries.map(|entry| PathBuf::from(entry.file_name())).filter(|name| !is_macos_metadata(name))
 }
 
 /// Returns the data directory that `file` belongs to.

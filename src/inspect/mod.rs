@@ -61,6 +61,7 @@ mod live;
 pub mod logs;
 mod members;
 mod open;
+pub(crate) mod restored;
 pub(crate) mod snap;
 mod unapplied;
 pub mod verify;

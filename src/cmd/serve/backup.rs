@@ -49,7 +49,9 @@ impl Backup {
             progress.set_position(done);
             ControlFlow::Continue(())
         };
-        Ok(input::open(&self.path, &options, &report)?)
+        let input = input::open(&self.path, &options, &report)?;
+        input.log_warnings();
+        Ok(input)
     }
 
     /// Replaces the temporary paths in `error`, which are gone by the time it is read.

@@ -3,6 +3,7 @@
 //! Arguments are checked in etcdutl's order: their number, the revision flags, the URLs, the
 //! cluster, the target directories, and then the input.
 
+mod advice;
 mod source;
 
 use std::ffi::OsString;
@@ -207,8 +208,8 @@ fn restore_members(
     if let Some(replayed) = &source.replayed {
         options.image = Some(replayed.image.clone());
     }
-    for plan in plans {
-        let plan = Restore { snapshot: &source.path, ..plan };
+    for plan in &plans {
+        let plan = Restore { snapshot: &source.path, ..*plan };
         let progress = Progress::until_done(context.voice, "restoring");
         let Restored { member_id, cluster_id, members, revision } =
             options.restore(&storage, &plan).map_err(|error| source.explain(error, context))?;
@@ -223,6 +224,9 @@ fn restore_members(
         warn_about_owner(plan.data_dir, context);
     }
     source.warn_about_omitted_writes(context);
+    if let (Some(plan), Voice::Ours) = (plans.first(), context.voice) {
+        advice::advise(plan.data_dir, args.bump_revision > 0, context);
+    }
     Ok(())
 }
 

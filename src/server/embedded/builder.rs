@@ -137,5 +137,6 @@ fn open_backup(
     options: &Options,
 ) -> Result<(Arc<dyn Storage>, Input), Box<dyn std::error::Error + Send + Sync>> {
     let input = input::open(path, &input::Options::default(), &|_, _| ControlFlow::Continue(()))?;
+    input.log_warnings();
     Ok((server::on_backup(input.path(), options)?, input))
 }
