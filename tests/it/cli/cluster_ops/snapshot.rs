@@ -3,7 +3,9 @@
 use std::fs;
 use std::io::{self, Read};
 use std::os::unix::fs::PermissionsExt;
+use std::task::{Context, Waker};
 
+use etcdkit::client::{Client, Config};
 use etcdkit::pb::etcdserverpb::SnapshotResponse;
 use sha2::{Digest, Sha256};
 
@@ -120,4 +122,29 @@ async fn unknown_compression_is_rejected() {
     let output = shell(directory.path(), &line).await;
     assert_eq!(stderr(&output), "Error: --compress must be gzip or zstd, found \"xz\"\n");
     assert_eq!((output.status.code(), server.count("Snapshot")), (Some(128), 0));
+}
+
+#[tokio::test]
+async fn overlapping_saves_publish_only_their_own_data() {
+    let server = serving(snapshot(), 0).await;
+    let config = || Config { endpoints: vec![server.endpoint()], ..Config::default() };
+    for order in [&[0][..], &[1], &[0, 1], &[1, 0]] {
+        let clients = [0, 1].map(|_| Client::new(config()).unwrap());
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("backup.db");
+        fs::write(directory.path().join("backup.db.part"), "left by a killed run").unwrap();
+        let mut saves =
+            clients.each_ref().map(|client| Box::pin(client.save_snapshot(&path, |_| {})));
+        // The first poll creates the temporary file.
+        for save in &mut saves {
+            assert!(save.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending());
+        }
+        for &next in order {
+            saves[next].as_mut().await.unwrap();
+            assert!(fs::read(&path).unwrap() == snapshot(), "{order:?}");
+            assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+        }
+        drop(saves);
+        assert_eq!(directory.path().read_dir().unwrap().count(), 1, "{order:?}");
+    }
 }

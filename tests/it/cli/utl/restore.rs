@@ -9,6 +9,8 @@ use etcdkit::pb::write::Release;
 use etcdkit::wal;
 
 use super::sandbox::{FIRST_SEGMENT, SNAPSHOT, Sandbox};
+use crate::server::recover::set;
+use crate::support::shell::bash;
 
 const RESTORE: &str = "ekutl snapshot restore input --data-dir new";
 
@@ -145,4 +147,32 @@ fn defrag_keeps_a_linked_database_on_its_volume() {
     let before = target.metadata().unwrap().len();
     sandbox.succeeds("ekutl defrag --data-dir input");
     assert!(link.is_symlink() && target.metadata().unwrap().len() < before);
+}
+
+#[test]
+fn restored_alarm_is_reported_with_a_command_that_clears_it() {
+    for (kind, name) in [(1, "NOSPACE"), (2, "CORRUPT")] {
+        let sandbox = Sandbox::with_input("killed-3.7");
+        // An AlarmMember of member 7, which the new cluster does not have.
+        set(&sandbox.path("input/member/snap/db"), "alarm", &[8, 7, 16, kind], Some(b""));
+        let stderr = sandbox.succeeds(RESTORE).stderr;
+        assert!(stderr.contains(&format!("active {name} alarm")), "{stderr}");
+        let disarm = stderr.split('`').nth(1).unwrap();
+        let script = format!("! ekctl put a b && {disarm} && ekctl put a b");
+        let stdout =
+            bash(&sandbox.path(""), &format!("ekd run --data-dir new -- sh -c '{script}'"));
+        assert!(stdout.ends_with("OK\n"), "{stdout}");
+    }
+}
+
+#[test]
+fn bump_revision_is_suggested_only_for_kubernetes_data() {
+    let (kubernetes, bump) =
+        ("kubernetes/snapshot.db.gz", " --bump-revision 1000000000 --mark-compacted");
+    for (input, flags, warns) in
+        [(kubernetes, "", true), (kubernetes, bump, false), (SNAPSHOT, "", false)]
+    {
+        let stderr = Sandbox::with_input(input).succeeds(&format!("{RESTORE}{flags}")).stderr;
+        assert_eq!((stderr.contains("warning"), stderr.contains(bump)), (warns, warns), "{stderr}");
+    }
 }

@@ -57,6 +57,7 @@ impl Sandbox {
         let mut command = Command::new(match name {
             "ek-dump-db" => env!("CARGO_BIN_EXE_ek-dump-db"),
             "ek-dump-logs" => env!("CARGO_BIN_EXE_ek-dump-logs"),
+            "ekd" => env!("CARGO_BIN_EXE_ekd"),
             _ => env!("CARGO_BIN_EXE_ekutl"),
         });
         command.arg0(name).current_dir(&self.0).env("TMPDIR", self.path("tmp"));

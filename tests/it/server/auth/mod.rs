@@ -4,5 +4,6 @@ mod advisories;
 mod harness;
 mod limits;
 mod permission_check;
+mod replay;
 mod storage;
 mod tokens;

@@ -1,0 +1,62 @@
+//! Backups as OpenShift, kOps and Gardener store them.
+
+use super::sandbox::{SNAPSHOT, Sandbox};
+use crate::support::shell::bash;
+
+/// Runs `script` next to a snapshot at revision 703, named `input`.
+fn prepare(script: &str) -> Sandbox {
+    let sandbox = Sandbox::with_input(SNAPSHOT);
+    bash(&sandbox.path(""), script);
+    sandbox
+}
+
+#[test]
+fn only_snapshot_in_a_directory_is_read() {
+    let sandbox = prepare(
+        "mkdir openshift kops; cp input openshift/snapshot_1.db; cp input openshift/next.db.part
+         echo a >a; tar -czf openshift/static_kuberesources_1.tar.gz a
+         gzip -c input >kops/etcd.backup.gz; echo '{\"a\":1}' >kops/_etcd_backup.meta",
+    );
+    for (directory, file) in [("openshift", "snapshot_1.db"), ("kops", "etcd.backup.gz")] {
+        let status = sandbox.succeeds(&format!("ekutl snapshot status {directory}"));
+        assert!(status.stdout.starts_with("8f8c229b, 703, "), "{status:?}");
+        assert_eq!(status.stderr, format!("reading the snapshot {directory}/{file}\n"));
+        sandbox
+            .succeeds(&format!("ekutl snapshot restore {directory} --data-dir {directory}.etcd"));
+    }
+}
+
+#[test]
+fn several_snapshots_are_listed() {
+    let sandbox = prepare("mkdir all; cp input all/a.db; gzip -c input >all/b.gz");
+    sandbox.fails("ekutl hashkv all", 1, "all contains 2 snapshots:\n  all/a.db\n  all/b.gz\n");
+}
+
+#[test]
+fn snapshot_never_stands_in_for_a_damaged_data_directory() {
+    let sandbox = prepare("mkdir -p data/member/snap; cp input data/backup.db");
+    sandbox.fails("ekutl hashkv data", 1, "data/member/snap/db");
+}
+
+#[test]
+fn newer_gardener_deltas_are_reported() {
+    let sandbox = prepare(
+        "mkdir v2; cp input v2/Full-00000000-00000703-20
+         delta() { echo '[{\"etcdEvent\":{}}]' | gzip >v2/Incr-$1.gz; }
+         delta 00000600-00000703-10; tar -cf current.tar v2
+         delta 00000704-00000710-30; delta 00000711-00000720-40; tar -cf behind.tar v2",
+    );
+    let full = "v2/Full-00000000-00000703-20";
+    let selected = format!("behind.tar --archive-path {full}");
+    for (n, input) in ["behind.tar", &selected, "v2", full].into_iter().enumerate() {
+        let stderr =
+            sandbox.succeeds(&format!("ekutl snapshot restore {input} --data-dir {n}")).stderr;
+        assert!(stderr.contains("deltas are left out (2, up to revision 720)"), "{stderr}");
+    }
+    assert_eq!(sandbox.succeeds("ekutl hashkv current.tar").stderr, "");
+    sandbox.fails(
+        "ekutl snapshot status v2/Incr-00000704-00000710-30.gz",
+        1,
+        "is a Gardener delta",
+    );
+}

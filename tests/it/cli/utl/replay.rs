@@ -1,0 +1,260 @@
+//! Gives the same data directories to `ekd` and to every offline replay, and compares the results
+//! with the writes that the server acknowledged.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::os::unix::fs::FileExt;
+use std::path::Path;
+use std::sync::Arc;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use etcdkit::disk::{OnDisk, Storage};
+use etcdkit::pb::etcdserverpb::{InternalRaftRequest, PutRequest, RequestHeader};
+use etcdkit::pb::write::Release;
+use etcdkit::wal::{self, ConfChange, ConfChangeType, Entry, EntryKind};
+use prost::Message;
+
+use super::sandbox::{FIRST_SEGMENT, Outcome, Sandbox};
+use crate::support::etcd;
+use crate::support::process::Server;
+use crate::support::shell::bash;
+
+type Keys = BTreeMap<String, String>;
+
+const EKD: &str = env!("CARGO_BIN_EXE_ekd");
+const DATABASE: &str = "input/member/snap/db";
+const FLAGS: &[&str] =
+    &["--backend-batch-interval=1h", "--heartbeat-interval=20", "--election-timeout=200"];
+
+/// Returns the first `count` writes. Each value spans a whole sector.
+fn written(count: usize) -> Keys {
+    (0..count).map(|n| (format!("key{n:02}"), format!("{n:01500}"))).collect()
+}
+
+/// Starts a server that rejects a second member and then acknowledges 20 writes.
+/// Also returns its database as of the first write.
+async fn running(program: &Path) -> (Sandbox, Server, Vec<u8>) {
+    let (sandbox, mut writes) = (Sandbox::new(), written(20));
+    let mut server = Server::start(program, &sandbox.path("input"), FLAGS);
+    let (key, value) = writes.pop_first().unwrap();
+    server.put(&key, &value).await;
+    server.stop();
+    let early = fs::read(sandbox.path(DATABASE)).unwrap();
+
+    let mut server = Server::start(program, &sandbox.path("input"), FLAGS);
+    server.put(&key, &value).await;
+    let ctl =
+        format!("ekctl --command-timeout 60s --dial-timeout 60s --endpoints {}", server.endpoint);
+    let url = format!("$({ctl} member list | cut -d, -f4)");
+    let error = bash(&sandbox.path(""), &format!("! {ctl} member add b --peer-urls {url} 2>&1"));
+    assert!(error.contains("already exists"), "{error}");
+    for (key, value) in writes {
+        server.put(&key, &value).await;
+    }
+    (sandbox, server, early)
+}
+
+/// Returns the directory of a killed server, with 19 of its 20 keys only in the WAL.
+async fn killed(program: &Path) -> Sandbox {
+    let (sandbox, server, early) = running(program).await;
+    drop(server);
+    sandbox.write(DATABASE, early);
+    sandbox
+}
+
+/// Appends entries without a commit index.
+fn append(sandbox: &Sandbox, entries: &[(EntryKind, Vec<u8>)]) {
+    let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
+    let options = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(Release::V3_5) };
+    let directory = sandbox.path("input/member/wal");
+    let mut opened = wal::open(&storage, &directory, Default::default(), 0, &options).unwrap();
+    let (last, term) = (opened.summary.last_index.unwrap(), opened.summary.hard_state.term());
+    let entries = (last + 1..).zip(entries);
+    let entries =
+        entries.map(|(index, (kind, data))| Entry { kind: *kind, term, index, data: Some(data) });
+    opened.writer.append(entries, None).unwrap();
+}
+
+fn unacknowledged_put() -> (EntryKind, Vec<u8>) {
+    let put =
+        PutRequest { key: "pending".into(), value: vec![b'x'; 1500].into(), ..Default::default() };
+    let header = Some(RequestHeader { id: 1, ..Default::default() });
+    let request = InternalRaftRequest { header, put: Some(put), ..Default::default() };
+    (EntryKind::Normal, request.encode_to_vec())
+}
+
+/// Zeroes a sector in the WAL's value of `key`.
+fn zero_sector(sandbox: &Sandbox, key: &str) {
+    let path = sandbox.path("input").join(FIRST_SEGMENT);
+    let (file, mut head) =
+        (File::options().read(true).write(true).open(path).unwrap(), vec![0; 1 << 16]);
+    file.read_exact_at(&mut head, 0).unwrap();
+    let at = head.windows(key.len()).position(|bytes| bytes == key.as_bytes()).unwrap();
+    file.write_all_at(&[0; 512], (at as u64 + 16).next_multiple_of(512)).unwrap();
+}
+
+/// What one program made of the directory.
+#[derive(Debug)]
+struct Reading {
+    name: &'static str,
+    code: i32,
+    messages: String,
+    /// `None` if there is no output.
+    keys: Option<Keys>,
+}
+
+impl Reading {
+    #[track_caller]
+    fn check(&self, code: i32, keys: Option<usize>, message: &str) {
+        let Self { name, messages, .. } = self;
+        let count = self.keys.as_ref().map(Keys::len);
+        assert_eq!((self.code, count), (code, keys), "{name}: {messages}");
+        assert!(self.keys == keys.map(written), "{name} has wrong keys or values");
+        assert!(messages.contains(message), "{name}: {messages}");
+    }
+
+    #[track_caller]
+    fn check_clean(&self) {
+        self.check(0, Some(20), "");
+        for word in ["warning", "torn", "corrupt", "voters", "committed"] {
+            assert!(!self.messages.contains(word), "{}: {}", self.name, self.messages);
+        }
+    }
+}
+
+/// Parses the NDJSON of `get` or `export`.
+fn parse(text: &str) -> Option<Keys> {
+    let rows = text.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    let pairs =
+        rows.filter_map(|row| Some((row["key"].as_str()?.into(), row["value"].as_str()?.into())));
+    (!text.is_empty()).then(|| pairs.collect())
+}
+
+/// Runs `get`, `export`, `restore`, `salvage` and `ekd`. Only the last one changes the directory.
+fn read_with_each(sandbox: &Sandbox, ekd_flags: &str) -> [Reading; 5] {
+    let printed = |name, Outcome { stdout, stderr, code }| Reading {
+        name,
+        code,
+        messages: stderr,
+        keys: parse(&stdout),
+    };
+    let created = |name, line: &str| {
+        let Outcome { stdout, stderr, code } = sandbox.run(&format!("{line} {name}"));
+        let keys = parse(&sandbox.run(&format!("ekutl export {name}")).stdout);
+        Reading { name, code, messages: stdout + &stderr, keys }
+    };
+    let get = "get '' --prefix -w ndjson";
+    let client =
+        format!("{} --command-timeout 60s --dial-timeout 60s {get}", env!("CARGO_BIN_EXE_ekctl"));
+    [
+        printed("get", sandbox.run(&format!("ekutl {get} --replay input"))),
+        printed("export", sandbox.run("ekutl export --replay input")),
+        created("restore", "ekutl snapshot restore input --data-dir"),
+        created("salvage", "ekutl salvage input --out"),
+        printed("ekd", sandbox.run(&format!("ekd run --log-level warn {ekd_flags} -- {client}"))),
+    ]
+}
+
+async fn rejected_member(program: &Path) {
+    read_with_each(&killed(program).await, "--data-dir input")
+        .iter()
+        .for_each(Reading::check_clean);
+}
+
+async fn torn_tail(program: &Path) {
+    let sandbox = killed(program).await;
+    append(&sandbox, &[unacknowledged_put()]);
+    zero_sector(&sandbox, "pending");
+    let [get, export, restore, salvage, ekd] = read_with_each(&sandbox, "--data-dir input");
+    for reading in [get, export, restore, ekd] {
+        reading.check(0, Some(20), "torn write");
+    }
+    salvage.check(0, Some(20), "incomplete");
+}
+
+async fn corrupt_tail(program: &Path) {
+    let sandbox = killed(program).await;
+    zero_sector(&sandbox, "key10");
+    let [get, export, restore, salvage, ekd] = read_with_each(&sandbox, "--data-dir input");
+    get.check(0, Some(10), "stopped at corruption");
+    assert!(!get.messages.contains("ignored a torn write"), "{}", get.messages);
+    for reading in [export, restore, ekd] {
+        reading.check(1, None, "acknowledged writes");
+    }
+    // Only salvage reads past the damage.
+    let mut surviving = written(20);
+    surviving.remove("key10");
+    assert!(salvage.code != 0 && salvage.keys == Some(surviving), "{}", salvage.messages);
+    for (command, code) in [("top", 0), ("history key01", 0), ("diff input", 2)] {
+        sandbox.fails(&format!("ekutl {command} input --replay"), code, "stopped at corruption");
+    }
+}
+
+async fn running_server(program: &Path) {
+    let (sandbox, _server, _) = running(program).await;
+    let [get, export, restore, salvage, ekd] = read_with_each(&sandbox, "--from input");
+    get.check_clean();
+    export.check_clean();
+    restore.check(1, None, "ekctl snapshot save");
+    ekd.check(1, None, "ekctl snapshot save");
+    salvage.check_clean();
+    assert!(sandbox.succeeds("ekutl top input --replay").stdout.contains("key01"));
+    let history = sandbox.succeeds("ekutl history key19 input --replay -w json").json();
+    assert_eq!(
+        history[0]["events"][0]["kv"]["value"],
+        BASE64_STANDARD.encode(&written(20)["key19"])
+    );
+    sandbox.succeeds("ekutl diff input input --replay");
+}
+
+#[tokio::test]
+async fn rejected_member_is_not_a_voter() {
+    rejected_member(EKD.as_ref()).await;
+}
+
+#[tokio::test]
+async fn torn_tail_is_reported_and_loses_nothing() {
+    torn_tail(EKD.as_ref()).await;
+}
+
+#[tokio::test]
+async fn corrupt_tail_is_never_called_a_torn_write() {
+    corrupt_tail(EKD.as_ref()).await;
+}
+
+#[tokio::test]
+async fn running_server_is_read_but_not_restored() {
+    running_server(EKD.as_ref()).await;
+}
+
+#[tokio::test]
+async fn corruption_is_reported_while_the_database_is_locked() {
+    let sandbox = killed(EKD.as_ref()).await;
+    zero_sector(&sandbox, "key10");
+    let database = File::open(sandbox.path(DATABASE)).unwrap();
+    database.lock().unwrap();
+    sandbox.fails("ekutl export --replay input --out keys", 1, "stopped at corruption");
+    assert!(!sandbox.path("keys").exists());
+}
+
+#[tokio::test]
+async fn replay_ends_where_a_second_voter_is_added() {
+    let sandbox = killed(EKD.as_ref()).await;
+    let context = br#"{"id":7,"peerURLs":["http://127.0.0.1:1"]}"#;
+    let add = ConfChange { id: 1, kind: ConfChangeType::AddNode, node_id: 7, context };
+    append(&sandbox, &[(EntryKind::ConfChange, add.encode(Release::V3_7)), unacknowledged_put()]);
+    for reading in read_with_each(&sandbox, "--data-dir input --force-new-cluster") {
+        reading.check((reading.name == "salvage").into(), Some(20), "committed");
+    }
+}
+
+#[tokio::test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+async fn readers_agree_on_directories_of_etcd() {
+    for (_, etcd) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+        rejected_member(&etcd).await;
+        running_server(&etcd).await;
+    }
+    torn_tail(&etcd::newest()).await;
+    corrupt_tail(&etcd::newest()).await;
+}
