@@ -393,7 +393,8 @@ async fn messages_that_never_end_are_held_within_a_bound() {
         let mut first = vec![0, 0, 16, 0, 0];
         first.resize(32 << 10, b'x');
         body.send_data(first.into(), false).unwrap();
-        body.send_data(vec![b'x'; 32 << 10].into(), false).unwrap();
+        // The server may have rejected the call after the first piece.
+        let _ = body.send_data(vec![b'x'; 32 << 10].into(), false);
         held.push((answer, body));
     }
     // Which of them were too many is chance; those that are kept are not answered.
