@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures_util::stream::{self, SplitSink, SplitStream};
 use futures_util::{SinkExt as _, StreamExt as _};
-use hyper::header::{AUTHORIZATION, HeaderValue, SEC_WEBSOCKET_PROTOCOL, UPGRADE};
+use hyper::header::{AUTHORIZATION, COOKIE, HeaderValue, SEC_WEBSOCKET_PROTOCOL, UPGRADE};
 use hyper::{HeaderMap, Request, Response};
 use tokio::sync::mpsc;
 use tokio_tungstenite::WebSocketStream;
@@ -60,6 +60,9 @@ impl Session {
             request.headers_mut().insert(AUTHORIZATION, token);
             let protocol = HeaderValue::from_static("Bearer");
             response.headers_mut().insert(SEC_WEBSOCKET_PROTOCOL, protocol);
+        }
+        if let Some(token) = cookie_token(request.headers()) {
+            request.headers_mut().insert(AUTHORIZATION, token);
         }
         let rpc = Rpc::new(route, request.headers(), peer)?;
         Ok((Self { grpc: Rc::clone(grpc), rpc }, response))
@@ -115,6 +118,15 @@ impl Session {
 fn subprotocol_token(headers: &HeaderMap) -> Option<HeaderValue> {
     let token = headers.get(SEC_WEBSOCKET_PROTOCOL)?.as_bytes().strip_prefix(b"Bearer,")?;
     HeaderValue::from_bytes(token.trim_ascii()).ok()
+}
+
+/// Reads the cookie named `token`. As in etcd, it takes precedence over the subprotocol.
+fn cookie_token(headers: &HeaderMap) -> Option<HeaderValue> {
+    let lines = headers.get_all(COOKIE).into_iter();
+    let mut cookies = lines.flat_map(|line| line.as_bytes().split(|byte| *byte == b';'));
+    match cookies.find_map(|cookie| cookie.trim_ascii().strip_prefix(b"token="))? {
+        [b'"', token @ .., b'"'] | token => HeaderValue::from_bytes(token).ok(),
+    }
 }
 
 /// Passes the client's messages to the call, and returns when the client leaves.

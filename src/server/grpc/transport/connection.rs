@@ -23,6 +23,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
 use super::call::{Peer, is_grpc};
 use super::coalesce::{Answers, Coalescing};
+use super::half_close::HalfClose;
 use super::hooks::Admit;
 use super::rewind::Rewind;
 use super::router::{Answer, Table};
@@ -209,6 +210,8 @@ async fn serve_http1(
     stream: Rewind<Box<dyn Io>>,
     http: &dyn Fn(Request<Incoming>) -> Answer,
 ) -> hyper::Result<Box<dyn Io>> {
+    let stream = HalfClose::new(stream);
+    let http = stream.track(http);
     let service = service_fn(|request| http(request).map(Ok::<_, Infallible>));
     let mut builder = http1::Builder::new();
     builder.timer(TokioTimer::new()).header_read_timeout(HEADER_TIMEOUT);
@@ -221,7 +224,7 @@ async fn serve_http1(
         }
     }
     let parts = connection.into_parts();
-    Ok(Box::new(Rewind::new(parts.read_buf.into(), parts.io.into_inner())))
+    Ok(Box::new(Rewind::new(parts.read_buf.into(), parts.io.into_inner().into_inner())))
 }
 
 /// Reads until the bytes equal the HTTP/2 preface or differ from it.

@@ -7,6 +7,7 @@ pub(crate) mod coalesce;
 pub(crate) mod connection;
 pub(crate) mod frame;
 pub(crate) mod fuzz;
+mod half_close;
 pub(crate) mod hooks;
 pub(crate) mod rewind;
 pub(crate) mod router;

@@ -2,6 +2,7 @@
 
 mod bad_input;
 mod calls;
+mod half_close;
 pub(crate) mod http_client;
 mod tls;
 mod websocket;

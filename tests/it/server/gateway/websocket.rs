@@ -7,7 +7,7 @@ use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::{Error, Message};
 
-use super::http_client::{bounded, call, wait_for_watchers};
+use super::http_client::{bounded, call, send, wait_for_watchers};
 use crate::server::kv::Server;
 
 struct Socket(WebSocketStream<TcpStream>);
@@ -66,7 +66,7 @@ async fn watch_is_bidirectional_and_ends_with_the_socket() {
 }
 
 #[tokio::test]
-async fn token_is_read_from_the_subprotocol() {
+async fn token_is_read_from_the_subprotocol_or_a_cookie() {
     let server = Server::start();
     let root = json!({"name": "root", "password": "secret"});
     call(server.address, "/v3/auth/user/add", &root).await;
@@ -84,6 +84,21 @@ async fn token_is_read_from_the_subprotocol() {
     let mut socket = Socket::open(&server, "/v3/kv/put", &headers).await.unwrap();
     assert_eq!(socket.ask(json!({"key": "YQ=="})).await["header"]["revision"], "2");
     assert!(socket.message().await.is_close());
+
+    let token = login["token"].as_str().unwrap();
+    for (cookie, error) in [
+        (format!("theme=dark; token={token}; a=b"), None),
+        (format!("token=\"{token}\""), None),
+        (format!("csrftoken={token}"), Some("etcdserver: user name is empty")),
+        ("token=stale.1".to_owned(), Some("etcdserver: invalid auth token")),
+    ] {
+        let headers = [("cookie", &*cookie)];
+        let mut socket = Socket::open(&server, "/v3/kv/put", &headers).await.unwrap();
+        assert_eq!(socket.ask(json!({"key": "YQ=="})).await["message"].as_str(), error, "{cookie}");
+        // Only a WebSocket reads the cookie.
+        let posted = send(server.address, "/v3/kv/put", &headers, json!({"key": "YQ=="})).await;
+        assert_eq!(posted.status(), 400);
+    }
 }
 
 #[tokio::test]
