@@ -10,8 +10,11 @@ use std::ptr;
 use aws_lc_sys as sys;
 
 /// The trust anchor need not be self-signed, and certificate policies are enforced, as in Go.
-const FLAGS: c_int =
-    sys::X509_V_FLAG_PARTIAL_CHAIN | sys::X509_V_FLAG_TRUSTED_FIRST | sys::X509_V_FLAG_POLICY_CHECK;
+/// `policy::check` rejects unknown critical extensions, by Go's list instead of AWS-LC's.
+const FLAGS: c_int = sys::X509_V_FLAG_PARTIAL_CHAIN
+    | sys::X509_V_FLAG_TRUSTED_FIRST
+    | sys::X509_V_FLAG_POLICY_CHECK
+    | sys::X509_V_FLAG_IGNORE_CRITICAL;
 
 /// Why AWS-LC rejected a chain.
 #[derive(Debug)]
@@ -25,13 +28,25 @@ pub(super) enum Rejection<'a> {
     NotYetValid(&'a [u8]),
     /// The chain violates a certificate policy constraint.
     Policy,
+    /// A name violates a name constraint, as AWS-LC describes it.
+    NameConstraint(String),
     /// Any other fault, as AWS-LC describes it.
     Other(String),
 }
 
+impl Rejection<'_> {
+    /// Whether webpki may accept the path anyway, because Go is known to differ from AWS-LC.
+    ///
+    /// AWS-LC finds no path if a leaf has its CA's subject, or names the serial number of a CA that
+    /// was renewed since. It also applies name constraints to the subject, which Go does not.
+    pub(super) fn may_be_overruled(&self) -> bool {
+        matches!(self, Self::NoPath | Self::NameConstraint(_))
+    }
+}
+
 /// Validates a path from `leaf` to `root` at `now` (Unix seconds), and returns it leaf first.
 ///
-/// All certificates are DER. Host names and extended key usage are not checked.
+/// All certificates are DER. Host names, extended key usage and criticality are not checked.
 pub(super) fn verify<'a>(
     leaf: &'a [u8],
     intermediates: &[&'a [u8]],
@@ -77,6 +92,9 @@ fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Reje
         if sys::X509_VERIFY_PARAM_add0_policy(parameters, any_policy) != 1 {
             return Err(out_of_memory());
         }
+        // A common name is a user name, so DNS name constraints do not apply to it.
+        let host_flags = sys::X509_CHECK_FLAG_NEVER_CHECK_SUBJECT.cast_unsigned();
+        sys::X509_VERIFY_PARAM_set_hostflags(parameters, host_flags);
         sys::X509_STORE_CTX_set0_trusted_stack(context.raw, trusted.raw.cast());
         sys::X509_STORE_CTX_set_flags(context.raw, c_ulong::from(FLAGS.cast_unsigned()));
         sys::X509_STORE_CTX_set_time_posix(context.raw, 0, now);
@@ -104,6 +122,9 @@ fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Reje
             sys::X509_STORE_CTX_get_current_cert(context.raw),
         )
     };
+    // SAFETY: the function returns a static C string for every code.
+    let text = unsafe { CStr::from_ptr(sys::X509_verify_cert_error_string(code.into())) };
+    let text = text.to_string_lossy().into_owned();
     Err(match code {
         sys::X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT
         | sys::X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY
@@ -116,11 +137,10 @@ fn verify_path<'a>(encoded: &[&'a [u8]], now: i64) -> Result<Vec<&'a [u8]>, Reje
         sys::X509_V_ERR_NO_EXPLICIT_POLICY | sys::X509_V_ERR_INVALID_POLICY_EXTENSION => {
             Rejection::Policy
         }
-        _ => {
-            // SAFETY: the function returns a static C string for every code.
-            let text = unsafe { CStr::from_ptr(sys::X509_verify_cert_error_string(code.into())) };
-            Rejection::Other(text.to_string_lossy().into_owned())
+        sys::X509_V_ERR_PERMITTED_VIOLATION | sys::X509_V_ERR_EXCLUDED_VIOLATION => {
+            Rejection::NameConstraint(text)
         }
+        _ => Rejection::Other(text),
     })
 }
 

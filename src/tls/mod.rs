@@ -7,14 +7,16 @@
 //! | step | library | file |
 //! |---|---|---|
 //! | read PEM, names and CRLs | x509-parser | `pem`, `certificate`, `revocation` |
-//! | build and validate the chain | AWS-LC, then webpki | `roots`, `aws_lc` |
-//! | reject what only Go rejects | | `policy` |
+//! | build and validate the chain | AWS-LC, then webpki | `roots`, `path`, `aws_lc` |
+//! | reject what only Go rejects | | `policy`, `name_constraints` |
 //! | verify the handshake signature | webpki | `signature` |
 
 mod aws_lc;
 mod certificate;
 mod client;
 mod error;
+mod name_constraints;
+mod path;
 mod pem;
 mod policy;
 mod protocol;

@@ -10,6 +10,7 @@ use x509_parser::signature_algorithm::SignatureAlgorithm;
 
 use super::certificate::parse;
 use super::error::rejected;
+use super::name_constraints;
 
 const MIN_ISSUER_RSA_BITS: usize = 1024;
 
@@ -58,7 +59,7 @@ pub(super) fn check(chain: &[&[u8]], usage: Usage) -> Result<(), CertificateErro
             return Err(rejected("was issued by a CA with a weak or unsupported key"));
         }
     }
-    Ok(())
+    name_constraints::check(&chain)
 }
 
 fn check_fields(certificate: &X509Certificate<'_>) -> Result<(), CertificateError> {
@@ -72,6 +73,13 @@ fn check_fields(certificate: &X509Certificate<'_>) -> Result<(), CertificateErro
     }
     let extensions =
         certificate.extensions_map().map_err(|_| rejected("has a duplicate extension"))?;
+    // Go parses these even if they are not critical.
+    if extensions
+        .values()
+        .any(|it| KNOWN_CRITICAL.contains(&it.oid) && it.parsed_extension().error().is_some())
+    {
+        return Err(rejected("has a malformed extension"));
+    }
     let unknown_extension =
         extensions.values().any(|it| it.critical && !KNOWN_CRITICAL.contains(&it.oid));
     let constraints = certificate.name_constraints().map_err(|_| CertificateError::BadEncoding)?;

@@ -1,16 +1,13 @@
 //! Trust anchors, and validation of a peer's certificate chain against them.
 
-use std::time::Duration;
-
 use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
 use tokio_rustls::rustls::{CertificateError, DistinguishedName};
 
-use super::aws_lc::{self, Rejection};
 use super::certificate::parse;
 use super::error::{Error, rejected};
+use super::path::Peer;
 use super::pem::PemFile;
-use super::policy::{self, Usage};
-use super::protocol::provider;
+use super::policy::Usage;
 
 /// Bounds the work that one handshake can cause.
 const MAX_INTERMEDIATES: usize = 32;
@@ -81,99 +78,6 @@ impl Roots {
             }
         }
         Err(failure)
-    }
-}
-
-/// What a peer presented, and the conditions to check it under.
-struct Peer<'a> {
-    leaf: &'a CertificateDer<'a>,
-    intermediates: &'a [CertificateDer<'a>],
-    usage: Usage,
-    now: UnixTime,
-}
-
-impl Peer<'_> {
-    fn verify(&self, root: &CertificateDer<'_>) -> Result<(), CertificateError> {
-        let intermediates: Vec<&[u8]> = self.intermediates.iter().map(|der| &der[..]).collect();
-        match aws_lc::verify(self.leaf, &intermediates, root, self.seconds()) {
-            Ok(chain) => policy::check(&chain, self.usage),
-            Err(rejection @ (Rejection::NoPath | Rejection::Other(_))) => {
-                self.verify_with_webpki(root).unwrap_or_else(|| Err(self.explain(rejection)))
-            }
-            Err(rejection) => Err(self.explain(rejection)),
-        }
-    }
-
-    /// Looks for a path that AWS-LC misses and Go finds. Returns `None` if there is none.
-    ///
-    /// AWS-LC takes a leaf with its CA's subject for self-signed, does not backtrack, and does not
-    /// match a renewed CA if the leaf names the old serial number.
-    fn verify_with_webpki(
-        &self,
-        root: &CertificateDer<'_>,
-    ) -> Option<Result<(), CertificateError>> {
-        let Self { intermediates, now, .. } = *self;
-        let anchors = [webpki::anchor_from_trusted_cert(root).ok()?];
-        let leaf = webpki::EndEntityCert::try_from(self.leaf).ok()?;
-        let algorithms = provider().signature_verification_algorithms.all;
-        let usage = match self.usage {
-            Usage::Server => webpki::KeyUsage::server_auth(),
-            Usage::Client => webpki::KeyUsage::client_auth(),
-        };
-        let path =
-            leaf.verify_for_usage(algorithms, &anchors, intermediates, now, usage, None, None);
-        let path = match path {
-            Ok(path) => path,
-            Err(webpki::Error::CertExpired { time, not_after }) => {
-                return Some(Err(CertificateError::ExpiredContext { time, not_after }));
-            }
-            Err(webpki::Error::CertNotValidYet { time, not_before }) => {
-                return Some(Err(CertificateError::NotValidYetContext { time, not_before }));
-            }
-            Err(_) => return None,
-        };
-        // webpki ignores the root's validity period and critical extensions.
-        if let Err(rejection) = aws_lc::verify(root, &[], root, self.seconds()) {
-            return Some(Err(self.explain(rejection)));
-        }
-        let used: Vec<_> = path.intermediate_certificates().map(|each| each.der()).collect();
-        let mut chain = vec![&self.leaf[..]];
-        chain.extend(used.iter().map(|der| &der[..]));
-        // webpki does not enforce policy constraints.
-        for der in &chain {
-            if parse(der).ok()?.policy_constraints().ok()?.is_some() {
-                return None;
-            }
-        }
-        chain.push(root);
-        Some(policy::check(&chain, self.usage))
-    }
-
-    fn seconds(&self) -> i64 {
-        self.now.as_secs().cast_signed()
-    }
-
-    fn explain(&self, rejection: Rejection<'_>) -> CertificateError {
-        let time = self.now;
-        let unix = |time: x509_parser::time::ASN1Time| {
-            UnixTime::since_unix_epoch(Duration::from_secs(time.timestamp().max(0).cast_unsigned()))
-        };
-        match rejection {
-            Rejection::Malformed => CertificateError::BadEncoding,
-            Rejection::NoPath => CertificateError::UnknownIssuer,
-            Rejection::Expired(der) => parse(der).map_or(CertificateError::Expired, |culprit| {
-                let not_after = unix(culprit.validity().not_after);
-                CertificateError::ExpiredContext { time, not_after }
-            }),
-            Rejection::NotYetValid(der) => {
-                parse(der).map_or(CertificateError::NotValidYet, |culprit| {
-                    let not_before = unix(culprit.validity().not_before);
-                    CertificateError::NotValidYetContext { time, not_before }
-                })
-            }
-            Rejection::Policy => rejected("violates a policy constraint of its CA"),
-            Rejection::Other(reason) => rejected(format!("failed chain validation: {reason}")),
-        }
     }
 }
 

@@ -1,14 +1,10 @@
 //! One table of certificates, checked in both roles by our verifier and by Go's.
 
-use std::process::Stdio;
-
-use super::setup::{EKCTL, IDENTITY, MUTUAL, Site, put};
-use crate::cli::ekd::{Server, wait_until, within};
+use super::setup::{EKCTL, MUTUAL, Site, put};
 use crate::support::etcd;
-use crate::support::process::free_ports;
 
 /// Valid for both servers and clients.
-const VALID: [&str; 18] = [
+const VALID: [&str; 32] = [
     "leaf",
     "ca-true",
     "sha512",
@@ -27,10 +23,24 @@ const VALID: [&str; 18] = [
     "v1-root",
     "pss",
     "within-constraints",
+    "no-cn",
+    "second-after-expired",
+    "second-for-ca-true",
+    "second-after-sha1",
+    "second-after-usage",
+    "second-after-non-ca",
+    "second-after-constraint",
+    "second-named-as-ca",
+    "renewed-ca",
+    "not-excluded",
+    "permitted-names",
+    "subject-email",
+    "dotted-cn",
+    "critical-crl-points",
 ];
 
 /// Invalid for servers, with part of `ekctl`'s message.
-const INVALID: [(&str, &str); 21] = [
+const INVALID: [(&str, &str); 33] = [
     ("v1", "\"127.0.0.1\""),
     ("wrong-name", "other"),
     ("client-only", "wrong extended key usage"),
@@ -42,6 +52,7 @@ const INVALID: [(&str, &str); 21] = [
     ("not-yet-valid", "not valid yet"),
     ("sha1", "insecure algorithm"),
     ("critical-extension", "critical extension"),
+    ("critical-in-ca", "critical extension"),
     ("missing-policy", "policy constraint"),
     ("non-ascii-name", "malformed"),
     ("outside-constraints", "permitted subtree"),
@@ -52,10 +63,39 @@ const INVALID: [(&str, &str); 21] = [
     ("no-cert-sign", "may not act as its CA"),
     ("path-too-long", "may not act as its CA"),
     ("weak-ca", "weak or unsupported key"),
+    ("expired-intermediate", "has expired"),
+    ("excluded-uri", "excluded subtree"),
+    ("excluded-uri-user", "name syntax"),
+    ("excluded-email", "excluded subtree"),
+    ("excluded-mailbox", "excluded subtree"),
+    ("excluded-wildcard", "excluded subtree"),
+    ("excluded-ip", "excluded subtree"),
+    ("uri-without-host", "name constraints"),
+    ("malformed-key-usage", "malformed"),
+    ("malformed-named-as-ca", "malformed"),
+    ("malformed-policies", "malformed"),
 ];
 
 /// The members of [`INVALID`] that a client may use.
 const CLIENT_ONLY: [&str; 3] = ["v1", "wrong-name", "client-only"];
+
+/// The differences that docs/tls.md lists, and whether etcd accepts each. We do the opposite.
+const DIFFERENCES: [(&str, bool); 4] = [
+    ("permitted-subdomain", true),
+    ("ca-true-named-as-ca", true),
+    ("directory-constraint", true),
+    ("malformed-uri", false),
+];
+
+/// Go changed these rules after the releases that etcd 3.4 and 3.5.1 were built with.
+const NEWER_GO_RULES: [&str; 6] = [
+    "sha1",
+    "weak-ca",
+    "required-policy",
+    "missing-policy",
+    "excluded-wildcard",
+    "uri-without-host",
+];
 
 /// Each certificate, and the reason to reject it from a server.
 fn cases() -> impl Iterator<Item = (&'static str, Option<&'static str>)> {
@@ -72,8 +112,8 @@ fn mismatch(name: &str, result: &Result<(), String>, reason: Option<&str>) -> Op
     }
 }
 
-fn check_client_certificates(site: &Site, endpoint: &str) {
-    let wrong = cases().filter_map(|(name, _)| {
+fn check_client_certificates(site: &Site, endpoint: &str, skipped: &[&str]) {
+    let wrong = cases().filter(|(name, _)| !skipped.contains(name)).filter_map(|(name, _)| {
         let valid = VALID.contains(&name) || CLIENT_ONLY.contains(&name);
         mismatch(name, &site.put(endpoint, Some(name)), (!valid).then_some("certificate"))
     });
@@ -98,7 +138,7 @@ fn ekctl_verifies_server_certificates() {
 fn ekd_verifies_client_certificates() {
     let site = Site::new();
     for version in ["--tls-max-version=TLS1.2", "--tls-min-version=TLS1.3"] {
-        check_client_certificates(&site, &site.serve(&[MUTUAL, version]).endpoint);
+        check_client_certificates(&site, &site.serve(&[MUTUAL, version]).endpoint, &[]);
     }
 }
 
@@ -135,15 +175,16 @@ fn manual_etcdctl_agrees_on_server_certificates() {
 }
 
 #[test]
-#[ignore = "needs etcd 3.7 in ETCDKIT_LIVE"]
-fn manual_etcd_agrees_on_client_certificates() {
-    let (site, ports) = (Site::new(), free_ports(2));
-    let endpoint = format!("https://127.0.0.1:{}", ports[0]);
-    let mut command = within(site.path(), &etcd::binary("3.7.1", "etcd"));
-    command.args(IDENTITY).arg(MUTUAL).stderr(Stdio::null());
-    command.args(["--listen-client-urls", &endpoint, "--advertise-client-urls", &endpoint]);
-    command.arg(format!("--listen-peer-urls=http://127.0.0.1:{}", ports[1]));
-    let server = Server { child: command.spawn().unwrap(), endpoint };
-    wait_until("etcd is ready", || site.put(&server.endpoint, Some("leaf")).ok());
-    check_client_certificates(&site, &server.endpoint);
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn etcd_agrees_on_client_certificates() {
+    for (version, etcd) in etcd::servers(&["3.7.1", "3.5.1", "3.4"]) {
+        let site = Site::new();
+        let (real, ours) = (site.serve_config(&etcd, ""), site.serve(&[MUTUAL]));
+        let skipped = if version == "3.7.1" { &[][..] } else { &NEWER_GO_RULES };
+        check_client_certificates(&site, &real.endpoint, skipped);
+        for (name, accepted) in DIFFERENCES {
+            let results = [&real, &ours].map(|it| site.put(&it.endpoint, Some(name)).is_ok());
+            assert_eq!(results, [accepted, !accepted], "{version} {name}");
+        }
+    }
 }

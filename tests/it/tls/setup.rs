@@ -2,14 +2,16 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 use tempfile::TempDir;
 
-use crate::cli::ekd::{Server, within};
+use crate::cli::ekd::{Server, wait_until, within};
 use crate::support::fixtures;
+use crate::support::process::free_ports;
 
 pub(super) const EKCTL: &str = env!("CARGO_BIN_EXE_ekctl");
+pub(super) const EKD: &str = env!("CARGO_BIN_EXE_ekd");
 pub(super) const IDENTITY: [&str; 2] = ["--cert-file=server.crt", "--key-file=server.key"];
 pub(super) const MUTUAL: &str = "--trusted-ca-file=ca.crt";
 
@@ -48,6 +50,32 @@ impl Site {
 
     pub(super) fn serve(&self, flags: &[&str]) -> Server {
         Server::start(self.path(), &[&["--ephemeral"], &IDENTITY[..], flags].concat())
+    }
+
+    /// Starts `ekd` or etcd with client certificates required.
+    ///
+    /// `extra` is appended to the config file, whose last section is `client-transport-security`.
+    pub(super) fn serve_config(&self, program: &Path, extra: &str) -> Server {
+        let ports = free_ports(2);
+        let (endpoint, peer) = (format!("https://127.0.0.1:{}", ports[0]), ports[1]);
+        let config = format!(
+            "data-dir: data-{peer}\nlisten-peer-urls: http://127.0.0.1:{peer}\n\
+             listen-client-urls: {endpoint}\nadvertise-client-urls: {endpoint}\n\
+             heartbeat-interval: 20\nelection-timeout: 200\nbcrypt-cost: 4\n\
+             client-transport-security:\n  cert-file: server.crt\n  key-file: server.key\n  \
+             trusted-ca-file: ca.crt\n  client-cert-auth: true\n{extra}"
+        );
+        fs::write(self.path().join("etcd.yml"), config).unwrap();
+        let (mut command, log) = (within(self.path(), program), self.path().join("log"));
+        command.arg("--config-file=etcd.yml").stdout(Stdio::null());
+        let child = command.stderr(fs::File::create(&log).unwrap()).spawn().unwrap();
+        let mut server = Server { child, endpoint };
+        wait_until("the server is ready", || {
+            let log = fs::read_to_string(&log).unwrap();
+            assert!(server.child.try_wait().unwrap().is_none(), "{log}");
+            log.contains("ready to serve").then_some(())
+        });
+        server
     }
 
     /// A client that trusts the fixture roots and may present a certificate.
