@@ -1,9 +1,13 @@
 //! Reads certificates and private keys from PEM files.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::fs::File;
 use std::io::Read as _;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::SystemTime;
 
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::sign::CertifiedKey;
@@ -15,6 +19,12 @@ use super::error::Error;
 use super::protocol::provider;
 
 const MAX_FILE_BYTES: u64 = 16 << 20;
+
+/// A device, an inode, and a creation time in case the inode is reused.
+type FileId = (u64, u64, Option<SystemTime>);
+
+/// The contents of every pipe read so far. A pipe yields them once, but each connection needs them.
+static PIPES: Mutex<BTreeMap<FileId, Vec<u8>>> = Mutex::new(BTreeMap::new());
 
 /// The contents of a file, with its path for error messages.
 #[derive(Clone, PartialEq, Eq)]
@@ -29,7 +39,23 @@ pub(crate) fn read_certificates(path: &Path) -> Result<Vec<CertificateDer<'stati
 }
 
 impl PemFile {
+    /// Reads a file. A pipe, such as `<(command)`, returns its first contents on every call.
     pub(crate) fn read(path: &Path) -> Result<Self, Error> {
+        let metadata = path.metadata().map_err(Error::io(path))?;
+        if metadata.is_file() {
+            return Self::read_uncached(path);
+        }
+        let id = (metadata.dev(), metadata.ino(), metadata.created().ok());
+        let mut pipes = PIPES.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(bytes) = pipes.get(&id) {
+            return Ok(Self { path: path.to_owned(), bytes: bytes.clone() });
+        }
+        let file = Self::read_uncached(path)?;
+        pipes.insert(id, file.bytes.clone());
+        Ok(file)
+    }
+
+    fn read_uncached(path: &Path) -> Result<Self, Error> {
         let mut file = Self { path: path.to_owned(), bytes: Vec::with_capacity(4096) };
         let length = File::open(path)
             .and_then(|source| source.take(MAX_FILE_BYTES + 1).read_to_end(&mut file.bytes))

@@ -33,7 +33,7 @@ impl<T> Reloading<T> {
     ) -> Result<Self, Error> {
         let files = read(&paths)?;
         let value = Arc::new(parse(&files)?);
-        // A pipe can be read only once, and opening it again would block.
+        // A pipe never has new contents, and its path may disappear.
         let paths = if paths.iter().all(|path| path.is_file()) { paths } else { Vec::new() };
         Ok(Self { paths, parse, state: Mutex::new(State { files, value, logged: None }) })
     }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 
 use super::attempt_log::{DEFAULT_LOGGER, retry_logger, target};
-use super::{CommandRuntime, Context, Session, runtime};
-use crate::client::{self, Client, Config, Identity, Keepalive, Proxy, Tls};
+use super::{CommandRuntime, Context, Session, complain, runtime};
+use crate::client::{self, Client, Config, Endpoint, Identity, Keepalive, Proxy, Tls};
 use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::compat::go_error;
 use crate::cmd::ctl::failure::{Failure, words};
@@ -17,6 +17,7 @@ use crate::cmd::ctl::log::check_client_level;
 use crate::cmd::output::{Look, Show};
 use crate::cmd::{Exit, Voice, config};
 use crate::pb::etcdserverpb::MemberListRequest;
+use crate::tls::{self, PemFile};
 
 /// Connection and output settings, merged from all sources.
 #[derive(Debug, Clone)]
@@ -61,6 +62,8 @@ impl Setup {
         if self.voice == Voice::Original {
             self.check_target(endpoints, &attempts)?;
             config.retried = Some(retry_logger(endpoints, &attempts, logger));
+        } else if config.endpoints != endpoints {
+            complain("warning: the first endpoint uses TLS, so the http:// endpoints use it too\n");
         }
         let client = self.new_client(config)?;
         Ok(Session {
@@ -158,9 +161,13 @@ impl Setup {
             self.check_files()?;
         }
         let (connect, dial) = (Config::default().connect_timeout, globals.dial_timeout.wait());
+        let required = self.requires_tls(endpoints);
+        let secured = |url: &String| {
+            upgrade_to_https(url).filter(|_| required).unwrap_or_else(|| url.clone())
+        };
         Ok(Config {
-            endpoints: endpoints.to_vec(),
-            tls: self.tls.clone(),
+            endpoints: endpoints.iter().map(secured).collect(),
+            tls: Tls { required: self.tls.required || required, ..self.tls.clone() },
             identity: self.identity.clone(),
             // As clientv3: without a time there are no pings.
             keepalive: (!globals.keepalive_time.wait().is_zero()).then(|| Keepalive {
@@ -180,6 +187,11 @@ impl Setup {
         })
     }
 
+    /// As in etcdctl, all endpoints of a client use TLS if the first one does.
+    fn requires_tls(&self, endpoints: &[String]) -> bool {
+        endpoints.first().is_some_and(|first| Endpoint::parse(first, self.tls.is_set()).tls)
+    }
+
     /// Reads the files of TLS as etcdctl does before it connects, whether an endpoint uses them or not.
     fn check_files(&self) -> Result<(), Failure> {
         let Tls { ca, cert, key, .. } = &self.tls;
@@ -194,16 +206,18 @@ impl Setup {
             )));
         }
         let read = |path: &PathBuf| {
-            config::file(path).map_err(|error| {
+            PemFile::read(path).map_err(|error| {
+                let tls::Error::Io { source, .. } = &error else {
+                    return Failure::args(error.to_string());
+                };
                 let call =
-                    if error.kind() == io::ErrorKind::IsADirectory { "read" } else { "open" };
-                Failure::args(format!("{call} {}: {}", path.display(), go_error(&error)))
+                    if source.kind() == io::ErrorKind::IsADirectory { "read" } else { "open" };
+                Failure::args(format!("{call} {}: {}", path.display(), go_error(source)))
             })
         };
         let files = [cert, key].map(|path| path.as_ref().map(read).transpose());
         for (file, what) in files.into_iter().zip(["certificate", "key"]) {
-            let lacks = |bytes: &Vec<u8>| !bytes.windows(11).any(|at| at == b"-----BEGIN ");
-            if file?.as_ref().is_some_and(lacks) {
+            if file?.is_some_and(|file| !file.has_blocks()) {
                 return Err(Failure::args(format!(
                     "tls: failed to find any PEM data in {what} input"
                 )));
@@ -234,4 +248,10 @@ impl Setup {
         );
         Failure::with(if files { Exit::BadArgs } else { Exit::BadConnection }, text)
     }
+}
+
+/// Returns the `https://` form of an `http://` URL.
+fn upgrade_to_https(endpoint: &str) -> Option<String> {
+    let (scheme, rest) = endpoint.trim().split_once("://")?;
+    scheme.eq_ignore_ascii_case("http").then(|| format!("https://{rest}"))
 }
