@@ -344,7 +344,7 @@ impl Node {
         self.state.hashes.of(revision).await
     }
 
-    pub(super) fn auth(&self) -> &Auth {
+    pub(crate) fn auth(&self) -> &Auth {
         &self.state.auth
     }
 

@@ -40,7 +40,7 @@ pub(crate) struct ClientAuth {
     pub(crate) crl: Option<PathBuf>,
     /// Unless empty, a certificate must be valid for one of these hosts.
     pub(crate) allowed_hostnames: Vec<String>,
-    /// Unless empty, a certificate must have one of these common names.
+    /// Unless empty, a certificate must have one of these common names. A missing name is `""`.
     pub(crate) allowed_common_names: Vec<String>,
 }
 
@@ -137,7 +137,7 @@ impl ClientCertVerifier for ClientVerifier {
             return Err(CertificateError::NotValidForName.into());
         }
         let allowed = &self.allowed_common_names;
-        if !allowed.is_empty() && !info.common_name.is_some_and(|name| allowed.contains(&name)) {
+        if !allowed.is_empty() && !allowed.contains(&info.common_name.unwrap_or_default()) {
             return Err(rejected("has a common name that is not allowed").into());
         }
         Ok(ClientCertVerified::assertion())

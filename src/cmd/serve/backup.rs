@@ -14,6 +14,8 @@ use crate::server;
 #[derive(Debug)]
 pub(super) struct Backup {
     pub(super) path: PathBuf,
+    /// `--quota-backend-bytes` was not given.
+    pub(super) default_quota: bool,
     unpacking: input::Options,
 }
 
@@ -35,7 +37,7 @@ impl Backup {
             unpacking.max_entries = (values.text("max-archive-entries").parse())
                 .map_err(|_| "--max-archive-entries must be a non-negative integer")?;
         }
-        Ok(Some(Self { path, unpacking }))
+        Ok(Some(Self { path, default_quota: values.int("quota-backend-bytes") == 0, unpacking }))
     }
 
     /// Unpacks the backup below `temporary`, if it is compressed or archived.

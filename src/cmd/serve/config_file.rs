@@ -1,6 +1,7 @@
 //! Reads flags from the YAML or JSON file named by `--config-file`.
 //!
-//! Keys are flag names in any case, except those in [`NESTED_KEYS`]. Unknown keys cause a warning.
+//! Keys are flag names in any case, except those in [`NESTED_KEYS`]. An unknown key causes a warning,
+//! or an error if it resembles an access list.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -8,6 +9,7 @@ use std::path::Path;
 use serde_json::{Map, Number, Value};
 use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 
+use super::access_lists::{ACCESS_LISTS, ALLOWED_CN, ALLOWED_HOSTNAME, resembles_access_list};
 use super::flags::legacy::{self, Legacy};
 use super::flags::{FLAGS, Flag, Kind, Support, Values, closest, flag};
 use crate::cmd::compat::go_error;
@@ -15,7 +17,7 @@ use crate::cmd::compat::go_flags::{self, quoted};
 use crate::cmd::config;
 
 /// Keys inside sections, and the flags they set.
-const NESTED_KEYS: [(&str, &str); 23] = [
+const NESTED_KEYS: [(&str, &str); 26] = [
     ("client-transport-security.cert-file", "cert-file"),
     ("client-transport-security.key-file", "key-file"),
     ("client-transport-security.client-cert-file", "client-cert-file"),
@@ -39,6 +41,10 @@ const NESTED_KEYS: [(&str, &str); 23] = [
     ("socket-options.reuse-address", "socket-reuse-address"),
     ("discovery-config.token", "discovery-token"),
     ("discovery-config.client.endpoints", "discovery-endpoints"),
+    // etcd reads these under their Go field names.
+    ("ClientTLSInfo.CRLFile", "client-crl-file"),
+    ("ClientTLSInfo.AllowedCN", ALLOWED_CN),
+    ("ClientTLSInfo.AllowedHostname", ALLOWED_HOSTNAME),
 ];
 
 /// Flags that etcd does not read from a file. Its sample file gives the first an invalid value.
@@ -103,6 +109,15 @@ fn parse(name: &str, text: &str) -> Result<Values, String> {
         && let serde_saphyr::Error::DuplicateMappingKey { key, .. } = error.without_snippet()
     {
         let key = key.as_deref().unwrap_or("a key");
+        let mut first = Reader { name, spans: BTreeMap::new(), values: Values::default() };
+        // Only the lists matter here. An invalid value that was replaced is not an error.
+        let _ = first.section("", &yaml(text, DuplicateKeyPolicy::FirstWins).unwrap_or_default());
+        let is_lost = |list: &&'static str| {
+            first.values.is_set(list) && first.values.list(list) != values.list(list)
+        };
+        if let Some(list) = ACCESS_LISTS.into_iter().find(is_lost) {
+            return Err(format!("{name}: a repeated key discards {list}; merge the repeated keys"));
+        }
         values.warn(format!("{name}: {key} is repeated; only its last value applies"));
     }
     // etcd requires this flag on the command line, but not in a file.
@@ -137,31 +152,76 @@ impl Reader<'_> {
             None => format!("{}: {key}", self.name),
         };
         let (key, prefix) = (key.to_lowercase(), key.to_lowercase() + ".");
-        if NESTED_KEYS.iter().any(|(nested, _)| nested.starts_with(&prefix)) {
+        if NESTED_KEYS.iter().any(|(nested, _)| nested.to_lowercase().starts_with(&prefix)) {
             let invalid = || format!("{source} must be a section with keys, found {value}");
             return self.section(&prefix, value.as_object().ok_or_else(invalid)?);
         }
-        let nested = NESTED_KEYS.iter().find(|(nested, _)| *nested == key);
+        let nested = NESTED_KEYS.iter().find(|(nested, _)| nested.eq_ignore_ascii_case(&key));
         match (flag(nested.map_or(&key, |(_, flag)| flag)), legacy::find(&key)) {
             (Some(flag), _)
                 if flag.support == Support::Obsolete || FLAG_ONLY.contains(&flag.name) =>
             {
                 self.values.notes.push(format!("{source} has no effect"));
             }
+            // As in etcd, an empty Go field is unset.
+            (Some(_), _) if key.starts_with("clienttlsinfo.") && value == "" => {}
             (Some(flag), _) => {
                 // The same file would leave a real etcd without these security settings.
                 if let Some(proper) = nested_key(&key) {
                     self.values
                         .warn(format!("{source} applies to ekd only; etcd needs it as {proper}"));
                 }
-                self.set(&source, flag, value)?;
+                if ACCESS_LISTS.contains(&flag.name) {
+                    self.set_access_list(&source, flag, value)?;
+                } else {
+                    self.set(&source, flag, value)?;
+                }
             }
             (None, Some(old)) => self.set_legacy(&source, old, value),
             (None, None) => {
                 let hint = suggest(&key).map(|similar| format!("; did you mean {similar}?"));
                 let hint = hint.unwrap_or_default();
+                if resembles_access_list(&key, value) {
+                    return Err(format!(
+                        "{source} is not a known setting, and ignoring it could admit unwanted clients{hint}"
+                    ));
+                }
                 self.values.warn(format!("{source} is not a known setting and is ignored{hint}"));
             }
+        }
+        Ok(())
+    }
+
+    /// Like [`Self::set`], but never splits a name, empties the list or replaces an earlier one.
+    fn set_access_list(
+        &mut self,
+        source: &str,
+        flag: &'static Flag,
+        value: &Value,
+    ) -> Result<(), String> {
+        let earlier = self.values.is_set(flag.name).then(|| self.values.list(flag.name));
+        self.set(source, flag, value)?;
+        let is_empty = flag_text(flag.kind, value).is_some_and(|text| text.is_empty());
+        match (flag.name, value) {
+            // As in etcd, `[]` is no restriction, but `[""]` is one.
+            (ALLOWED_CN | ALLOWED_HOSTNAME, Value::Array(names)) if names.is_empty() => {}
+            (ALLOWED_CN | ALLOWED_HOSTNAME, Value::Array(names)) => {
+                let names = names.iter().filter_map(Value::as_str).map(str::to_owned);
+                self.values.set_exact_list(flag.name, names.collect());
+            }
+            (ALLOWED_CN | ALLOWED_HOSTNAME, _) | (_, Value::Array(_)) if is_empty => {
+                return Err(format!("{source} is empty; give it a value or remove it"));
+            }
+            (ALLOWED_CN | ALLOWED_HOSTNAME, Value::String(name)) => {
+                if name.contains(',') {
+                    self.values.warn(format!("{source} is one name; write several as [a, b]"));
+                }
+                self.values.set_exact_list(flag.name, vec![name.clone()]);
+            }
+            _ => {}
+        }
+        if earlier.is_some_and(|earlier| earlier != self.values.list(flag.name)) {
+            return Err(format!("{source} conflicts with another key for {}; keep one", flag.name));
         }
         Ok(())
     }
@@ -217,7 +277,7 @@ fn suggest(key: &str) -> Option<String> {
     let Some((section, key)) = key.split_once('.') else {
         return closest(key, flags.chain(nested.map(|(section, _)| section))).map(str::to_owned);
     };
-    let siblings = nested.filter(|(own, _)| *own == section).map(|(_, key)| key);
+    let siblings = nested.filter(|(own, _)| own.eq_ignore_ascii_case(section)).map(|(_, key)| key);
     // `ca-file` stands for `trusted-ca-file`, although `cert-file` is closer.
     let extends = |name: &&str| *name == key || name.ends_with(&format!("-{key}"));
     (nested_key(key).or_else(|| siblings.clone().find(extends)).map(str::to_owned))
@@ -267,181 +327,4 @@ fn expected(kind: Kind) -> &'static str {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn read(text: &str) -> Result<Values, String> {
-        parse("f", text)
-    }
-
-    #[test]
-    fn keys_set_flags() {
-        let values = read(
-            "name: a\ndata-dir: /tmp/x\nmax-wals: 7\npre-vote: false\nquota-backend-bytes: -1\n\
-             grpc-keepalive-interval: 10000000000\nlog-outputs: [stderr, /tmp/log]\nnobody: knows\n\
-             listen-client-urls: http://127.0.0.1:1,http://127.0.0.1:2\n\
-             client-transport-security:\n  cert-file: c\n  auto-tls: true\n",
-        )
-        .unwrap();
-        assert_eq!((values.text("name"), values.uint("max-wals")), ("a", 7));
-        assert_eq!((values.int("quota-backend-bytes"), values.boolean("pre-vote")), (-1, false));
-        assert_eq!(values.duration("grpc-keepalive-interval").as_secs(), 10);
-        assert_eq!(values.list("log-outputs"), ["stderr", "/tmp/log"]);
-        assert_eq!(values.list("listen-client-urls").len(), 2);
-        assert_eq!((values.text("cert-file"), values.boolean("auto-tls")), ("c", true));
-    }
-
-    #[test]
-    fn misplaced_security_keys_name_their_section() {
-        let values = read("client-cert-auth: true").unwrap();
-        assert!(values.boolean("client-cert-auth"));
-        assert!(values.warnings[0].ends_with("as client-transport-security.client-cert-auth"));
-        let values = read("client-transport-security: {client-cert-allowed-cn: web}").unwrap();
-        assert!(values.warnings[0].ends_with("mean client-transport-security.allowed-cn?"));
-    }
-
-    #[test]
-    fn obsolete_keys_of_the_sample_file_are_skipped() {
-        let old = "discovery-fallback: 'proxy'\ndiscovery-proxy:\nproxy: 'off'\nproxy-read-timeout: 0\n\
-                   enable-pprof: true\nraft-read-timeout: 5s\nsnapshot: 5\nv2-deprecation: foo\n";
-        let values = read(old).unwrap();
-        assert_eq!(values.iter().map(|(flag, _)| flag.name).collect::<Vec<_>>(), ["enable-pprof"]);
-        assert_eq!(values.warnings, [""; 0]);
-    }
-
-    #[test]
-    fn keys_ignore_case_and_the_last_wins() {
-        for (text, name) in [
-            ("NAME: a", "a"),
-            ("name: a\nname: b", "b"),
-            ("name: b\nName: a", "b"),
-            ("{\"name\": \"a\", \"name\": \"b\"}", "b"),
-            ("null", "default"),
-            ("---", "default"),
-            ("# nothing", "default"),
-            ("client-transport-security:", "default"),
-        ] {
-            assert_eq!(read(text).unwrap().text("name"), name, "{text}");
-        }
-        let values = read("Client-Transport-Security:\n  Cert-File: c\n  AUTO-TLS: true").unwrap();
-        assert_eq!((values.text("cert-file"), values.boolean("auto-tls")), ("c", true));
-        let values = read("Discovery-Config: {Token: t, Client: {Endpoints: [a, b]}}").unwrap();
-        assert_eq!(values.text("discovery-token"), "t");
-        assert_eq!(values.list("discovery-endpoints"), ["a", "b"]);
-    }
-
-    #[test]
-    fn numbers_are_read_as_etcd_reads_them() {
-        for (number, wanted) in [
-            ("010", 8),
-            ("08", 8),
-            ("1e2", 100),
-            ("1.0", 1),
-            ("0x10", 16),
-            ("0o10", 8),
-            ("1_000", 1000),
-            ("+1", 1),
-            ("1e19", 10_000_000_000_000_000_000),
-        ] {
-            let values = read(&format!("max-txn-ops: {number}")).unwrap();
-            assert_eq!(values.uint("max-txn-ops"), wanted, "{number}");
-        }
-        assert_eq!(read("quota-backend-bytes: -1e3").unwrap().int("quota-backend-bytes"), -1000);
-        let values = read("grpc-keepalive-interval: 1e9").unwrap();
-        assert_eq!(values.duration("grpc-keepalive-interval").as_secs(), 1);
-    }
-
-    #[test]
-    fn advertised_urls_are_optional() {
-        let values = read("listen-client-urls: HTTP://127.0.0.1:5").unwrap();
-        assert!(values.is_set("advertise-client-urls"));
-        assert_eq!(values.text("advertise-client-urls"), "http://localhost:2379");
-        assert_eq!(values.text("listen-client-urls"), "http://127.0.0.1:5");
-    }
-
-    #[test]
-    fn json_is_yaml_too() {
-        assert_eq!(read(r#"{"name": "b", "max-wals": 0}"#).unwrap().text("name"), "b");
-        assert_eq!(read("").unwrap(), Values::default());
-        assert!(!read("name: a").unwrap().is_set("listen-client-urls"));
-    }
-
-    #[test]
-    fn natural_value_forms_are_accepted() {
-        for (flag, value, expected) in [
-            ("snapshot-count", "'5000'", "5000"),
-            ("pre-vote", "\"false\"", "false"),
-            ("watch-progress-notify-interval", "10m", "10m"),
-            ("auto-compaction-retention", "1", "1"),
-            ("log-outputs", "stderr", "stderr"),
-            ("listen-metrics-urls", "['http://a:1', 'http://b:1']", "http://a:1,http://b:1"),
-        ] {
-            assert_eq!(read(&format!("{flag}: {value}")).unwrap().text(flag), expected);
-        }
-        for bytes in [&b"\xef\xbb\xbfa"[..], b"\xff\xfea\0", b"\xfe\xff\0a"] {
-            assert_eq!(decode(bytes).as_deref(), Some("a"));
-        }
-    }
-
-    #[test]
-    fn ignored_settings_cause_warnings() {
-        for (text, warning) in [
-            (
-                "name: a\ndata_dir: d",
-                "f:2: data_dir is not a known setting and is ignored; did you mean data-dir?",
-            ),
-            ("socket-options: {x: 1}", "f: socket-options.x is not a known setting and is ignored"),
-            ("name: a\nname: b", "f: name is repeated; only its last value applies"),
-            ("enable-v2: true", "f:1: enable-v2 is ignored: ekd serves only the v3 API"),
-            (
-                "grpc-keepalive-timeout: 20",
-                "f:1: grpc-keepalive-timeout is 20 nanoseconds; add a unit, as in 20s",
-            ),
-        ] {
-            assert_eq!(read(text).unwrap().warnings, [warning]);
-        }
-    }
-
-    #[test]
-    fn suggestions_respect_sections() {
-        for (key, expected) in [
-            ("ca-file", "trusted-ca-file"),
-            ("crl-file", "client-crl-file at the top level"),
-            ("cert_file", "cert-file"),
-        ] {
-            assert_eq!(suggest(&format!("client-transport-security.{key}")).unwrap(), expected);
-        }
-    }
-
-    #[test]
-    fn invalid_values_name_the_line_and_the_expected_form() {
-        for (key, value, form) in [
-            ("max-wals", "\"5k\"", "a non-negative integer"),
-            ("max-wals", "1.5", "a non-negative integer"),
-            ("max-wals", "-1", "a non-negative integer"),
-            ("max-concurrent-streams", "4294967296", "an integer from 0 to 4294967295"),
-            ("name", "123", "a quoted string"),
-            ("name", "[\"a\"]", "a quoted string"),
-            ("log-outputs", "[1]", "a string or a list of strings"),
-            ("client-transport-security", "\"foo\"", "a section with keys"),
-        ] {
-            let error = read(&format!("# comment\n{key}: {value}")).unwrap_err();
-            assert_eq!(error, format!("f:2: {key} must be {form}, found {value}"));
-        }
-        for (text, error) in [
-            (
-                "discovery-config: {client: a}",
-                "f: discovery-config.client must be a section with keys, found \"a\"",
-            ),
-            (
-                "name: a\n---\nname: b",
-                "f: found several YAML documents; remove the `---` between them",
-            ),
-            ("true", "f: expected `key: value` lines in YAML, or a JSON object"),
-        ] {
-            assert_eq!(read(text).unwrap_err(), error);
-        }
-        assert!(read("- a").is_err());
-        assert!(read("a: [").is_err());
-    }
-}
+mod tests;

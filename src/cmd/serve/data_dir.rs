@@ -3,21 +3,22 @@
 //! These are warnings because etcd starts in all of these cases.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt as _;
+use std::os::unix::fs::{FileTypeExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;
 
-pub(super) fn check(data_dir: &Path, wal_dir: Option<&Path>) {
-    if let Some(mistake) = likely_mistake(data_dir, wal_dir) {
+pub(super) fn check(data_dir: &Path, mistake: Option<&str>) {
+    if let Some(mistake) = mistake {
         tracing::warn!(data_dir = %data_dir.display(), "{mistake}");
     }
     check_permissions(data_dir);
     check_permissions(&data_dir.join("member"));
 }
 
-fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<String> {
+/// Must run before the server creates its log, sockets and ready file, which may be in `data_dir`.
+pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<String> {
     let text = data_dir.to_string_lossy();
     if text.starts_with('~') || text.contains('$') {
         return Some("ekd does not expand ~ or $ in --data-dir; write the full path".to_owned());
@@ -38,6 +39,7 @@ fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<String> {
     let is_expected = |path: &PathBuf| {
         ["member", "fixtures", "lost+found"].iter().any(|name| path.ends_with(name))
             || wal_dir.is_some_and(|wal| wal.starts_with(path))
+            || path.metadata().is_ok_and(|it| it.file_type().is_socket())
     };
     let entries = fs::read_dir(data_dir).ok()?.take(MAX_ENTRIES).flatten();
     let mut others: Vec<_> =

@@ -34,6 +34,13 @@ pub fn main_with(mut args: impl Iterator<Item = OsString>, on_ready: fn()) -> Ex
 }
 
 fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
+    if let Some(name @ ("grpc-proxy" | "gateway")) = args.first().and_then(|arg| arg.to_str()) {
+        print_error(&format!(
+            "the {name} command is not supported: ekd provides only the server\n\
+             hint: connect clients to ekd directly, or run `etcd {name}` from an etcd release"
+        ));
+        return Err(Exit::Error);
+    }
     let (args, command) = split_command(args).map_err(usage_error)?;
     let values = match flags::parse(args) {
         Parsed::Values(values) => values,

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt as _;
 
+use super::access_lists::ALLOWED_CN;
 use super::child::ENDPOINT_VARIABLES;
 use super::flags::{Flag, Support, Values, flag, legacy};
 use crate::cmd::compat::go_flags::quoted;
@@ -59,6 +60,8 @@ pub(super) fn read(
                 value => old.apply(values, name, value),
             });
             applied.unwrap_or_else(|error| values.warn(format!("{name} is ignored: {error}")));
+        } else if flag == ALLOWED_CN && !raw.is_empty() && !values.is_set(ALLOWED_CN) {
+            return Err(format!("{name} is not supported; use --{ALLOWED_CN}"));
         } else {
             values.unknown_variables.push(describe_unknown(name, raw));
         }

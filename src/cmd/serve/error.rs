@@ -26,6 +26,9 @@ pub(super) enum Error {
     ReadyFile { path: PathBuf, source: io::Error },
     #[error("{}: {}", program.display(), go_error(source))]
     Command { program: PathBuf, source: io::Error },
+    /// The data has auth enabled, but the JWT keys are unusable.
+    #[error("{0}")]
+    TokenKeys(String),
     #[error("cannot set up TLS: {0}")]
     Tls(#[from] tls::Error),
     #[error(transparent)]

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
+use super::access_lists::ACCESS_LISTS;
 use super::flags::{Support, Values};
 use super::{config_file, environment};
 use crate::cmd::config;
@@ -55,6 +56,7 @@ fn from_file(
             ignored.push(format!("--{}", flag.name));
         }
     }
+    check_access_lists(&values, command_line, variables)?;
     let set = variables.iter().filter(|(_, value)| !value.is_empty());
     let names = set.filter_map(|(name, _)| name.to_str());
     ignored.extend(names.filter(|name| environment::is_setting(name)).map(str::to_owned));
@@ -66,6 +68,33 @@ fn from_file(
         ));
     }
     Ok(values)
+}
+
+/// Fails if the config file would replace an access list from a flag or a variable.
+fn check_access_lists(
+    file: &Values,
+    command_line: &Values,
+    variables: &[(OsString, OsString)],
+) -> Result<(), String> {
+    let defaults = Values::default();
+    for flag in ACCESS_LISTS {
+        let is_lost = |value: &str| !["", defaults.text(flag), file.text(flag)].contains(&value);
+        let variable = environment::variable(flag);
+        let source = if is_lost(command_line.text(flag)) {
+            format!("--{flag}")
+        } else if variables
+            .iter()
+            .any(|(name, value)| *name == *variable && is_lost(&value.to_string_lossy()))
+        {
+            variable
+        } else {
+            continue;
+        };
+        return Err(format!(
+            "{source} restricts access, but the config file replaces flags and variables; move it into the file"
+        ));
+    }
+    Ok(())
 }
 
 /// By default `ekd run` takes a free port, keeps no data and logs only warnings.

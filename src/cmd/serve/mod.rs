@@ -7,6 +7,7 @@
 //!   -> process    binds sockets, opens the data, and serves until a signal or a failure
 //! ```
 
+mod access_lists;
 mod backup;
 mod child;
 mod config_file;

@@ -53,7 +53,7 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let temporary = settings.is_temporary().then(|| temporary_dir(&mut settings)).transpose()?;
     let root = temporary.as_ref().map_or(&*settings.options.data_dir, TempDir::path);
     log_start(&settings);
-    data_dir::check(&settings.options.data_dir, settings.options.wal_dir.as_deref());
+    data_dir::check(&settings.options.data_dir, settings.data_dir_mistake.as_deref());
 
     let (sender, events) = mpsc::channel();
     let startup = signals::forward(signals, sender.clone(), temporary.as_ref().map(TempDir::path))
@@ -176,11 +176,34 @@ fn open(
     voice: Voice,
 ) -> Result<(Node, Running), Error> {
     let _progress = Progress::until_done(voice, "loading the database");
-    let storage = match backup {
-        Some(backup) => server::on_backup(backup.path(), &settings.options)?,
+    let mut options = settings.options.clone();
+    let storage = match settings.backup.as_ref().zip(backup) {
+        Some((backup, input)) => {
+            if backup.default_quota {
+                options.fit_quota_to(input.path());
+            }
+            server::on_backup(input.path(), &options)?
+        }
         None => server::on_disk(settings.fsync, settings.mlock),
     };
-    Ok(start_with_auth(&storage, &settings.options, settings.auth.clone())?.run(storage)?)
+    let parts = start_with_auth(&storage, &options, settings.auth.clone())?;
+    let (size, _) = parts.committer.sizes();
+    if let Some(quota) = options.quota.filter(|quota| size >= *quota) {
+        tracing::warn!(
+            size,
+            quota,
+            "the database exceeds its quota, so writes will fail; raise --quota-backend-bytes"
+        );
+    }
+    let (node, running) = parts.run(storage)?;
+    if node.auth_enabled()
+        && let Err(error) = node.auth().check_token_keys()
+    {
+        drop(node);
+        running.stop()?;
+        return Err(Error::TokenKeys(error.text.to_string()));
+    }
+    Ok((node, running))
 }
 
 fn wait_for_signal(serving: &Serving, events: &Receiver<Event>) -> Result<Ended, Error> {

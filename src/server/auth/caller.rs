@@ -14,7 +14,7 @@ use crate::store::{KeyRange, Op, View};
 pub(crate) struct Caller {
     /// `None` while auth is disabled.
     state: Option<Arc<AuthState>>,
-    /// `None` for an anonymous caller.
+    /// `None` for an anonymous caller. A certificate without a common name has an empty user name.
     pub(crate) identity: Option<Identity>,
 }
 
@@ -32,7 +32,7 @@ impl Caller {
     }
 
     pub(crate) fn check_admin(&self) -> Result<(), Refused> {
-        self.check(AuthState::check_admin)
+        self.check(|state, who| state.check_admin(who.filter(|who| !who.user.is_empty())))
     }
 
     pub(crate) fn check_read(&self, key: &[u8], range_end: &[u8]) -> Result<(), Refused> {

@@ -31,8 +31,15 @@ impl fmt::Debug for Jwt {
 struct Claims {
     username: String,
     revision: f64,
-    exp: Option<f64>,
-    nbf: Option<f64>,
+    // These are not `Option`s, because serde would take `null` for an absent claim.
+    #[serde(default = "never")]
+    exp: f64,
+    #[serde(default)]
+    nbf: f64,
+}
+
+fn never() -> f64 {
+    f64::INFINITY
 }
 
 impl Jwt {
@@ -71,7 +78,7 @@ impl Jwt {
     pub(super) fn verify(&self, token: &[u8], now: Duration) -> Option<(Identity, Duration)> {
         let Claims { username, revision, exp, nbf } = self.signed_claims(token)?;
         let time = |at: f64| Duration::try_from_secs_f64(at.max(0.0)).unwrap_or(Duration::MAX);
-        let valid = nbf.map_or(Duration::ZERO, time)..exp.map_or(Duration::MAX, time);
+        let valid = time(nbf)..time(exp);
         (valid.contains(&now) && !username.is_empty())
             .then(|| (Identity { user: username.into(), revision: revision as u64 }, valid.end))
     }

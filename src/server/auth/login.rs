@@ -7,6 +7,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use super::sessions::{Session, Sessions};
 use super::{Auth, TokenProvider};
+use crate::client::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::state::lock;
 use crate::store::auth::{AuthError, AuthState, Identity};
@@ -17,12 +18,20 @@ const MAX_CACHED_JWTS: usize = 10_000;
 const MAX_CACHED_JWT_BYTES: usize = 4096;
 
 impl Auth {
+    /// Fails if the token keys could not be loaded. Auth would then lock out every user.
+    pub(crate) fn check_token_keys(&self) -> Result<(), Refused> {
+        let TokenProvider::Unusable(reason) = &self.tokens.provider else { return Ok(()) };
+        let text = format!("auth needs a usable --auth-token: {reason}");
+        Err(Refused::with(Code::FailedPrecondition, text))
+    }
+
     /// Checks a password and returns a new token. A simple token ends in `applied_index`.
     pub(crate) async fn log_in(
         &self,
         user: &str,
         password: String,
         applied_index: u64,
+        deadline: Option<tokio::time::Instant>,
     ) -> Result<String, Refused> {
         let before = self.state();
         if !before.enabled() {
@@ -30,7 +39,7 @@ impl Auth {
         }
         let account = before.user(user).map_err(|_| texts::AUTH_FAILED)?;
         let hash = account.password_hash().ok_or(AuthError::NoPassword)?;
-        let matches = self.passwords.verify(password, hash.clone()).await?;
+        let matches = self.passwords.verify(password, hash.clone(), deadline).await?;
         // The state may have changed while bcrypt ran.
         let after = self.state();
         if !after.enabled() {
@@ -74,7 +83,7 @@ impl Tokens {
                 let signed = tokio::task::spawn_blocking(move || jwt.sign(&identity, unix_time()));
                 signed.await.map_err(|_| texts::STOPPED)?
             }
-            TokenProvider::Disabled => Err(texts::AUTH_FAILED),
+            TokenProvider::Disabled | TokenProvider::Unusable(_) => Err(texts::AUTH_FAILED),
         }
     }
 
@@ -107,7 +116,7 @@ impl Tokens {
                 }
                 Some(identity)
             }
-            TokenProvider::Disabled => None,
+            TokenProvider::Disabled | TokenProvider::Unusable(_) => None,
         }
     }
 }

@@ -36,6 +36,8 @@ pub(crate) enum TokenProvider {
     Jwt(Arc<Jwt>),
     /// No tokens. Only client certificates identify users.
     Disabled,
+    /// The keys could not be loaded, for this reason. The server may run only without auth.
+    Unusable(String),
 }
 
 /// Why an `--auth-token` value is unusable. Each message starts with etcd's.

@@ -1,17 +1,33 @@
 //! Runs bcrypt off the runtime threads, with bounds on running and waiting requests.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use tokio::sync::Semaphore;
+use tokio::time::{Instant, timeout_at};
 
 use crate::server::error::{Refused, texts};
-use crate::server::node::PATIENCE;
 use crate::store::auth::{DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, hash_password, verify_password};
 
-/// Requests that may wait in one queue. Further requests are rejected at once.
-const MAX_WAITING: usize = 512;
+/// The slots in one queue. A request that finds too few is rejected at once.
+const QUEUE_SLOTS: usize = 32_768;
+
+/// A request leaves the queue this long before its deadline, at most.
+///
+/// In a long queue, every hash would otherwise start just before its client gives up.
+const DEADLINE_MARGIN: Duration = Duration::from_millis(500);
+
+/// Each step in cost doubles the work, so fewer unusually slow hashes may wait.
+fn slots(cost: u32) -> u32 {
+    1 << (cost.clamp(12, 18) - 12)
+}
+
+/// Reads the cost from a hash such as `$2a$10$...`.
+fn cost_of(hash: &[u8]) -> Option<u32> {
+    str::from_utf8(hash).ok()?.split('$').nth(2)?.parse().ok()
+}
 
 pub(crate) struct Passwords {
     cost: u32,
@@ -36,15 +52,22 @@ impl Passwords {
             return Err(texts::PASSWORD_TOO_LONG);
         }
         let (password, cost) = (password.to_owned(), self.cost);
-        let hash = self.changes.run(move || hash_password(password.as_bytes(), cost)).await?;
+        let hash =
+            self.changes.run(cost, None, move || hash_password(password.as_bytes(), cost)).await?;
         Ok(BASE64_STANDARD.encode(hash.map_err(Refused::unknown)?))
     }
 
-    pub(super) async fn verify(&self, password: String, hash: Bytes) -> Result<bool, Refused> {
+    pub(super) async fn verify(
+        &self,
+        password: String,
+        hash: Bytes,
+        deadline: Option<Instant>,
+    ) -> Result<bool, Refused> {
         // Keep only what bcrypt reads, so that a waiting login holds little memory.
         let prefix: Vec<u8> = password.bytes().take(MAX_PASSWORD_BYTES).collect();
         drop(password);
-        self.logins.run(move || verify_password(&prefix, &hash)).await
+        let cost = cost_of(&hash).unwrap_or(self.cost);
+        self.logins.run(cost, deadline, move || verify_password(&prefix, &hash)).await
     }
 }
 
@@ -55,16 +78,26 @@ struct Queue {
 
 impl Queue {
     fn new(threads: usize) -> Self {
-        Self { waiting: Semaphore::new(MAX_WAITING), running: Arc::new(Semaphore::new(threads)) }
+        Self { waiting: Semaphore::new(QUEUE_SLOTS), running: Arc::new(Semaphore::new(threads)) }
     }
 
     async fn run<T: Send + 'static>(
         &self,
+        cost: u32,
+        deadline: Option<Instant>,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Refused> {
-        let waiting = self.waiting.try_acquire().map_err(|_| texts::TOO_MANY_REQUESTS)?;
-        let turn = tokio::time::timeout(PATIENCE, Arc::clone(&self.running).acquire_owned());
-        let permit = turn.await.map_err(|_| texts::TIMEOUT)?.map_err(|_| texts::STOPPED)?;
+        let waiting =
+            self.waiting.try_acquire_many(slots(cost)).map_err(|_| texts::TOO_MANY_REQUESTS)?;
+        let turn = Arc::clone(&self.running).acquire_owned();
+        let permit = match deadline {
+            Some(deadline) => {
+                let margin = DEADLINE_MARGIN.min((deadline - Instant::now()) / 4);
+                timeout_at(deadline - margin, turn).await.map_err(|_| texts::TIMEOUT)?
+            }
+            None => turn.await,
+        };
+        let permit = permit.map_err(|_| texts::STOPPED)?;
         drop(waiting);
         // The thread owns the permit, because a cancelled call does not stop the hash.
         let task = tokio::task::spawn_blocking(move || {
@@ -72,5 +105,22 @@ impl Queue {
             work()
         });
         task.await.map_err(|_| texts::STOPPED)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn only_the_clients_deadline_ends_the_wait() {
+        let (queue, start) = (Queue::new(0), Instant::now());
+        let deadline = start + Duration::from_secs(600);
+        let impatient = async {
+            assert_eq!(queue.run(10, Some(deadline), || 1).await, Err(texts::TIMEOUT));
+            assert_eq!(start.elapsed().as_secs(), 599);
+            queue.running.add_permits(1);
+        };
+        assert_eq!(tokio::join!(queue.run(10, None, || 2), impatient).0, Ok(2));
     }
 }

@@ -9,11 +9,12 @@
 //! Crash simulations drive [`Parts`] directly, without the threads.
 
 use std::fmt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use crate::bolt;
+use crate::data_dir;
 use crate::disk::{self, Storage};
 use crate::pb::write::Release;
 use crate::schema::Version;
@@ -153,6 +154,22 @@ impl Options {
             pace: store::Pace::default(),
             defrag_from: None,
         }
+    }
+
+    /// Reserves less disk space. Preallocation speeds up fsync, which a temporary server skips.
+    pub(crate) fn minimize_preallocation(&mut self) {
+        self.ahead = wal::Ahead::Never;
+        // Smaller segments would need too many file descriptors: each stays open until it is purged.
+        self.segment_bytes = 8 << 20;
+        self.bolt.headroom = 1 << 20;
+    }
+
+    /// Sets the default quota for serving `backup`, which leaves at least 1 GiB for writes.
+    pub(crate) fn fit_quota_to(&mut self, backup: &Path) {
+        // An unreadable backup is reported when it is opened.
+        let database = data_dir::Kind::with_database(backup).ok();
+        let size = database.and_then(|kind| kind.file().metadata().ok()).map_or(0, |it| it.len());
+        self.quota = Some(QUOTA.max(size.saturating_add(1 << 30)));
     }
 }
 

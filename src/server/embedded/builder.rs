@@ -68,9 +68,11 @@ impl Builder {
         Self { threads, ..self }
     }
 
-    /// Rejects writes once the database exceeds this size. The default is 2 GiB.
+    /// Rejects writes once the database exceeds this size.
+    ///
+    /// 0 selects the default: 2 GiB, or a backup's size plus 1 GiB if that is more.
     pub fn quota_bytes(self, bytes: u64) -> Self {
-        Self { quota_bytes: Some(bytes), ..self }
+        Self { quota_bytes: (bytes > 0).then_some(bytes), ..self }
     }
 
     /// Starts the server, and blocks until it accepts requests.
@@ -86,17 +88,21 @@ impl Builder {
         let (data_dir, temporary) = self.directory()?;
         let mut options = Options::new(data_dir, server::read::range);
         options.client_urls = vec![endpoint.clone()];
-        options.quota = self.quota_bytes.or(options.quota);
+        if temporary.is_some() {
+            options.minimize_preallocation();
+        }
         let (storage, input) = match self.data {
             Data::Backup(path) => {
                 // A backup may come from a cluster with several members.
                 options.force_new_cluster = true;
                 let opened = open_backup(&path, &options);
                 let (storage, input) = opened.map_err(|source| Error::Backup { path, source })?;
+                options.fit_quota_to(input.path());
                 (storage, Some(input))
             }
             _ => (server::on_disk(temporary.is_none(), false), None),
         };
+        options.quota = self.quota_bytes.or(options.quota);
         let (node, running) = server::start(&storage, &options)?.run(storage)?;
         let listen = Listen { runtimes: self.threads, ..Listen::new(vec![(Door::Client, socket)]) };
         let serving = server::serve(listen, node, running)?;
@@ -139,4 +145,19 @@ fn open_backup(
     let input = input::open(path, &input::Options::default(), &|_, _| ControlFlow::Continue(()))?;
     input.log_warnings();
     Ok((server::on_backup(input.path(), options)?, input))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn temporary_server_takes_under_16_mib() {
+        let server = Builder::default().start().unwrap();
+        let member = server._files.1.as_ref().unwrap().path().join("member");
+        let files =
+            ["wal", "snap"].into_iter().flat_map(|dir| member.join(dir).read_dir().unwrap());
+        let bytes: u64 = files.map(|file| file.unwrap().metadata().unwrap().len()).sum();
+        assert!(bytes < 16 << 20, "{bytes}");
+    }
 }

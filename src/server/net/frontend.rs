@@ -123,7 +123,7 @@ impl Connection {
         grpc: &Rc<Served<Local>>,
         request: Request<Incoming>,
     ) -> Result<Response<Body>, Refused> {
-        if self.peer.common_name.is_some()
+        if self.peer.common_name.as_deref().is_some_and(|name| !name.is_empty())
             && self.frontend.security.client_cert_auth()
             && grpc.state.node.auth_enabled()
         {

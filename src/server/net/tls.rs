@@ -88,7 +88,7 @@ impl TlsListener {
             io::Error::new(io::ErrorKind::TimedOut, message)
         })??;
         let leaf = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
-        let common_name = leaf.and_then(self.common_name).map(Arc::from);
+        let common_name = leaf.map(|leaf| (self.common_name)(leaf).unwrap_or_default().into());
         Ok((Box::new(stream), Peer { address, tls: true, common_name }))
     }
 }

@@ -59,3 +59,10 @@ async fn port_and_quota_apply() {
     let port = server.endpoint().rsplit(':').next().unwrap().parse().unwrap();
     assert!(matches!(Server::builder().port(port).start(), Err(Error::Bind { .. })));
 }
+
+#[tokio::test]
+async fn zero_quota_selects_the_default() {
+    let server = Server::builder().quota_bytes(1).quota_bytes(0).start().unwrap();
+    server.client().put(put("1")).await.unwrap();
+    assert_eq!(values(&server).await, ["1"]);
+}

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::table::{FLAGS, Flag, Kind, Support, flag};
 use crate::cmd::compat::go_flags::{self, quoted};
+use crate::cmd::serve::access_lists::ACCESS_LISTS;
 use crate::maintain::PeerUrl;
 use crate::server::FEATURES;
 
@@ -12,6 +13,8 @@ use crate::server::FEATURES;
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Values {
     flags: BTreeMap<&'static str, String>,
+    /// The entries of lists from a config file, which may contain commas and spaces.
+    exact_lists: BTreeMap<&'static str, Vec<String>>,
     pub(crate) warnings: Vec<String>,
     pub(crate) notes: Vec<String>,
     /// Each `ETCD_` variable that sets no flag, with its warning.
@@ -49,8 +52,15 @@ impl Values {
             Kind::Urls | Kind::Origins => value = urls(&value)?,
             Kind::Gates => gates(&value)?,
         }
+        self.exact_lists.remove(flag.name);
         self.flags.insert(flag.name, value);
         Ok(())
+    }
+
+    /// Stores a list that [`Self::list`] returns without splitting or trimming its entries.
+    pub(crate) fn set_exact_list(&mut self, name: &'static str, entries: Vec<String>) {
+        self.flags.insert(name, entries.join(","));
+        self.exact_lists.insert(name, entries);
     }
 
     /// Stores a value that is known to be valid.
@@ -79,6 +89,9 @@ impl Values {
             return Ok(raw);
         }
         let extra = if value == line { "a carriage return" } else { "literal quotes" };
+        if value.is_empty() && ACCESS_LISTS.contains(&name) {
+            return Err(format!("contains only {extra}; give it a value or remove it"));
+        }
         // etcd takes the value literally, so an earlier run may have stored data under that name.
         let in_use = match name {
             "data-dir" | "wal-dir" | "from" | "config-file" => Path::new(raw).exists(),
@@ -127,6 +140,9 @@ impl Values {
     }
 
     pub(crate) fn list(&self, name: &'static str) -> Vec<String> {
+        if let Some(entries) = self.exact_lists.get(name) {
+            return entries.clone();
+        }
         let parts = self.text(name).split(',').map(str::trim);
         parts.filter(|part| !part.is_empty()).map(str::to_owned).collect()
     }

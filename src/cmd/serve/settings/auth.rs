@@ -14,10 +14,10 @@ pub(super) fn options(values: &mut Values) -> Result<AuthOptions, String> {
     }
     let ttl = Duration::from_secs(values.uint("auth-token-ttl"));
     let duration = |text: &str| text.parse::<GoDuration>().ok().map(|parsed| parsed.wait());
-    // A server without auth needs no keys, so unusable ones disable logins but not the server.
+    // A server without auth needs no keys, and only its data says whether auth is enabled.
     let tokens = TokenProvider::parse(spec, ttl, duration).unwrap_or_else(|error| {
-        values.warn(format!("--auth-token is unusable, so every login will fail: {error}"));
-        TokenProvider::Disabled
+        values.warn(format!("--auth-token is unusable, so auth cannot be enabled: {error}"));
+        TokenProvider::Unusable(error.to_string())
     });
     Ok(AuthOptions {
         tokens,

@@ -7,6 +7,7 @@ use super::listeners::{Listener, listeners};
 use super::tls::TlsSettings;
 use super::{auth, cluster, storage, unused};
 use crate::cmd::serve::backup::Backup;
+use crate::cmd::serve::data_dir;
 use crate::cmd::serve::flags::Values;
 use crate::server::auth::AuthOptions;
 use crate::server::grpc::Limits;
@@ -26,6 +27,8 @@ pub(crate) struct Settings {
     pub(crate) limits: Limits,
     pub(crate) rules: LocalRules,
     pub(crate) options: Options,
+    /// Why `--data-dir` is probably not what the user meant.
+    pub(crate) data_dir_mistake: Option<String>,
     pub(crate) fsync: bool,
     pub(crate) mlock: bool,
     pub(crate) retention: Option<Retention>,
@@ -50,6 +53,11 @@ impl Settings {
         if !matches!(values.text("metrics"), "" | "basic" | "extensive") {
             values.warn("--metrics must be basic or extensive; using basic".to_owned());
         }
+        let data_dir_mistake = if ephemeral || values.path("from").is_some() {
+            None
+        } else {
+            data_dir::likely_mistake(&options.data_dir, options.wal_dir.as_deref())
+        };
         Ok(Self {
             tls: TlsSettings::new(values, &listeners)?,
             listeners,
@@ -59,6 +67,7 @@ impl Settings {
             limits: limits(values),
             rules: rules(values, &options, election_ms),
             options,
+            data_dir_mistake,
             fsync: !values.boolean("unsafe-no-fsync") && !ephemeral,
             mlock: values.boolean("memory-mlock"),
             retention: storage::retention(values)?,

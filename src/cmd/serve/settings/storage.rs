@@ -21,6 +21,9 @@ pub(super) fn options(values: &Values) -> Result<Options, String> {
     let default = || format!("{}.etcd", values.text("name")).into();
     let mut options =
         Options::new(values.path("data-dir").unwrap_or_else(default), server::read::range);
+    if from || ephemeral {
+        options.minimize_preallocation();
+    }
     options.wal_dir = values.path("wal-dir");
     options.quota = match values.int("quota-backend-bytes") {
         0 => Some(QUOTA),

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::listeners::{Listener, host_and_port, is_tcp};
 use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::serve::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
 use crate::cmd::serve::flags::Values;
 use crate::server::{Address, Door, TlsListener};
 use crate::tls::{self, CipherSuite, ClientAuth, KeyPairFiles, Protocol};
@@ -38,7 +39,7 @@ impl TlsSettings {
     /// Returns `None` if no listener uses TLS. No file is read yet.
     pub(super) fn new(values: &mut Values, listeners: &[Listener]) -> Result<Option<Self>, String> {
         let protocol = protocol(values)?;
-        let client_auth = client_auth(values);
+        let client_auth = client_auth(values, listeners)?;
         let identity = identity(values, listeners)?;
         if is_requested(values) {
             for listener in listeners.iter().filter(|it| it.plaintext && it.kind != Door::Metrics) {
@@ -120,15 +121,21 @@ fn hosts(values: &Values, listeners: &[Listener]) -> Vec<String> {
 }
 
 /// As in etcd, either `--trusted-ca-file` or `--client-cert-auth` makes certificates mandatory.
-fn client_auth(values: &mut Values) -> Option<ClientAuth> {
+fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<ClientAuth>, String> {
     let ca = values.path("trusted-ca-file");
     if ca.is_none() && !values.boolean("client-cert-auth") {
-        for flag in ["client-crl-file", "client-cert-allowed-hostname", "client-cert-allowed-cn"] {
-            if !values.text(flag).is_empty() {
-                values.warn(format!("--{flag} has no effect without --trusted-ca-file"));
+        for flag in ["client-crl-file", ALLOWED_HOSTNAME, ALLOWED_CN] {
+            if values.text(flag).is_empty() {
+                continue;
             }
+            if listeners.iter().any(|listener| listener.tls) {
+                return Err(format!(
+                    "--{flag} requires --trusted-ca-file; without it, clients need no certificate"
+                ));
+            }
+            values.warn(format!("--{flag} has no effect without TLS and --trusted-ca-file"));
         }
-        return None;
+        return Ok(None);
     }
     if ca.is_none() {
         values.warn(
@@ -136,12 +143,23 @@ fn client_auth(values: &mut Values) -> Option<ClientAuth> {
                 .to_owned(),
         );
     }
-    Some(ClientAuth {
-        ca,
-        crl: values.path("client-crl-file"),
-        allowed_hostnames: values.list("client-cert-allowed-hostname"),
-        allowed_common_names: values.list("client-cert-allowed-cn"),
-    })
+    let allowed_common_names = values.list(ALLOWED_CN);
+    if values.is_set(ALLOWED_CN) && allowed_common_names.is_empty() {
+        return Err(format!("--{ALLOWED_CN} is empty; give it a value or remove it"));
+    }
+    if allowed_common_names.iter().any(String::is_empty) {
+        values.warn(
+            "the empty entry in allowed-cn matches certificates without a common name".to_owned(),
+        );
+    }
+    let mut allowed_hostnames = values.list(ALLOWED_HOSTNAME);
+    if values.is_set(ALLOWED_HOSTNAME) && allowed_hostnames.iter().all(String::is_empty) {
+        values.warn(format!("--{ALLOWED_HOSTNAME} is empty, so every TLS client is rejected"));
+        // As in etcd. No certificate is valid for this host.
+        allowed_hostnames = vec![String::new()];
+    }
+    let crl = values.path("client-crl-file");
+    Ok(Some(ClientAuth { ca, crl, allowed_hostnames, allowed_common_names }))
 }
 
 fn protocol(values: &mut Values) -> Result<Protocol, String> {

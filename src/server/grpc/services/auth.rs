@@ -67,6 +67,9 @@ async fn change(
     call: &Call,
     change: AuthChange,
 ) -> Result<Option<ResponseHeader>, Refused> {
+    if matches!(change, AuthChange::Enable(_)) {
+        local.node.auth().check_token_keys()?;
+    }
     // etcd would crash on replaying a name that it cannot store.
     change.check_names()?;
     let outcome = local.node.write_for(call, Command::Auth(Box::new(change))).await?;
@@ -95,11 +98,14 @@ async fn authenticate(
     request: pb::AuthenticateRequest,
 ) -> Result<pb::AuthenticateResponse, Refused> {
     let (node, pb::AuthenticateRequest { name, password }) = (&local.node, request);
-    let token = node.auth().log_in(&name, password, node.facts().applied_index).await;
+    // A login may wait for minutes, so it must not hold its headers.
+    let (peer, deadline) = (call.peer, call.deadline);
+    drop(call);
+    let token = node.auth().log_in(&name, password, node.facts().applied_index, deadline).await;
     if token == Err(texts::AUTH_FAILED) {
         // An unknown name may be a password typed into the wrong field, so it is not logged.
         let user = node.auth().state().user(&name).is_ok().then_some(name);
-        let remote = call.peer.map(|peer| peer.to_string());
+        let remote = peer.map(|peer| peer.to_string());
         tracing::warn!(user, remote, "login failed: unknown user or wrong password");
     }
     Ok(pb::AuthenticateResponse { header: Some(node.header_now()), token: token? })

@@ -18,7 +18,7 @@ pub(crate) struct Peer {
     /// `None` on a Unix socket.
     pub(crate) address: Option<SocketAddr>,
     pub(crate) tls: bool,
-    /// The common name of the verified client certificate.
+    /// The common name of the verified client certificate. Empty if the certificate has none.
     pub(crate) common_name: Option<Arc<str>>,
 }
 

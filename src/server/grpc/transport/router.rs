@@ -343,6 +343,8 @@ where
             None => read.await,
             Some(at) => timeout_at(at, read).await.unwrap_or(Err(texts::DEADLINE)),
         };
+        // A handler that waits must not hold the receive buffer, which no limit counts any more.
+        drop(messages);
         let admitted = read.and_then(|(request, bytes)| {
             tracker.traffic.received = (1, bytes);
             tracker.admit(&call).map(|()| request)

@@ -1,6 +1,7 @@
 //! `ekd --from`.
 
 use std::fs;
+use std::os::unix::fs::FileExt as _;
 use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -9,6 +10,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use sha2::{Digest as _, Sha256};
 
 use super::harness::{Server, rejected, signalable_ekd, wait_until};
+use crate::support::bolt_builder::fnv1a;
 
 fn digest(path: &Path) -> Vec<u8> {
     Sha256::digest(fs::read(path).unwrap()).to_vec()
@@ -126,4 +128,26 @@ fn compressed_snapshot_is_unpacked_and_cleaned_up() {
     let log = rejected(dir, &["--port=0", "--from=missing"], 1);
     assert!(!log.contains("doctor"), "{log}");
     assert_eq!(fs::read_dir(dir.join("tmp")).unwrap().count(), 0);
+}
+
+#[test]
+fn backup_above_the_default_quota_accepts_writes() {
+    const SIZE: u64 = 2100 << 20;
+    let dir = tempfile::tempdir().unwrap();
+    Server::start(dir.path(), &["--data-dir=data"]).stop(Signal::TERM);
+    // Append free pages as a hole, by raising the page count in both meta pages.
+    let path = dir.path().join("data/member/snap/db");
+    let file = fs::File::options().read(true).write(true).open(path).unwrap();
+    for offset in [16, 4096 + 16] {
+        let mut meta = [0; 56];
+        file.read_exact_at(&mut meta, offset).unwrap();
+        meta[40..48].copy_from_slice(&(SIZE / 4096).to_le_bytes());
+        file.write_all_at(&[&meta[..], &fnv1a(&meta).to_le_bytes()].concat(), offset).unwrap();
+    }
+    file.set_len(SIZE).unwrap();
+    assert_eq!(Server::start(dir.path(), &["--from=data"]).stdout(&["put", "k", "v"]), "OK\n");
+
+    let limited = Server::start(dir.path(), &["--from=data", "--quota-backend-bytes=1000000"]);
+    assert!(!limited.ctl(&["put", "k", "v"]).status.success());
+    assert!(limited.stop(Signal::TERM).contains("raise --quota-backend-bytes"));
 }

@@ -240,3 +240,36 @@ fn memory_mlock_locks_the_database() {
     let want = "--from reads the backup in place; remove --memory-mlock";
     assert!(log.contains(want), "{log}");
 }
+
+#[test]
+fn proxy_commands_are_named_as_unsupported() {
+    let dir = tempfile::tempdir().unwrap();
+    for name in ["grpc-proxy", "gateway"] {
+        let log = rejected(dir.path(), &[name, "start"], 1);
+        assert!(log.starts_with(&format!("ekd: the {name} command is not supported")), "{log}");
+    }
+}
+
+#[test]
+fn own_files_in_a_new_data_directory_cause_no_warning() {
+    let dir = tempfile::tempdir().unwrap();
+    fs::create_dir(dir.path().join("data")).unwrap();
+    let args = [
+        "--data-dir=data",
+        "--log-outputs=stderr,data/log",
+        "--listen-client-urls=unix:data/client.sock",
+        "--advertise-client-urls=unix:data/client.sock",
+    ];
+    let log = Server::start(dir.path(), &args).stop(Signal::TERM);
+    assert!(log.contains("ready to serve") && !log.contains("check the path"), "{log}");
+}
+
+#[test]
+fn temporary_server_takes_under_16_mib() {
+    let dir = tempfile::tempdir().unwrap();
+    let server = Server::start(dir.path(), &["--ephemeral"]);
+    server.stdout(&["put", "a", "b"]);
+    let usage = Command::new("du").arg("-sk").arg(dir.path().join("tmp")).output().unwrap();
+    let kib: u64 = text(&usage.stdout).split_whitespace().next().unwrap().parse().unwrap();
+    assert!(kib < 16 << 10, "{kib} KiB");
+}

@@ -1,5 +1,7 @@
 //! Limits on logins, names and passwords.
 
+use std::collections::HashSet;
+
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use etcdkit::pb::etcdserverpb::{AuthenticateRequest, AuthenticateResponse};
 use serde_json::json;
@@ -7,6 +9,26 @@ use tokio::task::JoinSet;
 
 use super::harness::*;
 use crate::support::wire::{ask, connect};
+
+#[test]
+fn five_thousand_simultaneous_logins_succeed() {
+    let server = Server::with_auth(&[]);
+    let request = AuthenticateRequest { name: "app".into(), password: "app-secret".into() };
+    let tokens: HashSet<_> = tokio::runtime::Runtime::new().unwrap().block_on(async {
+        let mut logins = JoinSet::new();
+        for _ in 0..10 {
+            let sender = connect(server.address).await;
+            for _ in 0..500 {
+                let (sender, request) = (sender.clone(), request.clone());
+                logins.spawn(async move {
+                    ask::<AuthenticateResponse>(&sender, "Auth/Authenticate", &request).await
+                });
+            }
+        }
+        logins.join_all().await.into_iter().map(|reply| reply.unwrap().token).collect()
+    });
+    assert_eq!(tokens.len(), 5000);
+}
 
 #[test]
 fn login_flood_is_rejected_while_other_clients_are_served() {

@@ -10,6 +10,7 @@ use rustix::process::Signal;
 use serde_json::json;
 
 use super::harness::*;
+use crate::cli::ekd::rejected;
 use crate::support::etcd;
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::free_ports;
@@ -66,6 +67,8 @@ fn external_jwt_needs_valid_claims_and_the_configured_method() {
         sign(&json!({"username": "app", "revision": revision, "nbf": future})),
         sign(&json!({"username": "app", "revision": revision, "exp": -1})),
         sign(&json!({"username": "app", "revision": revision, "exp": "never"})),
+        sign(&json!({"username": "app", "revision": revision, "exp": null})),
+        sign(&json!({"username": "app", "revision": revision, "nbf": null})),
         sign(&json!({"username": "app"})),
         sign(&json!({"revision": revision})),
         sign_with(&Header::new(Algorithm::HS512), &read_fixture("auth/hmac.key"), &valid),
@@ -73,6 +76,22 @@ fn external_jwt_needs_valid_claims_and_the_configured_method() {
     ] {
         assert_eq!(read(&server, &token).unwrap_err(), BAD_TOKEN, "{token}");
     }
+}
+
+#[test]
+fn auth_never_runs_without_its_jwt_key() {
+    let flag = "--auth-token=jwt,sign-method=HS256,priv-key=missing.key";
+    let server = Server::start(EKD, None, &[flag]);
+    server.add_user(ANONYMOUS, "root", &[]);
+    assert!(server.error(ANONYMOUS, "AuthEnable", json!({})).contains("missing.key"));
+
+    let dir = tempfile::tempdir().unwrap();
+    let data = dir.path().join("data");
+    Server::start(EKD, Some(&data), &[HS256]).enable_auth().stop(Signal::KILL);
+    let log = rejected(dir.path(), &["run", "--data-dir=data", flag, "--", "true"], 1);
+    assert!(log.lines().last().unwrap().contains("cannot read priv-key missing.key"), "{log}");
+    let server = Server::start(EKD, Some(&data), &[HS256]);
+    assert_eq!(read(&server, &server.token("app")), Ok(()));
 }
 
 /// One server signs with each private key, and another verifies with the public key only.

@@ -1,0 +1,41 @@
+//! When `ekctl` uses TLS, and how it reads its files.
+
+use super::setup::{EKCTL, MUTUAL, Site, assert_rejected, put};
+use crate::cli::ekd::{Server, within};
+
+#[test]
+fn first_tls_endpoint_rules_out_plaintext() {
+    let site = Site::new();
+    let (plain, secure) = (Server::start(site.path(), &["--ephemeral"]), site.serve(&[]));
+    for scheme in ["", "http://"] {
+        let put_through = |server: &Server| {
+            let address = server.endpoint.split_once("://").unwrap().1;
+            let mut client = within(site.path(), EKCTL.as_ref());
+            client.arg(format!("--endpoints=unixs://missing.sock,{scheme}{address}"));
+            client.args(["--dial-timeout=30s", "--command-timeout=30s"]);
+            put(client.env("SSL_CERT_FILE", "ca.crt"))
+        };
+        assert_rejected(put_through(&plain), "the server uses plaintext");
+        assert_eq!(put_through(&secure), Ok(()), "{scheme}");
+    }
+    assert_eq!(plain.stdout(&["get", "k"]), "");
+}
+
+#[test]
+fn files_can_be_pipes() {
+    let site = Site::new();
+    let server = site.serve(&[MUTUAL]);
+    std::os::unix::fs::symlink(EKCTL, site.path().join("etcdctl")).unwrap();
+    for program in [EKCTL, "./etcdctl"] {
+        // The second command creates several clients.
+        for command in ["put k v", "endpoint status --cluster"] {
+            let script = format!(
+                "\"$0\" --endpoints \"$1\" --dial-timeout=30s --command-timeout=30s \
+                 --cacert <(cat ca.crt) --cert <(cat server.crt) --key <(cat server.key) {command}"
+            );
+            let mut shell = within(site.path(), "bash".as_ref());
+            let output = shell.args(["-c", &script, program, &server.endpoint]).output().unwrap();
+            assert!(output.status.success(), "{program} {command}: {output:?}");
+        }
+    }
+}
