@@ -185,11 +185,14 @@ fn replay_onto(
             path = wanted;
             (locked, loaded, overlay) = open(&path, opening)?;
         } else if wal_bridges(&wal, &snapshots, index, &newest) {
-            loaded.warnings.push(format!(
-                "the database (entry {index}) is older than the newest snapshot (entry {}); \
+            // A running server often takes a snapshot after its database was copied.
+            loaded.warnings.extend((!live).then(|| {
+                format!(
+                    "the database (entry {index}) is older than the newest snapshot (entry {}); \
                  the entries in between were replayed from the WAL",
-                newest.index
-            ));
+                    newest.index
+                )
+            }));
         } else {
             let (file, found, snapshot) = (path, index, newest.index);
             return Err(ReplayError::BehindSnapshot { file, found, snapshot, wanted });

@@ -102,6 +102,8 @@ struct Walk<'a> {
     whole: u64,
     crc: Vec<(usize, u64)>,
     hidden: Option<usize>,
+    /// The previous record past the end is a hard state.
+    after_state: bool,
     /// What looks torn, and whether a hard state has followed it: an entry after that is of a later
     /// batch, which is written when the one before has been synced.
     torn: Option<((usize, u64), bool)>,
@@ -129,6 +131,7 @@ impl<'a> Walk<'a> {
             whole: 0,
             crc: Vec::new(),
             hidden: None,
+            after_state: false,
             torn: None,
             ended: false,
             more: (0, Severity::Torn),
@@ -351,11 +354,14 @@ impl<'a> Walk<'a> {
         if let Some(entry) = entry {
             self.report.beyond = Some(entry.index);
         }
+        // The first record after a gap cannot be checked, but the next one continues its checksum.
+        let is_state = located.record.kind == RecordKind::State;
+        let after_state = std::mem::replace(&mut self.after_state, is_state);
         if let Some((place, state)) = self.torn.filter(|_| located.checked) {
             match (located.record.kind, entry) {
                 (RecordKind::State, _) => self.torn = Some((place, true)),
                 (_, Some(_)) if !follows_entry => self.torn = Some((place, false)),
-                (_, Some(entry)) if state => {
+                (_, Some(entry)) if state || after_state => {
                     self.torn = None;
                     let (entry, byte) = (entry.index, located.at.offset);
                     self.damaged(place.0, place.1, Fault::Synced { entry, byte });

@@ -2,12 +2,13 @@
 
 use super::ReplayError;
 use crate::data_dir::DataDir;
-use crate::wal::{self, Access, Listing, Summary, Wal};
+use crate::disk;
+use crate::wal::{self, Access, Listing, Position, Summary, Wal};
 
 /// What follows the last entry that was read.
 pub(super) enum Tail {
     Clean,
-    /// A crash interrupted a write, which was therefore never acknowledged.
+    /// Data that an interrupted write can explain. Such a write was never acknowledged.
     Torn(String),
     /// Damage hides entries that may have been acknowledged.
     Corrupt(String),
@@ -21,19 +22,25 @@ impl Tail {
         summary: &Summary,
         live: bool,
     ) -> Result<Self, ReplayError> {
-        let mut tail = Self::Clean;
-        if let Some(torn) = &summary.torn {
-            let (file, offset, problem) = (wal.path(torn.at.segment), torn.at.offset, torn.words());
+        let (at, problem) = match &summary.torn {
             // A crash can tear only the last segment.
-            if torn.at.segment + 1 < wal.segments().len() {
-                return Err(ReplayError::Log { file: file.to_owned(), offset, problem });
+            Some(torn) if torn.at.segment + 1 < wal.segments().len() => {
+                let file = wal.path(torn.at.segment).to_owned();
+                return Err(ReplayError::Log {
+                    file,
+                    offset: torn.at.offset,
+                    problem: torn.words(),
+                });
             }
-            if !live {
-                let name = file.file_name().unwrap_or_default().display();
-                tail =
-                    Self::Torn(format!("{name}: byte {offset}: ignored a torn write: {problem}"));
+            Some(torn) => (torn.at, torn.words()),
+            None if has_data_after(wal, summary.end)? => {
+                (summary.end, "a length field of 0 ends the WAL, but data follows it".to_owned())
             }
-        }
+            None => return Ok(Self::Clean),
+        };
+        let name = wal.path(at.segment).file_name().unwrap_or_default().display();
+        let message = format!("{name}: byte {}: ignored a torn write: {problem}", at.offset);
+        let tail = if live { Self::Clean } else { Self::Torn(message) };
         let Some(finding) = find_corruption(directory)? else { return Ok(tail) };
         // An append that overtakes the reader looks like a gap, but only real damage stays in place.
         let is_same =
@@ -45,6 +52,21 @@ impl Tail {
             "the replay stopped at corruption, so acknowledged writes may be missing: {finding}"
         )))
     }
+}
+
+/// Returns whether the last segment has a nonzero byte after `end`.
+fn has_data_after(wal: &Wal, end: Position) -> Result<bool, disk::Error> {
+    static ZEROS: [u8; 1 << 16] = [0; 1 << 16];
+    let Some(image) = wal.segments().last().map(wal::Segment::image) else { return Ok(false) };
+    let mut offset = if end.segment + 1 == wal.segments().len() { end.offset } else { 0 };
+    while let Some(start) = image.data_from(offset).filter(|start| *start < image.len()) {
+        let count = (image.len() - start).min(ZEROS.len() as u64) as usize;
+        if *image.bytes(start, count)? != ZEROS[..count] {
+            return Ok(true);
+        }
+        offset = start + count as u64;
+    }
+    Ok(false)
 }
 
 fn find_corruption(directory: &DataDir) -> Result<Option<wal::Finding>, wal::Error> {

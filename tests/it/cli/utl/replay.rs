@@ -83,14 +83,30 @@ fn unacknowledged_put() -> (EntryKind, Vec<u8>) {
     (EntryKind::Normal, request.encode_to_vec())
 }
 
-/// Zeroes a sector in the WAL's value of `key`.
-fn zero_sector(sandbox: &Sandbox, key: &str) {
-    let path = sandbox.path("input").join(FIRST_SEGMENT);
-    let (file, mut head) =
-        (File::options().read(true).write(true).open(path).unwrap(), vec![0; 1 << 16]);
+/// Zeroes the WAL from `start` to the next sector boundary.
+fn zero_from(sandbox: &Sandbox, start: usize) {
+    let file = File::options().write(true).open(sandbox.path("input").join(FIRST_SEGMENT)).unwrap();
+    file.write_all_at(&[0; 512][start % 512..], start as u64).unwrap();
+}
+
+/// Returns the offset of the WAL frame that holds `key`.
+fn frame_of(sandbox: &Sandbox, key: &str) -> usize {
+    let (mut head, mut start) = (vec![0; 1 << 16], 0);
+    let file = File::open(sandbox.path("input").join(FIRST_SEGMENT)).unwrap();
     file.read_exact_at(&mut head, 0).unwrap();
     let at = head.windows(key.len()).position(|bytes| bytes == key.as_bytes()).unwrap();
-    file.write_all_at(&[0; 512], (at as u64 + 16).next_multiple_of(512)).unwrap();
+    loop {
+        let length = u32::from_le_bytes(*head[start..].first_chunk().unwrap()) as usize;
+        match start + 8 + length.next_multiple_of(8) {
+            end if end > at => return start,
+            end => start = end,
+        }
+    }
+}
+
+/// Zeroes a sector in the WAL's value of `key`.
+fn zero_sector(sandbox: &Sandbox, key: &str) {
+    zero_from(sandbox, (frame_of(sandbox, key) + 64).next_multiple_of(512));
 }
 
 /// What one program made of the directory.
@@ -220,6 +236,21 @@ async fn torn_tail_is_reported_and_loses_nothing() {
 #[tokio::test]
 async fn corrupt_tail_is_never_called_a_torn_write() {
     corrupt_tail(EKD.as_ref()).await;
+}
+
+#[tokio::test]
+async fn data_after_a_zeroed_length_field_is_reported() {
+    // Only a later write proves that the damaged one was synced.
+    for (key, code, keys, message) in
+        [("key19", 0, Some(19), "torn write"), ("key18", 1, None, "corruption")]
+    {
+        let sandbox = killed(EKD.as_ref()).await;
+        zero_from(&sandbox, frame_of(&sandbox, key));
+        let [_, export, restore, _, ekd] = read_with_each(&sandbox, "--data-dir input");
+        for reading in [export, restore, ekd] {
+            reading.check(code, keys, message);
+        }
+    }
 }
 
 #[tokio::test]
