@@ -1,6 +1,6 @@
 # Print an optspec for argparse to handle cmd's options that are independent of any subcommand.
 function __fish_ekctl_global_optspecs
-    string join \n endpoints= debug w/write-out= hex dial-timeout= command-timeout= keepalive-time= keepalive-timeout= max-request-bytes= max-recv-bytes= insecure-transport= insecure-discovery= insecure-skip-tls-verify cert= key= cacert= auth-jwt-token= user= password= d/discovery-srv= discovery-srv-name= context= wait-for-ready h/help V/version
+    string join \n endpoints= debug w/write-out= hex dial-timeout= command-timeout= keepalive-time= keepalive-timeout= max-request-bytes= max-recv-bytes= insecure-transport= insecure-discovery= insecure-skip-tls-verify cert= key= cacert= auth-jwt-token= user= password= d/discovery-srv= discovery-srv-name= context= member= wait-for-ready h/help V/version
 end
 
 function __fish_ekctl_needs_command
@@ -45,6 +45,7 @@ complete -c ekctl -n "__fish_ekctl_needs_command" -l password -d 'Password for -
 complete -c ekctl -n "__fish_ekctl_needs_command" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_needs_command" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_needs_command" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_needs_command" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_needs_command" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_needs_command" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_needs_command" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -116,6 +117,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand get" -l password -d 'Passwor
 complete -c ekctl -n "__fish_ekctl_using_subcommand get" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand get" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand get" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand get" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand get" -l prefix -d 'Read every key that starts with the given key'
 complete -c ekctl -n "__fish_ekctl_using_subcommand get" -l from-key -d 'Read from the given key to the end of the key space'
 complete -c ekctl -n "__fish_ekctl_using_subcommand get" -l keys-only -d 'Omit the values'
@@ -153,6 +155,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand put" -l password -d 'Passwor
 complete -c ekctl -n "__fish_ekctl_using_subcommand put" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand put" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand put" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand put" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand put" -l prev-kv -d 'Also print the key and value that were replaced'
 complete -c ekctl -n "__fish_ekctl_using_subcommand put" -l ignore-value -d 'Keep the existing value'
 complete -c ekctl -n "__fish_ekctl_using_subcommand put" -l ignore-lease -d 'Keep the existing lease'
@@ -184,6 +187,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand del" -l password -d 'Passwor
 complete -c ekctl -n "__fish_ekctl_using_subcommand del" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand del" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand del" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand del" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand del" -l prefix -d 'Delete every key that starts with the given key'
 complete -c ekctl -n "__fish_ekctl_using_subcommand del" -l prev-kv -d 'Also print the deleted keys and values'
 complete -c ekctl -n "__fish_ekctl_using_subcommand del" -l from-key -d 'Delete from the given key to the end of the key space'
@@ -217,6 +221,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand txn" -l password -d 'Passwor
 complete -c ekctl -n "__fish_ekctl_using_subcommand txn" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand txn" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand txn" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand txn" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand txn" -s i -l interactive -d 'Print a prompt before each section'
 complete -c ekctl -n "__fish_ekctl_using_subcommand txn" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand txn" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -244,6 +249,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand compaction" -l password -d '
 complete -c ekctl -n "__fish_ekctl_using_subcommand compaction" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand compaction" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand compaction" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand compaction" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand compaction" -l physical -d 'Return only after the old revisions are deleted from the database'
 complete -c ekctl -n "__fish_ekctl_using_subcommand compaction" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand compaction" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -271,6 +277,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and not __fish_seen_s
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and not __fish_seen_subcommand_from disarm list help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and not __fish_seen_subcommand_from disarm list help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and not __fish_seen_subcommand_from disarm list help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and not __fish_seen_subcommand_from disarm list help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and not __fish_seen_subcommand_from disarm list help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and not __fish_seen_subcommand_from disarm list help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and not __fish_seen_subcommand_from disarm list help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -300,6 +307,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from disarm" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from disarm" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from disarm" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from disarm" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from disarm" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from disarm" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from disarm" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -326,6 +334,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from list" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from list" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from list" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from list" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from list" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from list" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand alarm; and __fish_seen_subcommand_from list" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -356,6 +365,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand defrag" -l password -d 'Pass
 complete -c ekctl -n "__fish_ekctl_using_subcommand defrag" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand defrag" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand defrag" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand defrag" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand defrag" -l cluster -d 'Defragment every member of the cluster, one at a time'
 complete -c ekctl -n "__fish_ekctl_using_subcommand defrag" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand defrag" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -383,6 +393,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and not __fish_see
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and not __fish_seen_subcommand_from health status hashkv help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and not __fish_seen_subcommand_from health status hashkv help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and not __fish_seen_subcommand_from health status hashkv help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and not __fish_seen_subcommand_from health status hashkv help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and not __fish_seen_subcommand_from health status hashkv help" -l cluster -d 'Query every member, not only --endpoints'
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and not __fish_seen_subcommand_from health status hashkv help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and not __fish_seen_subcommand_from health status hashkv help" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -414,6 +425,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from health" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from health" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from health" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from health" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from health" -l cluster -d 'Query every member, not only --endpoints'
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from health" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from health" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -441,6 +453,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from status" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from status" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from status" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from status" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from status" -l cluster -d 'Query every member, not only --endpoints'
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from status" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from status" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -469,6 +482,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from hashkv" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from hashkv" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from hashkv" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from hashkv" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from hashkv" -l cluster -d 'Query every member, not only --endpoints'
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from hashkv" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand endpoint; and __fish_seen_subcommand_from hashkv" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -500,6 +514,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand move-leader" -l password -d 
 complete -c ekctl -n "__fish_ekctl_using_subcommand move-leader" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand move-leader" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand move-leader" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand move-leader" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand move-leader" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand move-leader" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand move-leader" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -528,6 +543,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand watch" -l password -d 'Passw
 complete -c ekctl -n "__fish_ekctl_using_subcommand watch" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand watch" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand watch" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand watch" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand watch" -s i -l interactive -d 'Read watch and progress commands from stdin'
 complete -c ekctl -n "__fish_ekctl_using_subcommand watch" -l prefix -d 'Watch every key that starts with the given key'
 complete -c ekctl -n "__fish_ekctl_using_subcommand watch" -l prev-kv -d 'Also print the key and value from before each change'
@@ -560,6 +576,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand version" -l password -d 'Pas
 complete -c ekctl -n "__fish_ekctl_using_subcommand version" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand version" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand version" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand version" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand version" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand version" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand version" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -586,6 +603,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and not __fish_seen_s
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and not __fish_seen_subcommand_from grant revoke timetolive list keep-alive help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and not __fish_seen_subcommand_from grant revoke timetolive list keep-alive help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and not __fish_seen_subcommand_from grant revoke timetolive list keep-alive help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and not __fish_seen_subcommand_from grant revoke timetolive list keep-alive help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and not __fish_seen_subcommand_from grant revoke timetolive list keep-alive help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and not __fish_seen_subcommand_from grant revoke timetolive list keep-alive help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and not __fish_seen_subcommand_from grant revoke timetolive list keep-alive help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -618,6 +636,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from grant" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from grant" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from grant" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from grant" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from grant" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from grant" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from grant" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -644,6 +663,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from revoke" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from revoke" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from revoke" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from revoke" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from revoke" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from revoke" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from revoke" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -670,6 +690,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from timetolive" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from timetolive" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from timetolive" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from timetolive" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from timetolive" -l keys -d 'Also list the keys that use the lease'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from timetolive" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from timetolive" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -697,6 +718,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from list" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from list" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from list" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from list" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from list" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from list" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from list" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -723,6 +745,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from keep-alive" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from keep-alive" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from keep-alive" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from keep-alive" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from keep-alive" -l once -d 'Renew the lease once and exit'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from keep-alive" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lease; and __fish_seen_subcommand_from keep-alive" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -756,6 +779,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -768,6 +792,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -f -a "promote" -d 'Turn a learner into a voting member'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and not __fish_seen_subcommand_from add remove update list promote help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l peer-urls -d 'URLs at which other members reach this one, separated by commas' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l wait -d 'Retry for this long while the cluster is not ready for the change' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l endpoints -d 'Comma-separated client addresses' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -s w -l write-out -d 'Output format (fields, json, protobuf, simple, table)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l dial-timeout -d 'Time limit for connecting and logging in' -r
@@ -789,12 +814,14 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subc
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l learner -d 'Join without a vote until promoted'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from add" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l wait -d 'Retry for this long while the cluster is not ready for the change' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l endpoints -d 'Comma-separated client addresses' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -s w -l write-out -d 'Output format (fields, json, protobuf, simple, table)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l dial-timeout -d 'Time limit for connecting and logging in' -r
@@ -816,6 +843,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subc
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from remove" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -843,6 +871,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subc
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from update" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from update" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from update" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from update" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from update" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from update" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from update" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -870,12 +899,13 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subc
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from list" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l wait -d 'Retry for this long while the learner catches up' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l wait -d 'Retry for this long while the learner starts and catches up' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l endpoints -d 'Comma-separated client addresses' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -s w -l write-out -d 'Output format (fields, json, protobuf, simple, table)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l dial-timeout -d 'Time limit for connecting and logging in' -r
@@ -897,6 +927,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subc
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand member; and __fish_seen_subcommand_from promote" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -929,6 +960,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and not __fish_see
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and not __fish_seen_subcommand_from save status restore help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and not __fish_seen_subcommand_from save status restore help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and not __fish_seen_subcommand_from save status restore help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and not __fish_seen_subcommand_from save status restore help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and not __fish_seen_subcommand_from save status restore help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and not __fish_seen_subcommand_from save status restore help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and not __fish_seen_subcommand_from save status restore help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -960,6 +992,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from save" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from save" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -992,6 +1025,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l skip-hash-check
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from status" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -1025,6 +1059,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l skip-hash-check
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand snapshot; and __fish_seen_subcommand_from restore" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -1067,6 +1102,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand make-mirror" -l password -d 
 complete -c ekctl -n "__fish_ekctl_using_subcommand make-mirror" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand make-mirror" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand make-mirror" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand make-mirror" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand make-mirror" -l no-dest-prefix -d 'Remove --prefix from the copied keys'
 complete -c ekctl -n "__fish_ekctl_using_subcommand make-mirror" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand make-mirror" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -1096,6 +1132,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand lock" -l password -d 'Passwo
 complete -c ekctl -n "__fish_ekctl_using_subcommand lock" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lock" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lock" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand lock" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand lock" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lock" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand lock" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1122,6 +1159,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand elect" -l password -d 'Passw
 complete -c ekctl -n "__fish_ekctl_using_subcommand elect" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand elect" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand elect" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand elect" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand elect" -s l -l listen -d 'Print each new leader instead of campaigning'
 complete -c ekctl -n "__fish_ekctl_using_subcommand elect" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand elect" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -1149,6 +1187,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and not __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and not __fish_seen_subcommand_from status enable disable help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and not __fish_seen_subcommand_from status enable disable help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and not __fish_seen_subcommand_from status enable disable help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and not __fish_seen_subcommand_from status enable disable help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and not __fish_seen_subcommand_from status enable disable help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and not __fish_seen_subcommand_from status enable disable help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and not __fish_seen_subcommand_from status enable disable help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1179,6 +1218,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from status" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from status" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from status" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from status" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from status" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from status" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from status" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1205,6 +1245,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from enable" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from enable" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from enable" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from enable" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from enable" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from enable" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from enable" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1231,6 +1272,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from disable" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from disable" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from disable" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from disable" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from disable" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from disable" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand auth; and __fish_seen_subcommand_from disable" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1261,6 +1303,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand user; and not __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and not __fish_seen_subcommand_from add delete get list passwd grant-role revoke-role help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and not __fish_seen_subcommand_from add delete get list passwd grant-role revoke-role help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and not __fish_seen_subcommand_from add delete get list passwd grant-role revoke-role help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand user; and not __fish_seen_subcommand_from add delete get list passwd grant-role revoke-role help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and not __fish_seen_subcommand_from add delete get list passwd grant-role revoke-role help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and not __fish_seen_subcommand_from add delete get list passwd grant-role revoke-role help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and not __fish_seen_subcommand_from add delete get list passwd grant-role revoke-role help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1298,6 +1341,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from add" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from add" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from add" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from add" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from add" -l no-password -d 'Allow login only by client certificate'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from add" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from add" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -1325,6 +1369,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from delete" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from delete" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from delete" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from delete" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from delete" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from delete" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from delete" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1351,6 +1396,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from get" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from get" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from get" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from get" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from get" -l detail -d 'Include the permissions of each role'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from get" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from get" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -1378,6 +1424,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from list" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from list" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from list" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from list" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from list" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from list" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from list" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1406,6 +1453,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from passwd" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1432,6 +1480,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from grant-role" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from grant-role" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from grant-role" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from grant-role" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from grant-role" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from grant-role" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from grant-role" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1458,6 +1507,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from revoke-role" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from revoke-role" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from revoke-role" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from revoke-role" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from revoke-role" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from revoke-role" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand user; and __fish_seen_subcommand_from revoke-role" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1492,6 +1542,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand role; and not __fish_seen_su
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and not __fish_seen_subcommand_from add delete get list grant-permission revoke-permission help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and not __fish_seen_subcommand_from add delete get list grant-permission revoke-permission help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and not __fish_seen_subcommand_from add delete get list grant-permission revoke-permission help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand role; and not __fish_seen_subcommand_from add delete get list grant-permission revoke-permission help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and not __fish_seen_subcommand_from add delete get list grant-permission revoke-permission help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and not __fish_seen_subcommand_from add delete get list grant-permission revoke-permission help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and not __fish_seen_subcommand_from add delete get list grant-permission revoke-permission help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1525,6 +1576,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from add" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from add" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from add" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from add" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from add" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from add" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from add" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1551,6 +1603,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from delete" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from delete" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from delete" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from delete" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from delete" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from delete" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from delete" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1577,6 +1630,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from get" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from get" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from get" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from get" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from get" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from get" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from get" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1603,6 +1657,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from list" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from list" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from list" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from list" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from list" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from list" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from list" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1629,6 +1684,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from grant-permission" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from grant-permission" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from grant-permission" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from grant-permission" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from grant-permission" -l prefix -d 'Apply to every key that starts with the given key'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from grant-permission" -l from-key -d 'Apply from the given key to the end of the key space'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from grant-permission" -l debug -d 'Print the value of each global flag to stderr'
@@ -1657,6 +1713,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcom
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from revoke-permission" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from revoke-permission" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from revoke-permission" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from revoke-permission" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from revoke-permission" -l prefix -d 'Apply to every key that starts with the given key'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from revoke-permission" -l from-key -d 'Apply from the given key to the end of the key space'
 complete -c ekctl -n "__fish_ekctl_using_subcommand role; and __fish_seen_subcommand_from revoke-permission" -l debug -d 'Print the value of each global flag to stderr'
@@ -1692,6 +1749,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand check; and not __fish_seen_s
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and not __fish_seen_subcommand_from perf datascale disk help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and not __fish_seen_subcommand_from perf datascale disk help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and not __fish_seen_subcommand_from perf datascale disk help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand check; and not __fish_seen_subcommand_from perf datascale disk help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and not __fish_seen_subcommand_from perf datascale disk help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and not __fish_seen_subcommand_from perf datascale disk help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and not __fish_seen_subcommand_from perf datascale disk help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1724,6 +1782,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from perf" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from perf" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from perf" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from perf" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from perf" -l auto-compact -d 'Afterwards, discard the history of all keys in the cluster'
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from perf" -l auto-defrag -d 'Afterwards, defragment each endpoint'
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from perf" -l debug -d 'Print the value of each global flag to stderr'
@@ -1754,6 +1813,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from datascale" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from datascale" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from datascale" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from datascale" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from datascale" -l auto-compact -d 'Afterwards, discard the history of all keys in the cluster'
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from datascale" -l auto-defrag -d 'Afterwards, defragment each endpoint'
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from datascale" -l debug -d 'Print the value of each global flag to stderr'
@@ -1786,6 +1846,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from disk" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from disk" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from disk" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from disk" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from disk" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from disk" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand check; and __fish_seen_subcommand_from disk" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1816,6 +1877,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand completion" -l password -d '
 complete -c ekctl -n "__fish_ekctl_using_subcommand completion" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand completion" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand completion" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand completion" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand completion" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand completion" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand completion" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1842,6 +1904,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and not __fish_se
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and not __fish_seen_subcommand_from validate enable cancel help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and not __fish_seen_subcommand_from validate enable cancel help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and not __fish_seen_subcommand_from validate enable cancel help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and not __fish_seen_subcommand_from validate enable cancel help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and not __fish_seen_subcommand_from validate enable cancel help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and not __fish_seen_subcommand_from validate enable cancel help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and not __fish_seen_subcommand_from validate enable cancel help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1872,6 +1935,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_s
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from validate" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from validate" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from validate" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from validate" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from validate" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from validate" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from validate" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1898,6 +1962,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_s
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from enable" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from enable" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from enable" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from enable" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from enable" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from enable" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from enable" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1924,6 +1989,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_s
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from cancel" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from cancel" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from cancel" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from cancel" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from cancel" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from cancel" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand downgrade; and __fish_seen_subcommand_from cancel" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1954,6 +2020,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and not __fish_seen_s
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and not __fish_seen_subcommand_from put range txn-put txn-mixed watch watch-latency lease-keepalive stm help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and not __fish_seen_subcommand_from put range txn-put txn-mixed watch watch-latency lease-keepalive stm help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and not __fish_seen_subcommand_from put range txn-put txn-mixed watch watch-latency lease-keepalive stm help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and not __fish_seen_subcommand_from put range txn-put txn-mixed watch watch-latency lease-keepalive stm help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and not __fish_seen_subcommand_from put range txn-put txn-mixed watch watch-latency lease-keepalive stm help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and not __fish_seen_subcommand_from put range txn-put txn-mixed watch watch-latency lease-keepalive stm help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and not __fish_seen_subcommand_from put range txn-put txn-mixed watch watch-latency lease-keepalive stm help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -1998,6 +2065,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from put" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from put" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from put" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from put" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from put" -l sample -d 'Also report each second separately'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from put" -l precise -d 'Do not round the results'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from put" -l sequential-keys -d 'Choose keys in order instead of at random'
@@ -2034,6 +2102,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from range" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from range" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from range" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from range" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from range" -l sample -d 'Also report each second separately'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from range" -l precise -d 'Do not round the results'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from range" -l count-only -d 'Count the keys instead of reading them'
@@ -2075,6 +2144,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-put" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-put" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-put" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-put" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-put" -l sample -d 'Also report each second separately'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-put" -l precise -d 'Do not round the results'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-put" -l debug -d 'Print the value of each global flag to stderr'
@@ -2114,6 +2184,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-mixed" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-mixed" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-mixed" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-mixed" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-mixed" -l sample -d 'Also report each second separately'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-mixed" -l precise -d 'Do not round the results'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from txn-mixed" -l debug -d 'Print the value of each global flag to stderr'
@@ -2151,6 +2222,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch" -l sample -d 'Also report each second separately'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch" -l precise -d 'Do not round the results'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch" -l sequential-keys -d 'Choose keys in order instead of at random'
@@ -2188,6 +2260,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch-latency" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch-latency" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch-latency" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch-latency" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch-latency" -l sample -d 'Also report each second separately'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch-latency" -l precise -d 'Do not round the results'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from watch-latency" -l prevkv -d 'Include the previous value in each event'
@@ -2221,6 +2294,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from lease-keepalive" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from lease-keepalive" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from lease-keepalive" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from lease-keepalive" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from lease-keepalive" -l sample -d 'Also report each second separately'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from lease-keepalive" -l precise -d 'Do not round the results'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from lease-keepalive" -l debug -d 'Print the value of each global flag to stderr'
@@ -2259,6 +2333,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from stm" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from stm" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from stm" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from stm" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from stm" -l sample -d 'Also report each second separately'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from stm" -l precise -d 'Do not round the results'
 complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subcommand_from stm" -l debug -d 'Print the value of each global flag to stderr'
@@ -2299,6 +2374,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l password -d 'Passwo
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l count -d 'Show the number of keys under each entry'
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -2327,6 +2403,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l password -d 'Pas
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l diff -d 'Show what changed from each revision to the next'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l debug -d 'Print the value of each global flag to stderr'
@@ -2334,6 +2411,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l hex -d 'Print ke
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l metrics-urls -d 'Read metrics from these URLs, for members whose client port does not serve them' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -s w -l write-out -d 'Output format (json, simple, table, ndjson, yaml)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l endpoints -d 'Comma-separated client addresses' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l dial-timeout -d 'Time limit for connecting and logging in' -r
@@ -2355,6 +2433,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l password -d 'Pass
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l skip-hash -d 'Do not compare data hashes, which makes each member read its whole database'
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -2388,6 +2467,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l password -d 'Passwor
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -2418,6 +2498,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l password -d 'Pass
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l deleted -d 'Export the last value of each deleted key instead of the live keys'
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l hex -d 'Print keys, values and IDs in hexadecimal'
@@ -2445,6 +2526,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand import" -l password -d 'Pass
 complete -c ekctl -n "__fish_ekctl_using_subcommand import" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand import" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand import" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand import" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand import" -l dry-run -d 'Report what would change, and write nothing'
 complete -c ekctl -n "__fish_ekctl_using_subcommand import" -l overwrite -d 'Replace keys that exist with another value or lease'
 complete -c ekctl -n "__fish_ekctl_using_subcommand import" -l ignore-leases -d 'Import keys without their leases, so that they never expire'
@@ -2475,6 +2557,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand context; and not __fish_seen
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and not __fish_seen_subcommand_from add use list show remove import help" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and not __fish_seen_subcommand_from add use list show remove import help" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and not __fish_seen_subcommand_from add use list show remove import help" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand context; and not __fish_seen_subcommand_from add use list show remove import help" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and not __fish_seen_subcommand_from add use list show remove import help" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and not __fish_seen_subcommand_from add use list show remove import help" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and not __fish_seen_subcommand_from add use list show remove import help" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -2510,6 +2593,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_sub
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from add" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from add" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from add" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from add" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from add" -l store-password -d 'Allow saving a password or token in plain text (file mode 0600)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from add" -l use -d 'Also make it the current context'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from add" -l force -d 'Replace an existing context with the same name'
@@ -2539,6 +2623,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_sub
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from use" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from use" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from use" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from use" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from use" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from use" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from use" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -2565,6 +2650,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_sub
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from list" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from list" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from list" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from list" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from list" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from list" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from list" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -2591,6 +2677,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_sub
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from show" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from show" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from show" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from show" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from show" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from show" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from show" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -2617,6 +2704,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_sub
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from remove" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from remove" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from remove" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from remove" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from remove" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from remove" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from remove" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -2645,6 +2733,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_sub
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from import" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from import" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from import" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from import" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from import" -l use -d 'Also make it the current context'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from import" -l force -d 'Replace an existing context with the same name'
 complete -c ekctl -n "__fish_ekctl_using_subcommand context; and __fish_seen_subcommand_from import" -l debug -d 'Print the value of each global flag to stderr'
@@ -2680,6 +2769,7 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l password -d 'Pas
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'

@@ -1,5 +1,8 @@
 //! The results of the cluster checks.
 
+use super::fix::Fix;
+use super::survey::{Member, State};
+
 /// How serious a finding is, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Severity {
@@ -17,17 +20,41 @@ pub(crate) struct Finding {
     pub(crate) check: &'static str,
     pub(crate) severity: Severity,
     pub(crate) message: String,
-    pub(crate) hint: Option<&'static str>,
-    /// The operations that resolve the finding, in order.
-    pub(crate) fixes: Vec<Fix>,
+    /// What to do first.
+    pub(crate) hint: Option<String>,
+    /// The commands that carry out the hint. They never remove a member.
+    pub(crate) commands: Vec<Command>,
+    /// What to do afterwards, in order.
+    pub(crate) then: Vec<Stage>,
+    /// The members that these stages remove.
+    pub(crate) removes: Vec<u64>,
 }
 
-/// A maintenance operation to recommend.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Fix {
-    Compact { revision: i64 },
-    Defragment,
-    DisarmAlarms,
+/// An action or a decision for the operator, and the commands that follow it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Stage {
+    pub(crate) description: String,
+    pub(crate) commands: Vec<Command>,
+}
+
+/// An operation, and the members to send it to.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Command {
+    pub(crate) fix: Fix,
+    pub(crate) via: Vec<u64>,
+}
+
+impl Command {
+    pub(super) fn new(fix: Fix, via: &[&Member]) -> Self {
+        Self { fix, via: via.iter().map(|member| member.id).collect() }
+    }
+
+    pub(super) fn backup(member: &Member) -> Self {
+        let name = member.name.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
+        let revision = member.state.as_ref().map_or(0, State::revision);
+        let file = format!("backup-{name}-{:x}-{revision}.db", member.id);
+        Self::new(Fix::Backup { file }, &[member])
+    }
 }
 
 impl Severity {
@@ -43,14 +70,25 @@ impl Severity {
 
 impl Finding {
     pub(super) fn new(check: &'static str, severity: Severity, message: impl Into<String>) -> Self {
-        Self { check, severity, message: message.into(), hint: None, fixes: Vec::new() }
+        let (commands, then, removes) = Default::default();
+        Self { check, severity, message: message.into(), hint: None, commands, then, removes }
     }
 
-    pub(super) fn hint(self, hint: &'static str) -> Self {
-        Self { hint: Some(hint), ..self }
+    pub(super) fn hint(self, hint: impl Into<String>) -> Self {
+        Self { hint: Some(hint.into()), ..self }
     }
 
-    pub(super) fn fixes(self, fixes: Vec<Fix>) -> Self {
-        Self { fixes, ..self }
+    pub(super) fn commands(self, commands: impl IntoIterator<Item = Command>) -> Self {
+        Self { commands: commands.into_iter().collect(), ..self }
+    }
+
+    pub(super) fn then(
+        mut self,
+        description: impl Into<String>,
+        commands: impl IntoIterator<Item = Command>,
+    ) -> Self {
+        let commands = commands.into_iter().collect();
+        self.then.push(Stage { description: description.into(), commands });
+        self
     }
 }

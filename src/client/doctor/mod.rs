@@ -1,15 +1,30 @@
 //! Diagnoses a live cluster without changing it.
 //!
 //! [`survey()`] collects facts from all members concurrently. [`diagnose`] turns them into findings,
-//! and does no I/O.
+//! and does no I/O. The offline doctor shares [`Agreement`] and [`Fix`].
+//!
+//! The advice follows three rules:
+//!
+//! - Only a majority that agrees can show that a member is wrong. An alarm cannot.
+//! - A report has at most one plan that removes members, and that plan keeps the quorum.
+//! - No history is discarded while a smaller step suffices, or while the data is in doubt.
 
+mod agreement;
 mod checks;
+mod compare;
 mod finding;
+mod fix;
+mod integrity;
+mod membership;
 mod prometheus;
+mod space;
 mod survey;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use agreement::{Agreement, Progress, Relation, quorum};
 pub(crate) use checks::diagnose;
-pub(crate) use finding::{Finding, Fix, Severity};
-pub(crate) use survey::{Member, Survey, survey};
+pub(crate) use finding::{Command, Finding, Severity};
+pub(crate) use fix::Fix;
+pub(crate) use space::fits;
+pub(crate) use survey::{Member, Survey, SurveyOptions, survey};

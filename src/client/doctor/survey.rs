@@ -1,19 +1,30 @@
 //! Collects the state of every member with requests that need no quorum.
 
-use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use futures_util::future::join_all;
 
+use super::agreement::quorum;
+use super::compare::{Comparison, compare};
+use super::membership::without;
 use super::prometheus;
-use crate::client::transport::endpoint::Endpoint;
-use crate::client::{Client, Error, rpc_errors};
-use crate::pb::etcdserverpb::{self as pb, HashKvRequest, MemberListRequest, StatusResponse};
+use crate::client::members::{Topology, header, reason, same_address};
+use crate::client::{Client, Error};
+use crate::pb::etcdserverpb::{self as pb, ResponseHeader, StatusResponse};
 use crate::tls::{CertificateInfo, read_certificates};
 
 const FSYNC_METRIC: &str = "etcd_disk_wal_fsync_duration_seconds";
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
 const QUOTA_METRIC: &str = "etcd_server_quota_backend_bytes";
+
+/// What a survey collects.
+#[derive(Debug)]
+pub(crate) struct SurveyOptions<'a> {
+    pub(crate) compare_hashes: bool,
+    /// Listeners that serve `/metrics` instead of the client ports, in any order.
+    pub(crate) metrics_urls: &'a [String],
+}
 
 /// What is known about a cluster.
 #[derive(Debug, Default)]
@@ -22,12 +33,13 @@ pub(crate) struct Survey {
     pub(crate) members: Vec<Member>,
     /// Why the member list is unavailable. `members` then covers only the client's endpoints.
     pub(super) member_list_error: Option<String>,
-    /// Failures of the client's endpoints that no member advertises.
+    /// Failures of the client's endpoints that no member advertises, and of metrics URLs.
     pub(super) failed_endpoints: Vec<String>,
     /// The client's endpoints that belong to another cluster.
     pub(super) foreign_endpoints: Vec<String>,
     /// The client's own certificates: a description, and the expiry in Unix seconds.
     pub(super) local_certificates: Vec<(&'static str, i64)>,
+    pub(super) comparison: Comparison,
 }
 
 /// What is known about one member.
@@ -38,6 +50,10 @@ pub(crate) struct Member {
     pub(crate) name: String,
     pub(crate) endpoint: String,
     pub(crate) is_learner: bool,
+    /// One of the client's own endpoints leads to this member.
+    pub(crate) is_seed: bool,
+    pub(super) has_started: bool,
+    pub(super) peer_urls: Vec<String>,
     /// The member's state, or why it is unreachable.
     pub(crate) state: Result<State, String>,
 }
@@ -57,16 +73,6 @@ pub(crate) struct State {
     pub(super) metrics_error: Option<String>,
     /// When the server certificate expires, in Unix seconds.
     pub(crate) certificate_expiry: Option<i64>,
-    /// `None` if no hash was requested.
-    pub(super) hash: Option<Result<KeyHash, String>>,
-}
-
-/// A hash of the key history. Two hashes are comparable only if both revisions match.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct KeyHash {
-    pub(super) revision: i64,
-    pub(super) compact_revision: i64,
-    pub(super) value: u32,
 }
 
 impl Survey {
@@ -74,16 +80,97 @@ impl Survey {
         self.members.iter().filter_map(|member| Some((member, member.state.as_ref().ok()?)))
     }
 
-    /// Returns the endpoints of the reachable voters, with the leader last.
-    pub(crate) fn voter_endpoints(&self) -> Vec<&str> {
-        let mut voters: Vec<_> =
-            self.reachable().filter(|(member, _)| !member.is_learner).collect();
-        voters.sort_by_key(|(member, _)| member.is_leader());
-        voters.into_iter().map(|(member, _)| member.endpoint.as_str()).collect()
+    pub(super) fn unreachable(&self) -> Vec<&Member> {
+        self.members.iter().filter(|member| member.state.is_err()).collect()
+    }
+
+    pub(crate) fn member(&self, id: u64) -> Option<&Member> {
+        self.members.iter().find(|member| member.id == id)
+    }
+
+    /// Returns the newest term in which a member knows a leader, and that leader.
+    pub(super) fn leader(&self) -> Option<(u64, u64)> {
+        let views =
+            self.reachable().map(|(_, state)| (state.status.raft_term, state.status.leader));
+        views.filter(|(_, leader)| *leader != 0).max()
+    }
+
+    pub(super) fn voter_ids(&self) -> Vec<u64> {
+        self.members.iter().filter(|member| !member.is_learner).map(|member| member.id).collect()
+    }
+
+    /// Returns the reachable voters, with the leader last.
+    pub(super) fn responding_voters(&self) -> Vec<&Member> {
+        let mut voters: Vec<_> = self
+            .reachable()
+            .map(|(member, _)| member)
+            .filter(|member| !member.is_learner)
+            .collect();
+        voters.sort_by_key(|member| member.is_leader());
+        voters
+    }
+
+    /// Returns the reachable voters that follow the leader, with the leader last.
+    pub(super) fn active_voters(&self) -> Vec<&Member> {
+        let leader = self.leader().map(|(_, id)| id);
+        let mut voters = self.responding_voters();
+        voters.retain(|member| {
+            member.state.as_ref().is_ok_and(|state| Some(state.status.leader) == leader)
+        });
+        voters
+    }
+
+    /// Returns whether the cluster has a quorum without `members`.
+    pub(super) fn can_spare(&self, members: &[&Member]) -> bool {
+        self.member_list_error.is_none()
+            && without(self.active_voters(), members).len() >= quorum(self.voter_ids().len())
+    }
+
+    /// Returns the members that an alarm names, where 0 is none in particular.
+    ///
+    /// The alarms come from the status, because the Alarm RPC needs a quorum and appends to the log.
+    pub(super) fn alarmed(&self, alarm: &str) -> BTreeSet<u64> {
+        let id =
+            |text: &str| text.split_once("memberID:")?.1.split_whitespace().next()?.parse().ok();
+        let errors = self.reachable().flat_map(|(_, state)| &state.status.errors);
+        errors.filter(|text| text.contains(alarm)).map(|text| id(text).unwrap_or(0)).collect()
+    }
+
+    pub(super) fn has_alarm(&self, alarm: &str) -> bool {
+        !self.alarmed(alarm).is_empty()
+    }
+
+    pub(super) fn all_agree(&self, members: &[&Member]) -> bool {
+        members.iter().all(|a| members.iter().all(|b| self.comparison.agreement.agree(a.id, b.id)))
+    }
+
+    pub(super) fn has_diverged(&self) -> bool {
+        self.comparison.agreement.differences().next().is_some()
+    }
+
+    pub(super) fn data_is_in_doubt(&self) -> bool {
+        self.has_diverged() || self.has_alarm("CORRUPT")
     }
 }
 
+pub(super) fn names(members: &[&Member]) -> String {
+    members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+const WRONG_SENDER: &str = "its endpoint also leads to other members";
+
 impl Member {
+    pub(super) async fn status(&self, client: &Client) -> Result<StatusResponse, String> {
+        let status = client.at(&self.endpoint).status().await.map_err(|error| reason(&error))?;
+        self.check_sender(&header(&status))?;
+        Ok(status)
+    }
+
+    /// Rejects a reply that a load balancer got from another member.
+    pub(super) fn check_sender(&self, header: &ResponseHeader) -> Result<(), String> {
+        if header.member_id == self.id { Ok(()) } else { Err(WRONG_SENDER.to_owned()) }
+    }
+
     pub(crate) fn is_leader(&self) -> bool {
         self.state.as_ref().is_ok_and(|state| state.status.leader == self.id)
     }
@@ -100,118 +187,100 @@ impl State {
     }
 }
 
-/// One of the client's endpoints, and its reply to a status request.
-type Seed = (String, Result<StatusResponse, Error>);
-
 /// Surveys the cluster behind `client`, whose timeout applies to each request.
 ///
 /// Fails only if none of the client's endpoints reports its status.
-pub(crate) async fn survey(client: &Client, compare_hashes: bool) -> Result<Survey, Error> {
-    let seeds: Vec<Seed> = join_all(client.endpoints().into_iter().map(async |endpoint| {
-        let status = client.at(&endpoint).status().await;
-        (endpoint, status)
-    }))
-    .await;
-    let answered =
-        seeds.iter().filter_map(|(endpoint, status)| Some((endpoint, status.as_ref().ok()?)));
-    let Some(cluster_id) = answered.clone().next().map(|(_, status)| header(status).cluster_id)
-    else {
-        return Err(combined_error(&seeds));
-    };
-    let (mut own, foreign): (Vec<_>, Vec<_>) =
-        answered.partition(|(_, status)| header(status).cluster_id == cluster_id);
-    // A learner rejects MemberList, and a lagging member may have an old list.
-    own.sort_by_key(|(_, status)| (status.is_learner, Reverse(status.raft_applied_index)));
-    let list = client.at(own[0].0).member_list(MemberListRequest { linearizable: false }).await;
-    let member_list_error = list.as_ref().err().map(Error::to_string);
-    let mut listed = match list {
-        Ok(list) => list.members,
-        Err(_) => own.iter().map(|(_, status)| unlisted_member(status)).collect(),
-    };
-    listed.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
-    listed.dedup_by_key(|member| member.id);
-
+pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Result<Survey, Error> {
+    let topology = Topology::discover(client).await?;
     let mut members =
-        join_all(listed.iter().map(|member| locate(client, member, cluster_id, &seeds))).await;
-    examine(client, &mut members, compare_hashes).await;
-    let failed_endpoints = seeds
-        .iter()
-        .filter(|(seed, _)| !members.iter().any(|member| same_address(&member.endpoint, seed)))
-        .filter_map(|(seed, status)| Some(format!("{seed}: {}", reason(status.as_ref().err()?))))
-        .collect();
+        join_all(topology.members.iter().map(|member| locate(client, &topology, member))).await;
+    let (mut failed_endpoints, mut foreign_endpoints) = (Vec::new(), Vec::new());
+    for (seed, status) in &topology.seeds {
+        match status {
+            Ok(status) if header(status).cluster_id != topology.cluster_id => {
+                foreign_endpoints.push(seed.clone());
+            }
+            Err(error) if !members.iter().any(|member| same_address(&member.endpoint, seed)) => {
+                failed_endpoints.push(format!("{seed}: {}", reason(error)));
+            }
+            _ => {}
+        }
+    }
+    let mut pages = BTreeMap::new();
+    let fetched = options.metrics_urls.iter().map(|url| metrics_page(client, url, &members));
+    for (url, page) in options.metrics_urls.iter().zip(join_all(fetched).await) {
+        pages.extend(page.map_err(|why| failed_endpoints.push(format!("{url}: {why}"))));
+    }
+    examine(client, &mut members, &pages).await;
     Ok(Survey {
-        cluster_id,
+        cluster_id: topology.cluster_id,
+        comparison: compare(client, &members, options.compare_hashes).await,
         members,
-        member_list_error,
+        member_list_error: topology.list_error.map(|error| error.to_string()),
         failed_endpoints,
-        foreign_endpoints: foreign.into_iter().map(|(endpoint, _)| endpoint.clone()).collect(),
+        foreign_endpoints,
         local_certificates: local_certificates(client),
     })
 }
 
-/// Finds an endpoint that reaches `listed`. The client's own endpoints come first, because the
-/// advertised URLs may not work from here.
-async fn locate(client: &Client, listed: &pb::Member, cluster_id: u64, seeds: &[Seed]) -> Member {
-    let is_member = |status: &StatusResponse| {
-        (header(status).cluster_id, header(status).member_id) == (cluster_id, listed.id)
-    };
-    let works = |(_, status): &&Seed| status.as_ref().is_ok_and(is_member);
-    let mut found = seeds.iter().find(works).cloned();
-    if found.is_none() {
-        let tried = join_all(listed.client_ur_ls.iter().map(async |url| {
-            // Do not wait for the same timeout twice.
-            let status = match seeds.iter().find(|(seed, _)| same_address(seed, url)) {
-                Some((_, timed_out @ Err(Error::Deadline { .. }))) => timed_out.clone(),
-                _ => client.at(url).status().await,
-            };
-            (url.clone(), status)
-        }))
-        .await;
-        found = tried.iter().find(works).or(tried.first()).cloned();
+async fn locate(client: &Client, topology: &Topology, listed: &pb::Member) -> Member {
+    let location = topology.locate(client, listed).await;
+    let has_started = !listed.name.is_empty();
+    Member {
+        id: listed.id,
+        name: if has_started { listed.name.clone() } else { format!("{:x}", listed.id) },
+        endpoint: location.endpoint,
+        is_learner: listed.is_learner,
+        is_seed: topology.seeds.iter().any(|seed| topology.reaches(seed, listed)),
+        has_started,
+        peer_urls: listed.peer_ur_ls.clone(),
+        state: location.status.map(|status| State { status, ..State::default() }),
     }
-    let state = match found.as_ref().map(|(_, status)| status) {
-        Some(Ok(status)) if is_member(status) => Ok(State::default()),
-        Some(Ok(_)) => Err("its advertised client URL leads to another member".to_owned()),
-        Some(Err(error)) => Err(reason(error)),
-        None => Err("it was added but has not started".to_owned()),
-    };
-    let name =
-        if listed.name.is_empty() { format!("{:x}", listed.id) } else { listed.name.clone() };
-    let endpoint = found.map(|(endpoint, _)| endpoint).unwrap_or_default();
-    Member { id: listed.id, name, endpoint, is_learner: listed.is_learner, state }
 }
 
-/// Fills in the state of the reachable members.
-async fn examine(client: &Client, members: &mut [Member], compare_hashes: bool) {
+/// Fetches the page of a metrics listener, and returns it with its member's ID.
+async fn metrics_page(
+    client: &Client,
+    url: &str,
+    members: &[Member],
+) -> Result<(u64, String), String> {
+    let page = client.at(url).metrics().await.map_err(|error| reason(&error))?;
+    let id =
+        prometheus::member_id(&page).filter(|id| members.iter().any(|member| member.id == *id));
+    Ok((id.ok_or("its metrics belong to no member of this cluster")?, page))
+}
+
+/// Fills in the state of the reachable members. `pages` has the metrics that are already known.
+async fn examine(client: &Client, members: &mut [Member], pages: &BTreeMap<u64, String>) {
     // Sample all members at once, so that time spent on a dead member does not look like lag.
     join_all(members.iter_mut().filter(|member| member.state.is_ok()).map(async |member| {
-        let status = client.at(&member.endpoint).status().await.map_err(|error| reason(&error));
-        member.state = status.map(|status| State { status, ..State::default() });
+        member.state =
+            member.status(client).await.map(|status| State { status, ..State::default() });
     }))
     .await;
     let states = members.iter().filter_map(|member| member.state.as_ref().ok());
-    let committed = states.clone().map(|state| state.status.raft_index).max().unwrap_or(0);
-    let voters = states.filter(|state| !state.status.is_learner);
-    let compare_hashes = compare_hashes && voters.clone().count() > 1;
-    let revision = voters.map(State::revision).min().unwrap_or(0);
+    let committed = states.map(|state| state.status.raft_index).max().unwrap_or(0);
 
     join_all(members.iter_mut().map(async |member| {
         let Ok(state) = &mut member.state else { return };
-        let client = client.at(&member.endpoint);
         state.lag = committed.saturating_sub(state.status.raft_applied_index);
         let certificate = client.core.channel(&member.endpoint).server_certificate();
         state.certificate_expiry = certificate.as_deref().and_then(expiry);
-        read_metrics(&client, state).await;
-        if compare_hashes && !state.status.is_learner {
-            state.hash = Some(key_hash(&client, revision).await.map_err(|error| reason(&error)));
-        }
+        let page = match pages.get(&member.id) {
+            Some(page) => Ok(page.clone()),
+            None => client.at(&member.endpoint).metrics().await.map_err(|error| reason(&error)),
+        };
+        let page = page.and_then(|page| match prometheus::member_id(&page) {
+            Some(id) if id != member.id => Err(WRONG_SENDER.to_owned()),
+            _ => Ok(page),
+        });
+        read_metrics(page, state);
     }))
     .await;
 }
 
-async fn read_metrics(client: &Client, state: &mut State) {
-    let page = client.metrics().await;
-    state.metrics_error = page.as_ref().err().map(reason);
+fn read_metrics(page: Result<String, String>, state: &mut State) {
+    state.metrics_error = page.as_ref().err().cloned();
     let page = page.unwrap_or_default();
     // The status includes the quota since etcd 3.6.
     let quota = prometheus::value(&page, QUOTA_METRIC).unwrap_or(0.0) as i64;
@@ -220,18 +289,6 @@ async fn read_metrics(client: &Client, state: &mut State) {
     state.fsync_p99 = prometheus::quantile(&page, FSYNC_METRIC, 0.99);
     state.fsync_count =
         prometheus::value(&page, &format!("{FSYNC_METRIC}_count")).unwrap_or(0.0) as u64;
-}
-
-/// Hashes the keys at `revision`, or at the member's latest revision if that one is compacted.
-async fn key_hash(client: &Client, revision: i64) -> Result<KeyHash, Error> {
-    let (revision, reply) = match client.hash_kv(HashKvRequest { revision }).await {
-        Err(error) if error.is_text(rpc_errors::COMPACTED) => {
-            let reply = client.hash_kv(HashKvRequest { revision: 0 }).await?;
-            (reply.header.unwrap_or_default().revision, reply)
-        }
-        reply => (revision, reply?),
-    };
-    Ok(KeyHash { revision, compact_revision: reply.compact_revision, value: reply.hash })
 }
 
 fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {
@@ -248,31 +305,4 @@ fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {
 
 fn expiry(der: &[u8]) -> Option<i64> {
     CertificateInfo::parse(der).map(|info| info.not_after)
-}
-
-fn unlisted_member(status: &StatusResponse) -> pb::Member {
-    pb::Member { id: header(status).member_id, is_learner: status.is_learner, ..Default::default() }
-}
-
-fn header(status: &StatusResponse) -> pb::ResponseHeader {
-    status.header.unwrap_or_default()
-}
-
-fn same_address(a: &str, b: &str) -> bool {
-    Endpoint::parse(a, false).target == Endpoint::parse(b, false).target
-}
-
-/// Describes the failure of a request to one endpoint, without naming the endpoint.
-fn reason(error: &Error) -> String {
-    error.failures().first().map_or_else(|| error.to_string(), |failure| failure.cause.to_string())
-}
-
-/// Prefers a server's own error, such as a failed login, to a list of connection failures.
-fn combined_error(seeds: &[Seed]) -> Error {
-    let errors = || seeds.iter().filter_map(|(_, status)| status.as_ref().err());
-    let specific =
-        errors().find(|error| !matches!(error, Error::Unreachable(_) | Error::Deadline { .. }));
-    specific
-        .cloned()
-        .unwrap_or_else(|| Error::Unreachable(errors().flat_map(Error::failures).collect()))
 }

@@ -1,18 +1,20 @@
 //! Tests of the checks: one fault in a healthy cluster changes one finding.
 
-use super::survey::{KeyHash, State};
-use super::{Finding, Fix, Member, Severity, Survey, diagnose};
+use super::compare::shortfall;
+use super::survey::State;
+use super::{Finding, Fix, Member, Relation, Severity, Survey, diagnose};
 use crate::pb::etcdserverpb::{ResponseHeader, StatusResponse};
 
 const DAY: i64 = 86_400;
-const HASH: KeyHash = KeyHash { revision: 9, compact_revision: 2, value: 77 };
 
 type Fault = fn(&mut State);
 
-/// Returns the findings that are not `Ok` after `fault` changes the third member.
-fn problems(fault: Fault) -> Vec<Finding> {
-    let member = |id| {
-        let mut state = State {
+/// Returns a cluster that m1 leads, with one member per character of `data`. Equal letters stand
+/// for equal data, `-` for a dead member, `?` for a failed hash and `L` for a learner.
+fn cluster(data: &str) -> Survey {
+    let members = (1..).zip(data.chars());
+    let member = |(id, kind)| {
+        let state = State {
             status: StatusResponse {
                 header: Some(ResponseHeader { revision: 9, ..Default::default() }),
                 version: "3.7.1".to_owned(),
@@ -25,43 +27,74 @@ fn problems(fault: Fault) -> Vec<Finding> {
             fsync_p99: Some(0.002),
             fsync_count: 1000,
             certificate_expiry: Some(90 * DAY),
-            hash: Some(Ok(HASH)),
             ..State::default()
         };
-        if id == 3 {
-            fault(&mut state);
-        }
         Member {
             id,
             name: format!("m{id}"),
             endpoint: String::new(),
-            is_learner: false,
-            state: Ok(state),
+            is_learner: kind == 'L',
+            is_seed: true,
+            has_started: true,
+            peer_urls: vec![format!("http://m{id}:2380")],
+            state: if kind == '-' { Err("refused".to_owned()) } else { Ok(state) },
         }
     };
-    let survey = Survey { members: (1..=3).map(member).collect(), ..Survey::default() };
+    let mut survey = Survey { members: members.clone().map(member).collect(), ..Survey::default() };
+    survey.comparison.hashes_requested = true;
+    survey.comparison.obstacle = data.contains('?').then(|| "cannot hash m3: denied".to_owned());
+    let hashed = members.filter(|(_, kind)| kind.is_lowercase());
+    for (a, one) in hashed.clone() {
+        for (b, other) in hashed.clone().filter(|(b, _)| *b > a) {
+            let relation = match one == other {
+                true => Relation::Same { revision: 9 },
+                false => {
+                    Relation::Different { evidence: format!("m{a} has {one}, m{b} has {other}") }
+                }
+            };
+            survey.comparison.agreement.record(a, b, relation);
+        }
+    }
+    survey
+}
+
+/// Returns the findings that are not `Ok` after `fault` changes the third member.
+fn problems(fault: Fault) -> Vec<Finding> {
+    let mut survey = cluster("aaa");
+    fault(survey.members[2].state.as_mut().unwrap());
     diagnose(&survey, 0).into_iter().filter(|finding| finding.severity != Severity::Ok).collect()
+}
+
+/// Lists the advised commands after `fault` changes every member. Their recipients follow an `@`.
+fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
+    let mut survey = cluster(data);
+    survey.members.iter_mut().flat_map(|member| &mut member.state).for_each(fault);
+    let commands = diagnose(&survey, 0).into_iter().flat_map(|found| {
+        found.commands.into_iter().chain(found.then.into_iter().flat_map(|stage| stage.commands))
+    });
+    let lines = commands.map(|command| {
+        let text = match command.fix {
+            Fix::Backup { .. } => "backup".to_owned(),
+            fix => fix.to_string().split(" --").next().unwrap().replace("member ", ""),
+        };
+        format!("{text} @{}", command.via.iter().map(u64::to_string).collect::<String>())
+    });
+    lines.collect::<Vec<_>>().join(", ")
 }
 
 #[test]
 fn each_fault_has_one_finding() {
     use Severity::{Error, Skipped, Warning};
     assert_eq!(problems(|_| {}), []);
-    let cases: [(Fault, _, _); 13] = [
-        (|m| m.status.leader = 0, Error, "the leader m1 is not followed by m3"),
+    let cases: [(Fault, _, _); 11] = [
         (|m| m.lag = 1001, Warning, "m3 is 1001 entries behind"),
         (|m| m.status.version = "3.6.0".into(), Warning, "3.6.0, 3.7.1"),
         (|m| m.quota = Some(500_000_000), Warning, "m3 uses 80%"),
         (|m| m.quota = Some(400_000_000), Error, "m3 uses 100%"),
         (|m| m.status.db_size_in_use = 150_000_000, Warning, "m3 can release 250 MB"),
         (|m| m.status.errors.push("alarm:CORRUPT".into()), Error, "CORRUPT"),
-        (|m| m.hash = Some(Ok(KeyHash { value: 5, ..HASH })), Error, "m2 has 77, m3 has 5"),
-        (
-            |m| m.hash = Some(Ok(KeyHash { value: 5, compact_revision: 3, ..HASH })),
-            Skipped,
-            "again",
-        ),
-        (|m| m.hash = Some(Err("denied".into())), Skipped, "cannot hash m3: denied"),
+        (|m| m.quota = None, Skipped, "unknown for m3"),
+        (|m| m.metrics_error = Some("404".into()), Skipped, "metrics of m3: 404"),
         (|m| m.certificate_expiry = Some(29 * DAY), Warning, "m3 expires in 29 days"),
         (|m| m.certificate_expiry = Some(-1), Error, "m3 has expired"),
         (|m| m.fsync_p99 = Some(0.05), Warning, "50.0 ms on m3"),
@@ -76,14 +109,107 @@ fn each_fault_has_one_finding() {
 }
 
 #[test]
-fn nospace_fixes_depend_on_the_cluster() {
-    let fixes =
-        |fault| problems(fault).into_iter().flat_map(|found| found.fixes).collect::<Vec<_>>();
-    let all = [Fix::Compact { revision: 9 }, Fix::Defragment, Fix::DisarmAlarms];
-    assert_eq!(fixes(|m| m.status.errors = vec!["NOSPACE".into()]), all);
+fn partitioned_member_does_not_count_toward_the_quorum() {
+    let messages: Vec<_> =
+        problems(|m| m.status.leader = 0).into_iter().map(|found| found.message).collect();
     assert_eq!(
-        fixes(|m| (m.status.errors, m.compact_revision) = (vec!["NOSPACE".into()], 9)),
-        all[1..]
+        messages,
+        [
+            "the leader m1 is not followed by m3",
+            "2 of 3 voters are active; one more failure stops the cluster"
+        ]
     );
-    assert_eq!(fixes(|m| m.status.errors = vec!["NOSPACE".into(), "CORRUPT".into()]), []);
+}
+
+#[test]
+fn quorum_and_hashes_state_what_is_known() {
+    use Severity::{Error, Ok, Warning};
+    for (data, check, severity, text) in [
+        ("a", "quorum", Ok, "tolerates no failure"),
+        ("aa", "quorum", Warning, "tolerates no failure"),
+        ("aaaa", "quorum", Ok, "tolerates 1 failure"),
+        ("aaaaa", "quorum", Ok, "tolerates 2 failures"),
+        ("a--", "quorum", Warning, "unconfirmed"),
+        ("aa-", "hashes", Ok, "2 members agree at revision 9 (not checked: m3)"),
+        ("aa?", "hashes", Warning, "not compared: cannot hash m3: denied"),
+        ("aab", "hashes", Error, "the data of m3 differs from the majority: m1 has a, m3 has b"),
+        ("ab-", "hashes", Error, "the data differs: m1 has a, m2 has b"),
+    ] {
+        let found = diagnose(&cluster(data), 0).into_iter().find(|found| found.check == check);
+        let found = found.unwrap();
+        assert!(found.severity == severity && found.message.contains(text), "{data}: {found:?}");
+    }
+}
+
+#[test]
+fn members_are_removed_only_by_a_majority_that_agrees() {
+    for (data, expected) in [
+        ("aa-", "remove 3 @21, add m3 @21, promote m3 @21"),
+        ("aa-L", "remove 3 @21, promote 4 @21"),
+        ("aaL", "promote 3 @21"),
+        ("aaaL", ""),
+        ("a--", ""),
+        (
+            "aaa--",
+            "remove 4 @231, remove 5 @231, add m4 @231, promote m4 @231, add m5 @231, promote m5 @231",
+        ),
+        ("baa", "backup @2, move-leader 2 @1, remove 1 @23, add m1 @23, promote m1 @23"),
+        ("ab-", "backup @2, backup @1"),
+        ("abc", "backup @2, backup @3, backup @1"),
+        ("aab--", "backup @2, backup @3, backup @1"),
+    ] {
+        assert_eq!(plan(data, |_| {}), expected, "{data}");
+    }
+    assert_eq!(plan("aa-", |m| m.status.leader = 0), "");
+}
+
+#[test]
+fn corrupt_alarm_is_cleared_only_when_the_remaining_voters_agree() {
+    for (data, named, expected) in [
+        ("aa", 3, "alarm disarm @21"),
+        ("aa?", 3, ""),
+        ("aa-", 3, "remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21"),
+        ("aab", 2, "backup @2, remove 3 @21, alarm disarm @21, add m3 @21, promote m3 @21"),
+        ("aaab-", 4, "backup @2, remove 4 @231, add m4 @231, promote m4 @231"),
+    ] {
+        let alarm = format!("memberID:{named} alarm:CORRUPT ");
+        assert_eq!(plan(data, |m| m.status.errors.push(alarm.clone())), expected, "{data}");
+    }
+}
+
+#[test]
+fn nospace_advice_is_the_least_that_suffices() {
+    let cases: [(Fault, _); 5] = [
+        (|_| {}, "alarm disarm @231"),
+        (|m| m.quota = Some(400_000_000), "defrag @231, alarm disarm @231"),
+        (|m| m.quota = Some(350_000_000), "compaction 9 @2, defrag @231, alarm disarm @231"),
+        (
+            |m| (m.quota, m.compact_revision) = (Some(350_000_000), 9),
+            "defrag @231, alarm disarm @231",
+        ),
+        (|m| m.status.errors.push("alarm:CORRUPT".into()), ""),
+    ];
+    for (fault, expected) in cases {
+        let full = |m: &mut State| {
+            m.status.errors.push("alarm:NOSPACE".into());
+            fault(m);
+        };
+        assert_eq!(plan("aa?", full), expected);
+    }
+}
+
+#[test]
+fn writes_during_a_status_request_are_not_a_shortfall() {
+    let reply = |(revision, raft_applied_index, raft_index)| StatusResponse {
+        header: Some(ResponseHeader { revision, ..Default::default() }),
+        raft_applied_index,
+        raft_index,
+        ..Default::default()
+    };
+    let is_short = |low: [_; 2], high| shortfall(&low.map(reply), &[reply(high)]).is_some();
+    // In a healthy member, entry N creates revision N - 10.
+    assert!(!is_short([(5, 20, 20), (10, 30, 30)], (20, 30, 30)), "revision read before the index");
+    assert!(!is_short([(10, 20, 20); 2], (90, 20, 100)), "snapshot installed before the index");
+    assert!(is_short([(9, 20, 20); 2], (10, 20, 20)));
+    assert!(is_short([(9, 20, 20); 2], (15, 25, 25)));
 }

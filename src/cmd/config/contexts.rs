@@ -262,6 +262,7 @@ impl ClusterContext {
         {
             settings.insert("password".to_owned(), password.into());
         }
+        settings.insert("context".to_owned(), name.into());
         settings.retain(|flag, _| !inherited.is_given(flag));
         for (flag, value) in settings {
             let text = match value {
@@ -331,7 +332,8 @@ fn values(flags: &Inherited, flag: &str) -> Vec<String> {
 ///   endpoints of its own.
 /// - The current one, or one named by a variable, does not count when flag or variable says where.
 ///
-/// What is passed over, the flag or the context, comes back as a note.
+/// What is passed over, the flag or the context, comes back as a note. Afterwards, `--context`
+/// names the context that was applied, if any.
 pub(crate) fn apply(
     inherited: &mut Inherited,
     line: &Inherited,
@@ -341,6 +343,7 @@ pub(crate) fn apply(
     if typed.is_none()
         && let Some(flag) = CLUSTER_FLAGS.iter().find(|flag| inherited.is_given(flag))
     {
+        inherited.given.retain(|given| given.name != "context");
         let passed_over = |name| format!("--{flag} overrides context {name}");
         return Ok(named.map(passed_over).into_iter().collect());
     }

@@ -90,14 +90,13 @@ commands! {
         "endpoint" Endpoint(endpoint::Endpoint);
         /// Make another member the leader
         "move-leader" MoveLeader(move_leader::MoveLeaderArgs)
-            .override_usage("move-leader <member-id>")
+            .override_usage("move-leader <member>")
             .long_about(concat!(
                 "Make another member the leader\n\n",
-                "The endpoints must include the current leader.",
+                "ekctl accepts a name or an ID, and finds the current leader by itself. etcdctl needs an ID,\n",
+                "and the leader among its endpoints.",
             ))
-            .after_long_help(
-                "  ekctl move-leader 8211f1d0f64f3269 --endpoints etcd-1:2379,etcd-2:2379,etcd-3:2379"
-            );
+            .after_long_help("  ekctl move-leader 8211f1d0f64f3269");
         /// Print changes to keys as they happen
         "watch" Watch(watch::WatchArgs)
             .override_usage("watch [options] [key] [range_end] [-- command...]")

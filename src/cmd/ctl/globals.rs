@@ -173,6 +173,9 @@ pub struct Globals {
         help_heading = BEYOND
     )]
     pub context: String,
+    /// Send the command to these members of the cluster, by name or ID
+    #[arg(long, global = true, value_name = "strings", help_heading = BEYOND, hide_short_help = true)]
+    pub(crate) member: Vec<String>,
     /// Retry unreachable endpoints until --command-timeout
     #[arg(long, global = true, help_heading = BEYOND, hide_short_help = true)]
     pub wait_for_ready: bool,

@@ -6,7 +6,7 @@ use std::time::UNIX_EPOCH;
 
 use serde_json::{Value, json};
 
-use crate::client::doctor::{self, Finding, Fix, Member, Severity, Survey};
+use crate::client::doctor::{self, Command, Finding, Member, Severity, Survey, SurveyOptions};
 use crate::cmd::Exit;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
@@ -14,7 +14,7 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, Look, Show, humanize, table};
 
 const DETAILS: &str =
-    "Checks reachability, leadership, lag, versions, quota use, fragmentation, alarms,
+    "Checks reachability, leadership, quorum, lag, versions, quota use, fragmentation, alarms,
 data hashes, certificate expiry and fsync latency on every member. Changes nothing.
 
 Exit codes: 0 if no check reports an error, 1 if one does, 2 if no endpoint can be queried.";
@@ -28,6 +28,9 @@ pub struct DoctorArgs {
     /// Do not compare data hashes, which makes each member read its whole database
     #[arg(long)]
     skip_hash: bool,
+    /// Read metrics from these URLs, for members whose client port does not serve them
+    #[arg(long, value_name = "strings")]
+    metrics_urls: Vec<String>,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
@@ -42,11 +45,16 @@ pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Resu
     setup.can_show::<Report>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.client.within(session.timeout());
-    let survey = session.call("Maintenance/Status", doctor::survey(&client, !args.skip_hash));
+    let options =
+        SurveyOptions { compare_hashes: !args.skip_hash, metrics_urls: &args.metrics_urls };
+    let survey = session.call("Maintenance/Status", doctor::survey(&client, options));
     let survey = session.block_on(survey).map_err(|failure| {
         let failure = failure.exiting(Exit::BadConnection);
         if setup.globals.user.is_empty() {
-            return failure;
+            return failure.hint(
+                setup.voice,
+                "if no member starts or serves, run `ekutl doctor DATA_DIR...` on their files",
+            );
         }
         failure.hint(
             setup.voice,
@@ -55,7 +63,12 @@ pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Resu
     })?;
     let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed();
     let findings = doctor::diagnose(&survey, now);
-    let report = Report { flags: connection_flags(&survey, &setup.globals), survey, findings };
+    let report = Report {
+        survey,
+        findings,
+        settings: setup.globals.clone(),
+        typed: context.globals.clone(),
+    };
     context.show(&setup.look, &report)?;
     if report.severity() == Severity::Error { Err(Failure::Quiet(Exit::Error)) } else { Ok(()) }
 }
@@ -63,8 +76,10 @@ pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Resu
 struct Report {
     survey: Survey,
     findings: Vec<Finding>,
-    /// The connection flags of suggested commands.
-    flags: String,
+    /// The connection settings from all sources.
+    settings: Globals,
+    /// Those from the command line, which override a context.
+    typed: Globals,
 }
 
 impl Report {
@@ -72,15 +87,37 @@ impl Report {
         self.findings.iter().map(|finding| finding.severity).fold(Severity::Ok, Ord::max)
     }
 
-    fn commands(&self, finding: &Finding) -> Vec<String> {
-        let command = |fix: &Fix| match fix {
-            Fix::Compact { revision } => {
-                format!("compaction {revision} --physical --command-timeout=10m")
-            }
-            Fix::Defragment => "defrag --command-timeout=10m".to_owned(),
-            Fix::DisarmAlarms => "alarm disarm".to_owned(),
+    /// Formats commands of `finding` for a shell.
+    fn commands(&self, finding: &Finding, commands: &[Command]) -> Vec<String> {
+        // A context stops working when the last member that it leads to is removed. With --member,
+        // the survey does not know which members those are.
+        let use_context = !self.settings.context.is_empty()
+            && (self.settings.member.is_empty() || finding.removes.is_empty())
+            && self.survey.reachable().any(|(member, _)| {
+                member.is_seed && !member.is_learner && !finding.removes.contains(&member.id)
+            });
+        let line = |command: &Command| {
+            let via = command.via.iter().filter_map(|id| self.survey.member(*id));
+            let mut flags = if use_context {
+                let names: Vec<_> = via.map(|member| self.selector(member)).collect();
+                let context = self.settings.context.clone();
+                vec!["--context".to_owned(), context, "--member".to_owned(), names.join(",")]
+            } else {
+                let endpoints: Vec<_> = via.map(|member| member.endpoint.as_str()).collect();
+                vec![format!("--endpoints={}", endpoints.join(","))]
+            };
+            flags.extend(credential_flags(if use_context { &self.typed } else { &self.settings }));
+            let flags: Vec<_> = flags.iter().map(|flag| crate::shell::quote(flag)).collect();
+            format!("ekctl {} {}", command.fix, flags.join(" "))
         };
-        finding.fixes.iter().map(|fix| format!("ekctl {} {}", command(fix), self.flags)).collect()
+        commands.iter().map(line).collect()
+    }
+
+    /// Returns the member's name if that is enough for `--member`, and otherwise its ID.
+    fn selector(&self, member: &Member) -> String {
+        let is_plain = member.name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c));
+        let uses = self.survey.members.iter().filter(|other| other.name == member.name).count();
+        if is_plain && uses == 1 { member.name.clone() } else { format!("{:x}", member.id) }
     }
 }
 
@@ -101,11 +138,14 @@ impl Show for Report {
         for finding in &self.findings {
             let (severity, message) = (finding.severity.name(), printable(&finding.message));
             writeln!(out, "{severity:<8} {:<14} {message}", finding.check)?;
-            if let Some(hint) = finding.hint {
-                writeln!(out, "         hint: {hint}")?;
-            }
-            for command in self.commands(finding) {
-                writeln!(out, "           {}", printable(&command))?;
+            let first = finding.hint.iter().map(|hint| ("hint", hint, &finding.commands));
+            let rest =
+                finding.then.iter().map(|stage| ("then", &stage.description, &stage.commands));
+            for (label, text, commands) in first.chain(rest) {
+                writeln!(out, "         {label}: {}", printable(text))?;
+                for command in self.commands(finding, commands) {
+                    writeln!(out, "           {}", printable(&command))?;
+                }
             }
         }
         Ok(())
@@ -113,12 +153,17 @@ impl Show for Report {
 
     fn json(&self, _: &Look, out: &mut dyn Write) -> io::Result<()> {
         let finding_json = |finding: &Finding| {
+            let then = finding.then.iter().map(|stage| {
+                let commands = self.commands(finding, &stage.commands);
+                json!({ "description": stage.description, "commands": commands })
+            });
             json!({
                 "check": finding.check,
                 "status": finding.severity.name(),
                 "message": finding.message,
                 "hint": finding.hint,
-                "commands": self.commands(finding),
+                "commands": self.commands(finding, &finding.commands),
+                "then": then.collect::<Value>(),
             })
         };
         let report = json!({
@@ -176,9 +221,9 @@ fn member_json(member: &Member) -> Value {
     })
 }
 
-/// Returns the flags that reach the working members as the same user. Omits passwords and tokens.
-fn connection_flags(survey: &Survey, globals: &Globals) -> String {
-    let mut flags = vec![format!("--endpoints={}", survey.voter_endpoints().join(","))];
+/// Returns the flags that connect as the same user. Omits passwords and tokens.
+fn credential_flags(globals: &Globals) -> Vec<String> {
+    let mut flags = Vec::new();
     for (name, path) in
         [("cacert", &globals.cacert), ("cert", &globals.cert), ("key", &globals.key)]
     {
@@ -192,7 +237,7 @@ fn connection_flags(survey: &Survey, globals: &Globals) -> String {
     }
     let user = globals.user.split(':').next().filter(|user| !user.is_empty());
     flags.extend(user.map(|user| format!("--user={user}")));
-    flags.iter().map(|flag| crate::shell::quote(flag)).collect::<Vec<_>>().join(" ")
+    flags
 }
 
 /// Replaces control characters, since names and errors come from the servers.

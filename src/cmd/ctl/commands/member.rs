@@ -3,17 +3,19 @@
 use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use super::get::serializable;
+use crate::client::{self, Client, reconfigure};
 use crate::cmd::Voice;
 use crate::cmd::compat::cobra::BEYOND;
-use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
+use crate::cmd::compat::go_flags::{GoDuration, quoted};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session};
+use crate::cmd::ctl::session::{Context, MemberRef, Session};
 use crate::cmd::output::Format;
 use crate::cmd::output::member::Changed;
 use crate::maintain::PeerUrl;
+use crate::pb::errors;
 use crate::pb::etcdserverpb::{
     MemberAddRequest, MemberAddResponse, MemberListRequest, MemberListResponse,
     MemberPromoteRequest, MemberPromoteResponse, MemberRemoveRequest, MemberRemoveResponse,
@@ -35,11 +37,15 @@ pub enum MemberCommand {
     )]
     Add(AddArgs),
     /// Take a member out of the cluster permanently
-    #[command(override_usage = "remove <memberID>")]
+    ///
+    /// Select the member by its hexadecimal ID. ekctl also accepts its name.
+    #[command(override_usage = "remove <member>")]
     #[command(after_long_help = "  ekctl member remove 8211f1d0f64f3269")]
     Remove(MemberArgs),
     /// Change the peer URLs of a member
-    #[command(override_usage = "update <memberID> [options]")]
+    ///
+    /// Select the member by its hexadecimal ID. ekctl also accepts its name.
+    #[command(override_usage = "update <member> [options]")]
     #[command(
         after_long_help = "  ekctl member update 8211f1d0f64f3269 --peer-urls https://etcd-5:2380"
     )]
@@ -52,7 +58,9 @@ pub enum MemberCommand {
     #[command(after_long_help = "  ekctl member list -w table")]
     List(ListArgs),
     /// Turn a learner into a voting member
-    #[command(override_usage = "promote <memberID>")]
+    ///
+    /// Select the member by its hexadecimal ID. ekctl also accepts its name.
+    #[command(override_usage = "promote <member>")]
     #[command(after_long_help = "  ekctl member promote 8211f1d0f64f3269 --wait 2m")]
     Promote(PromoteArgs),
 }
@@ -65,19 +73,25 @@ pub struct AddArgs {
     /// Join without a vote until promoted
     #[arg(long)]
     pub learner: bool,
+    /// Retry for this long while the cluster is not ready for the change
+    #[arg(long, value_name = "duration", help_heading = BEYOND)]
+    wait: Option<GoDuration>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 #[derive(Debug, clap::Args)]
 pub struct MemberArgs {
+    /// Retry for this long while the cluster is not ready for the change
+    #[arg(long, value_name = "duration", help_heading = BEYOND)]
+    wait: Option<GoDuration>,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
 
 #[derive(Debug, clap::Args)]
 pub struct PromoteArgs {
-    /// Retry for this long while the learner catches up
+    /// Retry for this long while the learner starts and catches up
     #[arg(long, value_name = "duration", help_heading = BEYOND)]
     pub wait: Option<GoDuration>,
     #[arg(hide = true)]
@@ -112,9 +126,9 @@ pub(crate) fn run(args: &Member, context: &mut Context) -> Result<(), Failure> {
     }
 }
 
-fn id_of(args: &[OsString]) -> Result<u64, Failure> {
-    let [id] = args else { return Err(Failure::args("member ID is not provided")) };
-    go_flags::uint(id.as_bytes(), 16)
+fn member_of(args: &[OsString], voice: Voice) -> Result<MemberRef, Failure> {
+    let [member] = args else { return Err(Failure::args("member ID is not provided")) };
+    MemberRef::parse(member, voice)
         .map_err(|error| Failure::args(format!("bad member ID arg ({error}), expecting ID in Hex")))
 }
 
@@ -147,14 +161,22 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Failure> {
         }
     };
     let peer_ur_ls = urls_of(&args.peer_urls)?;
+    let change = Change::new("Cluster/MemberAdd", "added", args.wait)?;
     let setup = context.configure()?;
     setup.can_show::<MemberAddResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
-    let client = session.by(context.deadline());
     let request = MemberAddRequest { peer_ur_ls, is_learner: args.learner };
+    let send = async |client: &Client| client.member_add(request.clone()).await;
     let response =
-        session.block_on(session.call("Cluster/MemberAdd", client.member_add(request)))?;
+        change.run(&session, context, send, |MemberListResponse { header, members }| {
+            let added = members.iter().find(|member| {
+                member.name.is_empty()
+                    && member.is_learner == request.is_learner
+                    && request.peer_ur_ls.iter().all(|url| member.peer_ur_ls.contains(url))
+            });
+            Some(MemberAddResponse { header, member: Some(added?.clone()), members })
+        })?;
     context.show(&session.look, &response)?;
     if session.look.format == Format::Simple {
         let added = response.member.unwrap_or_default().id;
@@ -176,25 +198,30 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Failure> {
-    let id = id_of(&args.args)?;
+    let member = member_of(&args.args, context.voice)?;
+    let change = Change::new("Cluster/MemberRemove", "removed", args.wait)?;
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberRemoveResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(context.deadline());
-    let call =
-        session.call("Cluster/MemberRemove", client.member_remove(MemberRemoveRequest { id }));
-    let response = session.block_on(call)?;
+    let id = member.resolve(&session, None)?;
+    let send = async |client: &Client| client.member_remove(MemberRemoveRequest { id }).await;
+    let response =
+        change.run(&session, context, send, |MemberListResponse { header, members }| {
+            let is_gone = members.iter().all(|member| member.id != id);
+            is_gone.then_some(MemberRemoveResponse { header, members })
+        })?;
     context.show(&session.look, &Changed { id, response })
 }
 
 fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Failure> {
-    let id = id_of(&args.args)?;
+    let member = member_of(&args.args, context.voice)?;
     let peer_ur_ls = urls_of(&args.peer_urls)?;
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberUpdateResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     check_urls(&peer_ur_ls)?;
     let client = session.by(context.deadline());
+    let id = member.resolve(&session, None)?;
     let request = MemberUpdateRequest { id, peer_ur_ls };
     let response =
         session.block_on(session.call("Cluster/MemberUpdate", client.member_update(request)))?;
@@ -216,44 +243,71 @@ fn list(args: &ListArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 fn promote(args: &PromoteArgs, context: &mut Context) -> Result<(), Failure> {
-    let id = id_of(&args.args)?;
-    if args.wait.is_some_and(|wait| wait.0 < 0) {
-        return Err(Failure::args("--wait cannot be negative"));
-    }
+    let member = member_of(&args.args, context.voice)?;
+    let change = Change::new("Cluster/MemberPromote", "promoted", args.wait)?;
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberPromoteResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let response = match args.wait {
-        None => {
-            let client = session.by(context.deadline());
-            let promoted = client.member_promote(MemberPromoteRequest { id });
-            session.block_on(session.call("Cluster/MemberPromote", promoted))?
-        }
-        Some(wait) => session.block_on(promote_in_time(id, wait, &session))?,
+    let id = member.resolve(&session, change.wait.map(|(_, deadline)| deadline))?;
+    let send = async |client: &Client| match args.wait {
+        Some(_) => reconfigure::promote(client, id).await,
+        None => client.member_promote(MemberPromoteRequest { id }).await,
     };
+    let response =
+        change.run(&session, context, send, |MemberListResponse { header, members }| {
+            let votes = members.iter().any(|member| member.id == id && !member.is_learner);
+            votes.then_some(MemberPromoteResponse { header, members })
+        })?;
     context.show(&session.look, &Changed { id, response })
 }
 
-/// Asks again until the learner has what the leader has, or the time is over.
-async fn promote_in_time(
-    id: u64,
-    wait: GoDuration,
-    session: &Session,
-) -> Result<MemberPromoteResponse, Failure> {
-    const NOT_READY: &str = "can only promote a learner member which is in sync with leader";
-    const PAUSE: Duration = Duration::from_millis(500);
-    let by = Instant::now() + wait.wait();
-    let client = session.client.within(session.timeout());
-    loop {
-        match client.member_promote(MemberPromoteRequest { id }).await {
-            Err(error) if error.is_text(NOT_READY) && Instant::now() + PAUSE < by => {
-                tokio::time::sleep(PAUSE).await;
-            }
-            Err(error) if error.is_text(NOT_READY) => {
-                let failure = session.failed("Cluster/MemberPromote", &error);
-                return Err(failure.saying(|text| format!("not promoted within {wait}: {text}")));
-            }
-            result => return session.call("Cluster/MemberPromote", async { result }).await,
+/// A membership change, which `--wait` repeats.
+struct Change {
+    method: &'static str,
+    /// The past participle for error messages.
+    done: &'static str,
+    wait: Option<(GoDuration, Instant)>,
+}
+
+impl Change {
+    fn new(
+        method: &'static str,
+        done: &'static str,
+        wait: Option<GoDuration>,
+    ) -> Result<Self, Failure> {
+        if wait.is_some_and(|wait| wait.0 < 0) {
+            return Err(Failure::args("--wait cannot be negative"));
         }
+        Ok(Self { method, done, wait: wait.map(|wait| (wait, Instant::now() + wait.wait())) })
+    }
+
+    /// Sends the change. See [`reconfigure::retry`] for `applied`.
+    fn run<T>(
+        &self,
+        session: &Session,
+        context: &Context,
+        send: impl AsyncFn(&Client) -> Result<T, client::Error>,
+        applied: impl Fn(MemberListResponse) -> Option<T>,
+    ) -> Result<T, Failure> {
+        let mut prefix = String::new();
+        let result = session.block_on(session.call(self.method, async {
+            let Some((wait, deadline)) = self.wait else {
+                return send(&session.by(context.deadline())).await;
+            };
+            let client = session.client.within(session.timeout());
+            reconfigure::retry(&client, deadline, send, applied).await.inspect_err(|error| {
+                if reconfigure::is_temporary(error) {
+                    prefix = format!("not {} within {wait}: ", self.done);
+                }
+            })
+        }));
+        result.map_err(|failure| match failure.saying(|text| prefix + &text) {
+            failure if failure.text().contains(errors::UNHEALTHY) => failure.hint(
+                session.voice,
+                "if a member is down, start it or remove it first (`ekctl doctor` prints the \
+                 steps); if one has just started, retry with --wait 1m",
+            ),
+            failure => failure,
+        })
     }
 }

@@ -1,16 +1,15 @@
 //! `move-leader`: hand leadership to another member.
 
 use std::ffi::OsString;
-use std::os::unix::ffi::OsStrExt;
 use std::time::Instant;
 
 use tokio::task::JoinSet;
 
 use crate::client::Client;
+use crate::client::members::Topology;
 use crate::cmd::Voice;
-use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::{Failure, NO_LEADER};
-use crate::cmd::ctl::session::{Context, Session, runtime};
+use crate::cmd::ctl::session::{Context, MemberRef, Session, runtime};
 use crate::cmd::output::Note;
 use crate::pb::etcdserverpb::{MoveLeaderRequest, MoveLeaderResponse};
 
@@ -24,7 +23,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
     let [target] = &args.args[..] else {
         return Err(Failure::args("move-leader command needs 1 argument"));
     };
-    let target_id = go_flags::uint(target.as_bytes(), 16).map_err(Failure::args)?;
+    let target = MemberRef::parse(target, context.voice).map_err(Failure::args)?;
     let setup = context.configure()?;
     setup.can_show::<Note<'_, MoveLeaderResponse>>()?;
     let endpoints = &setup.globals.endpoints;
@@ -33,8 +32,10 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
     if setup.voice == Voice::Ours {
         let session = setup.connect(endpoints)?;
         let (endpoint, leader) = session.block_on(find(&session, by))?;
-        let client = session.by(by).at(&endpoint);
-        return context.hand_over(&session, &client, leader, target_id);
+        // The search may have spent the whole timeout on a dead endpoint.
+        let client = session.client.within(session.timeout()).at(&endpoint);
+        session.client.set_endpoints(&[endpoint]);
+        return context.hand_over(&session, &client, leader, &target);
     }
     let runtime = runtime()?;
     for endpoint in endpoints {
@@ -46,7 +47,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
         if status.header.unwrap_or_default().member_id != leader {
             continue;
         }
-        return context.hand_over(&session, &client, leader, target_id);
+        return context.hand_over(&session, &client, leader, &target);
     }
     Err(Failure::args(format!("no leader endpoint given at [{}]", endpoints.join(" "))))
 }
@@ -58,8 +59,9 @@ impl Context {
         session: &Session,
         client: &Client,
         leader: u64,
-        target_id: u64,
+        target: &MemberRef,
     ) -> Result<(), Failure> {
+        let target_id = target.resolve(session, None)?;
         let request = MoveLeaderRequest { target_id };
         let call = session.call("Maintenance/MoveLeader", client.move_leader(request));
         let message = &session.block_on(call)?;
@@ -68,7 +70,7 @@ impl Context {
     }
 }
 
-/// Asks all endpoints at once which of them is the leader, and passes over those that do not answer.
+/// Returns the leader's endpoint and ID. Tries the given endpoints, and then the member list.
 async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> {
     let mut asked = JoinSet::new();
     let endpoints = session.client.endpoints();
@@ -76,7 +78,7 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> 
         let client = session.by(by).at(&endpoint);
         asked.spawn(async move { (client.status().await, endpoint) });
     }
-    let (mut failures, mut leaderless) = (Vec::new(), false);
+    let (mut failures, mut leaderless, mut follower) = (Vec::new(), false, None);
     // One that panicked has said so already; nothing else ends one early.
     while let Some(Ok((status, endpoint))) = asked.join_next().await {
         match status {
@@ -84,8 +86,23 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> 
             Ok(status) if status.header.unwrap_or_default().member_id == status.leader => {
                 return Ok((endpoint, status.leader));
             }
-            Ok(_) => {}
+            Ok(status) if status.is_learner => {}
+            Ok(status) => {
+                follower = follower.max(Some((status.raft_term, status.leader, endpoint)))
+            }
             Err(error) => failures.push(error.to_string()),
+        }
+    }
+    if let Some((_, leader, endpoint)) = follower {
+        session.client.set_endpoints(&[endpoint]);
+        let client = session.client.within(session.timeout());
+        let topology = session.call("Maintenance/Status", Topology::discover(&client)).await?;
+        if let Some(member) = topology.members.iter().find(|member| member.id == leader) {
+            let location = topology.locate(&client, member).await;
+            return location.status.map(|_| (location.endpoint, leader)).map_err(|why| {
+                Failure::error(format!("the leader {leader:x} is unreachable: {why}"))
+                    .hint(session.voice, "add a working address for it to --endpoints")
+            });
         }
     }
     let list = endpoints.join(" ");

@@ -175,7 +175,12 @@ impl Context {
         let format = named(if decodes { "simple" } else { &globals.write_out })
             .ok_or_else(|| Failure::unknown_format(self.voice))?;
         let look = Look { hex: globals.hex, ..Look::of(format) };
-        Ok(Setup { voice: self.voice, globals, inherited, look, tls, identity })
+        let mut setup = Setup { voice: self.voice, globals, inherited, look, tls, identity };
+        if !setup.globals.member.is_empty() {
+            setup.globals.endpoints = setup.member_endpoints()?;
+            self.started = Instant::now();
+        }
+        Ok(setup)
     }
 
     /// Warns once about surplus arguments. This runs after the command has had its chance to reject them.

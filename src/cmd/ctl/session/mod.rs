@@ -12,12 +12,14 @@ mod attempt_log;
 mod call;
 mod context;
 mod leader;
+mod member;
 mod runtime;
 mod setup;
 
 pub(crate) use call::Session;
 pub(crate) use context::Context;
 pub(crate) use leader::diagnose_no_leader;
+pub(crate) use member::MemberRef;
 pub(crate) use runtime::{CommandRuntime, runtime};
 pub(crate) use setup::Setup;
 

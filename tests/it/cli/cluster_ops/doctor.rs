@@ -190,3 +190,61 @@ async fn report_over_tls_has_usable_commands_and_no_secrets() {
     // rcgen's certificates expire on 4096-01-01 by default.
     assert_eq!(report["cluster"]["members"][1]["certificate_expiry"], 67_090_118_400_i64);
 }
+
+#[tokio::test]
+async fn metrics_urls_replace_a_client_port_without_metrics() {
+    let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
+    write(directory.path(), "ca.crt", &authority.pem());
+    let tls = || Some(acceptor(&authority.issue(&["127.0.0.1"]), None));
+    let member = Fake::start_with(tls(), |exchange: Exchange| async move {
+        match exchange.path.as_str() {
+            "/metrics" => exchange.plain(404, "").await,
+            _ => full_member(7, exchange).await,
+        }
+    })
+    .await;
+    let listener = |page: &'static str| {
+        Fake::start_with(tls(), move |exchange: Exchange| exchange.plain(200, page))
+    };
+    let other = listener("etcd_server_id{server_id=\"9\"} 1\n").await;
+    let own = listener(
+        "etcd_server_id{server_id=\"1\"} 1\netcd_server_quota_backend_bytes 9900\n\
+         etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.1\"} 100\n\
+         etcd_disk_wal_fsync_duration_seconds_count 100\n",
+    )
+    .await;
+    let flags =
+        format!("--endpoints={} --cacert='{}/ca.crt'", member.address, directory.path().display());
+    let (_, report) = doctor(&flags).await;
+    assert!(
+        expect(&report, "fsync", "skipped", "404")["hint"].to_string().contains("--metrics-urls")
+    );
+    let (_, report) =
+        doctor(&format!("{flags} --metrics-urls={},{}", other.address, own.address)).await;
+    expect(&report, "fsync", "warning", "99.0 ms");
+    expect(&report, "quota", "ok", "10%");
+    expect(&report, "reachability", "warning", "belong to no member");
+}
+
+#[tokio::test]
+async fn member_flag_does_not_leave_tls() {
+    let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
+    write(directory.path(), "ca.crt", &authority.pem());
+    let plaintext = Fake::start(|exchange| full_member(7, exchange)).await;
+    let (address, tls) = (plaintext.address, acceptor(&authority.issue(&["127.0.0.1"]), None));
+    let seed = Fake::start_with(Some(tls), move |exchange: Exchange| async move {
+        if !exchange.path.ends_with("MemberList") {
+            return full_member(7, exchange).await;
+        }
+        let client_ur_ls = vec![format!("http://{address}")];
+        let members = vec![Member { id: 2, name: "m2".into(), client_ur_ls, ..Default::default() }];
+        exchange.answer(&MemberListResponse { header: None, members }).await;
+    })
+    .await;
+    let line = format!("ekctl get k --member m2 --cacert ca.crt --endpoints {}", seed.address);
+    let output = shell(directory.path(), &line).await;
+    assert_eq!(
+        stderr(&output),
+        "Error: member m2 is unreachable: none of its client URLs uses TLS\n"
+    );
+}

@@ -35,6 +35,7 @@ pub(super) fn collect(add: Option<&AddArgs>, context: &Context) -> Result<Cluste
         user,
         password,
         context: base,
+        member,
         debug: _,
         write_out: _,
         hex: _,
@@ -42,6 +43,11 @@ pub(super) fn collect(add: Option<&AddArgs>, context: &Context) -> Result<Cluste
     if !base.is_empty() {
         return Err(Failure::args(
             "--context cannot be stored in a context\nhint: pass the connection flags instead",
+        ));
+    }
+    if !member.is_empty() {
+        return Err(Failure::args(
+            "--member cannot be stored in a context\nhint: pass the member's URL with --endpoints",
         ));
     }
     let given = |flag: &str| context.inherited.is_given(flag);

@@ -1,0 +1,234 @@
+//! Compares the data of running members while clients write and compact.
+//!
+//! Two tests complement each other. Revisions show lost writes even if the members have no
+//! revision in common that they can hash. Hashes show any other difference.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use futures_util::future::join_all;
+
+use super::agreement::{Agreement, Progress, Relation};
+use super::survey::Member;
+use crate::client::Client;
+use crate::client::members::{header, reason};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::{HashKvRequest, StatusResponse};
+
+/// A compaction can spoil a round, and a hash mismatch needs a second round to confirm it.
+const MAX_ROUNDS: u32 = 8;
+const ROUND_INTERVAL: Duration = Duration::from_millis(100);
+const SAMPLES_PER_ROUND: usize = 5;
+
+/// The result of comparing the reachable members.
+#[derive(Debug, Default)]
+pub(super) struct Comparison {
+    pub(super) agreement: Agreement,
+    pub(super) hashes_requested: bool,
+    /// Why some voters could not be compared.
+    pub(super) obstacle: Option<String>,
+    /// Each member that has fewer revisions than another, and that other member.
+    pub(super) shortfalls: BTreeSet<(u64, u64)>,
+}
+
+/// A hash of the key history. Two hashes are comparable only if both revisions match.
+#[derive(Debug, Clone, Copy)]
+struct KeyHash {
+    revision: i64,
+    compact_revision: i64,
+    value: u32,
+}
+
+/// Consecutive status replies of one member. There are at least two.
+struct Samples<'m> {
+    member: &'m Member,
+    replies: Vec<StatusResponse>,
+}
+
+impl<'m> Samples<'m> {
+    async fn take(client: &Client, member: &'m Member) -> Result<Self, String> {
+        let mut replies = Vec::new();
+        for _ in 0..SAMPLES_PER_ROUND {
+            replies.push(member.status(client).await?);
+        }
+        Ok(Self { member, replies })
+    }
+
+    fn revision(&self) -> i64 {
+        self.replies.last().map_or(0, |reply| header(reply).revision)
+    }
+
+    fn is_idle_at(&self, revision: i64) -> bool {
+        self.replies.iter().all(|reply| header(reply).revision == revision)
+    }
+}
+
+/// Looks for proof that the member that sent `low` has fewer revisions than the other.
+///
+/// A status reply is not atomic: etcd reads the revision first and the indexes later. The revision
+/// therefore includes no entry past that reply's commit index, and every entry up to the applied
+/// index of the reply before it.
+pub(super) fn shortfall(low: &[StatusResponse], high: &[StatusResponse]) -> Option<[Progress; 2]> {
+    low.windows(2).find_map(|pair| {
+        let low =
+            Progress { index: pair[0].raft_applied_index, revision: header(&pair[1]).revision };
+        let mut bounds = high.iter().map(|reply| Progress {
+            index: reply.raft_index.max(reply.raft_applied_index),
+            revision: header(reply).revision,
+        });
+        // etcd 3.3 does not report the applied index.
+        Some([low, bounds.find(|high| low.index > 0 && low.falls_short_of(*high))?])
+    })
+}
+
+pub(super) async fn compare(client: &Client, members: &[Member], hashes: bool) -> Comparison {
+    let result = Comparison { hashes_requested: hashes, ..Comparison::default() };
+    let members: Vec<_> = members.iter().filter(|member| member.state.is_ok()).collect();
+    if members.len() < 2 {
+        return result;
+    }
+    let mut run = Run { client, members, result, mismatches: BTreeSet::new(), failure: None };
+    for round in 0..MAX_ROUNDS {
+        tokio::time::sleep(ROUND_INTERVAL * round.min(3)).await;
+        let samples = run.compare_revisions().await;
+        if hashes {
+            run.compare_hashes(&samples, round).await;
+        }
+        if !hashes || run.open_pairs(&samples).is_empty() {
+            break;
+        }
+    }
+    Comparison { obstacle: run.failure.or(run.result.obstacle), ..run.result }
+}
+
+struct Run<'a> {
+    client: &'a Client,
+    /// The members that have not failed a request.
+    members: Vec<&'a Member>,
+    result: Comparison,
+    /// The pairs whose hashes differed once. An unfinished compaction can cause that.
+    mismatches: BTreeSet<[u64; 2]>,
+    failure: Option<String>,
+}
+
+impl<'a> Run<'a> {
+    fn give_up_on(&mut self, member: &Member, reason: &str) {
+        self.members.retain(|other| other.id != member.id);
+        self.failure.get_or_insert(format!("cannot hash {}: {reason}", member.name));
+    }
+
+    async fn compare_revisions(&mut self) -> Vec<Samples<'a>> {
+        let members = self.members.clone();
+        let taken = join_all(members.iter().map(|member| Samples::take(self.client, member))).await;
+        let mut samples = Vec::new();
+        for (member, taken) in members.into_iter().zip(taken) {
+            samples.extend(taken.map_err(|reason| self.give_up_on(member, &reason)));
+        }
+        for (a, b) in samples.iter().flat_map(|a| samples.iter().map(move |b| (a, b))) {
+            if a.member.id != b.member.id
+                && let Some([low, high]) = shortfall(&a.replies, &b.replies)
+            {
+                let (a, b) = (a.member, b.member);
+                let evidence = format!(
+                    "{} has revision {} at index {}, but {} has revision {} at index {}",
+                    a.name, low.revision, low.index, b.name, high.revision, high.index
+                );
+                self.result.agreement.record(a.id, b.id, Relation::Different { evidence });
+                self.result.shortfalls.insert((a.id, b.id));
+            }
+        }
+        samples
+    }
+
+    /// Returns the pairs of voters that have no relation yet. A learner rejects `HashKV`.
+    fn open_pairs<'s>(&self, samples: &'s [Samples<'a>]) -> Vec<[&'s Samples<'a>; 2]> {
+        let can_hash = |samples: &&Samples<'_>| {
+            self.members.iter().any(|member| member.id == samples.member.id && !member.is_learner)
+        };
+        let voters = samples.iter().filter(can_hash);
+        let pairs = voters.clone().enumerate();
+        pairs
+            .flat_map(|(at, a)| voters.clone().skip(at + 1).map(move |b| [a, b]))
+            .filter(|[a, b]| self.result.agreement.get(a.member.id, b.member.id).is_none())
+            .collect()
+    }
+
+    async fn compare_hashes(&mut self, samples: &[Samples<'a>], round: u32) {
+        let pairs = self.open_pairs(samples);
+        let common = pairs.iter().map(|[a, b]| a.revision().min(b.revision()));
+        // The newest revision covers the most data. Odd rounds give lagging members their turn.
+        let revision = if round.is_multiple_of(2) { common.max() } else { common.min() };
+        let Some(revision) = revision else { return };
+        // At the compacted revision, etcd fails or returns a cached hash. It always computes the
+        // latest one, which is comparable if no write arrives.
+        let mut current = pairs.iter().flatten().filter(|samples| samples.revision() >= revision);
+        let is_idle = current.all(|samples| samples.is_idle_at(revision));
+        let revision = if is_idle { 0 } else { revision };
+        let members: BTreeMap<_, _> =
+            pairs.iter().flatten().map(|samples| (samples.member.id, samples.member)).collect();
+        let replies = members.values().map(|member| key_hash(self.client, member, revision));
+        let mut hashes = BTreeMap::new();
+        for (member, reply) in members.values().zip(join_all(replies).await) {
+            match reply {
+                Ok(hash) => hashes.extend(hash.map(|hash| (member.id, hash))),
+                Err(reason) => self.give_up_on(member, &reason),
+            }
+        }
+        for [a, b] in pairs.iter().map(|pair| pair.map(|samples| samples.member)) {
+            match self.relate([a, b], hashes.get(&a.id).zip(hashes.get(&b.id))) {
+                Ok(relation) => self.result.agreement.record(a.id, b.id, relation),
+                Err(why) => self.result.obstacle = Some(format!("{} and {} {why}", a.name, b.name)),
+            }
+        }
+    }
+
+    fn relate(
+        &mut self,
+        [a, b]: [&Member; 2],
+        hashes: Option<(&KeyHash, &KeyHash)>,
+    ) -> Result<Relation, String> {
+        let Some((one, other)) = hashes.filter(|(one, other)| one.revision == other.revision)
+        else {
+            return Err("have no revision in common; try again when both have caught up".to_owned());
+        };
+        if one.compact_revision != other.compact_revision {
+            let [one, other] = [one, other].map(|hash| hash.compact_revision.max(0));
+            return Err(format!(
+                "are compacted to revisions {one} and {other}; try again after a write and a \
+                 compaction"
+            ));
+        }
+        if one.value == other.value {
+            return Ok(Relation::Same { revision: one.revision });
+        }
+        if self.mismatches.insert([a.id, b.id]) {
+            return Err("had different hashes once; try again to confirm that".to_owned());
+        }
+        let evidence = format!(
+            "at revision {}, {} has hash {} and {} has hash {}",
+            one.revision, a.name, one.value, b.name, other.value
+        );
+        Ok(Relation::Different { evidence })
+    }
+}
+
+/// Hashes the keys at `revision`, where 0 is the latest. Returns `None` if the member lacks it.
+async fn key_hash(
+    client: &Client,
+    member: &Member,
+    revision: i64,
+) -> Result<Option<KeyHash>, String> {
+    let reply = match client.at(&member.endpoint).hash_kv(HashKvRequest { revision }).await {
+        Ok(reply) => reply,
+        Err(error) => {
+            return match error.status().map(|status| status.message.as_str()) {
+                Some(errors::COMPACTED | errors::FUTURE_REVISION) => Ok(None),
+                _ => Err(reason(&error)),
+            };
+        }
+    };
+    let header = reply.header.unwrap_or_default();
+    member.check_sender(&header)?;
+    let revision = if revision == 0 { header.revision } else { revision };
+    Ok(Some(KeyHash { revision, compact_revision: reply.compact_revision, value: reply.hash }))
+}

@@ -1,0 +1,54 @@
+//! The `ekctl` commands that the doctors recommend.
+
+use std::fmt;
+
+use crate::shell::quote;
+
+/// An operation on a cluster. It displays as `ekctl` arguments, quoted for a shell.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Fix {
+    Compact {
+        revision: i64,
+    },
+    Defragment,
+    DisarmAlarms,
+    Backup {
+        file: String,
+    },
+    MoveLeader {
+        to: u64,
+    },
+    /// Callers pass the ID if they know it, so that a repeat cannot remove the replacement.
+    Remove {
+        member: String,
+    },
+    AddLearner {
+        name: String,
+        peer_urls: String,
+    },
+    Promote {
+        member: String,
+    },
+}
+
+impl fmt::Display for Fix {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // A leading dash would make a flag. A new member may take any name.
+        let word = |name: &str| quote(name.trim_start_matches('-'));
+        match self {
+            Self::Compact { revision } => {
+                write!(f, "compaction {revision} --physical --command-timeout=10m")
+            }
+            Self::Defragment => f.write_str("defrag --command-timeout=10m"),
+            Self::DisarmAlarms => f.write_str("alarm disarm"),
+            Self::Backup { file } => write!(f, "snapshot save {}", quote(file)),
+            Self::MoveLeader { to } => write!(f, "move-leader {to:x}"),
+            Self::Remove { member } => write!(f, "member remove {} --wait=1m", word(member)),
+            Self::AddLearner { name, peer_urls } => {
+                let (name, urls) = (word(name), quote(peer_urls));
+                write!(f, "member add {name} --peer-urls {urls} --learner --wait=1m")
+            }
+            Self::Promote { member } => write!(f, "member promote {} --wait=10m", word(member)),
+        }
+    }
+}

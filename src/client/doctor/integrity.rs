@@ -1,0 +1,140 @@
+//! Reports members whose data differs, and the CORRUPT alarm.
+
+use super::finding::{Command, Finding, Severity};
+use super::fix::Fix;
+use super::membership::{replace, without};
+use super::survey::{Member, Survey, names};
+
+pub(super) fn hashes(survey: &Survey) -> Finding {
+    let finding = |severity, message: &str| Finding::new("hashes", severity, message);
+    let comparison = &survey.comparison;
+    if survey.has_diverged() {
+        return divergence(survey);
+    }
+    let voters = survey.responding_voters();
+    if voters.len() < 2 {
+        return finding(Severity::Skipped, "there is no second voter to compare with");
+    }
+    match comparison.agreement.common_revision() {
+        _ if !comparison.hashes_requested => finding(Severity::Skipped, "not requested"),
+        Some(revision) if survey.all_agree(&voters) => {
+            finding(Severity::Ok, &format!("{} members agree at revision {revision}", voters.len()))
+        }
+        _ => {
+            let obstacle = comparison.obstacle.as_deref().unwrap_or("a member stopped responding");
+            finding(Severity::Warning, &format!("not compared: {obstacle}"))
+        }
+    }
+}
+
+fn divergence(survey: &Survey) -> Finding {
+    let comparison = &survey.comparison;
+    let outvoted = comparison.agreement.outvoted(&survey.voter_ids());
+    if survey.member_list_error.is_some() || !comparison.agreement.is_explained_by(&outvoted) {
+        return undecided(survey);
+    }
+    let wrong: Vec<&Member> =
+        survey.members.iter().filter(|member| outvoted.contains(&member.id)).collect();
+    let evidence = wrong.iter().filter_map(|member| {
+        Some(comparison.agreement.differences().find(|(pair, _)| pair.contains(&member.id))?.1)
+    });
+    let (list, evidence) = (names(&wrong), evidence.collect::<Vec<_>>().join("; "));
+    let message = format!("the data of {list} differs from the majority: {evidence}");
+    let finding = Finding::new("hashes", Severity::Error, message);
+    if !survey.can_spare(&wrong) {
+        return finding.hint("restore the quorum first, and run `ekctl doctor` again");
+    }
+    let healthy = without(survey.active_voters(), &wrong)[0];
+    let mut ahead = wrong.clone();
+    ahead.retain(|member| {
+        !member.is_learner && comparison.shortfalls.contains(&(healthy.id, member.id))
+    });
+    let backups = [healthy].into_iter().chain(ahead.iter().copied()).map(Command::backup);
+    let (hint, condition) = match ahead[..] {
+        [] => (format!("keep clients away from {list}, and back up {}", healthy.name), ""),
+        _ => (
+            format!(
+                "{} may hold writes that the majority has lost; save both sides, and compare \
+                 them with `ekutl diff`",
+                names(&ahead)
+            ),
+            "only if the majority has the right data, ",
+        ),
+    };
+    replace(finding.hint(hint).commands(backups), survey, &wrong, condition)
+}
+
+/// Reports a difference for which no member can be blamed.
+fn undecided(survey: &Survey) -> Finding {
+    let comparison = &survey.comparison;
+    let evidence: Vec<_> = comparison.agreement.differences().map(|(_, text)| text).collect();
+    let message = format!("the data differs: {}", evidence.join("; "));
+    let finding = Finding::new("hashes", Severity::Error, message);
+    if !comparison.hashes_requested {
+        return finding.hint("run again without --skip-hash, to learn which members agree");
+    }
+    let voters = survey.responding_voters();
+    let mut finding = finding
+        .hint("no majority is known to agree, so remove no member yet; back up each one")
+        .commands(voters.iter().copied().map(Command::backup));
+    let is_compared = |a: &&Member| {
+        voters.iter().all(|b| a.id == b.id || comparison.agreement.get(a.id, b.id).is_some())
+    };
+    if let Some(obstacle) = comparison.obstacle.as_ref().filter(|_| !voters.iter().all(is_compared))
+    {
+        finding = finding.then(format!("complete the comparison: {obstacle}"), []);
+    }
+    let down = survey.unreachable();
+    if !down.is_empty() {
+        finding = finding.then(format!("start {}, and run `ekctl doctor` again", names(&down)), []);
+    }
+    finding.then(
+        "if no majority agrees, choose a member by comparing the backups with `ekutl diff`; stop \
+         all members, and run `ekutl doctor --quorum-lost DATA_DIR` on that one",
+        [],
+    )
+}
+
+/// etcd's periodic check names a follower that differs from the leader, even if the leader is the
+/// corrupt one. The advice therefore depends on the comparison, and not on that name.
+pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
+    let alarmed = survey.alarmed("CORRUPT");
+    alarmed.first()?;
+    let name = |id: &u64| match survey.member(*id) {
+        Some(member) => member.name.clone(),
+        None if *id == 0 => "no member".to_owned(),
+        None if survey.member_list_error.is_some() => format!("{id:x}"),
+        None => format!("the removed member {id:x}"),
+    };
+    let named = alarmed.iter().map(name).collect::<Vec<_>>().join(", ");
+    let message = format!("CORRUPT: the cluster rejects writes; the alarm names {named}");
+    let finding = Finding::new("alarms", Severity::Error, message);
+    let (voters, mut suspects) = (survey.responding_voters(), survey.unreachable());
+    // A learner cannot be hashed, and replacing one risks nothing.
+    let reachable = survey.reachable().map(|(member, _)| member);
+    suspects.extend(reachable.filter(|member| member.is_learner && alarmed.contains(&member.id)));
+    let disarm = [Command::new(Fix::DisarmAlarms, &voters)];
+    Some(if survey.has_diverged() {
+        finding.hint("follow the advice of the hashes check; etcd can name the wrong member")
+    } else if !survey.can_spare(&suspects) {
+        finding.hint("start a majority of the voters, and run `ekctl doctor` again")
+    } else if !survey.all_agree(&voters) {
+        finding.hint(
+            "run `ekctl alarm disarm` only after the hashes check passes, or after `ekutl doctor \
+             DIR DIR...` finds that the members' files agree",
+        )
+    } else if !suspects.is_empty() {
+        let list = names(&suspects);
+        let hint = format!("the data of {list} cannot be checked, and the other members agree");
+        let condition = match suspects.iter().all(|member| alarmed.contains(&member.id)) {
+            true => String::new(),
+            false => format!("start {list} and run `ekctl doctor` again; if that fails, "),
+        };
+        replace(finding.hint(hint), survey, &suspects, &condition)
+    } else if voters.len() == 1 {
+        let hint = "no other voter can confirm the data; if you trust it, clear the alarm";
+        finding.hint(hint).commands(disarm)
+    } else {
+        finding.hint("all voters now have the same data, so clear the alarm").commands(disarm)
+    })
+}

@@ -1,0 +1,188 @@
+//! Checks which members run and whether they have a quorum, and plans their replacement.
+
+use super::agreement::quorum as majority;
+use super::checks::MAX_LAG;
+use super::finding::{Command, Finding, Severity};
+use super::fix::Fix;
+use super::survey::{Member, Survey, names};
+
+pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
+    let finding = |severity, message| Finding::new("reachability", severity, message);
+    let mut findings = Vec::new();
+    for member in &survey.members {
+        let Err(reason) = &member.state else { continue };
+        let hint = if survey.alarmed("CORRUPT").contains(&member.id) {
+            "a CORRUPT alarm names it, so read the advice for that alarm before you start it"
+        } else if member.has_started {
+            "check its log and start it; if it is running, add an address for it to --endpoints"
+        } else {
+            "start it with the settings that `member add` printed"
+        };
+        let message = format!("{} is unreachable: {reason}", member.name);
+        findings.push(finding(Severity::Error, message).hint(hint));
+    }
+    // One plan covers all of them, because etcd adds no member while a voter is down.
+    let down = survey.unreachable();
+    if survey.can_spare(&down)
+        && !survey.data_is_in_doubt()
+        && let Some(last) = findings.pop()
+    {
+        let condition = format!(
+            "only if {} cannot be started (`ekutl doctor DATA_DIR` says why), ",
+            names(&down)
+        );
+        findings.push(replace(last, survey, &down, &condition));
+    }
+    for endpoint in &survey.foreign_endpoints {
+        let message = format!("{endpoint} belongs to another cluster");
+        findings.push(finding(Severity::Error, message).hint("remove it from the endpoints"));
+    }
+    for failure in &survey.failed_endpoints {
+        findings.push(finding(Severity::Warning, format!("cannot use endpoint {failure}")));
+    }
+    if let Some(error) = &survey.member_list_error {
+        let message = format!("checked only the given endpoints; cannot list the members: {error}");
+        findings.push(finding(Severity::Warning, message));
+    }
+    if findings.is_empty() {
+        let message = format!("{0} of {0} members respond", survey.members.len());
+        findings.push(finding(Severity::Ok, message));
+    }
+    findings
+}
+
+pub(super) fn quorum(survey: &Survey) -> Finding {
+    let finding = |severity, message: String| Finding::new("quorum", severity, message);
+    if survey.member_list_error.is_some() {
+        return finding(Severity::Skipped, "the members cannot be listed".to_owned());
+    }
+    let voters = survey.voter_ids().len();
+    let (needed, active) = (majority(voters), survey.active_voters().len());
+    let responding = survey.responding_voters();
+    let count = format!("{} of {voters} voters respond", responding.len());
+    if survey.leader().is_none() && responding.len() >= needed {
+        return finding(Severity::Error, format!("{count}, but they have elected no leader")).hint(
+            "try again after the election, then check the network and the certificates between \
+             the peer URLs",
+        );
+    }
+    if survey.leader().is_none() {
+        let message = format!("lost: {count}, and {needed} are needed");
+        let newest = survey.reachable().filter(|(member, _)| !member.is_learner);
+        let newest = newest.max_by_key(|(_, state)| state.status.raft_applied_index);
+        return finding(Severity::Error, message)
+            .hint("start or reconnect the other voters; the cluster then recovers without loss")
+            .then(
+                "only if they are lost for good, save a backup",
+                newest.map(|(member, _)| Command::backup(member)),
+            )
+            .then(
+                "stop every member, and run `ekutl doctor --quorum-lost DATA_DIR...` on all data \
+                 directories that are left; it prints the commands that rebuild the cluster",
+                [],
+            );
+    }
+    let Some(spare) = active.checked_sub(needed) else {
+        return finding(Severity::Warning, format!("unconfirmed: there is a leader, and {count}"))
+            .hint("try again with a working address for every member in --endpoints");
+    };
+    let tolerance = match spare {
+        0 if active < voters => "one more failure stops the cluster".to_owned(),
+        0 => "the cluster tolerates no failure".to_owned(),
+        1 => "the cluster tolerates 1 failure".to_owned(),
+        _ => format!("the cluster tolerates {spare} failures"),
+    };
+    let message = format!("{active} of {voters} voters are active; {tolerance}");
+    let can_grow = active == voters && !survey.data_is_in_doubt();
+    let wants_voter = can_grow && (voters == 1 || voters.is_multiple_of(2));
+    if let Some(learner) = ready_learners(survey).first().filter(|_| wants_voter) {
+        return finding(Severity::Warning, message)
+            .hint(format!("the learner {} has caught up, so promote it", learner.name))
+            .commands([promote(learner, &responding)]);
+    }
+    // A single member is a deliberate choice.
+    let found =
+        finding(if spare == 0 && voters > 1 { Severity::Warning } else { Severity::Ok }, message);
+    match survey.members.iter().find(|member| member.is_learner) {
+        _ if voters != 2 || !can_grow => found,
+        Some(learner) => found.hint(format!("promote {} when it has caught up", learner.name)),
+        None => found.hint(
+            "add a third voter: run `ekctl member add NAME --peer-urls URL --learner`, start it \
+             and promote it",
+        ),
+    }
+}
+
+/// Adds the stages that replace `targets`. The caller has checked [`Survey::can_spare`].
+///
+/// `condition` is the start of the first instruction.
+pub(super) fn replace(
+    mut finding: Finding,
+    survey: &Survey,
+    targets: &[&Member],
+    condition: &str,
+) -> Finding {
+    let staying = without(survey.active_voters(), targets);
+    let command = |fix| Command::new(fix, &staying);
+    let mut commands = Vec::new();
+    if let Some(leader) = targets.iter().find(|member| member.is_leader()) {
+        commands.push(Command::new(Fix::MoveLeader { to: staying[0].id }, &[leader]));
+    }
+    for member in targets {
+        commands.push(command(Fix::Remove { member: format!("{:x}", member.id) }));
+        finding.removes.push(member.id);
+    }
+    let remaining = without(survey.members.iter().filter(|member| !member.is_learner), targets);
+    let mut instruction = format!("{condition}remove {} from the cluster", names(targets));
+    if survey.has_alarm("CORRUPT") && survey.all_agree(&remaining) {
+        commands.push(command(Fix::DisarmAlarms));
+        instruction += ", and clear the alarm";
+    }
+    finding = finding.then(instruction, commands);
+    let down = without(survey.unreachable(), targets);
+    if !down.is_empty() {
+        let down = names(&down);
+        finding = finding.then(format!("start or remove {down}, and run `ekctl doctor` again"), []);
+    }
+    // etcd allows one learner by default, so an existing one goes first and a lasting one last.
+    let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
+    let mut standby = without(learners, targets);
+    let mut targets = targets.to_vec();
+    targets.sort_by_key(|member| member.is_learner);
+    for member in targets.into_iter().filter(|member| member.has_started) {
+        let name = &member.name;
+        if let Some(learner) = standby.pop_if(|_| !member.is_learner) {
+            let instruction = format!("stop {name}, and promote {} in its place", learner.name);
+            finding = finding.then(instruction, [promote(learner, &staying)]);
+            continue;
+        }
+        let add = Fix::AddLearner { name: name.clone(), peer_urls: member.peer_urls.join(",") };
+        let stop = format!("stop {name}, move its data directory aside, and add it as a learner");
+        let start = format!("start {name} with the settings that `member add` printed");
+        finding = finding.then(stop, [command(add)]);
+        finding = match member.is_learner {
+            true => finding.then(start, []),
+            false => finding
+                .then(start + ", and promote it", [command(Fix::Promote { member: name.clone() })]),
+        };
+    }
+    finding
+}
+
+pub(super) fn without<'m>(
+    members: impl IntoIterator<Item = &'m Member>,
+    excluded: &[&Member],
+) -> Vec<&'m Member> {
+    members.into_iter().filter(|member| excluded.iter().all(|one| one.id != member.id)).collect()
+}
+
+fn ready_learners(survey: &Survey) -> Vec<&Member> {
+    let ready = survey.reachable().filter(|(member, state)| {
+        member.is_learner && state.status.leader != 0 && state.lag <= MAX_LAG
+    });
+    ready.map(|(member, _)| member).collect()
+}
+
+fn promote(learner: &Member, via: &[&Member]) -> Command {
+    Command::new(Fix::Promote { member: format!("{:x}", learner.id) }, via)
+}

@@ -1,0 +1,148 @@
+//! Checks the size of the databases, and picks the least destructive way to make room.
+
+use super::checks::{METRICS_HINT, describe};
+use super::finding::{Command, Finding, Severity};
+use super::fix::Fix;
+use super::survey::{State, Survey};
+
+const QUOTA_WARNING_PERCENT: i64 = 80;
+const QUOTA_ERROR_PERCENT: i64 = 95;
+/// Less free space than this does not justify the pause that defragmentation causes.
+const MIN_RECLAIMABLE_BYTES: i64 = 100_000_000;
+/// etcd's default limit.
+const MAX_REQUEST_BYTES: i64 = 3 << 19;
+
+/// Returns whether a database of this size is clear of the quota, with room for a large request.
+pub(crate) fn fits(size: i64, quota: i64) -> bool {
+    let margin = quota / 100 * (100 - QUOTA_WARNING_PERCENT);
+    size.saturating_add(margin.max(MAX_REQUEST_BYTES.min(quota / 2))) < quota
+}
+
+/// What a member needs to get clear of its quota, from least to most.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Need {
+    Nothing,
+    Defragmentation,
+    /// The member does not report its quota.
+    Unknown,
+    Compaction,
+}
+
+fn need(state: &State) -> Need {
+    let used = state.status.db_size_in_use;
+    match state.quota {
+        None => Need::Unknown,
+        Some(quota) if fits(state.status.db_size, quota) => Need::Nothing,
+        Some(quota) if used > 0 && fits(used, quota) => Need::Defragmentation,
+        Some(_) => Need::Compaction,
+    }
+}
+
+pub(super) fn quota(survey: &Survey) -> Finding {
+    let finding = |severity, message| Finding::new("quota", severity, message);
+    let used = survey
+        .reachable()
+        .filter_map(|(member, state)| Some((state.quota_percent()?, member.name.as_str())));
+    let (percent, name) = used.max().unwrap_or_default();
+    if percent < QUOTA_WARNING_PERCENT {
+        return match describe(survey, |member, state| {
+            state.quota.is_none().then(|| member.name.clone())
+        }) {
+            Some(names) => {
+                finding(Severity::Skipped, format!("unknown for {names}")).hint(METRICS_HINT)
+            }
+            None => finding(Severity::Ok, format!("at most {percent}% used")),
+        };
+    }
+    let severity = if percent < QUOTA_ERROR_PERCENT { Severity::Warning } else { Severity::Error };
+    let finding = finding(severity, format!("{name} uses {percent}% of its quota"));
+    if survey.has_alarm("NOSPACE") { finding } else { make_room(finding, survey) }
+}
+
+pub(super) fn fragmentation(survey: &Survey) -> Finding {
+    let finding = |severity, message| Finding::new("fragmentation", severity, message);
+    let free = |state: &State| {
+        let used = state.status.db_size_in_use;
+        let free = state.status.db_size.saturating_sub(used);
+        // etcd 3.3 does not report the size in use.
+        (used > 0 && free >= used.max(MIN_RECLAIMABLE_BYTES)).then_some(free)
+    };
+    let Some(message) = describe(survey, |member, state| {
+        Some(format!("{} can release {} MB", member.name, free(state)? / 1_000_000))
+    }) else {
+        return finding(Severity::Ok, "no member has much free space to release".to_owned());
+    };
+    let finding = finding(Severity::Warning, message);
+    let mut voters = survey.responding_voters();
+    voters.retain(|member| member.state.as_ref().ok().and_then(free).is_some());
+    // Free pages can hold the last copy of lost data.
+    if voters.is_empty() || survey.data_is_in_doubt() {
+        return finding;
+    }
+    finding
+        .hint("each member pauses while it is defragmented")
+        .commands([Command::new(Fix::Defragment, &voters)])
+}
+
+pub(super) fn nospace_alarm(survey: &Survey) -> Option<Finding> {
+    let message = "NOSPACE: the cluster accepts only reads and deletes";
+    let finding = Finding::new("alarms", Severity::Error, message);
+    survey.has_alarm("NOSPACE").then(|| make_room(finding, survey))
+}
+
+fn make_room(finding: Finding, survey: &Survey) -> Finding {
+    let voters = survey.responding_voters();
+    // Compaction would destroy evidence, and disarming would clear a CORRUPT alarm as well.
+    if survey.data_is_in_doubt() {
+        return finding.hint("resolve the corruption first");
+    }
+    if survey.leader().is_none() || voters.is_empty() {
+        return finding
+            .hint("run `ekctl doctor` again when it can reach a voter that has a leader");
+    }
+    let states = || voters.iter().filter_map(|member| member.state.as_ref().ok());
+    let disarm = survey.has_alarm("NOSPACE").then(|| Command::new(Fix::DisarmAlarms, &voters));
+    let defragment = || [Command::new(Fix::Defragment, &voters)].into_iter().chain(disarm.clone());
+    let revision = states().map(State::revision).max().unwrap_or(0);
+    // Compacting the same revision twice is an error. Only the member that takes the request waits
+    // for the compaction, so it must be the first one to be defragmented.
+    let compact = states()
+        .all(|state| state.compact_revision < revision)
+        .then(|| Command::new(Fix::Compact { revision }, &voters[..1]));
+    let finding = match (states().map(need).max().unwrap_or(Need::Nothing), compact) {
+        (Need::Nothing, _) => {
+            finding.hint("the voters have enough room under their quota").commands(disarm.clone())
+        }
+        (Need::Defragmentation, _) => finding
+            .hint("defragmentation frees enough, and discards nothing")
+            .commands(defragment()),
+        (Need::Unknown, Some(compact)) => finding
+            .hint("the quota is unknown, so first try these commands, which discard nothing")
+            .commands(defragment())
+            .then(
+                "only if the database is still full, discard the old revisions",
+                [compact].into_iter().chain(defragment()),
+            ),
+        (Need::Compaction, Some(compact)) => finding
+            .hint("raise --quota-backend-bytes, or discard the old revisions with these commands")
+            .commands([compact].into_iter().chain(defragment()))
+            .then("run `ekctl doctor` again, to see whether that freed enough", []),
+        (_, None) => finding
+            .hint(
+                "there are no old revisions; if these commands free too little, raise \
+                 --quota-backend-bytes, or delete keys (see `ekctl top`) and run doctor again",
+            )
+            .commands(defragment()),
+    };
+    let left_out = survey.members.iter().filter(|member| match &member.state {
+        Ok(state) => member.is_learner && need(state) != Need::Nothing,
+        Err(_) => member.has_started && states().any(|state| need(state) != Need::Nothing),
+    });
+    left_out.fold(finding, |finding, member| {
+        let remedy = match member.is_learner {
+            true => "stop it and run `ekutl defrag` on its data directory",
+            false => "run `ekctl doctor` when it is back",
+        };
+        finding.then(format!("{} can still raise the alarm, so {remedy}", member.name), [])
+    })
+}

@@ -1,0 +1,197 @@
+//! Finds a cluster's members by name, and an endpoint for each. No request here needs a quorum.
+
+use std::cmp::Reverse;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+
+use super::transport::endpoint::Endpoint;
+use super::{Client, Error};
+use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader, StatusResponse};
+
+/// How long to try a member's own URLs if another endpoint already reaches it.
+const OPTIONAL_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// An endpoint, and its reply to a status request.
+type Probe = (String, Result<StatusResponse, Error>);
+
+/// Why a name or an ID does not select one member.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SelectError {
+    #[error("no member has the name or ID {wanted:?}\nhint: the members are {members}")]
+    Unknown { wanted: String, members: String },
+    #[error("several members have the name {wanted:?}\nhint: use the ID of one: {members}")]
+    Ambiguous { wanted: String, members: String },
+}
+
+/// Returns the member with this hexadecimal ID, or else the only one with this name.
+pub(crate) fn select<'m>(members: &'m [Member], wanted: &str) -> Result<&'m Member, SelectError> {
+    let id = u64::from_str_radix(wanted, 16).ok();
+    if let Some(member) = members.iter().find(|member| Some(member.id) == id) {
+        return Ok(member);
+    }
+    let named: Vec<_> =
+        members.iter().filter(|member| !wanted.is_empty() && member.name == wanted).collect();
+    let wanted = wanted.to_owned();
+    match named[..] {
+        [member] => Ok(member),
+        [] => Err(SelectError::Unknown { wanted, members: describe(members) }),
+        _ => Err(SelectError::Ambiguous { wanted, members: describe(named) }),
+    }
+}
+
+fn describe<'m>(members: impl IntoIterator<Item = &'m Member>) -> String {
+    let describe = |member: &Member| match member.name.as_str() {
+        "" => format!("{:x} (not started)", member.id),
+        name => format!("{} ({:x})", name.escape_debug(), member.id),
+    };
+    members.into_iter().map(describe).collect::<Vec<_>>().join(", ")
+}
+
+/// The members of the cluster behind a client's endpoints.
+#[derive(Debug)]
+pub(crate) struct Topology {
+    pub(super) cluster_id: u64,
+    /// In name order.
+    pub(crate) members: Vec<Member>,
+    /// Why the member list is unavailable. `members` then covers only the client's endpoints.
+    pub(crate) list_error: Option<Error>,
+    /// The client's own endpoints.
+    pub(super) seeds: Vec<Probe>,
+}
+
+/// Where a member was looked for.
+#[derive(Debug)]
+pub(crate) struct Location {
+    pub(crate) endpoint: String,
+    /// The member's status, or why it is unreachable.
+    pub(crate) status: Result<StatusResponse, String>,
+}
+
+impl Topology {
+    /// Lists the members. Fails only if none of the client's endpoints reports its status.
+    pub(crate) async fn discover(client: &Client) -> Result<Self, Error> {
+        let seeds: Vec<Probe> = join_all(client.endpoints().into_iter().map(async |endpoint| {
+            let status = client.at(&endpoint).status().await;
+            (endpoint, status)
+        }))
+        .await;
+        let mut own: Vec<_> =
+            seeds.iter().filter_map(|(seed, status)| Some((seed, status.as_ref().ok()?))).collect();
+        let Some(cluster_id) = own.first().map(|(_, status)| header(status).cluster_id) else {
+            return Err(combined_error(&seeds));
+        };
+        own.retain(|(_, status)| header(status).cluster_id == cluster_id);
+        // A learner rejects MemberList, and a lagging member may have an old list.
+        own.sort_by_key(|(_, status)| (status.is_learner, Reverse(status.raft_applied_index)));
+        let list = client.at(own[0].0).member_list(MemberListRequest { linearizable: false }).await;
+        let (mut members, list_error) = match list {
+            Ok(list) => (list.members, None),
+            Err(error) => (own.iter().map(|(_, status)| unlisted(status)).collect(), Some(error)),
+        };
+        members.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
+        members.dedup_by_key(|member| member.id);
+        Ok(Self { cluster_id, members, list_error, seeds })
+    }
+
+    /// Finds an endpoint that reaches `member`.
+    ///
+    /// A URL that only this member advertises is best. Any other address can be a load balancer
+    /// that leads elsewhere next time, but may be the only one that works from here.
+    pub(crate) async fn locate(&self, client: &Client, member: &Member) -> Location {
+        // A client that connects with TLS must not send its credentials or data without it.
+        let is_tls = |url: &str| Endpoint::parse(url, client.core.config.tls.is_set()).tls;
+        let allows_plaintext = self.seeds.iter().any(|(seed, _)| !is_tls(seed));
+        let urls = member.client_ur_ls.iter().filter(|url| allows_plaintext || is_tls(url));
+        let (own, shared): (Vec<_>, Vec<_>) = urls.partition(|url| {
+            self.members.iter().all(|other| other.id == member.id || !advertises(other, url))
+        });
+        let works = |probe: &&Probe| self.reaches(probe, member);
+        let is_own = |(seed, _): &&Probe| {
+            self.members.len() == 1 || own.iter().any(|url| same_address(url, seed))
+        };
+        let seeds = || self.seeds.iter().filter(works);
+        let mut tried = Vec::from_iter(seeds().find(is_own).cloned());
+        if tried.is_empty() {
+            let hurried = seeds().next().map(|_| client.within(OPTIONAL_PROBE_TIMEOUT));
+            tried = self.probe(hurried.as_ref().unwrap_or(client), &own).await;
+            tried.extend(seeds().cloned());
+        }
+        if !tried.iter().any(|probe| works(&probe)) {
+            tried.extend(self.probe(client, &shared).await);
+        }
+        let found = tried.iter().find(works).or(tried.first());
+        let status = match found {
+            Some(probe @ (_, Ok(status))) if works(&probe) => Ok(status.clone()),
+            Some((_, Ok(_))) => Err("its advertised client URL leads to another member".to_owned()),
+            Some((_, Err(error))) => Err(reason(error)),
+            None if member.name.is_empty() => Err("it was added but has not started".to_owned()),
+            None if member.client_ur_ls.is_empty() => Err("it has no client URL".to_owned()),
+            None => Err("none of its client URLs uses TLS".to_owned()),
+        };
+        Location { endpoint: found.map(|probe| probe.0.clone()).unwrap_or_default(), status }
+    }
+
+    pub(super) fn reaches(&self, (_, status): &Probe, member: &Member) -> bool {
+        let ids = status.as_ref().map(header).map(|header| (header.cluster_id, header.member_id));
+        ids.is_ok_and(|ids| ids == (self.cluster_id, member.id))
+    }
+
+    async fn probe(&self, client: &Client, urls: &[&String]) -> Vec<Probe> {
+        join_all(urls.iter().map(async |&url| {
+            // Do not wait for the same timeout twice.
+            let status = match self.seeds.iter().find(|(seed, _)| same_address(seed, url)) {
+                Some((_, timed_out @ Err(Error::Deadline { .. }))) => timed_out.clone(),
+                _ => client.at(url).status().await,
+            };
+            (url.clone(), status)
+        }))
+        .await
+    }
+}
+
+fn advertises(member: &Member, url: &str) -> bool {
+    member.client_ur_ls.iter().any(|own| same_address(own, url))
+}
+
+fn unlisted(status: &StatusResponse) -> Member {
+    Member { id: header(status).member_id, is_learner: status.is_learner, ..Default::default() }
+}
+
+pub(super) fn header(status: &StatusResponse) -> ResponseHeader {
+    status.header.unwrap_or_default()
+}
+
+pub(super) fn same_address(a: &str, b: &str) -> bool {
+    Endpoint::parse(a, false).target == Endpoint::parse(b, false).target
+}
+
+/// Describes the failure of a request to one endpoint, without naming the endpoint.
+pub(super) fn reason(error: &Error) -> String {
+    error.failures().first().map_or_else(|| error.to_string(), |failure| failure.cause.to_string())
+}
+
+/// Prefers a server's own error, such as a failed login, to a list of connection failures.
+fn combined_error(seeds: &[Probe]) -> Error {
+    let errors = || seeds.iter().filter_map(|(_, status)| status.as_ref().err());
+    let specific =
+        errors().find(|error| !matches!(error, Error::Unreachable(_) | Error::Deadline { .. }));
+    specific
+        .cloned()
+        .unwrap_or_else(|| Error::Unreachable(errors().flat_map(Error::failures).collect()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_id_wins_over_a_name_and_a_name_must_be_unique() {
+        let members = [(1, "db1"), (2, "1"), (3, "default"), (4, "default"), (5, "")]
+            .map(|(id, name)| Member { id, name: name.to_owned(), ..Member::default() });
+        let id = |wanted| select(&members, wanted).map(|member| member.id);
+        assert_eq!([id("db1").unwrap(), id("1").unwrap()], [1, 1]);
+        assert!(matches!(id("default"), Err(SelectError::Ambiguous { .. })));
+        assert!(matches!(id(""), Err(SelectError::Unknown { .. })));
+    }
+}

@@ -1,0 +1,73 @@
+//! Retries a membership change until the cluster accepts it.
+
+use std::time::{Duration, Instant};
+
+use super::members::Topology;
+use super::{Client, Error, Outcome};
+use crate::pb::errors;
+use crate::pb::etcdserverpb::{
+    MemberListRequest, MemberListResponse, MemberPromoteRequest, MemberPromoteResponse,
+};
+
+pub(crate) const RETRY_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Repeats `change` until it succeeds, fails permanently or reaches `deadline`.
+///
+/// Raft drops a change without a reply during an election, or while another change is pending.
+/// After such an attempt, `applied` builds the reply if the member list shows the change. A repeat
+/// is safe, because etcd rejects a change that it has already made.
+pub(crate) async fn retry<T>(
+    client: &Client,
+    deadline: Instant,
+    change: impl AsyncFn(&Client) -> Result<T, Error>,
+    applied: impl Fn(MemberListResponse) -> Option<T>,
+) -> Result<T, Error> {
+    let mut may_be_applied = false;
+    loop {
+        let error = match change(client).await {
+            Ok(reply) => return Ok(reply),
+            Err(error) => error,
+        };
+        may_be_applied |= is_unanswered(&error);
+        if may_be_applied
+            && let Ok(list) = client.member_list(MemberListRequest { linearizable: true }).await
+            && let Some(reply) = applied(list)
+        {
+            return Ok(reply);
+        }
+        if !is_temporary(&error) || Instant::now() + RETRY_INTERVAL >= deadline {
+            return Err(error);
+        }
+        tokio::time::sleep(RETRY_INTERVAL).await;
+    }
+}
+
+/// Promotes a learner, through the leader if that can be reached.
+///
+/// Followers of older etcd releases forward the request without its credentials, and then time out.
+pub(crate) async fn promote(client: &Client, id: u64) -> Result<MemberPromoteResponse, Error> {
+    let leader = leader_endpoint(client).await.map(|endpoint| client.at(&endpoint));
+    leader.as_ref().unwrap_or(client).member_promote(MemberPromoteRequest { id }).await
+}
+
+async fn leader_endpoint(client: &Client) -> Option<String> {
+    let topology = Topology::discover(client).await.ok()?;
+    let statuses = topology.seeds.iter().flat_map(|(_, status)| status);
+    let (_, id) = statuses.map(|status| (status.raft_term, status.leader)).max()?;
+    let leader = topology.members.iter().find(|member| member.id == id)?;
+    let location = topology.locate(client, leader).await;
+    location.status.is_ok().then_some(location.endpoint)
+}
+
+/// etcd counts as unhealthy until its members have been connected for five seconds.
+pub(crate) fn is_temporary(error: &Error) -> bool {
+    let text = error.to_string();
+    let rejections = [errors::UNHEALTHY, errors::NO_LEADER, errors::LEARNER_NOT_READY];
+    rejections.iter().any(|rejection| text.contains(rejection))
+        || is_unanswered(error)
+        || matches!(error, Error::Deadline { .. })
+}
+
+fn is_unanswered(error: &Error) -> bool {
+    error.outcome() == Outcome::Unknown
+}

@@ -1,0 +1,96 @@
+//! Turns member names into IDs, and the global `--member` flag into endpoints.
+
+use std::ffi::OsStr;
+use std::os::unix::ffi::OsStrExt;
+use std::time::{Duration, Instant};
+
+use futures_util::future::join_all;
+
+use super::{Session, Setup};
+use crate::client::members::{SelectError, Topology, select};
+use crate::client::reconfigure::RETRY_INTERVAL;
+use crate::cmd::Voice;
+use crate::cmd::compat::go_flags;
+use crate::cmd::ctl::failure::Failure;
+use crate::pb::etcdserverpb::MemberListRequest;
+
+/// Keeps a dead endpoint from using up the long timeout of a command such as `defrag`.
+const MAX_LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// An argument that selects a member.
+#[derive(Debug)]
+pub(crate) enum MemberRef {
+    Id(u64),
+    /// A name such as `db1` is also a valid ID, so the member list decides.
+    Name {
+        name: String,
+        as_id: Option<u64>,
+    },
+}
+
+impl MemberRef {
+    /// Compatibility mode accepts only IDs, and fails with Go's parse error.
+    pub(crate) fn parse(text: &OsStr, voice: Voice) -> Result<Self, String> {
+        let id = go_flags::uint(text.as_bytes(), 16);
+        if voice == Voice::Original {
+            return id.map(Self::Id);
+        }
+        Ok(Self::Name { name: text.to_string_lossy().into_owned(), as_id: id.ok() })
+    }
+
+    /// Returns the ID. A new member has no name until it starts, so this retries `until` then.
+    pub(crate) fn resolve(
+        &self,
+        session: &Session,
+        until: Option<Instant>,
+    ) -> Result<u64, Failure> {
+        let (name, as_id) = match self {
+            Self::Id(id) => return Ok(*id),
+            Self::Name { name, as_id } => (name, *as_id),
+        };
+        let client = session.client.within(session.timeout());
+        session.block_on(async {
+            loop {
+                let list = client.member_list(MemberListRequest { linearizable: false });
+                let members = match session.call("Cluster/MemberList", list).await {
+                    Ok(list) => list.members,
+                    Err(failure) => return as_id.ok_or(failure),
+                };
+                let may_appear = members.iter().any(|member| member.name.is_empty())
+                    && until.is_some_and(|until| Instant::now() + RETRY_INTERVAL < until);
+                match (select(&members, name), as_id) {
+                    (Ok(member), _) => return Ok(member.id),
+                    (Err(SelectError::Unknown { .. }), _) if may_appear => {
+                        tokio::time::sleep(RETRY_INTERVAL).await;
+                    }
+                    (Err(SelectError::Unknown { .. }), Some(id)) => return Ok(id),
+                    (Err(error), _) => return Err(Failure::args(error.to_string())),
+                }
+            }
+        })
+    }
+}
+
+impl Setup {
+    /// Returns an endpoint for each member that `--member` names, in that order.
+    pub(super) fn member_endpoints(&self) -> Result<Vec<String>, Failure> {
+        let session = self.connect(&self.globals.endpoints)?;
+        let client = session.client.within(session.timeout().min(MAX_LOOKUP_TIMEOUT));
+        let topology =
+            session.block_on(session.call("Maintenance/Status", Topology::discover(&client)))?;
+        if let Some(error) = &topology.list_error {
+            let failure = session.failed("Cluster/MemberList", error);
+            return Err(failure.saying(|text| format!("--member: cannot list the members: {text}")));
+        }
+        let endpoints = self.globals.member.iter().map(async |name| {
+            let member = select(&topology.members, name.trim())
+                .map_err(|error| Failure::args(format!("--member: {error}")))?;
+            let location = topology.locate(&client, member).await;
+            match location.status {
+                Ok(_) => Ok(location.endpoint),
+                Err(why) => Err(Failure::error(format!("member {name} is unreachable: {why}"))),
+            }
+        });
+        session.block_on(join_all(endpoints)).into_iter().collect()
+    }
+}
