@@ -606,7 +606,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__doctor)
-            opts="-w -h --etcd-version --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --etcd-version --quorum-lost --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0

@@ -258,6 +258,7 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -s w -l write-out -d
 complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l archive-path -d 'File or directory to read inside an archive' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l quorum-lost -d 'Print the steps that rebuild the cluster from these data directories alone'
 complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l out -d 'Snapshot file to create (required)' -r -F

@@ -19,7 +19,9 @@ mod rows;
 mod salvage;
 mod scratch;
 
-pub(crate) use doctor::{Diagnosis, EtcdVersion, Start, diagnose};
+pub(crate) use doctor::{
+    ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
+};
 pub(crate) use error::Error;
 pub(crate) use input::Input;
 pub(crate) use salvage::{KeyList, Revisions, SalvageReport, salvage};

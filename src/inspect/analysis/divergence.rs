@@ -40,7 +40,7 @@ pub(crate) enum Divergence {
 /// A revision at which the sides differ, and a key that shows it.
 type Difference = Option<(i64, Vec<u8>)>;
 
-pub(super) fn divergence(sides: [Side<'_>; 2], scope: &Scope) -> Result<Divergence, HistoryError> {
+pub(crate) fn divergence(sides: [Side<'_>; 2], scope: &Scope) -> Result<Divergence, HistoryError> {
     let [a, b] = sides;
     let compacted = a.rows.compact_revision().max(b.rows.compact_revision());
     let last = a.revision.min(b.revision);

@@ -16,7 +16,7 @@ mod top;
 
 pub(crate) use churn::{churn, open_wal};
 pub(crate) use diff::{Change, Diff, Side, diff};
-pub(crate) use divergence::Divergence;
+pub(crate) use divergence::{Divergence, divergence};
 pub(crate) use export::export;
 pub(crate) use report::{Overview, overview};
 pub(crate) use rows::{RowId, Rows};

@@ -1,187 +1,174 @@
-//! Writes the commands that `doctor` recommends. None of them deletes or overwrites a damaged file.
+//! Chooses the advice for one input. Each function returns alternatives, safest first.
 
-use std::path::{Path, PathBuf};
+use super::evidence::Removal;
+use super::steps::{Step, Subject, rename, unused};
+use crate::client::doctor::{Fix, fits, quorum};
+use crate::pb::etcdserverpb::AlarmType;
+use crate::shell::quote_path;
 
-use serde::Serialize;
+const USE_BACKUP: &str = "If salvage reports lost data and you have a backup, salvage again with \
+    --base BACKUP. That combines the backup with the newer writes.";
 
-use super::evidence::Evidence;
-use crate::disk::{beside, parent_of};
-use crate::inspect::MemberFacts;
-use crate::recovery::Input;
-use crate::shell::{quote, quote_path};
-
-/// One recommendation, with shell commands that carry it out.
-#[derive(Debug, Serialize)]
-pub(crate) struct Step {
-    pub(crate) description: String,
-    pub(crate) commands: Vec<String>,
-}
-
-pub(super) struct Advisor<'a> {
-    evidence: &'a Evidence,
-    input: Input<'a>,
-    /// The archive that the input was unpacked from. Its files cannot be changed in place.
-    archive: Option<&'a Path>,
-    pub(super) steps: Vec<Step>,
-}
-
-impl<'a> Advisor<'a> {
-    pub(super) fn new(evidence: &'a Evidence, input: Input<'a>, archive: Option<&'a Path>) -> Self {
-        Self { evidence, input, archive, steps: Vec::new() }
+/// Recommends ways to get rid of damage.
+pub(super) fn recover(subject: &Subject<'_>) -> Vec<Step> {
+    let evidence = &subject.evidence;
+    let salvage = |description| subject.rebuild(description, subject, &[]);
+    if evidence.directory.is_none() {
+        return vec![
+            Step::new("Copy the file again from its source, or use another backup.", []),
+            salvage("Otherwise, salvage this file and restore the result."),
+        ];
     }
-
-    pub(super) fn add(&mut self, description: &str, commands: impl IntoIterator<Item = String>) {
-        self.steps.push(Step {
-            description: description.to_owned(),
-            commands: commands.into_iter().collect(),
-        });
-    }
-
-    /// Recommends ways to get rid of damage. They are alternatives, safest first.
-    pub(super) fn recover(&mut self) {
-        let evidence = self.evidence;
-        if evidence.only_snap_files_damaged() && self.archive.is_none() {
-            let mut files: Vec<_> = evidence.damage().map(|(finding, _)| &finding.file).collect();
-            files.dedup();
-            let commands = files.into_iter().map(|file| rename(file, &unused(file, ".broken")));
-            return self
-                .add("Set the damaged .snap files aside. etcd can start without them.", commands);
-        }
-        let others = evidence.other_voters();
-        if evidence.directory.is_none() {
-            self.add("Copy the file again from its source, or use another backup.", []);
-            self.salvage("Otherwise, salvage this file and restore the result.");
-        } else if others.is_empty() {
-            self.salvage("Stop etcd, salvage the data and restore it to a new directory.");
-            self.add(
-                "If salvage reports lost data, consider restoring your latest backup instead.",
-                [],
-            );
-        } else {
-            self.replace_member(&others);
-            self.salvage(
-                "Only if the cluster has lost its quorum for good: stop all members, and build a \
-                 new one-member cluster from the member with the best data.",
+    if evidence.other_voters().is_empty() {
+        let mut steps = vec![
+            salvage("Stop etcd, salvage the data and restore it to a new directory."),
+            Step::new(USE_BACKUP, []),
+        ];
+        if evidence.members.is_empty() {
+            steps[0].description.insert_str(
+                0,
+                "The files name no members. If other members are running, run `ekctl doctor` on \
+                 them instead of this step. ",
             );
         }
+        return steps;
     }
+    vec![
+        replace(subject, "If the other members have a quorum"),
+        salvage(
+            "Only if the quorum is lost for good and no other member's data is left: stop all \
+             members, and build a one-member cluster from this directory. Add --base BACKUP to \
+             salvage if you have a backup. If other directories are left, run `ekutl doctor DIR \
+             DIR...` on all of them instead.",
+        ),
+    ]
+}
 
-    fn replace_member(&mut self, others: &[&MemberFacts]) {
-        let own = self.evidence.own_member();
-        let id = own.map_or("MEMBER_ID".to_owned(), |(id, _)| format!("{id:x}"));
-        let (name, peer_urls) = self.identity().unwrap_or(("NAME", "PEER_URLS".to_owned()));
-        let ekctl = self.ekctl(others);
-        let mut commands = vec![format!("{ekctl} member remove {id}")];
-        if let (Some(directory), None) = (&self.evidence.directory, self.archive) {
-            commands.push(rename(parent_of(&directory.snap()), &self.sibling(".damaged")));
-            commands.extend(self.input.wal_dir.map(|wal| rename(wal, &unused(wal, ".damaged"))));
+pub(super) fn set_snap_files_aside(subject: &Subject<'_>) -> Step {
+    let mut files: Vec<_> = subject.evidence.damage().map(|(finding, _)| &finding.file).collect();
+    files.dedup();
+    let commands = files.into_iter().map(|file| rename(file, &unused(file, ".broken")));
+    Step::new(
+        "Set the damaged .snap files aside. etcd can start without them.",
+        commands.filter(|_| subject.archive.is_none()),
+    )
+}
+
+fn replace(subject: &Subject<'_>, condition: &str) -> Step {
+    let evidence = &subject.evidence;
+    let others = evidence.other_voters();
+    if others.len() < quorum(evidence.voters().len()) {
+        return Step::new(
+            "The other voter has no quorum without this member, so it cannot replace it. Stop \
+             both, and run `ekutl doctor DIR DIR` on their data directories.",
+            [],
+        );
+    }
+    let ekctl = subject.ekctl(&others);
+    let description = format!(
+        "{condition}, replace this member, which loses no data. Stop it, and run these commands \
+         with your TLS flags.{}",
+        subject.learner_note()
+    );
+    let step = subject.rejoin(Step::new(description, [subject.remove(&ekctl)]), ".damaged", &ekctl);
+    if evidence.alarmed(AlarmType::Corrupt).is_empty() { step } else { step.then(disarm(&ekctl)) }
+}
+
+fn disarm(ekctl: &str) -> Step {
+    Step::new(
+        "When `ekctl doctor` reports that the members agree, clear the CORRUPT alarm.",
+        [format!("{ekctl} {}", Fix::DisarmAlarms)],
+    )
+}
+
+/// Recommends how a removed member joins its cluster again.
+pub(super) fn add_again(subject: &Subject<'_>, removal: Removal) -> Step {
+    let ekctl = subject.ekctl(&subject.evidence.other_voters());
+    let rejoin = |description: String| {
+        subject.rejoin(Step::new(description + &subject.learner_note(), []), ".removed", &ekctl)
+    };
+    let how = "To use it again, stop it and add it as a new member, with your TLS flags.";
+    if removal == Removal::Committed {
+        return rejoin(format!("The cluster no longer accepts this member's data. {how}"));
+    }
+    let id = subject.evidence.own_id.unwrap_or_default();
+    Step::new(
+        format!("Ask the other members. If they still list {id:x}, skip the rest of this step."),
+        [format!("{ekctl} member list")],
+    )
+    .then(rejoin(format!("If they do not list it, it was removed. {how}")))
+}
+
+/// Recommends how to clear a CORRUPT alarm, which every member stores, on undamaged files.
+pub(super) fn resolve_corruption(subject: &Subject<'_>) -> Vec<Step> {
+    let evidence = &subject.evidence;
+    let alarmed = evidence.alarmed(AlarmType::Corrupt);
+    let names_this = evidence.own_id.is_some_and(|id| alarmed.contains(&id));
+    let ekctl = subject.ekctl(&evidence.voters());
+    if evidence.other_voters().is_empty() {
+        if names_this || alarmed.contains(&0) || evidence.directory.is_none() {
+            return recover(subject);
         }
-        let learner =
-            if own.is_some_and(|(_, member)| member.is_learner) { " --learner" } else { "" };
-        commands.push(format!(
-            "{ekctl} member add {} --peer-urls {}{learner}",
-            quote(name),
-            quote(&peer_urls)
+        let description = "The alarm names no current voter. Start etcd, and clear the alarm.";
+        return vec![Step::new(description, [format!("{ekctl} {}", Fix::DisarmAlarms)])];
+    }
+    let reason = match names_this {
+        true => "etcd can name a healthy member when the leader is the corrupt one.",
+        false => "The alarm does not name this member, so keep its data.",
+    };
+    let compare = Step::new(
+        format!(
+            "{reason} Start the members, and follow the advice of this command, which compares \
+             them. If they cannot run, compare their files with `ekutl doctor DIR DIR...`."
+        ),
+        [format!("{ekctl} doctor")],
+    );
+    match names_this {
+        true => vec![compare, replace(subject, "If the other members agree with each other")],
+        false => vec![compare.then(disarm(&ekctl))],
+    }
+}
+
+/// Recommends how to clear a NOSPACE alarm. The files do not record the quota.
+pub(super) fn free_space(subject: &Subject<'_>, size: u64, free: u64) -> Vec<Step> {
+    let evidence = &subject.evidence;
+    let Some(facts) = &evidence.report.database else { return Vec::new() };
+    let ekctl = subject.ekctl(&evidence.voters());
+    // Only the member that takes a compaction waits for it, so that one is defragmented first.
+    let first = subject.ekctl(evidence.voters().first().copied().as_slice());
+    let step = |description: &str, fixes: &[Fix]| {
+        let fixes = fixes.iter().chain([&Fix::DisarmAlarms]);
+        let command = |fix: &Fix| match fix {
+            Fix::Compact { .. } => format!("{first} {fix}"),
+            _ => format!("{ekctl} {fix}"),
+        };
+        Step::new(description, fixes.map(command))
+    };
+    let mut steps = Vec::new();
+    // The file was about as large as the quota when the alarm was raised.
+    if fits((size - free).cast_signed(), size.cast_signed()) {
+        steps.push(step(
+            "Start etcd, release the free space and clear the alarm.",
+            &[Fix::Defragment],
         ));
-        self.add(
-            "If the other members have a quorum, replace this member, which loses no data. Stop \
-             it, run these commands with your TLS flags, and start it with the settings that the \
-             last one prints.",
-            commands,
-        );
     }
-
-    fn salvage(&mut self, description: &str) {
-        let [snapshot, restored] =
-            [".salvaged.db", ".restored"].map(|suffix| quote_path(&self.sibling(suffix)));
-        let source = quote_path(self.archive.unwrap_or(self.input.path));
-        let wal = self
-            .input
-            .wal_dir
-            .map(|wal| format!(" --wal-dir {}", quote_path(wal)))
-            .unwrap_or_default();
-        let cluster = self.identity().map(|(name, urls)| {
-            let members: Vec<_> = urls.split(',').map(|url| format!("{name}={url}")).collect();
-            let [name, members, urls] = [name, &members.join(","), &urls].map(quote);
-            format!(
-                " --name {name} --initial-cluster {members} --initial-advertise-peer-urls {urls}"
-            )
-        });
-        let without_wal = if wal.is_empty() { "" } else { " and without --wal-dir" };
-        self.add(
-            &format!("{description} Then start etcd with --data-dir {restored}{without_wal}."),
-            [
-                format!("ekutl salvage {source}{wal} --out {snapshot}"),
-                format!(
-                    "ekutl snapshot restore {snapshot} --data-dir {restored}{}",
-                    cluster.unwrap_or_default()
-                ),
-            ],
-        );
+    let quota = (size / 2).saturating_mul(3).div_ceil(1 << 24).saturating_mul(1 << 24);
+    let raise = format!(
+        "Start every member with a --quota-backend-bytes of at least {quota}, and clear the alarm."
+    );
+    steps.push(step(&raise, &[]));
+    if let Some(revision) = facts.last_revision.filter(|last| Some(*last) > facts.compacted) {
+        steps.push(step(
+            "To keep the quota, start etcd, discard the old revisions and clear the alarm. If it \
+             returns, delete keys and run `ekctl doctor`.",
+            &[Fix::Compact { revision }, Fix::Defragment],
+        ));
     }
-
-    /// Recommends how to clear a NOSPACE alarm.
-    pub(super) fn free_space(&mut self) {
-        let Some(facts) = &self.evidence.report.database else { return };
-        let ekctl = self.ekctl(self.evidence.own_member().map(|(_, member)| member).as_slice());
-        let revision = facts.last_revision.filter(|last| Some(*last) > facts.compacted);
-        let compact = revision.map(|revision| format!("{ekctl} compaction --physical {revision}"));
-        self.add(
-            "Start etcd, discard the old revisions and clear the alarm. If the alarm returns, \
-             delete keys or raise --quota-backend-bytes.",
-            compact
-                .into_iter()
-                .chain([format!("{ekctl} defrag --cluster"), format!("{ekctl} alarm disarm")]),
-        );
-    }
-
-    pub(super) fn defragment(&mut self) {
-        if self.evidence.directory.is_some() && self.archive.is_none() {
-            let command = format!("ekutl defrag --data-dir {}", quote_path(self.input.path));
-            self.add("Optional: reclaim the free space while etcd is stopped.", [command]);
-        }
-    }
-
-    /// Returns the name and the comma-separated peer URLs of this member.
-    fn identity(&self) -> Option<(&'a str, String)> {
-        let (_, member) = self.evidence.own_member()?;
-        let name = member.name.as_deref().filter(|name| !name.is_empty())?;
-        Some((name, member.peer_urls.as_ref().filter(|urls| !urls.is_empty())?.join(",")))
-    }
-
-    /// Returns the start of an `ekctl` command that connects to `members`.
-    fn ekctl(&self, members: &[&MemberFacts]) -> String {
-        let urls: Vec<_> =
-            members.iter().filter_map(|member| member.client_urls.clone()).flatten().collect();
-        let endpoints =
-            if urls.is_empty() { "CLIENT_URLS".to_owned() } else { quote(&urls.join(",")) };
-        let user = if self.evidence.buckets.auth_enabled() { " --user root" } else { "" };
-        format!("ekctl --endpoints {endpoints}{user}")
-    }
-
-    /// Returns an unused path next to the input, but outside any `member` directory.
-    fn sibling(&self, suffix: &str) -> PathBuf {
-        let path = self.archive.unwrap_or(self.input.path);
-        if !path.is_file() && !path.is_dir() || path.ends_with("snap/db") {
-            return unused(Path::new("etcd"), suffix);
-        }
-        match (path.file_name(), path.canonicalize()) {
-            (None, Ok(absolute)) => unused(&absolute, suffix),
-            _ => unused(path, suffix),
-        }
-    }
+    steps
 }
 
-/// Appends `suffix` to the file name, and also a number if that path exists.
-fn unused(path: &Path, suffix: &str) -> PathBuf {
-    let (mut candidate, mut number) = (beside(path, suffix), 1);
-    while candidate.symlink_metadata().is_ok() {
-        number += 1;
-        candidate = beside(path, &format!(".{number}{suffix}"));
-    }
-    candidate
-}
-
-fn rename(from: &Path, to: &Path) -> String {
-    format!("mv {} {}", quote_path(from), quote_path(to))
+pub(super) fn defragment(subject: &Subject<'_>) -> Option<Step> {
+    let command = format!("ekutl defrag --data-dir {}", quote_path(subject.path()));
+    (subject.evidence.directory.is_some() && subject.archive.is_none())
+        .then(|| Step::new("Optional: reclaim the free space while etcd is stopped.", [command]))
 }

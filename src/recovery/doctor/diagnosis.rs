@@ -5,10 +5,12 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::advice::{Advisor, Step};
-use super::evidence::Evidence;
+use super::advice;
+use super::evidence::{Evidence, Removal};
 use super::start::{Boot, EtcdVersion, Start};
+use super::steps::{Step, Subject};
 use crate::bolt::check::Wrong;
+use crate::client::doctor::quorum;
 use crate::inspect::verify::{Cause, Finding, Severity};
 use crate::pb::etcdserverpb::AlarmType;
 use crate::recovery::{Error, Input};
@@ -50,10 +52,14 @@ pub(crate) fn diagnose(
     version: Option<EtcdVersion>,
     archive: Option<&Path>,
 ) -> Result<Diagnosis, Error> {
-    let evidence = Evidence::gather(input)?;
+    Ok(assess(&Subject::read(input, archive)?, version))
+}
+
+pub(super) fn assess(subject: &Subject<'_>, version: Option<EtcdVersion>) -> Diagnosis {
+    let Subject { evidence, input, .. } = subject;
     let is_assumed = version.is_none() && evidence.required_version().is_none();
     let version = version.unwrap_or_else(|| evidence.written_by());
-    let boot = Boot::new(&evidence, version);
+    let boot = Boot::new(evidence, version);
     let mut causes = Vec::new();
     for (finding, cause) in evidence.findings() {
         let effect = boot.effect(finding, cause);
@@ -68,53 +74,79 @@ pub(crate) fn diagnose(
     // After a fatal finding, a blocker is usually just its consequence.
     let blockers = if by_findings == Start::Starts { boot.blockers() } else { Vec::new() };
     causes.extend(blockers.iter().map(|blocker| (Start::Fails, blocker.reason.clone())));
+    causes.extend(removal_cause(evidence));
     let start = worst(&causes);
     causes.sort_by_key(|cause| Reverse(cause.0));
 
     let verdict = evidence.report.verdict();
     let damaged = verdict == Severity::Damaged;
-    let alarms = alarms(&evidence);
-    let (size_bytes, free_bytes) = sizes(&evidence);
-    let mut warnings = warnings(&evidence, &alarms);
+    let alarms = alarms(evidence);
+    let (size_bytes, free_bytes) = sizes(evidence);
+    let mut warnings = warnings(evidence, &alarms);
     if is_assumed {
         warnings.push(format!(
             "the input records no readable etcd version, so {version} is assumed; set yours with \
              --etcd-version"
         ));
     }
-    let mut advisor = Advisor::new(&evidence, input, archive);
-    for blocker in &blockers {
-        advisor.add(&blocker.remedy, []);
-    }
-    if start == Start::Unknown {
-        advisor.add(
+    let mut steps: Vec<_> = blockers.iter().map(|blocker| Step::new(&blocker.remedy, [])).collect();
+    if by_findings == Start::Unknown {
+        steps.push(Step::new(
             "Make all files readable, for example by running as etcd's user, and try again.",
             [],
-        );
+        ));
     }
-    if damaged || by_findings >= Start::Hangs || alarms.contains(&AlarmType::Corrupt) {
-        advisor.recover();
+    let removal = evidence.removal().filter(|_| !evidence.other_voters().is_empty());
+    if let Some(removal) = removal {
+        steps = vec![advice::add_again(subject, removal)];
+        if damaged && removal != Removal::Committed {
+            steps.extend(advice::recover(subject));
+        }
+    } else if evidence.only_snap_files_damaged() && boot.starts_without_damaged_snap_files() {
+        steps.push(advice::set_snap_files_aside(subject));
+    } else if damaged || by_findings >= Start::Hangs || evidence.removal().is_some() {
+        steps.extend(advice::recover(subject));
+    } else if alarms.contains(&AlarmType::Corrupt) {
+        steps.extend(advice::resolve_corruption(subject));
     } else if alarms.contains(&AlarmType::Nospace) {
-        advisor.free_space();
+        steps.extend(advice::free_space(subject, size_bytes, free_bytes));
     } else if free_bytes >= MIN_FREE_BYTES.max(size_bytes / 2) {
         warnings.push("the database is fragmented: at least half of it is free space".to_owned());
-        advisor.defragment();
+        steps.extend(advice::defragment(subject));
     }
-    Ok(Diagnosis {
+    Diagnosis {
         path: input.path.display().to_string(),
         verdict: verdict.verdict_name(),
         etcd_version: version,
         start,
         causes: causes.into_iter().map(|(_, text)| text).collect(),
-        risk: risk(&evidence),
+        risk: risk(evidence),
         size_bytes,
         free_bytes,
         alarms: alarms.iter().map(AlarmType::as_str_name).collect(),
-        upgrade_blockers: if damaged { Vec::new() } else { upgrade_blockers(&evidence, version) },
+        upgrade_blockers: if damaged { Vec::new() } else { upgrade_blockers(evidence, version) },
         warnings,
-        steps: advisor.steps,
+        steps,
         damaged,
         is_directory: evidence.directory.is_some(),
+    }
+}
+
+/// Describes a removal that the database does not record. The peers reject a removed member.
+fn removal_cause(evidence: &Evidence) -> Option<(Start, String)> {
+    let id = evidence.own_id?;
+    Some(match evidence.removal()? {
+        _ if evidence.findings().any(|(_, cause)| *cause == Cause::MemberRemoved) => return None,
+        Removal::Committed => {
+            (Start::Fails, format!("this member ({id:x}) was removed from the cluster"))
+        }
+        Removal::Proposed(index) => (
+            Start::Unknown,
+            format!(
+                "WAL entry {index} removes this member ({id:x}); if the cluster committed that \
+                 entry, etcd exits at every start"
+            ),
+        ),
     })
 }
 
@@ -127,12 +159,7 @@ fn describe(finding: &Finding, input: &Path) -> String {
 }
 
 fn alarms(evidence: &Evidence) -> Vec<AlarmType> {
-    let raised = |kind: &AlarmType| {
-        evidence
-            .buckets
-            .decoded(Bucket::Alarm)
-            .any(|row| matches!(row, Row::Alarm(alarm) if alarm.alarm == *kind as i32))
-    };
+    let raised = |kind: &AlarmType| !evidence.alarmed(*kind).is_empty();
     [AlarmType::Nospace, AlarmType::Corrupt].into_iter().filter(raised).collect()
 }
 
@@ -157,18 +184,26 @@ fn warnings(evidence: &Evidence, alarms: &[AlarmType]) -> Vec<String> {
         warnings
             .push("the file has no SHA-256, so restoring it needs --skip-hash-check".to_owned());
     }
-    for alarm in alarms {
-        let rejected = if *alarm == AlarmType::Nospace { "puts" } else { "reads and writes" };
-        warnings.push(format!(
-            "the {} alarm is active, so etcd rejects {rejected}",
-            alarm.as_str_name()
-        ));
+    if alarms.contains(&AlarmType::Nospace) {
+        warnings.push("the NOSPACE alarm is active, so etcd rejects puts".to_owned());
     }
-    if !evidence.other_voters().is_empty() {
-        let voters = evidence.members.values().filter(|member| !member.is_learner).count();
+    for id in evidence.alarmed(AlarmType::Corrupt) {
+        let name = evidence.name_of(id);
+        let named = match id {
+            0 => "no member".to_owned(),
+            _ if evidence.own_id == Some(id) => format!("this member, {name}"),
+            _ if evidence.removed.contains(&id) => format!("the removed member {name}"),
+            _ => format!("the member {name}"),
+        };
+        warnings
+            .push(format!("the CORRUPT alarm is active, so etcd rejects writes; it names {named}"));
+    }
+    if !evidence.other_voters().is_empty() && evidence.removal().is_none() {
+        let voters = evidence.voters().len();
         warnings.push(format!(
-            "this member serves only while {} of the cluster's {voters} voters are running",
-            voters / 2 + 1
+            "this member serves only while {} of the cluster's {voters} voters are running; if too \
+             many are lost for good, run doctor with --quorum-lost",
+            quorum(voters)
         ));
     }
     for row in evidence.buckets.decoded(Bucket::Cluster) {

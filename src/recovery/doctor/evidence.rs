@@ -1,19 +1,19 @@
 //! Gathers everything that a diagnosis is based on.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::EtcdVersion;
+use super::wal_content::WalContent;
 use crate::bolt::Metas;
 use crate::data_dir::DataDir;
 use crate::inspect::verify::{Cause, Examination, Finding, Report, Severity, StartFiles, examine};
 use crate::inspect::{self, MemberFacts, MembersReport};
+use crate::pb::etcdserverpb::AlarmType;
+use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::database::read_buckets;
-use crate::recovery::log::Log;
 use crate::recovery::{Error, Input};
-use crate::schema::{Bucket, Row, Version};
-use crate::snap::Attributes;
-use crate::wal::Payload;
+use crate::schema::{Bucket, Row};
 
 pub(super) struct Evidence {
     pub(super) report: Report,
@@ -24,53 +24,23 @@ pub(super) struct Evidence {
     pub(super) page_size: u64,
     pub(super) wal: WalContent,
     pub(super) members: BTreeMap<u64, MemberFacts>,
+    /// The index as of which `members` is current.
+    pub(super) members_index: u64,
+    pub(super) removed: BTreeSet<u64>,
+    /// The member that owns the directory.
+    pub(super) own_id: Option<u64>,
+    /// Its settings, as far as any file has them.
+    pub(super) own_facts: MemberFacts,
     /// Differences in membership between the files.
     pub(super) disagreements: Vec<String>,
 }
 
-/// What the usable WAL entries hold.
-#[derive(Default)]
-pub(super) struct WalContent {
-    /// The entries run without a gap from the cluster's creation past the database's index.
-    pub(super) is_full_history: bool,
-    /// Why entries may be missing from the end, given that the input is damaged.
-    pub(super) end_problem: Option<String>,
-    /// The index of the last v2 request, or 0. etcd 3.7 cannot decode these.
-    pub(super) last_v2: u64,
-    /// The same without the two kinds that etcd 3.6 converts: member attributes and the version.
-    pub(super) last_unconvertible_v2: u64,
-    cluster_version: Option<Version>,
-}
-
-impl WalContent {
-    fn read(log: &Log, applied: Option<u64>) -> Result<Self, Error> {
-        let last = log.last_index();
-        let is_full_history = log.initial_run_end() == Some(last) && Some(last) >= applied;
-        let end_problem = log.end_problem(applied, true);
-        let mut content = Self { is_full_history, end_problem, ..Self::default() };
-        log.each_entry(0..=last, |entry| {
-            match Payload::decode(entry) {
-                Ok(Payload::V2(request)) => {
-                    content.last_v2 = entry.index;
-                    match (request.method(), request.path()) {
-                        ("PUT", "/0/version") => {
-                            content.cluster_version = Version::parse(request.val())
-                        }
-                        ("PUT", path) if Attributes::member_at(path).is_some() => {}
-                        _ => content.last_unconvertible_v2 = entry.index,
-                    }
-                }
-                Ok(Payload::V3(request)) => {
-                    if let Some(set) = &request.cluster_version_set {
-                        content.cluster_version = Version::parse(&set.ver);
-                    }
-                }
-                _ => {}
-            }
-            Ok(())
-        })?;
-        Ok(content)
-    }
+/// What a member's files show about its removal from the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Removal {
+    /// This WAL entry requests it, and the member did not learn the outcome.
+    Proposed(u64),
+    Committed,
 }
 
 impl Evidence {
@@ -88,12 +58,8 @@ impl Evidence {
         // The report already names a file that cannot be read.
         let unread = report.findings.iter().any(|finding| finding.severity == Severity::Unread);
         let (buckets, page_size, wal) = if unread { content.unwrap_or_default() } else { content? };
-        let (mut members, mut disagreements) = (BTreeMap::new(), Vec::new());
-        if directory.is_some() {
-            let sources = inspect::members(input.path, input.wal_dir, input.opening)?;
-            (members, disagreements) = (merge_members(&sources), sources.disagreements);
-        }
-        Ok(Self {
+        let mut evidence = Self {
+            own_id: wal.writer.map(|writer| writer.node_id),
             report,
             causes,
             directory,
@@ -101,9 +67,45 @@ impl Evidence {
             buckets,
             page_size,
             wal,
-            members,
-            disagreements,
-        })
+            members: BTreeMap::new(),
+            members_index: 0,
+            removed: BTreeSet::new(),
+            own_facts: MemberFacts::default(),
+            disagreements: Vec::new(),
+        };
+        if evidence.directory.is_some() {
+            evidence.read_members(inspect::members(input.path, input.wal_dir, input.opening)?);
+        }
+        Ok(evidence)
+    }
+
+    /// Takes the members from the most reliable source, and missing details from the others.
+    fn read_members(&mut self, report: MembersReport) {
+        let sources = || [&report.log, &report.database, &report.snap].into_iter().flatten();
+        if let Some(source) = sources().find(|source| !source.members.is_empty()) {
+            (self.members, self.members_index) = (source.members.clone(), source.index);
+        }
+        // The WAL's commit index is not synced, so the database can know of a later removal.
+        if let Ok(database) = &report.database
+            && database.index > self.members_index
+        {
+            self.members.retain(|id, _| {
+                database.members.contains_key(id) || !database.removed.contains(id)
+            });
+            self.members_index = database.index;
+        }
+        for (id, other) in sources().flat_map(|source| &source.members) {
+            self.members.entry(*id).and_modify(|member| fill_in(member, other));
+        }
+        self.removed = sources().flat_map(|source| &source.removed).copied().collect();
+        let only = self.members.keys().next().copied().filter(|_| self.members.len() == 1);
+        let writer = self.start_files.as_ref().and_then(|files| files.member_id);
+        self.own_id = writer.or(self.own_id).or(only);
+        let records = sources().filter_map(|source| source.members.get(&self.own_id?));
+        let mut records = records.chain([&self.wal.own_facts]);
+        self.own_facts = records.next().cloned().unwrap_or_default();
+        records.for_each(|other| fill_in(&mut self.own_facts, other));
+        self.disagreements = report.disagreements;
     }
 
     pub(super) fn findings(&self) -> impl Iterator<Item = (&Finding, &Cause)> {
@@ -122,16 +124,47 @@ impl Evidence {
                 .all(|(_, cause)| matches!(cause, Cause::SnapFile | Cause::SnapStore(_)))
     }
 
-    /// Returns the ID and the settings of the member that owns the directory.
-    pub(super) fn own_member(&self) -> Option<(u64, &MemberFacts)> {
-        let only = self.members.keys().next().copied().filter(|_| self.members.len() == 1);
-        let id = self.start_files.as_ref().and_then(|files| files.member_id).or(only)?;
-        Some((id, self.members.get(&id)?))
+    pub(super) fn removal(&self) -> Option<Removal> {
+        let id = self.own_id?;
+        // A restore by etcd 3.4 keeps the removed IDs of the old cluster, and can reuse one.
+        let is_recorded = self.removed.contains(&id) && !self.members.contains_key(&id);
+        match self.wal.own_removal {
+            _ if is_recorded => Some(Removal::Committed),
+            Some(index) if index <= self.wal.committed => Some(Removal::Committed),
+            index => index.map(Removal::Proposed),
+        }
+    }
+
+    /// Returns the members that an active alarm names, where 0 is none in particular.
+    pub(super) fn alarmed(&self, kind: AlarmType) -> BTreeSet<u64> {
+        let stored = self.buckets.decoded(Bucket::Alarm).filter_map(|row| match row {
+            Row::Alarm(alarm) if alarm.alarm == kind as i32 => Some(alarm.member_id),
+            _ => None,
+        });
+        let mut members: BTreeSet<_> = stored.collect();
+        for request in self.wal.alarm_requests.iter().filter(|request| request.alarm() == kind) {
+            match request.action() {
+                AlarmAction::Activate => members.insert(request.member_id),
+                AlarmAction::Deactivate => members.remove(&request.member_id),
+                AlarmAction::Get => continue,
+            };
+        }
+        members
+    }
+
+    /// Returns a member's name, or its ID if the name is unknown.
+    pub(super) fn name_of(&self, id: u64) -> String {
+        let name = self.members.get(&id).and_then(|member| member.name.clone());
+        name.filter(|name| !name.is_empty()).unwrap_or_else(|| format!("{id:x}"))
+    }
+
+    pub(super) fn voters(&self) -> Vec<&MemberFacts> {
+        self.members.values().filter(|member| !member.is_learner).collect()
     }
 
     /// Returns the voters other than this member.
     pub(super) fn other_voters(&self) -> Vec<&MemberFacts> {
-        let own = self.own_member().map(|(id, _)| id);
+        let own = self.own_id;
         let others =
             self.members.iter().filter(|(id, member)| Some(**id) != own && !member.is_learner);
         others.map(|(_, member)| member).collect()
@@ -159,19 +192,14 @@ impl Evidence {
     }
 }
 
-/// Takes the members from the most reliable source, and missing details from the other sources.
-fn merge_members(report: &MembersReport) -> BTreeMap<u64, MemberFacts> {
-    let mut sources = [&report.log, &report.database, &report.snap]
-        .into_iter()
-        .flatten()
-        .filter(|source| !source.members.is_empty());
-    let mut members = sources.next().map(|source| source.members.clone()).unwrap_or_default();
-    for (id, other) in sources.flat_map(|source| &source.members) {
-        if let Some(member) = members.get_mut(id) {
-            member.name = member.name.take().or_else(|| other.name.clone());
-            member.peer_urls = member.peer_urls.take().or_else(|| other.peer_urls.clone());
-            member.client_urls = member.client_urls.take().or_else(|| other.client_urls.clone());
+/// Copies the settings that `member` lacks from another record of the same member.
+pub(super) fn fill_in(member: &mut MemberFacts, other: &MemberFacts) {
+    fn fill<T: Clone + Default + PartialEq>(value: &mut Option<T>, other: &Option<T>) {
+        if value.as_ref().is_none_or(|value| *value == T::default()) {
+            value.clone_from(other);
         }
     }
-    members
+    fill(&mut member.name, &other.name);
+    fill(&mut member.peer_urls, &other.peer_urls);
+    fill(&mut member.client_urls, &other.client_urls);
 }

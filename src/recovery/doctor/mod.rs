@@ -1,9 +1,18 @@
 //! Turns the findings of `verify` into a prediction, a risk assessment and commands to run.
+//!
+//! [`diagnose`] looks at one input. [`compare_members`] looks at several members of one cluster.
 
 mod advice;
+mod cluster;
+mod cluster_advice;
 mod diagnosis;
+mod divergence;
 mod evidence;
 mod start;
+mod steps;
+mod wal_content;
 
+pub(crate) use cluster::{ClusterDiagnosis, compare_members};
 pub(crate) use diagnosis::{Diagnosis, diagnose};
 pub(crate) use start::{EtcdVersion, Start};
+pub(crate) use steps::Step;

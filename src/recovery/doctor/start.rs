@@ -50,7 +50,7 @@ impl Serialize for EtcdVersion {
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Start {
     Starts,
-    /// A file could not be read.
+    /// A file could not be read, or the outcome depends on the other members.
     Unknown,
     /// The process runs, but does not serve clients.
     Hangs,
@@ -166,6 +166,11 @@ impl<'e> Boot<'e> {
             | Fault::More { .. } => false,
             _ => true,
         }
+    }
+
+    /// Returns whether the newest valid snapshot is enough for a start.
+    pub(super) fn starts_without_damaged_snap_files(&self) -> bool {
+        !self.wal_starts_late() && !self.database_is_behind()
     }
 
     fn database_is_behind(&self) -> bool {

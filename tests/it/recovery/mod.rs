@@ -2,6 +2,7 @@
 
 mod auth;
 mod doctor;
+mod doctor_members;
 mod random_damage;
 mod salvage;
 mod workspace;

@@ -28,11 +28,35 @@ impl SourceArgs {
         }
     }
 
+    /// Returns the paths of a command that accepts several.
+    pub(super) fn arguments(&self) -> Result<Vec<&Path>, Failure> {
+        match &self.args[..] {
+            [] | [_] => Ok(vec![self.argument()?]),
+            _ if self.wal_dir.is_some() => Err(Failure::Args(
+                "--wal-dir is for one data directory; to compare several, link each WAL directory \
+                 as DIR/member/wal"
+                    .into(),
+            )),
+            paths if paths.iter().any(|path| path.is_empty()) => {
+                Err(Failure::Args("expected a data directory, found an empty argument".into()))
+            }
+            paths => Ok(paths.iter().map(Path::new).collect()),
+        }
+    }
+
     /// Returns the path to read, after unpacking an archive.
     pub(super) fn unpack(&self, context: &Context) -> Result<PathBuf, Failure> {
-        let path = context
-            .input(self.argument()?)
-            .map_err(|failure| failure.with_exit(Exit::CannotTell))?;
+        self.unpack_one(self.argument()?, context)
+    }
+
+    /// Like `unpack`, for one of several arguments.
+    pub(super) fn unpack_one(
+        &self,
+        argument: &Path,
+        context: &Context,
+    ) -> Result<PathBuf, Failure> {
+        let path =
+            context.input(argument).map_err(|failure| failure.with_exit(Exit::CannotTell))?;
         match &self.wal_dir {
             Some(_) if path.is_file() => Err(Failure::Args(format!(
                 "--wal-dir is for a data directory, and {} is a file",

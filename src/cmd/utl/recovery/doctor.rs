@@ -1,13 +1,16 @@
 //! `ekutl doctor`: explains whether etcd starts on a data directory, and what to do if not.
 
 use std::io::{self, Write};
+use std::path::Path;
 
 use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
-use crate::cmd::output::{Format, Look, Show, humanize, legible};
-use crate::recovery::{Diagnosis, EtcdVersion, Start, diagnose};
+use crate::cmd::output::{Format, Look, Show, humanize, legible, table};
+use crate::recovery::{
+    ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
+};
 
 /// Keeps the report to one screen.
 const MAX_ITEMS: usize = 3;
@@ -18,6 +21,9 @@ pub(in crate::cmd::utl) struct DoctorArgs {
     /// etcd version to check for, 3.4 to 3.7 (default: the version that wrote the data)
     #[arg(long, value_name = "string")]
     etcd_version: Option<String>,
+    /// Print the steps that rebuild the cluster from these data directories alone
+    #[arg(long)]
+    quorum_lost: bool,
     #[command(flatten)]
     source: SourceArgs,
 }
@@ -29,6 +35,10 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Fail
         })
     };
     let version = args.etcd_version.as_deref().map(parse).transpose()?;
+    let arguments = args.source.arguments()?;
+    if arguments.len() > 1 || args.quorum_lost {
+        return compare(args, &arguments, version, context);
+    }
     let look = common::look::<Diagnosis>(context)?;
     let path = args.source.unpack(context)?;
     let archive = context.is_unpacked(&path).then_some(args.source.argument()?);
@@ -41,6 +51,39 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Fail
         (false, Start::Starts) => Exit::Success,
         (false, Start::Unknown) => Exit::CannotTell,
         _ => Exit::Error,
+    })
+}
+
+fn compare(
+    args: &DoctorArgs,
+    arguments: &[&Path],
+    version: Option<EtcdVersion>,
+    context: &mut Context,
+) -> Result<Exit, Failure> {
+    let look = common::look::<ClusterDiagnosis>(context)?;
+    let paths = arguments.iter().map(|argument| args.source.unpack_one(argument, context));
+    let paths = paths.collect::<Result<Vec<_>, _>>()?;
+    let mut inputs = Vec::new();
+    for (path, argument) in paths.iter().zip(arguments) {
+        if path.is_file() {
+            return Err(Failure::Args(format!(
+                "{} is not a data directory; check it alone, or compare files with `ekutl diff`",
+                argument.display()
+            )));
+        }
+        inputs.push((
+            args.source.input(path, context),
+            context.is_unpacked(path).then_some(*argument),
+        ));
+    }
+    let progress = Progress::until_done(context.voice, "comparing");
+    let diagnosis = compare_members(&inputs, version, args.quorum_lost).map_err(common::failure)?;
+    drop(progress);
+    context.show(&look, &diagnosis)?;
+    Ok(match (diagnosis.has_problem(), diagnosis.is_incomplete) {
+        (true, _) => Exit::Error,
+        (false, true) => Exit::CannotTell,
+        (false, false) => Exit::Success,
     })
 }
 
@@ -69,19 +112,60 @@ impl Show for Diagnosis {
         }
         section(out, "Warnings", &self.warnings)?;
         section(out, "Before an upgrade", &first(&self.upgrade_blockers))?;
-        if !self.steps.is_empty() {
-            writeln!(out, "\nWhat to do, safest first:")?;
-        }
-        for (number, step) in (1..).zip(&self.steps) {
-            paragraph(out, &format!("  {number}. "), &step.description)?;
-            for command in &step.commands {
-                writeln!(out, "       {}", legible(command))?;
-            }
-        }
-        Ok(())
+        write_steps(out, &self.steps)
     }
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         Ok(serde_json::to_writer(out, self)?)
     }
+}
+
+impl Show for ClusterDiagnosis {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
+
+    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        let headings =
+            ["directory", "member", "state", "term", "last index", "applied", "revision"];
+        let rows = self.members.iter().map(|member| {
+            vec![
+                member.path.clone(),
+                member.name.clone().unwrap_or_default(),
+                <&str>::from(member.state).to_owned(),
+                member.last_term.to_string(),
+                member.last_index.to_string(),
+                member.applied_index.map(|index| index.to_string()).unwrap_or_default(),
+                member.revision.map(|revision| revision.to_string()).unwrap_or_default(),
+            ]
+        });
+        table::list(out, &headings, &rows.collect::<Vec<_>>())?;
+        paragraph(out, "", &self.summary)?;
+        let members = self.members.iter();
+        let causes = members
+            .filter_map(|member| Some(format!("{}: {}", member.path, member.causes.first()?)));
+        section(out, "Cause", &causes.collect::<Vec<_>>())?;
+        section(out, "Differences", &self.differences)?;
+        section(out, "Warnings", &self.warnings)?;
+        write_steps(out, &self.steps)
+    }
+
+    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        Ok(serde_json::to_writer(out, self)?)
+    }
+}
+
+fn write_steps(out: &mut dyn Write, steps: &[Step]) -> io::Result<()> {
+    if !steps.is_empty() {
+        writeln!(out, "\nWhat to do, safest first:")?;
+    }
+    for (number, step) in (1..).zip(steps) {
+        let mut prefix = format!("  {number}. ");
+        for part in [step].into_iter().chain(&step.then) {
+            paragraph(out, &prefix, &part.description)?;
+            for command in &part.commands {
+                writeln!(out, "       {}", legible(command))?;
+            }
+            prefix = " ".repeat(prefix.len());
+        }
+    }
+    Ok(())
 }

@@ -14,12 +14,15 @@ pub(super) enum Command {
     ///
     /// Checks a data directory, database or snapshot without changing it. Also reports alarms,
     /// fragmentation and anything that blocks an upgrade.
+    ///
+    /// Given the data directories of several members, compares them and says which to keep.
     #[command(
-        override_usage = "doctor [options] <data-dir|file>",
+        override_usage = "doctor [options] <data-dir|file> [data-dir...]",
         next_help_heading = cobra::BEYOND,
         after_help = "Exit codes: 0 if the data is undamaged and etcd would start, 1 if not, 2 if \
-             the input cannot be read.",
-        after_long_help = "  ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7"
+             that cannot be determined.",
+        after_long_help = "  ekutl doctor /var/lib/etcd\n  ekutl doctor data --etcd-version 3.7\n  \
+                           ekutl doctor etcd-1.tar.gz etcd-2.tar.gz etcd-3.tar.gz"
     )]
     Doctor(doctor::DoctorArgs),
     /// Recover the keys of a damaged directory or file into a new snapshot

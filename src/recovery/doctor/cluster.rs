@@ -1,0 +1,246 @@
+//! Compares the data directories of one cluster, and says which to keep.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use serde::Serialize;
+
+use super::cluster_advice::Planner;
+use super::diagnosis::assess;
+use super::divergence::DataComparison;
+use super::evidence::{Removal, fill_in};
+use super::steps::{Step, Subject};
+use super::{Diagnosis, EtcdVersion, Start};
+use crate::inspect::verify::Severity;
+use crate::recovery::{Error, Input};
+use crate::shell::quote_path;
+
+/// The result of `doctor` for several members. Its serialized form is the `-w json` output.
+#[derive(Debug, Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ClusterDiagnosis {
+    pub(crate) members: Vec<MemberReport>,
+    /// The directory with the best data, if the files decide that.
+    pub(crate) keep: Option<String>,
+    pub(crate) summary: String,
+    pub(crate) differences: Vec<String>,
+    pub(crate) warnings: Vec<String>,
+    /// What to do, safest first.
+    pub(crate) steps: Vec<Step>,
+    /// Some files could not be read or compared.
+    #[serde(skip)]
+    pub(crate) is_incomplete: bool,
+}
+
+impl ClusterDiagnosis {
+    pub(crate) fn has_problem(&self) -> bool {
+        let is_fine =
+            |member: &MemberReport| matches!(member.state, State::Sound | State::Unreadable);
+        !self.differences.is_empty() || !self.members.iter().all(is_fine)
+    }
+}
+
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct MemberReport {
+    pub(crate) path: String,
+    pub(crate) name: Option<String>,
+    id: Option<String>,
+    cluster_id: Option<String>,
+    pub(crate) state: State,
+    start: Start,
+    pub(crate) causes: Vec<String>,
+    pub(crate) last_term: u64,
+    pub(crate) last_index: u64,
+    pub(crate) applied_index: Option<u64>,
+    pub(crate) revision: Option<i64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(into = "&str")]
+pub(crate) enum State {
+    Sound,
+    /// The keys are intact, but something else needs attention before a start.
+    Blocked,
+    Removed,
+    Damaged,
+    Diverged,
+    Unreadable,
+}
+
+impl From<State> for &'static str {
+    fn from(state: State) -> Self {
+        match state {
+            State::Sound => "sound",
+            State::Blocked => "blocked",
+            State::Removed => "removed",
+            State::Damaged => "damaged",
+            State::Diverged => "diverged",
+            State::Unreadable => "unreadable",
+        }
+    }
+}
+
+/// Compares one or more data directories, each with the archive that it was unpacked from.
+///
+/// With `quorum_lost`, the advice is to rebuild the cluster instead of waiting for other members.
+pub(crate) fn compare_members(
+    inputs: &[(Input<'_>, Option<&Path>)],
+    version: Option<EtcdVersion>,
+    quorum_lost: bool,
+) -> Result<ClusterDiagnosis, Error> {
+    let subjects = inputs.iter().map(|(input, archive)| Subject::read(*input, *archive));
+    let mut subjects = subjects.collect::<Result<Vec<_>, _>>()?;
+    let writers = subjects.iter().filter_map(|subject| subject.evidence.wal.writer);
+    let is_one_cluster =
+        writers.map(|writer| writer.cluster_id).collect::<BTreeSet<_>>().len() <= 1;
+    if is_one_cluster {
+        share_membership(&mut subjects);
+    }
+    let members =
+        subjects.iter().map(|subject| report(subject, assess(subject, version))).collect();
+    let mut result = ClusterDiagnosis { members, ..ClusterDiagnosis::default() };
+    if !is_one_cluster {
+        let clusters = result.members.iter().filter_map(|member| {
+            Some(format!("{} belongs to cluster {}", member.path, member.cluster_id.as_ref()?))
+        });
+        result.differences = clusters.collect();
+        result.summary = "Cannot tell which to keep: the directories belong to different \
+            clusters. A restore creates a new cluster. Compare their keys with `ekutl diff`."
+            .to_owned();
+    } else if result.members.iter().any(|member| member.state == State::Unreadable) {
+        result.is_incomplete = true;
+        result.summary = "Cannot tell which to keep: some files could not be read. Run as etcd's \
+            user, or leave that directory out."
+            .to_owned();
+    } else {
+        decide(&mut result, &subjects, quorum_lost);
+    }
+    Ok(result)
+}
+
+/// Gives every member the newest membership. One that was down does not know of its own removal.
+fn share_membership(subjects: &mut [Subject<'_>]) {
+    let mut all: Vec<_> = subjects.iter_mut().map(|subject| &mut subject.evidence).collect();
+    all.sort_by_key(|evidence| {
+        (
+            evidence.members.is_empty(),
+            evidence.wal.writer.is_none(),
+            Reverse(evidence.members_index),
+        )
+    });
+    let mut members = all.first().map(|evidence| evidence.members.clone()).unwrap_or_default();
+    for (id, other) in all.iter().flat_map(|evidence| &evidence.members) {
+        members.entry(*id).and_modify(|member| fill_in(member, other));
+    }
+    let removed: BTreeSet<_> = all.iter().flat_map(|evidence| evidence.removed.clone()).collect();
+    for evidence in all {
+        if let Some(current) = evidence.own_id.and_then(|id| members.get(&id)) {
+            let older = std::mem::replace(&mut evidence.own_facts, current.clone());
+            fill_in(&mut evidence.own_facts, &older);
+        }
+        (evidence.members, evidence.removed) = (members.clone(), removed.clone());
+    }
+}
+
+fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
+    let evidence = &subject.evidence;
+    let facts = evidence.report.database.as_ref();
+    let is_harmless = evidence.only_snap_files_damaged() && diagnosis.start == Start::Starts;
+    let state = match evidence.report.verdict() {
+        Severity::Unread => State::Unreadable,
+        Severity::Damaged if !is_harmless => State::Damaged,
+        _ if evidence.removal() == Some(Removal::Committed) => State::Removed,
+        _ if diagnosis.damaged || diagnosis.start != Start::Starts => State::Blocked,
+        _ => State::Sound,
+    };
+    MemberReport {
+        path: subject.path().display().to_string(),
+        name: evidence.own_facts.name.clone(),
+        id: evidence.own_id.map(|id| format!("{id:x}")),
+        cluster_id: evidence.wal.writer.map(|writer| format!("{:x}", writer.cluster_id)),
+        state,
+        start: diagnosis.start,
+        causes: diagnosis.causes,
+        last_term: evidence.wal.last_term.max(facts.and_then(|facts| facts.term).unwrap_or(0)),
+        last_index: evidence.wal.last_index,
+        applied_index: facts.and_then(|facts| facts.consistent_index),
+        revision: facts
+            .filter(|facts| facts.exact)
+            .map(|facts| facts.last_revision.max(facts.compacted).unwrap_or(1)),
+    }
+}
+
+fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: bool) {
+    let members = subjects.iter().take(1).flat_map(|subject| &subject.evidence.members);
+    let voters: Vec<_> =
+        members.filter(|(_, facts)| !facts.is_learner).map(|(id, _)| *id).collect();
+    let data = DataComparison::of(subjects, &voters);
+    result.differences = data.agreement.differences().map(|(_, text)| text.to_owned()).collect();
+    result.is_incomplete = !data.gaps.is_empty();
+    result.warnings = data.gaps;
+    for subject in subjects.iter().filter(|subject| subject.evidence.report.live) {
+        let path = subject.path().display();
+        result.warnings.push(format!("{path} is in use, so it may get newer data"));
+    }
+    for at in &data.wrong {
+        result.members[*at as usize].state = State::Diverged;
+    }
+
+    // Raft's rule for the most complete log, among those that hold all committed entries.
+    let committed =
+        subjects.iter().map(|subject| subject.evidence.wal.committed).max().unwrap_or(0);
+    let recency = |member: &MemberReport| {
+        (member.last_index.min(committed), member.last_term, member.last_index)
+    };
+    let mut ranked: Vec<_> = subjects.iter().zip(&result.members).collect();
+    ranked.sort_by_key(|(_, member)| {
+        let faults = [State::Diverged, State::Damaged].map(|state| member.state == state);
+        (faults, Reverse(recency(member)), member.state != State::Sound, Reverse(member.revision))
+    });
+    let is_decided = data.agreement.is_explained_by(&data.wrong);
+    let best = ranked.first().filter(|(_, best)| is_decided && best.state != State::Diverged);
+    let Some(&(keeper, best)) = best else {
+        result.summary = "Cannot tell which to keep: the data differs, and the files do not show \
+            which side is right."
+            .to_owned();
+        let diffs = data.agreement.differences().map(|(pair, _)| {
+            let [a, b] = pair.map(|at| quote_path(subjects[at as usize].path()));
+            format!("ekutl diff {a} {b}")
+        });
+        let compare = "Run doctor again with every member's directory. If there are no more, list \
+            the keys that differ.";
+        let choose = "Choose a directory, and run `ekutl doctor --quorum-lost DIR` on it alone.";
+        return result.steps.push(Step::new(compare, diffs).then(Step::new(choose, [])));
+    };
+    let newer = ranked.iter().filter(|(_, member)| recency(member) > recency(best));
+    for (_, member) in newer.clone().filter(|(_, member)| member.state == State::Diverged) {
+        result.warnings.push(format!(
+            "the log of {} is newer than that of {}, so a rebuilt cluster can lack its last writes",
+            member.path, best.path
+        ));
+    }
+    let newer = newer.clone().find(|(_, member)| member.state == State::Damaged);
+    result.keep = Some(best.path.clone());
+    result.summary = match (best.state, newer) {
+        (State::Damaged, _) => {
+            format!("Keep {}: no directory is intact, and it has the newest log.", best.path)
+        }
+        (_, Some((_, other))) => format!(
+            "Keep {}: it has the newest intact data. The damaged {} has a newer log, so do not \
+             delete it.",
+            best.path, other.path
+        ),
+        _ if ranked.len() == 1 => format!("Keep {}: its data is intact.", best.path),
+        _ => format!("Keep {}: no other intact directory has newer data.", best.path),
+    };
+    let planner = Planner {
+        ranked: ranked.iter().map(|(subject, member)| (*subject, member.state)).collect(),
+        keeper,
+        source: newer.map_or(keeper, |(subject, _)| subject),
+        voters,
+        is_compared: !result.is_incomplete,
+    };
+    result.steps = planner.plan(quorum_lost, &mut result.warnings);
+}

@@ -1,0 +1,186 @@
+//! Plans how a stopped cluster gets back to all its members.
+
+use std::collections::BTreeSet;
+
+use super::cluster::State;
+use super::evidence::Removal;
+use super::steps::{Identity, Step, Subject};
+use crate::client::doctor::{Fix, quorum};
+use crate::pb::etcdserverpb::AlarmType;
+
+pub(super) struct Planner<'a> {
+    /// The inputs, best first.
+    pub(super) ranked: Vec<(&'a Subject<'a>, State)>,
+    /// The member that a rebuilt cluster starts from.
+    pub(super) keeper: &'a Subject<'a>,
+    /// The input with the newest usable log. It may be damaged.
+    pub(super) source: &'a Subject<'a>,
+    pub(super) voters: Vec<u64>,
+    /// Every intact database was compared with the others.
+    pub(super) is_compared: bool,
+}
+
+impl<'a> Planner<'a> {
+    /// Returns alternatives, safest first.
+    pub(super) fn plan(&self, quorum_lost: bool, warnings: &mut Vec<String>) -> Vec<Step> {
+        let (mut usable, mut absent) = (Vec::new(), Vec::new());
+        for id in &self.voters {
+            match self.input_of(*id) {
+                Some((_, State::Sound | State::Blocked)) => usable.push(*id),
+                Some(_) => {}
+                None => absent.push(*id),
+            }
+        }
+        // A directory that has lost its WAL does not say which of the absent members it is.
+        let anonymous = self.ranked.iter().filter(|(one, _)| one.evidence.own_id.is_none()).count();
+        let unseen = absent.len().saturating_sub(anonymous);
+        if unseen == 0 {
+            absent.clear();
+        } else {
+            warnings.push(format!("not examined, and possibly newer: {}", self.names(&absent)));
+        }
+        let needed = quorum(self.voters.len());
+        if quorum_lost && usable.len() >= needed {
+            warnings.push(format!(
+                "a rebuild is unnecessary if you can start {}, which is a quorum",
+                self.names(&usable)
+            ));
+        }
+        if quorum_lost || usable.len() + unseen < needed {
+            return vec![self.rebuild("Rebuild the cluster.")];
+        }
+        let mut steps = vec![self.restart(&usable, &absent)];
+        if usable.len() < needed {
+            steps.push(self.rebuild("Only if the quorum is lost for good, rebuild the cluster."));
+        }
+        steps
+    }
+
+    /// Returns the best input of a member.
+    fn input_of(&self, id: u64) -> Option<(&'a Subject<'a>, State)> {
+        self.ranked.iter().find(|(subject, _)| subject.evidence.own_id == Some(id)).copied()
+    }
+
+    fn names(&self, ids: &[u64]) -> String {
+        let mut names: Vec<_> = ids.iter().map(|id| self.keeper.evidence.name_of(*id)).collect();
+        names.sort();
+        names.join(", ")
+    }
+
+    /// Starts the intact members, and replaces the others through them.
+    fn restart(&self, usable: &[u64], absent: &[u64]) -> Step {
+        let evidence = &self.keeper.evidence;
+        let running = [usable, absent].concat();
+        let facts: Vec<_> = running.iter().filter_map(|id| evidence.members.get(id)).collect();
+        let ekctl = self.keeper.ekctl(&facts) + " --wait-for-ready";
+        let mut description = format!(
+            "Start {} with the existing data. A quorum of {} recovers the cluster without loss.",
+            self.names(&running),
+            quorum(self.voters.len())
+        );
+        let (mut seen, mut faulty) = (BTreeSet::new(), Vec::new());
+        for &(subject, state) in &self.ranked {
+            let path = subject.path().display();
+            match state {
+                _ if subject.evidence.own_id.is_some_and(|id| !seen.insert(id)) => {
+                    description += &format!(" Do not use {path}, a second copy of a member.");
+                }
+                State::Sound => {}
+                State::Blocked => {
+                    description += &format!(" First run `ekutl doctor` on {path} alone.")
+                }
+                _ => faulty.push((subject, state)),
+            }
+        }
+        let mut step = Step::new(description, []);
+        // etcd adds no member while a voter is down, so all removals come first.
+        for (subject, state) in &faulty {
+            if subject.evidence.removal() != Some(Removal::Committed) {
+                let (state, path) = (<&str>::from(*state), subject.path().display());
+                let description = format!(
+                    "Stop the {state} member in {path}, and remove it. Add your TLS flags."
+                );
+                step = step.then(Step::new(description, [subject.remove(&ekctl)]));
+            }
+        }
+        let is_active = |alarm| !evidence.alarmed(alarm).is_empty();
+        if is_active(AlarmType::Corrupt) && absent.is_empty() && self.is_compared {
+            let disarm = format!("{ekctl} {}", Fix::DisarmAlarms);
+            step = step.then(Step::new(
+                "The remaining voters agree, so clear the CORRUPT alarm.",
+                [disarm],
+            ));
+        } else if is_active(AlarmType::Corrupt) || is_active(AlarmType::Nospace) {
+            let description = "An alarm is active. Follow the advice of this command to clear it.";
+            step = step.then(Step::new(description, [format!("{ekctl} doctor")]));
+        }
+        faulty.sort_by_key(|(subject, _)| subject.evidence.own_facts.is_learner);
+        for (subject, state) in faulty {
+            // A removed member may already have a successor at the same address.
+            let urls = &subject.evidence.own_facts.peer_urls;
+            if subject.evidence.removal() != Some(Removal::Committed)
+                || evidence.members.values().all(|member| member.peer_urls != *urls)
+            {
+                let mut next = rejoin(subject, &format!(".{}", <&str>::from(state)), &ekctl);
+                next.description += &subject.learner_note();
+                step = step.then(next);
+            }
+        }
+        step
+    }
+
+    /// Restores the best data as a new cluster, and adds the other members to it.
+    fn rebuild(&self, introduction: &str) -> Step {
+        let (keeper, evidence) = (self.keeper, &self.keeper.evidence);
+        let is_source = |subject: &Subject<'_>| std::ptr::eq(subject, self.source);
+        let bases: Vec<_> = match self.ranked.first() {
+            Some((_, State::Damaged)) => {
+                let damaged = self.ranked.iter().filter(|(_, state)| *state == State::Damaged);
+                damaged.map(|(subject, _)| *subject).filter(|subject| !is_source(subject)).collect()
+            }
+            _ => Vec::from_iter((!is_source(keeper)).then_some(keeper)),
+        };
+        let description = format!(
+            "{introduction} Stop every member, and make sure that none restarts with its old \
+             data. Then create a one-member cluster. If salvage reports lost data and you have a \
+             backup, repeat it with --base BACKUP."
+        );
+        let mut step = keeper.rebuild(&description, self.source, &bases);
+        if evidence.own_id.is_none() {
+            return step.then(Step::new("Add the other members as learners, one at a time.", []));
+        }
+        let ekctl = keeper.ekctl(&[&evidence.own_facts]) + " --wait-for-ready";
+        let mut others: Vec<_> = evidence.members.iter().collect();
+        others.retain(|(id, member)| {
+            let never_joined =
+                member.is_learner && member.name.as_ref().is_none_or(String::is_empty);
+            !never_joined
+                && Some(**id) != evidence.own_id
+                && member.peer_urls != evidence.own_facts.peer_urls
+        });
+        // etcd allows one learner by default, so a lasting one goes last.
+        others.sort_by_key(|(_, member)| (member.is_learner, &member.name));
+        for (id, member) in others {
+            let identity = Identity::of(member);
+            let description = format!(
+                "Give {} an empty data directory, and add it with your TLS flags. Change the URL \
+                 if it has a new host.",
+                identity.name
+            );
+            step = step.then(match self.input_of(*id) {
+                Some((subject, _)) => rejoin(subject, ".old", &ekctl),
+                None => identity.join(Step::new(description, []), &ekctl),
+            });
+        }
+        step
+    }
+}
+
+fn rejoin(subject: &Subject<'_>, suffix: &str, ekctl: &str) -> Step {
+    let description = format!(
+        "Add {} again, with your TLS flags. If {} is a copy, move the original aside too.",
+        subject.identity().name,
+        subject.path().display()
+    );
+    subject.rejoin(Step::new(description, []), suffix, ekctl)
+}

@@ -1,0 +1,115 @@
+//! Reads what a diagnosis needs from the WAL, in one pass.
+
+use crate::inspect::MemberFacts;
+use crate::pb::etcdserverpb::AlarmRequest;
+use crate::recovery::Error;
+use crate::recovery::log::Log;
+use crate::schema::{self, Version};
+use crate::snap::Attributes;
+use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Payload};
+
+/// What the usable WAL entries hold.
+#[derive(Default)]
+pub(super) struct WalContent {
+    pub(super) writer: Option<Metadata>,
+    /// The term of the last entry.
+    pub(super) last_term: u64,
+    /// The last index that the WAL or the database holds.
+    pub(super) last_index: u64,
+    /// The last index that this member knows to be committed.
+    pub(super) committed: u64,
+    /// The entries run without a gap from the cluster's creation past the database's index.
+    pub(super) is_full_history: bool,
+    /// Why entries may be missing from the end, given that the input is damaged.
+    pub(super) end_problem: Option<String>,
+    /// The index of the last v2 request, or 0. etcd 3.7 cannot decode these.
+    pub(super) last_v2: u64,
+    /// The same without the two kinds that etcd 3.6 converts: member attributes and the version.
+    pub(super) last_unconvertible_v2: u64,
+    pub(super) cluster_version: Option<Version>,
+    /// The index of the entry that removes the writer from the cluster.
+    pub(super) own_removal: Option<u64>,
+    /// The writer's name and peer URLs, which the other files forget when it is removed.
+    pub(super) own_facts: MemberFacts,
+    /// The committed alarm requests that the database has not applied.
+    pub(super) alarm_requests: Vec<AlarmRequest>,
+}
+
+impl WalContent {
+    pub(super) fn read(log: &Log, applied: Option<u64>) -> Result<Self, Error> {
+        let last = log.last_index();
+        let mut content = Self {
+            writer: log.summary.metadata,
+            last_term: log.summary.term,
+            last_index: last.max(applied.unwrap_or(0)),
+            committed: log.summary.commit.max(applied.unwrap_or(0)),
+            is_full_history: log.initial_run_end() == Some(last) && Some(last) >= applied,
+            end_problem: log.end_problem(applied, true),
+            ..Self::default()
+        };
+        log.each_entry(0..=last, |entry| {
+            match entry.kind {
+                EntryKind::ConfChange => content.read_change(entry),
+                _ => content.read_request(entry, applied.unwrap_or(0)),
+            }
+            Ok(())
+        })?;
+        Ok(content)
+    }
+
+    fn is_writer(&self, id: u64) -> bool {
+        self.writer.is_some_and(|writer| writer.node_id == id)
+    }
+
+    fn read_change(&mut self, entry: &Entry<'_>) {
+        let change = ConfChange::decode(entry.data()).ok();
+        let Some(change) = change.filter(|change| self.is_writer(change.node_id)) else { return };
+        if change.kind == ConfChangeType::RemoveNode {
+            self.own_removal.get_or_insert(entry.index);
+        } else if let Ok(member) = serde_json::from_slice::<schema::Member>(change.context) {
+            self.own_facts.is_learner = member.is_learner;
+            if !member.peer_urls.is_empty() {
+                self.own_facts.peer_urls = Some(member.peer_urls);
+            }
+            self.read_name(change.node_id, &member.name);
+        }
+    }
+
+    fn read_name(&mut self, id: u64, name: &str) {
+        if self.is_writer(id) && !name.is_empty() {
+            self.own_facts.name = Some(name.to_owned());
+        }
+    }
+
+    fn read_request(&mut self, entry: &Entry<'_>, applied: u64) {
+        match Payload::decode(entry) {
+            Ok(Payload::V2(request)) => {
+                self.last_v2 = entry.index;
+                match (request.method(), request.path(), Attributes::member_at(request.path())) {
+                    ("PUT", "/0/version", _) => {
+                        self.cluster_version = Version::parse(request.val())
+                    }
+                    ("PUT", _, Some(id)) => {
+                        let attributes = serde_json::from_str::<Attributes>(request.val());
+                        self.read_name(id, &attributes.unwrap_or_default().name);
+                    }
+                    _ => self.last_unconvertible_v2 = entry.index,
+                }
+            }
+            Ok(Payload::V3(request)) => {
+                if let Some(set) = &request.cluster_version_set {
+                    self.cluster_version = Version::parse(&set.ver);
+                }
+                if let Some(set) = &request.cluster_member_attr_set
+                    && let Some(attributes) = &set.member_attributes
+                {
+                    self.read_name(set.member_id, &attributes.name);
+                }
+                if entry.index > applied && entry.index <= self.committed {
+                    self.alarm_requests.extend(request.alarm);
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! Member names in `member`, `move-leader` and `--member`.
+
+use super::site::{assert_has, each_version};
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn names_select_members_through_one_follower() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.shell(&format!("ekctl context add local --endpoints {}", site.url(1)));
+        let [first, second, third] = [0, 1, 2].map(|at| site.id(at));
+        let moved = site.expect(0, "ekctl move-leader m1");
+        assert_has(&moved, &format!("Leadership transferred from {first:x} to {second:x}"));
+        site.settle();
+        assert_eq!(site.status(2).leader, second);
+
+        let status = site.expect(0, "ekctl endpoint status --member m2");
+        assert!(status.starts_with(&format!("{}, {third:x},", site.url(2))), "{status}");
+        let update = format!("ekctl member update m2 --peer-urls {}", site.peer_url(2));
+        assert_has(&site.expect(0, &update), &format!("{third:x} updated"));
+        assert_has(&site.expect(128, "ekctl member remove m9"), &format!("m2 ({third:x})"));
+
+        site.kill(2);
+        assert_has(&site.expect(1, "ekctl get k --member m2"), "m2 is unreachable");
+        let add = format!("ekctl member add m3 --peer-urls {}", site.url(2));
+        assert_has(&site.expect(1, &add), "start it or remove it first");
+        assert_has(
+            &site.expect(0, "ekctl member remove m2 --wait 1m"),
+            &format!("{third:x} removed"),
+        );
+    });
+}

@@ -1,0 +1,93 @@
+//! The advice of `ekutl doctor`, for one member and for several.
+
+use super::site::{assert_has, each_version};
+
+const ZERO_METAS: &str = "dd if=/dev/zero bs=4096 count=2 conv=notrunc";
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn damaged_leader_is_replaced() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.kill(0);
+        site.shell(&format!("{ZERO_METAS} of=m0/member/snap/db"));
+        site.follow(&site.expect(1, "ekutl doctor m0"));
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn removed_member_is_added_again() {
+    each_version(|site| {
+        site.launch(&[]);
+        // A leader always applies its own removal.
+        site.shell(&format!("ekctl member remove m0 --wait 1m --endpoints {}", site.url(1)));
+        site.wait_for_exit(0);
+        let report = site.expect(1, "ekutl doctor m0");
+        assert!(!report.contains("member remove"), "{report}");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn removal_that_the_member_only_logged_is_reported() {
+    each_version(|site| {
+        site.launch(&["--strict-reconfig-check=false", "--election-timeout=3000"]);
+        // Without followers, the leader logs its removal and cannot commit it.
+        let id = site.id(0);
+        site.stop(&[1, 2]);
+        site.expect(
+            1,
+            &format!("ekctl member remove m0 --command-timeout 3s --endpoints {}", site.url(0)),
+        );
+        site.kill(0);
+        let report = site.expect(2, "ekutl doctor m0");
+        assert_has(&report, &format!("removes this member ({id:x})"));
+
+        // The others remove it while it is down, which only their files show.
+        (1..3).for_each(|at| site.start(at));
+        site.settle();
+        site.shell(&format!("ekctl member remove m0 --wait 1m --endpoints {}", site.url(1)));
+        site.write();
+        assert_has(&site.expect(1, "ekutl doctor m0 m1 m2"), "m0 │ removed");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn corrupt_member_is_found_by_comparing_directories() {
+    each_version(|site| {
+        site.launch(&[site.corruption_check()]);
+        site.corrupt_value(2);
+        site.wait_for_alarm("CORRUPT");
+        site.stop(&[0, 1, 2]);
+        let healthy = site.expect(0, "ekutl doctor m0");
+        assert!(!healthy.contains("member remove"), "{healthy}");
+        assert_has(&site.expect(1, "ekutl doctor m2 m1"), "Cannot tell which to keep");
+        let report = site.expect(1, "ekutl doctor m2 m1 m0");
+        assert_has(&report, "m2 │ diverged");
+        assert_has(&report, "m2 and m1 differ at revision 3, in key /kept/1");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn full_cluster_is_compacted() {
+    each_version(|site| {
+        site.launch(&["--quota-backend-bytes=2000000"]);
+        site.fill();
+        site.stop(&[1]);
+        let report = site.expect(0, "ekutl doctor m1");
+        site.start(1);
+        site.settle();
+        site.follow(report.split_once("To keep the quota").unwrap().1);
+        site.assert_recovered();
+    });
+}

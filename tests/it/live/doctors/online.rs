@@ -1,0 +1,195 @@
+//! The advice of `ekctl doctor`.
+
+use std::time::Duration;
+
+use etcdkit::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, PutRequest};
+
+use super::site::{Site, assert_has, each_version, eventually};
+use crate::support::process::free_ports;
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn dead_member_is_replaced_through_a_context_with_a_password() {
+    each_version(|site| {
+        site.launch(&["--bcrypt-cost=4"]);
+        site.kill(2);
+        site.write();
+        site.enable_auth();
+        let login = "--user root --password-file password --dial-timeout 20s";
+        site.shell(&format!("ekctl context add prod {login} --endpoints {}", site.url(1)));
+        let report = site.expect(1, "ekctl doctor");
+        assert_has(&report, "warning quorum 2 of 3 voters are active; one more failure stops");
+        assert_has(&report, "ekctl member promote m2 --wait=10m --context prod --member m1,m0");
+        site.follow(&report);
+        site.shell("ekctl auth disable");
+        site.root = None;
+        for at in 0..3 {
+            eventually("auth is disabled", || {
+                site.runtime.block_on(site.client(at).hash()).is_ok()
+            });
+        }
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn member_that_lost_writes_is_replaced() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.lose_writes(2);
+        // The commands cannot use this context, because they remove its only endpoint.
+        site.shell(&format!("ekctl context add local --endpoints {}", site.url(2)));
+        assert_has(&site.expect(1, "ekctl doctor --skip-hash"), "m2 has revision 6 at index");
+        let report = site.expect(1, "ekctl doctor");
+        assert_has(&report, "error hashes the data of m2 differs from the majority");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn corrupt_leader_is_replaced_although_the_alarm_names_a_follower() {
+    each_version(|site| {
+        site.launch(&[]);
+        let check = site.corruption_check();
+        site.flags[2].push(check.to_owned());
+        site.corrupt_value(2);
+        site.lead(2);
+        site.wait_for_alarm("CORRUPT");
+        let report = site.doctor(1, 0);
+        assert!(!report.contains("the alarm names m2"), "{report}");
+        assert_has(&report, "the data of m2 differs from the majority");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn interrupted_replacement_is_finished() {
+    each_version(|site| {
+        site.launch(&[site.corruption_check()]);
+        site.corrupt_value(2);
+        site.wait_for_alarm("CORRUPT");
+        site.kill(2);
+        let ekctl = format!("ekctl --endpoints {}", site.url(0));
+        site.shell(&format!("{ekctl} member remove m2 --wait 1m; rm -r m2"));
+        let report = site.doctor(1, 0);
+        assert_has(
+            &report,
+            "warning quorum 2 of 2 voters are active; the cluster tolerates no failure",
+        );
+        assert!(!report.contains("member remove"), "{report}");
+        site.follow(&report);
+        site.write();
+
+        let add =
+            format!("{ekctl} member add m2 --learner --wait 1m --peer-urls {}", site.peer_url(2));
+        let settings = site.shell(&add);
+        site.settle();
+        site.start_with(2, &settings);
+        site.settle();
+        site.follow(&site.doctor(0, 0));
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn full_cluster_behind_a_load_balancer_is_compacted() {
+    each_version(|site| {
+        // A second listener of m0 stands in for the load balancer.
+        let shared = format!("http://127.0.0.1:{}", free_ports(1)[0]);
+        let urls = [0, 1, 2].map(|at| format!("{},{shared}", site.url(at)));
+        site.flags = urls.each_ref().map(|urls| vec![format!("--advertise-client-urls={urls}")]);
+        site.flags[0].push(format!("--listen-client-urls={}", urls[0]));
+        site.launch(&["--quota-backend-bytes=2000000"]);
+        site.fill();
+        let report = site.expect(1, &format!("ekctl doctor --endpoints {shared}"));
+        assert!(!report.contains(&shared), "{report}");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn raised_quota_keeps_the_history() {
+    each_version(|site| {
+        site.launch(&["--quota-backend-bytes=2000000"]);
+        site.fill();
+        site.stop(&[0, 1, 2]);
+        site.flags = Default::default();
+        (0..3).for_each(|at| site.start(at));
+        site.settle();
+        let report = site.doctor(1, 0);
+        assert!(
+            !report.contains("ekctl compaction") && !report.contains("ekctl defrag"),
+            "{report}"
+        );
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn hashes_are_compared_at_the_compacted_revision_after_a_restart() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.shell(&format!("ekctl compaction 6 --physical --endpoints {}", site.url(2)));
+        site.stop(&[2]);
+        site.start(2);
+        site.settle();
+        assert_has(&site.doctor(0, 0), "ok hashes 3 members agree at revision 6");
+        site.corrupt_value(2);
+        assert_has(&site.doctor(1, 0), "the data of m2 differs from the majority");
+    });
+}
+
+/// Runs doctor five times while two clients put, delete, and compact at the newest revision.
+fn assert_under_load(site: &Site, code: i32, expected: &str) {
+    let writers = [0, 1].map(|at| {
+        let client = site.client(at);
+        site.runtime.spawn(async move {
+            for step in 0_u64.. {
+                let key = |offset| format!("/hot/{}", (step + offset) % 7).into();
+                let put = client.put(PutRequest { key: key(0), ..Default::default() }).await;
+                let _ = client
+                    .delete_range(DeleteRangeRequest { key: key(3), ..Default::default() })
+                    .await;
+                if let (Ok(reply), 0) = (put, step % 25) {
+                    let revision = reply.header.unwrap().revision;
+                    let _ = client.compact(CompactionRequest { revision, physical: false }).await;
+                }
+                tokio::time::sleep(Duration::from_millis(1)).await;
+            }
+        })
+    });
+    let revision = || site.status(0).header.unwrap().revision;
+    for _ in 0..5 {
+        let before = revision();
+        eventually("the writers make progress", || revision() > before + 20);
+        assert_has(&site.doctor(code, 0), expected);
+    }
+    writers.iter().for_each(|writer| writer.abort());
+    site.settle();
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn writers_and_compactions_neither_hide_nor_fake_a_divergence() {
+    each_version(|site| {
+        site.launch(&[]);
+        assert_under_load(site, 0, "ok hashes 3 members agree");
+        site.corrupt_value(2);
+        assert_under_load(site, 1, "the data of m2 differs from the majority");
+    });
+    each_version(|site| {
+        site.launch(&[]);
+        site.lose_writes(2);
+        assert_under_load(site, 1, "the data of m2 differs from the majority");
+    });
+}

@@ -1,0 +1,340 @@
+//! Three real members in one directory, and an operator who follows printed advice.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::PathBuf;
+use std::process::{Child, Command};
+use std::time::{Duration, Instant};
+
+use etcdkit::client::{Client, Config, Identity};
+use etcdkit::pb::etcdserverpb::*;
+use tokio::runtime::Runtime;
+
+use crate::server::recover::set;
+use crate::support::etcd::servers;
+use crate::support::process::free_ports;
+use crate::support::shell::bash;
+
+/// Runs `test` on a new, unstarted site for each installed etcd version. The tests mostly wait for
+/// etcd's timers, so the versions run concurrently.
+pub(super) fn each_version(test: impl Fn(&mut Site) + Sync) {
+    std::thread::scope(|threads| {
+        for (version, binary) in servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+            let thread = std::thread::Builder::new().name(format!("etcd {version}"));
+            let test = &test;
+            thread.spawn_scoped(threads, move || test(&mut Site::new(version, binary))).unwrap();
+        }
+    });
+}
+
+#[track_caller]
+pub(super) fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
+    let started = Instant::now();
+    while !condition() {
+        assert!(started.elapsed().as_secs() < 90, "timed out waiting until {what}");
+        std::thread::sleep(Duration::from_millis(100));
+    }
+}
+
+#[track_caller]
+pub(super) fn assert_has(text: &str, part: &str) {
+    let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(unwrapped.contains(part), "{part:?} is missing from\n{text}");
+}
+
+/// The members m0, m1 and m2. Their data directories have the same names.
+pub(super) struct Site {
+    version: &'static str,
+    binary: PathBuf,
+    directory: tempfile::TempDir,
+    ports: Vec<u16>,
+    children: [Option<Child>; 3],
+    /// Extra flags of each member.
+    pub(super) flags: [Vec<String>; 3],
+    pub(super) runtime: Runtime,
+    /// Every acknowledged key under `/kept/`.
+    keys: BTreeMap<Vec<u8>, Vec<u8>>,
+    revision: i64,
+    /// The client to use while auth is enabled. It is shared, because each login is a raft entry.
+    pub(super) root: Option<Client>,
+}
+
+impl Site {
+    fn new(version: &'static str, binary: PathBuf) -> Self {
+        Self {
+            version,
+            binary,
+            directory: tempfile::tempdir().unwrap(),
+            ports: free_ports(6),
+            children: Default::default(),
+            flags: Default::default(),
+            runtime: Runtime::new().unwrap(),
+            keys: BTreeMap::new(),
+            revision: 0,
+            root: None,
+        }
+    }
+
+    /// Starts all members with `flags` added, makes m0 the leader and writes some keys.
+    pub(super) fn launch(&mut self, flags: &[&str]) {
+        for at in 0..3 {
+            self.flags[at].extend(flags.iter().map(|flag| flag.to_string()));
+            self.start(at);
+        }
+        self.settle();
+        self.lead(0);
+        self.write();
+    }
+
+    pub(super) fn lead(&self, at: usize) {
+        eventually("the leader moves", || {
+            self.shell(&format!("ekctl move-leader m{at} --endpoints {} || true", self.url(at)));
+            self.running().all(|other| self.status(other).leader == self.id(at))
+        });
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    pub(super) fn url(&self, at: usize) -> String {
+        format!("http://127.0.0.1:{}", self.ports[at])
+    }
+
+    pub(super) fn peer_url(&self, at: usize) -> String {
+        self.url(at + 3)
+    }
+
+    pub(super) fn start(&mut self, at: usize) {
+        let peers = [0, 1, 2].map(|at| format!("m{at}={}", self.peer_url(at))).join(",");
+        let own = self.peer_url(at);
+        let settings = format!(
+            "ETCD_NAME=m{at}\nETCD_INITIAL_CLUSTER={peers}\nETCD_INITIAL_ADVERTISE_PEER_URLS={own}"
+        );
+        self.start_with(at, &settings);
+    }
+
+    /// Starts a member with settings in the format that `member add` prints.
+    pub(super) fn start_with(&mut self, at: usize, settings: &str) {
+        assert!(self.children[at].is_none(), "m{at} is running");
+        let settings = settings.lines().filter_map(|line| line.split_once('='));
+        let child = Command::new(&self.binary)
+            .envs(settings.map(|(name, value)| (name, value.trim_matches('"'))))
+            .args(["--data-dir", &format!("m{at}"), "--listen-peer-urls", &self.peer_url(at)])
+            .args(["--listen-client-urls", &self.url(at), "--advertise-client-urls", &self.url(at)])
+            .args(&self.flags[at])
+            .current_dir(self.directory.path())
+            .stderr(fs::File::create(self.path(&format!("m{at}.log"))).unwrap())
+            .spawn();
+        self.children[at] = Some(child.unwrap());
+    }
+
+    pub(super) fn kill(&mut self, at: usize) {
+        if let Some(mut child) = self.children[at].take() {
+            child.kill().unwrap();
+            child.wait().unwrap();
+        }
+    }
+
+    /// Kills members after they commit their databases, which the Hash RPC forces.
+    pub(super) fn stop(&mut self, members: &[usize]) {
+        for at in members {
+            self.runtime.block_on(self.client(*at).hash()).unwrap();
+        }
+        members.iter().for_each(|at| self.kill(*at));
+    }
+
+    pub(super) fn wait_for_exit(&mut self, at: usize) {
+        let child = self.children[at].as_mut().unwrap();
+        eventually("the member exits", || child.try_wait().unwrap().is_some());
+        self.children[at] = None;
+    }
+
+    fn running(&self) -> impl Iterator<Item = usize> {
+        (0..3).filter(|at| self.children[*at].is_some())
+    }
+
+    pub(super) fn client(&self, at: usize) -> Client {
+        let _guard = self.runtime.enter();
+        let client = Client::new(Config { endpoints: vec![self.url(at)], ..Config::default() });
+        let client = self.root.as_ref().map_or(client.unwrap(), |root| root.at(&self.url(at)));
+        client.wait_for_ready(true).within(Duration::from_secs(60))
+    }
+
+    pub(super) fn status(&self, at: usize) -> StatusResponse {
+        self.runtime.block_on(self.client(at).status()).unwrap()
+    }
+
+    pub(super) fn id(&self, at: usize) -> u64 {
+        self.status(at).header.unwrap().member_id
+    }
+
+    /// Waits until the running members follow one of them, and have applied the same entries.
+    pub(super) fn settle(&self) {
+        eventually("the members settle", || {
+            let all: Vec<_> = self.running().map(|at| self.status(at)).collect();
+            let leader = all.iter().find(|one| one.leader == one.header.unwrap().member_id);
+            leader.is_some_and(|leader| {
+                all.iter().all(|one| {
+                    (one.leader, one.raft_applied_index) == (leader.leader, leader.raft_index)
+                })
+            })
+        });
+    }
+
+    /// Writes five new keys through the first running member.
+    pub(super) fn write(&mut self) {
+        let client = self.client(self.running().next().unwrap());
+        for number in self.keys.len()..self.keys.len() + 5 {
+            let (key, value) = (format!("/kept/{number}"), format!("value-{number}-end"));
+            self.keys.insert(key.clone().into(), value.clone().into());
+            let put = PutRequest { key: key.into(), value: value.into(), ..Default::default() };
+            let revision = self.runtime.block_on(client.put(put)).unwrap().header.unwrap().revision;
+            assert!(revision > self.revision, "the revision went back");
+            self.revision = revision;
+        }
+        self.settle();
+    }
+
+    /// Restarts a member with one changed byte in a stored value.
+    pub(super) fn corrupt_value(&mut self, at: usize) {
+        self.stop(&[at]);
+        let file = self.path(&format!("m{at}/member/snap/db"));
+        let mut bytes = fs::read(&file).unwrap();
+        while let Some(offset) = bytes.windows(11).position(|window| window == b"value-1-end") {
+            bytes[offset] = b'V';
+        }
+        fs::write(file, bytes).unwrap();
+        self.start(at);
+        self.settle();
+    }
+
+    /// Restarts a member with a database that lacks five writes, but counts them as applied.
+    pub(super) fn lose_writes(&mut self, at: usize) {
+        let file = self.path(&format!("m{at}/member/snap/db"));
+        self.runtime.block_on(self.client(at).hash()).unwrap();
+        let earlier = fs::read(&file).unwrap();
+        self.write();
+        let index = self.status(at).raft_applied_index;
+        self.stop(&[at]);
+        fs::write(&file, earlier).unwrap();
+        set(&file, "meta", b"consistent_index", Some(&index.to_be_bytes()));
+        self.start(at);
+        self.settle();
+    }
+
+    /// Enables auth, and writes the password of root to the file `password`.
+    pub(super) fn enable_auth(&mut self) {
+        self.shell(&format!(
+            "export ETCDCTL_ENDPOINTS={}; echo secret >password; ekctl user add root:secret
+             ekctl auth enable",
+            self.url(0)
+        ));
+        let identity = Identity::Password { user: "root".into(), password: "secret".into() };
+        let config = Config { endpoints: vec![self.url(0)], identity, ..Config::default() };
+        let _guard = self.runtime.enter();
+        self.root = Some(Client::new(config).unwrap());
+    }
+
+    /// Returns the flag that makes the leader compare hashes every two seconds.
+    pub(super) fn corruption_check(&self) -> &'static str {
+        if self.version < "3.6" {
+            "--experimental-corrupt-check-time=2s"
+        } else {
+            "--corrupt-check-time=2s"
+        }
+    }
+
+    /// Rewrites one key until the quota is reached.
+    pub(super) fn fill(&self) {
+        let put =
+            PutRequest { key: "big".into(), value: vec![0; 100_000].into(), ..Default::default() };
+        let client = self.client(0);
+        while self.runtime.block_on(client.put(put.clone())).is_ok() {}
+        self.wait_for_alarm("NOSPACE");
+    }
+
+    pub(super) fn wait_for_alarm(&self, alarm: &str) {
+        eventually(alarm, || {
+            self.running().all(|at| self.status(at).errors.concat().contains(alarm))
+        });
+    }
+
+    pub(super) fn shell(&self, line: &str) -> String {
+        bash(self.directory.path(), line)
+    }
+
+    /// Runs a command that must exit with `code`, and returns all its output.
+    #[track_caller]
+    pub(super) fn expect(&self, code: i32, line: &str) -> String {
+        let output = self.shell(&format!("set +e; {line} 2>&1; echo \"exit $?\""));
+        assert!(output.ends_with(&format!("exit {code}\n")), "{line}\n{output}");
+        output
+    }
+
+    #[track_caller]
+    pub(super) fn doctor(&self, code: i32, at: usize) -> String {
+        self.expect(code, &format!("ekctl doctor --endpoints {}", self.url(at)))
+    }
+
+    /// Runs each command of a report's first alternative, and starts and stops members where its
+    /// text says so.
+    pub(super) fn follow(&mut self, report: &str) {
+        let mut settings = String::new();
+        for line in report.lines().take_while(|line| !line.starts_with("  2. ")) {
+            let text = line.trim_start().trim_start_matches("then: ").to_lowercase();
+            if line.starts_with("       ")
+                && ["ekctl ", "ekutl ", "mv "].iter().any(|name| text.starts_with(name))
+            {
+                // Salvage exits with 1 if it cannot prove that its result is complete.
+                let allowance =
+                    if text.starts_with("ekutl salvage") { " || [ $? = 1 ]" } else { "" };
+                settings = self.expect(0, &format!("({line}{allowance})"));
+                assert!(!settings.contains("Error:"), "{line}\n{settings}");
+            }
+            for at in 0..3 {
+                if text.starts_with(&format!("stop m{at}, move its data directory aside")) {
+                    self.kill(at);
+                    self.shell(&format!("mv m{at} m{at}.aside"));
+                } else if text.starts_with(&format!("start m{at} with the settings")) {
+                    self.settle();
+                    self.start_with(at, &settings);
+                } else if let Some(path) =
+                    text.strip_prefix(&format!("start m{at} with --data-dir "))
+                {
+                    self.flags[at].push(format!("--data-dir={}", path.trim_end_matches('.')));
+                    self.start(at);
+                } else if let Some((names, _)) = text.split_once(" with the existing data")
+                    && names.contains(&format!("m{at}"))
+                {
+                    self.start(at);
+                }
+            }
+        }
+    }
+
+    /// Asserts that three voters accept writes, and that each has every acknowledged key.
+    pub(super) fn assert_recovered(&mut self) {
+        self.settle();
+        self.write();
+        for at in 0..3 {
+            let range = RangeRequest {
+                key: "/kept/".into(),
+                range_end: "/kept0".into(),
+                ..Default::default()
+            };
+            let pairs = self.runtime.block_on(self.client(at).range(range)).unwrap().kvs;
+            let found = pairs.iter().map(|pair| (pair.key.to_vec(), pair.value.to_vec()));
+            assert_eq!(found.collect::<BTreeMap<_, _>>(), self.keys, "m{at}");
+        }
+        let report = self.doctor(0, 0);
+        assert_has(&report, "ok quorum 3 of 3 voters are active");
+        assert_has(&report, "ok hashes 3 members agree");
+    }
+}
+
+impl Drop for Site {
+    fn drop(&mut self) {
+        (0..3).for_each(|at| self.kill(at));
+    }
+}
