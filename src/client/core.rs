@@ -63,12 +63,14 @@ pub(super) struct Options {
 }
 
 impl Core {
-    pub(super) fn new(config: Config, proxy: Proxy) -> Result<Arc<Self>, ConfigError> {
+    pub(super) fn new(mut config: Config, proxy: Proxy) -> Result<Arc<Self>, ConfigError> {
         let texts = config.endpoints.iter().map(|text| text.trim()).filter(|text| !text.is_empty());
         let mut endpoints: Vec<Endpoint> = Vec::new();
         for text in texts {
             if !endpoints.iter().any(|endpoint| endpoint.text == text) {
                 endpoints.push(Endpoint::parse(text, config.tls.is_set()));
+                // An endpoint without a scheme follows the first one, so a failover keeps TLS.
+                config.tls.required |= endpoints[0].tls;
             }
         }
         if endpoints.is_empty() {

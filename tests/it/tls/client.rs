@@ -1,4 +1,7 @@
-//! When `ekctl` uses TLS, and how it reads its files.
+//! When the client uses TLS, and how it reads its files.
+
+use etcdkit::client::{Client, Config};
+use etcdkit::pb::etcdserverpb::PutRequest;
 
 use super::setup::{EKCTL, MUTUAL, Site, assert_rejected, put};
 use crate::cli::ekd::{Server, within};
@@ -19,6 +22,22 @@ fn first_tls_endpoint_rules_out_plaintext() {
         assert_eq!(put_through(&secure), Ok(()), "{scheme}");
     }
     assert_eq!(plain.stdout(&["get", "k"]), "");
+}
+
+#[tokio::test]
+async fn library_endpoint_without_a_scheme_follows_the_first() {
+    let dir = tempfile::tempdir().unwrap();
+    let plain = Server::start(dir.path(), &["--ephemeral"]);
+    let bare = plain.endpoint.trim_start_matches("http://");
+    for (first, second, plaintext) in
+        [("https", bare, false), ("https", &plain.endpoint, true), ("http", bare, true)]
+    {
+        let endpoints = vec![format!("{first}://{bare}"), second.to_owned()];
+        let client = Client::new(Config { endpoints, ..Config::default() }).unwrap();
+        let put = PutRequest { key: "k".into(), ..Default::default() };
+        let reply = client.at(second).wait_for_ready(false).put(put).await;
+        assert_eq!(reply.is_ok(), plaintext, "{first}, {second}: {reply:?}");
+    }
 }
 
 #[test]
