@@ -15,7 +15,7 @@ use std::time::Duration;
 use super::lock::{Access, LockError, lock_database};
 use crate::bolt::{self, Bulk, Reader};
 use crate::data_dir::DataDir;
-use crate::disk::{self, Lock, Open, Storage, beside, parent_of};
+use crate::disk::{self, Handle, Lock, Open, Storage, beside, parent_of};
 
 /// Why a database was not defragmented. It is as it was, unless the error says otherwise.
 #[derive(Debug, thiserror::Error)]
@@ -68,6 +68,43 @@ pub fn defrag(
     directory: &DataDir,
     wait: Duration,
 ) -> Result<Defragmented, DefragError> {
+    rewrite(storage, directory, wait, |_, _| Ok(()))
+}
+
+/// etcd's `dbSize` and `dbSizeInUse`, in bytes.
+#[derive(Debug, Default, Clone, Copy)]
+pub(crate) struct Sizes {
+    pub(crate) total: u64,
+    pub(crate) in_use: u64,
+}
+
+/// Like [`defrag`], but walks both files and returns their sizes, the old file's first.
+pub(crate) fn defrag_measured(
+    storage: &Arc<dyn Storage>,
+    directory: &DataDir,
+    wait: Duration,
+) -> Result<[Sizes; 2], DefragError> {
+    let measure = |file: &dyn Handle| -> Result<_, DefragError> {
+        let image = file.window(file.length()?)?;
+        let page_size = u64::from(Reader::open(&*image)?.page_size());
+        let pages = bolt::check::check(&*image)?;
+        Ok(Sizes { total: pages.present * page_size, in_use: pages.in_use * page_size })
+    };
+    let mut sizes = [Sizes::default(); 2];
+    rewrite(storage, directory, wait, |old, new| {
+        sizes = [measure(old)?, measure(new)?];
+        Ok(())
+    })?;
+    Ok(sizes)
+}
+
+/// Calls `inspect` with the old and the new file before it replaces the old one.
+fn rewrite(
+    storage: &Arc<dyn Storage>,
+    directory: &DataDir,
+    wait: Duration,
+    inspect: impl FnOnce(&dyn Handle, &dyn Handle) -> Result<(), DefragError>,
+) -> Result<Defragmented, DefragError> {
     let old = lock_database(&**storage, &directory.database(), Access::Write, wait)?;
     // Replace the target of a link, so that the database stays on its own volume.
     let path =
@@ -93,6 +130,7 @@ pub fn defrag(
             return Err(disk::Error::Locked { file: copy.clone() }.into());
         }
         let after = file.length()?;
+        inspect(&*old, &*file)?;
         storage.rename(&copy, &path)?;
         Ok(after)
     })();

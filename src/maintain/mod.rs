@@ -24,6 +24,7 @@ pub use crate::disk::{Error as DiskError, OnDisk, Storage};
 pub use crate::pb::write::Release;
 pub use crate::schema::Version;
 pub use cluster::{ClusterError, InitialCluster, Resolver, cluster_id, member_id};
+pub(crate) use defrag::defrag_measured;
 pub use defrag::{DefragError, Defragmented, defrag};
 pub use disk_speed::{Pace, Probe, SpeedError, measure};
 pub use lock::LockError;

@@ -3,9 +3,14 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Instant;
+
+use serde_json::json;
 
 use super::super::output::humanize;
+use super::etcd_log::log;
 use super::{Context, Failure, Voice};
+use crate::cmd::compat::go_flags::GoDuration;
 use crate::maintain::{self, OnDisk, Storage};
 
 #[derive(Debug, clap::Args)]
@@ -21,15 +26,32 @@ pub(super) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
     let storage: Arc<dyn Storage> =
         Arc::new(OnDisk { no_mmap: context.opening.no_mmap, ..OnDisk::default() });
     let directory = PathBuf::from(&args.data_dir);
-    let done = maintain::defrag(&storage, &context.data_dir(&directory)?, context.wait)
-        .map_err(Box::new)
-        .map_err(|source| Failure::Defrag { directory: directory.clone(), source })?;
+    let data_dir = context.data_dir(&directory)?;
+    let failed =
+        |source| Failure::Defrag { directory: directory.clone(), source: Box::new(source) };
     if context.voice == Voice::Ours {
+        let done = maintain::defrag(&storage, &data_dir, context.wait).map_err(failed)?;
         let (before, after) = (humanize(done.before), humanize(done.after));
         context.note(format_args!(
             "{}: defragmented, {before} before, {after} now",
             directory.display()
         ));
+        return Ok(());
     }
+    let started = Instant::now();
+    let [old, new] =
+        maintain::defrag_measured(&storage, &data_dir, context.wait).map_err(failed)?;
+    let took = GoDuration(started.elapsed().as_nanos().try_into().unwrap_or(i64::MAX));
+    let fields = json!({
+        "path": data_dir.database().to_string_lossy(),
+        "current-db-size-bytes-diff": new.total.cast_signed() - old.total.cast_signed(),
+        "current-db-size-bytes": new.total,
+        "current-db-size": humanize(new.total),
+        "current-db-size-in-use-bytes-diff": new.in_use.cast_signed() - old.in_use.cast_signed(),
+        "current-db-size-in-use-bytes": new.in_use,
+        "current-db-size-in-use": humanize(new.in_use),
+        "took": took.to_string(),
+    });
+    log("info", "finished defragmenting directory", &fields);
     Ok(())
 }

@@ -8,6 +8,9 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use serde_json::{Value, json};
+
+use super::etcd_log::log;
 use super::{Context, Failure, Voice};
 use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::{int, quoted};
@@ -60,6 +63,9 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Failu
         for warning in &done.plan.warnings {
             context.note(format_args!("{}: {warning}", directory.display()));
         }
+        for obstacle in &done.plan.obstacles {
+            context.note(format_args!("warning: ignored because of --force: {obstacle}"));
+        }
         let Plan { current, target, .. } = &done.plan;
         let text = if done.changed {
             format!("storage version changed from {current} to {target}")
@@ -67,8 +73,30 @@ pub(super) fn run(args: &MigrateArgs, context: &mut Context) -> Result<(), Failu
             format!("storage version is already {current}")
         };
         context.note(format_args!("{}: {text}", directory.display()));
+    } else {
+        log_as_etcdutl(&done.plan);
     }
     Ok(())
+}
+
+fn log_as_etcdutl(Plan { target, steps, obstacles, .. }: &Plan) {
+    let version = json!({ "storage-version": format!("{}.{}", target.major, target.minor) });
+    if let Some(obstacle) = obstacles.first() {
+        let error = json!({ "error": obstacle.to_string() });
+        log("info", "normal migrate failed, trying with force", &error);
+        if (target.major, target.minor) == OLDEST {
+            log("warn", "forcefully cleared storage version", &Value::Null);
+        } else {
+            log("warn", "forcefully set storage version", &version);
+        }
+    } else if steps.is_empty() {
+        log("info", "storage version up-to-date", &version);
+    } else {
+        for step in steps {
+            let version = json!({ "new-storage-version": step.to_string() });
+            log("info", "updated storage version", &version);
+        }
+    }
 }
 
 fn show(plan: &Plan, args: &MigrateArgs, context: &mut Context) -> Result<(), Failure> {

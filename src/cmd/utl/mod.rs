@@ -6,6 +6,7 @@ mod analysis;
 mod cli;
 mod context;
 mod defrag;
+mod etcd_log;
 mod failure;
 mod get;
 mod hashkv;

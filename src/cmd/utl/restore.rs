@@ -14,13 +14,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::ValueHint::DirPath;
+use serde_json::json;
 
+use super::etcd_log::log;
 use super::{Context, Failure, Voice};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra::BEYOND;
 use crate::maintain::{
-    ClusterError, InitialCluster, OnDisk, PeerUrl, Release, Resolver, Restore, RestoreOptions,
-    Restored, SEGMENT_BYTES, Storage,
+    ClusterError, InitialCluster, Occupant, OnDisk, PeerUrl, Release, Resolver, Restore,
+    RestoreError, RestoreOptions, Restored, SEGMENT_BYTES, Storage,
 };
 use source::Source;
 
@@ -202,7 +204,9 @@ fn restore_members(
     let mut options = RestoreOptions { image: None, adopt_directory: context.voice == Voice::Ours };
     // Check every target before unpacking or creating anything.
     for plan in &plans {
-        options.check_place(&*storage, plan)?;
+        options
+            .check_place(&*storage, plan)
+            .map_err(|error| name_contents(error, context.voice))?;
     }
     let source = Source::open(input, args.source_wal_dir.as_deref(), context)?;
     if let Some(replayed) = &source.replayed {
@@ -214,6 +218,9 @@ fn restore_members(
         let Restored { member_id, cluster_id, members, revision } =
             options.restore(&storage, &plan).map_err(|error| source.explain(error, context))?;
         drop(progress);
+        if context.voice == Voice::Original {
+            log_members(plan.cluster, cluster_id, &members);
+        }
         context.note(format_args!(
             "restored revision {revision} to {} as member {} ({member_id:x}) of the {}-member \
              cluster {cluster_id:x}",
@@ -228,6 +235,43 @@ fn restore_members(
         advice::advise(plan.data_dir, args.bump_revision > 0, context);
     }
     Ok(())
+}
+
+fn log_members(cluster: &InitialCluster, cluster_id: u64, members: &[(u64, String)]) {
+    for (id, name) in members {
+        let urls = cluster.urls(name).unwrap_or_default().iter().map(ToString::to_string);
+        let fields = json!({
+            "cluster-id": format!("{cluster_id:x}"),
+            "local-member-id": "0",
+            "added-peer-id": format!("{id:x}"),
+            "added-peer-peer-urls": urls.collect::<Vec<_>>(),
+            "added-peer-is-learner": false,
+        });
+        log("info", "added member", &fields);
+    }
+}
+
+/// In native mode, adds the contents of an occupied target directory to the error.
+fn name_contents(error: RestoreError, voice: Voice) -> Failure {
+    const MAX_NAMES: usize = 5;
+    let (RestoreError::Occupied { data_dir, occupant: Occupant::Other }, Voice::Ours) =
+        (&error, voice)
+    else {
+        return error.into();
+    };
+    let entries = data_dir.read_dir().into_iter().flatten().flatten();
+    let mut names: Vec<_> = entries.map(|entry| format!("{:?}", entry.file_name())).collect();
+    names.sort();
+    let found = match names.len() {
+        0 if data_dir.is_file() => "it is a file".to_owned(),
+        0 => return error.into(),
+        1..=MAX_NAMES => format!("it contains {}", names.join(", ")),
+        all => {
+            format!("it contains {} and {} more", names[..MAX_NAMES].join(", "), all - MAX_NAMES)
+        }
+    };
+    let hint = format!("{found}; move the old data aside, or choose a new or empty directory");
+    Failure::WithHint(Box::new(error.into()), hint)
 }
 
 /// Warns if root's files ended up in or directly under another user's directory.
