@@ -99,7 +99,7 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
         placed: true,
         bump_revision: 0,
         release: Release::V3_7,
-        segment_bytes: maintain::SEGMENT_BYTES,
+        segment_bytes: options.segment_bytes,
     };
     maintain::restore(&storage, &plan)?;
     Ok(storage)
