@@ -26,7 +26,7 @@ _ekd() {
 
     case "${cmd}" in
         ekd)
-            opts="-h -V --data-dir --wal-dir --ephemeral --from --archive-path --max-unpacked-size --max-archive-entries --unsafe-no-fsync --memory-mlock --port --listen-client-urls --advertise-client-urls --listen-client-http-urls --listen-metrics-urls --enable-grpc-gateway --cors --host-whitelist --socket-reuse-port --grpc-keepalive-interval --grpc-keepalive-timeout --cert-file --key-file --trusted-ca-file --auto-tls --client-cert-auth --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --auth-token --auth-token-ttl --bcrypt-cost --quota-backend-bytes --max-txn-ops --max-request-bytes --max-concurrent-streams --auto-compaction-mode --auto-compaction-retention --compaction-batch-limit --compaction-sleep-interval --backend-batch-interval --backend-batch-limit --bootstrap-defrag-threshold-megabytes --snapshot-count --max-snapshots --max-wals --name --initial-advertise-peer-urls --initial-cluster --initial-cluster-token --initial-cluster-state --force-new-cluster --guard-membership --strict-reconfig-check --max-learners --election-timeout --heartbeat-interval --config-file --ready-file --log-level --log-format --log-outputs --logger --metrics --warning-apply-duration --warning-unary-request-duration --watch-progress-notify-interval --feature-gates --discovery-token --discovery-endpoints --discovery-srv --listen-peer-urls --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-client-cert-auth --peer-trusted-ca-file --peer-auto-tls --peer-crl-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-skip-client-san-verification --raft-read-timeout --raft-write-timeout --snapshot-catchup-entries --corrupt-check-time --compact-hash-check-time --downgrade-check-time --initial-election-tick-advance --pre-vote --discovery-dial-timeout --discovery-request-timeout --discovery-keepalive-time --discovery-keepalive-timeout --discovery-insecure-transport --discovery-insecure-skip-tls-verify --discovery-cert --discovery-key --discovery-cacert --discovery-user --discovery-password --discovery-srv-name --discovery-fallback --client-cert-file --client-key-file --grpc-keepalive-min-time --socket-reuse-address --backend-bbolt-freelist-type --enable-pprof --enable-log-rotation --log-rotation-config-json --enable-distributed-tracing --distributed-tracing-address --distributed-tracing-service-name --distributed-tracing-instance-id --distributed-tracing-sampling-rate --v2-deprecation --cluster-active-size --cluster-remove-delay --cluster-sync-interval --config --force --max-result-buffer --max-retry-attempts --peer-heartbeat-interval --peer-election-timeout --retry-interval --snapshot --v --vv --help --version run"
+            opts="-h -V --data-dir --wal-dir --ephemeral --seed --from --archive-path --max-unpacked-size --max-archive-entries --unsafe-no-fsync --memory-mlock --port --listen-client-urls --advertise-client-urls --listen-client-http-urls --listen-metrics-urls --enable-grpc-gateway --cors --host-whitelist --socket-reuse-port --grpc-keepalive-interval --grpc-keepalive-timeout --cert-file --key-file --trusted-ca-file --auto-tls --client-cert-auth --client-crl-file --client-cert-allowed-hostname --client-cert-allowed-cn --self-signed-cert-validity --cipher-suites --tls-min-version --tls-max-version --auth-token --auth-token-ttl --bcrypt-cost --auto-mtls --auto-auth --test-controls --quota-backend-bytes --max-txn-ops --max-request-bytes --max-concurrent-streams --auto-compaction-mode --auto-compaction-retention --compaction-batch-limit --compaction-sleep-interval --backend-batch-interval --backend-batch-limit --bootstrap-defrag-threshold-megabytes --snapshot-count --max-snapshots --max-wals --name --initial-advertise-peer-urls --initial-cluster --initial-cluster-token --initial-cluster-state --force-new-cluster --guard-membership --strict-reconfig-check --max-learners --election-timeout --heartbeat-interval --config-file --ready-file --log-level --log-format --log-outputs --logger --metrics --warning-apply-duration --warning-unary-request-duration --watch-progress-notify-interval --feature-gates --discovery-token --discovery-endpoints --discovery-srv --listen-peer-urls --peer-cert-file --peer-key-file --peer-client-cert-file --peer-client-key-file --peer-client-cert-auth --peer-trusted-ca-file --peer-auto-tls --peer-crl-file --peer-cert-allowed-cn --peer-cert-allowed-hostname --peer-skip-client-san-verification --raft-read-timeout --raft-write-timeout --snapshot-catchup-entries --corrupt-check-time --compact-hash-check-time --downgrade-check-time --initial-election-tick-advance --pre-vote --discovery-dial-timeout --discovery-request-timeout --discovery-keepalive-time --discovery-keepalive-timeout --discovery-insecure-transport --discovery-insecure-skip-tls-verify --discovery-cert --discovery-key --discovery-cacert --discovery-user --discovery-password --discovery-srv-name --discovery-fallback --client-cert-file --client-key-file --grpc-keepalive-min-time --socket-reuse-address --backend-bbolt-freelist-type --enable-pprof --enable-log-rotation --log-rotation-config-json --enable-distributed-tracing --distributed-tracing-address --distributed-tracing-service-name --distributed-tracing-instance-id --distributed-tracing-sampling-rate --v2-deprecation --cluster-active-size --cluster-remove-delay --cluster-sync-interval --config --force --max-result-buffer --max-retry-attempts --peer-heartbeat-interval --peer-election-timeout --retry-interval --snapshot --v --vv --help --version run"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 1 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -41,6 +41,10 @@ _ekd() {
                     return 0
                     ;;
                 --ephemeral)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --seed)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -169,6 +173,18 @@ _ekd() {
                     return 0
                     ;;
                 --bcrypt-cost)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --auto-mtls)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --auto-auth)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --test-controls)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;

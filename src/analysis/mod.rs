@@ -9,6 +9,7 @@ mod grouping;
 pub(crate) mod json;
 mod key_map;
 mod ranking;
+pub(crate) mod seed;
 mod selection;
 mod treemap;
 mod usage;

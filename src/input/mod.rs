@@ -19,8 +19,10 @@ mod gardener;
 mod open;
 mod scratch;
 mod select;
+mod text;
 
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
 pub(crate) use open::{Input, Options, open};
 pub(crate) use scratch::remove_all_before_exit;
+pub(crate) use text::decode_text;

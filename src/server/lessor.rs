@@ -164,6 +164,25 @@ impl Lessor {
         }
     }
 
+    /// Moves every deadline closer by `by`. Returns the leases to revoke, in order of expiry.
+    pub(super) fn advance(&self, now: Instant, by: Duration) -> Vec<i64> {
+        let mut state = self.state();
+        let State { leases, deadlines, .. } = &mut *state;
+        let mut expired = Vec::new();
+        deadlines.clear();
+        for (id, lease) in leases {
+            let left = lease.deadline.saturating_duration_since(now).saturating_sub(by);
+            if left.is_zero() {
+                expired.push((lease.deadline, *id));
+                lease.again = Some(now + AGAIN);
+            }
+            lease.deadline = now + left;
+            deadlines.push(Reverse((lease.deadline, *id)));
+        }
+        expired.sort_unstable();
+        expired.into_iter().map(|(_, id)| id).collect()
+    }
+
     fn schedule(&self, state: &mut State, id: i64, now: Instant) {
         let Some(lease) = state.leases.get_mut(&id).filter(|_| self.checkpoints) else { return };
         lease.checkpoint = (seconds(lease.starts_with()) > CHECKPOINT).then_some(now + CHECKPOINT);

@@ -21,9 +21,11 @@
 //! A failed write or fsync stops the server, and no request in that batch is acknowledged.
 
 pub(crate) mod auth;
+mod blocking;
 mod bootstrap;
 mod cluster;
 mod concurrency;
+mod controls;
 pub mod embedded;
 mod error;
 pub(crate) mod gateway;
@@ -41,6 +43,8 @@ mod state;
 pub mod watch;
 mod write;
 
+pub(crate) use bootstrap::seed::{PASSWORD_FILE, STAGING_DIR, create_seeded};
+pub(crate) use bootstrap::seed_file::read_seed;
 pub(crate) use net::listener::ServerBuilder;
 pub(crate) use net::tls::TlsListener;
 

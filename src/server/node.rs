@@ -18,7 +18,9 @@ use std::time::Duration;
 use tokio::sync::{mpsc as channel, oneshot};
 
 use crate::disk::Storage;
-use crate::pb::etcdserverpb::{AlarmMember, AlarmRequest, AlarmType, ResponseHeader};
+use crate::pb::etcdserverpb::{
+    AlarmMember, AlarmRequest, AlarmType, LeaseRevokeRequest, ResponseHeader,
+};
 use crate::pb::write::Release;
 use crate::schema::{Member, Version};
 use crate::store::auth::Identity;
@@ -287,6 +289,13 @@ impl Node {
     /// When leases run out.
     pub fn lessor(&self) -> &Lessor {
         &self.state.lessor
+    }
+
+    /// Revokes a lease and counts it as expired.
+    pub(super) async fn revoke_expired(&self, id: i64) -> Result<(), Unanswered> {
+        self.propose(Checked::LeaseRevoke(LeaseRevokeRequest { id })).await?;
+        self.counters().expired.fetch_add(1, Ordering::Relaxed);
+        Ok(())
     }
 
     /// An id for a lease of whoever gives none: positive.

@@ -11,6 +11,7 @@
 //! | reject what only Go rejects | | `policy`, `name_constraints` |
 //! | verify the handshake signature | webpki | `signature` |
 
+mod authority;
 mod aws_lc;
 mod certificate;
 mod client;
@@ -27,6 +28,7 @@ mod self_signed;
 mod server;
 mod signature;
 
+pub(crate) use authority::MutualTlsFiles;
 pub(crate) use certificate::{CertificateInfo, common_name};
 pub(crate) use client::ServerVerifier;
 pub(crate) use error::{Error, describe, handshake_error, io_text};

@@ -33,7 +33,7 @@ pub(crate) struct KeyPairFiles {
 }
 
 /// What a server requires of client certificates.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct ClientAuth {
     /// The CA bundle. `None` trusts the operating system's CAs.
     pub(crate) ca: Option<PathBuf>,

@@ -3,6 +3,7 @@
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
+use super::data_dir::is_named_like_seed;
 use super::error::Error;
 use super::flags::Values;
 use crate::cmd::input::parse_size;
@@ -51,7 +52,15 @@ impl Backup {
             progress.set_position(done);
             ControlFlow::Continue(())
         };
-        let input = input::open(&self.path, &options, &report)?;
+        let input = input::open(&self.path, &options, &report).map_err(|error| {
+            if is_named_like_seed(&self.path) {
+                return Error::Data {
+                    message: error.to_string(),
+                    damaged: Some(self.path.clone()),
+                };
+            }
+            error.into()
+        })?;
         input.log_warnings();
         Ok(input)
     }

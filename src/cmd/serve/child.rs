@@ -7,7 +7,6 @@
 use std::ffi::{OsStr, OsString};
 use std::io;
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
-use std::path::Path;
 use std::process::{Command, ExitStatus};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
 use std::time::{Duration, Instant};
@@ -15,6 +14,7 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::unistd::Pid;
 
+use super::credentials::Credentials;
 use super::error::Error;
 use super::signals::Event;
 
@@ -32,16 +32,16 @@ pub(super) const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) fn spawn(
     command: &[OsString],
     endpoint: &str,
-    ca: Option<&Path>,
+    credentials: &Credentials,
     events: Sender<Event>,
 ) -> Result<u32, Error> {
     let spawned = std::env::current_exe().and_then(|ekd| {
-        let ca = ca.map(std::path::absolute).transpose()?;
-        Command::new(ekd)
+        let mut child = Command::new(ekd);
+        credentials.pass_to(&mut child);
+        child
             .arg(EXEC_FLAG)
             .args(command)
             .envs(ENDPOINT_VARIABLES.map(|name| (name, endpoint)))
-            .envs(ca.map(|path| ("ETCDCTL_CACERT", path)))
             .spawn()
     });
     let program = command.first().cloned().unwrap_or_default().into();

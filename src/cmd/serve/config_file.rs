@@ -15,6 +15,7 @@ use super::flags::{FLAGS, Flag, Kind, Support, Values, closest, flag};
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::{self, quoted};
 use crate::cmd::config;
+use crate::input::decode_text;
 
 /// Keys inside sections, and the flags they set.
 const NESTED_KEYS: [(&str, &str); 26] = [
@@ -56,21 +57,9 @@ const FLAG_ONLY: [&str; 4] =
 pub(super) fn read(path: &Path) -> Result<Values, String> {
     let name = path.display().to_string();
     let bytes = config::file(path).map_err(|error| format!("open {name}: {}", go_error(&error)))?;
-    let text = decode(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))?;
+    let text =
+        decode_text(&bytes).ok_or_else(|| format!("{name}: invalid text; save it as UTF-8"))?;
     parse(&name, &text)
-}
-
-/// Decodes UTF-8, or UTF-16 with a byte order mark.
-fn decode(bytes: &[u8]) -> Option<String> {
-    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let (pairs, []) = bytes.as_chunks::<2>() else { return None };
-        char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<String, _>>().ok()
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => String::from_utf8(rest.to_vec()).ok(),
-    }
 }
 
 fn yaml<T: serde::de::DeserializeOwned>(

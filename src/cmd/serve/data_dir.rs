@@ -6,6 +6,9 @@ use std::fs;
 use std::os::unix::fs::{FileTypeExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
+use crate::server::STAGING_DIR;
+use crate::shell::quote_path;
+
 /// Keeps the check quick in a directory with many files.
 const MAX_ENTRIES: usize = 1000;
 
@@ -36,6 +39,9 @@ pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<
     if is_member(&data_dir.join("member")) {
         return None;
     }
+    if data_dir.join(STAGING_DIR).exists() {
+        return Some("seeding was interrupted, so a new database is created".to_owned());
+    }
     let is_expected = |path: &PathBuf| {
         ["member", "fixtures", "lost+found"].iter().any(|name| path.ends_with(name))
             || wal_dir.is_some_and(|wal| wal.starts_with(path))
@@ -55,6 +61,24 @@ pub(super) fn likely_mistake(data_dir: &Path, wal_dir: Option<&Path>) -> Option<
         format!("check the path, since it contains {}", others.first()?.display())
     };
     Some(format!("--data-dir has no member/snap/db, so a new database is created; {advice}"))
+}
+
+/// Suggests the flag that takes `path`, if the path exists.
+pub(super) fn suggest_flag(path: &Path) -> Option<String> {
+    let (is_dir, name) = (path.metadata().ok()?.is_dir(), quote_path(path));
+    Some(if is_dir {
+        format!("use `--data-dir {name}`, or `--from {name}` to leave it unchanged")
+    } else if is_named_like_seed(path) {
+        format!("use `--seed {name}` for keys, or `--config-file {name}` for settings")
+    } else {
+        format!("to serve a backup, use `--from {name}`")
+    })
+}
+
+/// Returns whether the name of `path` suggests a seed file.
+pub(super) fn is_named_like_seed(path: &Path) -> bool {
+    let extension = path.extension().and_then(|extension| extension.to_str());
+    matches!(extension, Some("ndjson" | "jsonl" | "yaml" | "yml" | "json"))
 }
 
 fn check_permissions(directory: &Path) {

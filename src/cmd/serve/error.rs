@@ -3,6 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use super::data_dir::{is_named_like_seed, suggest_flag};
 use crate::cmd::compat::go_error;
 use crate::server::{self, Address, DirectoryRefused as Refused, FromError};
 use crate::shell::quote_path;
@@ -29,6 +30,14 @@ pub(super) enum Error {
     /// The data has auth enabled, but the JWT keys are unusable.
     #[error("{0}")]
     TokenKeys(String),
+    #[error("--data-dir {} is not a directory", .0.display())]
+    NotDirectory(PathBuf),
+    #[error("{0}")]
+    Seed(String),
+    #[error(
+        "--auto-auth applies only to a new store, and this one has authentication disabled; remove the flag and run `ekctl auth enable`"
+    )]
+    AuthDisabled,
     #[error("cannot set up TLS: {0}")]
     Tls(#[from] tls::Error),
     #[error(transparent)]
@@ -78,6 +87,8 @@ impl Error {
             ),
             Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),
             Self::Input(error) => error.hint(),
+Self::NotDirectory(path) => suggest_flag(path),
+Self::Data { damaged: Some(path), .. } if is_named_like_seed(path) => suggest_flag(path),
             Self::Data { damaged: Some(path), .. } => Some(format!(
                 "run `ekutl doctor {}` to see what is damaged and how to recover",
                 quote_path(path)

@@ -6,9 +6,10 @@ use crate::server::VERSION;
 pub(super) const USAGE: &str = "ekd [OPTIONS]\n       ekd run [OPTIONS] -- COMMAND...";
 
 /// The flags that `-h` shows.
-const COMMON: [&str; 13] = [
+const COMMON: [&str; 14] = [
     "data-dir",
     "ephemeral",
+    "seed",
     "from",
     "port",
     "listen-client-urls",
@@ -39,11 +40,15 @@ The server uses a free port and a temporary directory, unless flags say otherwis
 finds the endpoint in ETCDCTL_ENDPOINTS, ETCD_ENDPOINTS, ETCD_ENDPOINT and EKD_ENDPOINT. When the \
 command exits, ekd stops the server and exits with the command's status.
 
+Generated certificates are passed in ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY. With --seed or \
+--auto-auth, root's login is passed in ETCDCTL_USER.
+
 All options of `ekd --help` apply. Variables that name a directory, a listener or a config file, \
 such as ETCD_DATA_DIR, are ignored.";
 
 const RUN_EXAMPLES: &str = "Examples:
   ekd run -- go test ./...
+  ekd run --seed dev.yaml --auto-mtls -- pytest
   ekd run --from backup.db -- ekctl get --prefix /app/";
 
 /// Returns the definition of `ekd` for help, man pages and completions. It is not used to parse.
@@ -95,7 +100,7 @@ fn value_name(flag: &Flag) -> &'static str {
         (_, "from" | "path") => "PATH",
         (_, "dir") => "DIR",
         (_, "size") => "SIZE",
-        (_, "file" | "cert" | "key" | "cacert") => "FILE",
+        (_, "file" | "seed" | "cert" | "key" | "cacert") => "FILE",
         _ => "TEXT",
     }
 }

@@ -11,6 +11,7 @@ mod access_lists;
 mod backup;
 mod child;
 mod config_file;
+mod credentials;
 mod data_dir;
 mod entry;
 mod environment;

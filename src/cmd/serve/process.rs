@@ -6,12 +6,14 @@ use std::ffi::OsString;
 use std::fs::{DirBuilder, Permissions};
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Instant;
 
 use nix::sys::signal::{SigSet, Signal};
 use tempfile::TempDir;
 
+use super::credentials::Credentials;
 use super::error::Error;
 use super::ready::{self, ReadyFile};
 use super::settings::Settings;
@@ -52,25 +54,37 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let (sockets, endpoint) = bind(&mut settings)?;
     let temporary = settings.is_temporary().then(|| temporary_dir(&mut settings)).transpose()?;
     let root = temporary.as_ref().map_or(&*settings.options.data_dir, TempDir::path);
+    if root.is_file() {
+        return Err(Error::NotDirectory(root.to_owned()));
+    }
     log_start(&settings);
     data_dir::check(&settings.options.data_dir, settings.data_dir_mistake.as_deref());
 
     let (sender, events) = mpsc::channel();
     let startup = signals::forward(signals, sender.clone(), temporary.as_ref().map(TempDir::path))
         .map_err(Error::Thread)?;
+    let password = seed(&settings, voice)?;
     let (serving, input) = start(&settings, sockets, root, voice)?;
     drop(startup);
+    let password = password.filter(|_| serving.node().auth_enabled());
+    let credentials = Credentials::new(&settings, root, &endpoint, password);
 
     // From here on, the server must stop before its files are removed.
     let ended = ready_file.as_mut().map_or(Ok(()), |file| file.write(&endpoint)).and_then(|()| {
         let revision = serving.node().view().revision();
-        ready::announce(&endpoint, settings.source(), revision, started.elapsed(), quiet);
+        let exports = credentials.exports(&endpoint);
+        ready::announce(
+            &endpoint,
+            &settings.source(),
+            &exports,
+            revision,
+            started.elapsed(),
+            quiet,
+        );
         on_ready();
         watch_for_failure(serving.node().clone(), sender.clone()).map_err(Error::Thread)?;
         let Some(command) = command else { return wait_for_signal(&serving, &events) };
-        let ca = settings.tls.as_ref().and_then(|tls| tls.self_signed_certificate(root));
-        let ca = ca.filter(|_| endpoint.contains("s://"));
-        let pid = child::spawn(command, &endpoint, ca.as_deref(), sender)?;
+        let pid = child::spawn(command, &endpoint, &credentials, sender)?;
         let status = child::supervise(pid, &events, child::KILL_TIMEOUT);
         status.map(Ended::Child).ok_or_else(|| failure(&serving))
     });
@@ -130,6 +144,18 @@ fn log_start(settings: &Settings) {
     );
 }
 
+/// Applies `--seed` and `--auto-auth`. Returns root's password, if it is known.
+fn seed(settings: &Settings, voice: Voice) -> Result<Option<String>, Error> {
+    let file = settings.seed.as_deref();
+    let Some(seed) = server::read_seed(file, settings.auto_auth).map_err(Error::Seed)? else {
+        return Ok(None);
+    };
+    let _progress = Progress::until_done(voice, "loading the seed");
+    let storage = server::on_disk(settings.fsync, false);
+    server::create_seeded(&storage, &settings.options, &settings.auth, seed)
+        .map_err(|error| Error::Seed(error.describe(file)))
+}
+
 /// Starts serving. Also returns the unpacked backup, which must outlive the server.
 fn start(
     settings: &Settings,
@@ -161,6 +187,7 @@ fn start(
     };
     let serving = sockets::attach(listen, settings.listeners.iter().zip(sockets), tls.as_ref())
         .gateway(settings.gateway)
+        .controls(settings.test_controls.then(Arc::default))
         .serve(node, running)?;
     tracing::info!("ready to serve client requests");
     tracing::info!(service = "", status = "SERVING", "grpc service status changed");
@@ -202,6 +229,11 @@ fn open(
         drop(node);
         running.stop()?;
         return Err(Error::TokenKeys(error.text.to_string()));
+    }
+    if settings.auto_auth && !node.auth_enabled() {
+        drop(node);
+        running.stop()?;
+        return Err(Error::AuthDisabled);
     }
     Ok((node, running))
 }

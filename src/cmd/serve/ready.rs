@@ -80,9 +80,12 @@ fn remove_stale(path: &Path) -> io::Result<()> {
 }
 
 /// Logs and prints the endpoint, and notifies systemd. `source` is where the data came from.
+///
+/// `exports` holds any shell commands to print after the ready line.
 pub(super) fn announce(
     endpoint: &str,
-    source: Option<&Path>,
+    source: &str,
+    exports: &str,
     revision: i64,
     elapsed: Duration,
     quiet: bool,
@@ -90,12 +93,11 @@ pub(super) fn announce(
     let milliseconds = u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX);
     tracing::info!(endpoint, revision, milliseconds, "ready");
     if !quiet {
-        let source = source.map_or("nothing is kept".into(), Path::to_string_lossy);
         let mut out = Output::stdout();
         // A closed stdout must not stop the server.
-        let _ = writeln!(
+        let _ = write!(
             out,
-            "ekd: {endpoint}, {source}, revision {revision}, ready in {milliseconds} ms"
+            "ekd: {endpoint}, {source}, revision {revision}, ready in {milliseconds} ms\n{exports}"
         )
         .and_then(|()| out.flush());
     }

@@ -3,4 +3,6 @@
 pub(crate) mod create;
 pub(crate) mod from_backup;
 pub(crate) mod recover;
+pub(crate) mod seed;
+pub(crate) mod seed_file;
 pub(crate) mod start;

@@ -10,9 +10,14 @@ use std::sync::Arc;
 use tempfile::TempDir;
 
 use super::{Error, Server};
+use crate::analysis::seed::Seed;
+use crate::client::{Config, Identity, Tls};
 use crate::disk::Storage;
 use crate::input::{self, Input};
-use crate::server::{self, Address, Door, Listen, Options, Socket};
+use crate::server::auth::{AuthOptions, start_with_auth};
+use crate::server::{self, Address, Door, Listen, Options, ServerBuilder, Socket, TlsListener};
+use crate::store::auth::ROOT;
+use crate::tls::{self, ClientAuth, MutualTlsFiles, Protocol};
 
 /// The settings of an embedded [`Server`].
 ///
@@ -32,6 +37,10 @@ pub struct Builder {
     port: u16,
     threads: usize,
     quota_bytes: Option<u64>,
+    seed: Option<PathBuf>,
+    auto_mtls: bool,
+    auto_auth: bool,
+    test_controls: bool,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -75,14 +84,49 @@ impl Builder {
         Self { quota_bytes: (bytes > 0).then_some(bytes), ..self }
     }
 
+    /// Loads keys, users and roles from YAML, JSON or an export, as `ekd --seed` does.
+    ///
+    /// A data directory that already has a store is left as it is.
+    pub fn seed(self, path: impl Into<PathBuf>) -> Self {
+        Self { seed: Some(path.into()), ..self }
+    }
+
+    /// Generates a CA with server and client certificates, and requires mutual TLS.
+    ///
+    /// [`Server::client_config`] has the client's files. Its certificate identifies `root`.
+    pub fn auto_mtls(self, auto_mtls: bool) -> Self {
+        Self { auto_mtls, ..self }
+    }
+
+    /// Enables authentication in a new store.
+    ///
+    /// `root` gets a random password unless the seed defines that user. [`Server::client`] uses it.
+    pub fn auto_auth(self, auto_auth: bool) -> Self {
+        Self { auto_auth, ..self }
+    }
+
+    /// Enables [`Server::advance_leases`], [`Server::drop_streams`] and [`Server::fail_next`], and
+    /// their HTTP routes. They cannot be combined with [`Self::data_dir`].
+    pub fn test_controls(self, test_controls: bool) -> Self {
+        Self { test_controls, ..self }
+    }
+
     /// Starts the server, and blocks until it accepts requests.
     ///
     /// # Errors
-    /// The port or the data directory is in use, or the data cannot be read or written.
+    /// Settings conflict, the seed is invalid, the port or the data directory is in use, or the
+    /// data cannot be read or written.
     pub fn start(self) -> Result<Server, Error> {
+        if self.test_controls && matches!(self.data, Data::Directory(_)) {
+            return Err(Error::Conflict(
+                "test_controls requires a temporary server; remove data_dir",
+            ));
+        }
+        let seed = self.read_seed()?;
+        let scheme = if self.auto_mtls { "https" } else { "http" };
         let address = SocketAddr::from((Ipv4Addr::LOCALHOST, self.port));
         let (endpoint, socket) = Socket::bind(&Address::Tcp(address), false)
-            .and_then(|socket| Ok((format!("http://{}", socket.address()?), socket)))
+            .and_then(|socket| Ok((format!("{scheme}://{}", socket.address()?), socket)))
             .map_err(|source| Error::Bind { address, source })?;
 
         let (data_dir, temporary) = self.directory()?;
@@ -91,22 +135,55 @@ impl Builder {
         if temporary.is_some() {
             options.minimize_preallocation();
         }
-        let (storage, input) = match self.data {
-            Data::Backup(path) => {
-                // A backup may come from a cluster with several members.
-                options.force_new_cluster = true;
-                let opened = open_backup(&path, &options);
-                let (storage, input) = opened.map_err(|source| Error::Backup { path, source })?;
-                options.fit_quota_to(input.path());
-                (storage, Some(input))
-            }
-            _ => (server::on_disk(temporary.is_none(), false), None),
-        };
+        let (storage, input) = self.storage(&mut options)?;
         options.quota = self.quota_bytes.or(options.quota);
-        let (node, running) = server::start(&storage, &options)?.run(storage)?;
-        let listen = Listen { runtimes: self.threads, ..Listen::new(vec![(Door::Client, socket)]) };
-        let serving = server::serve(listen, node, running)?;
-        Ok(Server { endpoint, serving: Some(serving), _files: (input, temporary) })
+        let tls = self.auto_mtls.then(|| mutual_tls(&options.data_dir)).transpose();
+        let tls = tls.map_err(|error| Error::Tls(error.into()))?;
+        let auth = AuthOptions { client_cert_auth: self.auto_mtls, ..AuthOptions::default() };
+        let password = seed
+            .map_or(Ok(None), |seed| server::create_seeded(&storage, &options, &auth, seed))
+            .map_err(|error| Error::Seed(error.describe(self.seed.as_deref())))?;
+        let (node, running) = start_with_auth(&storage, &options, auth)?.run(storage)?;
+        if self.auto_auth && !node.auth_enabled() {
+            running.stop()?;
+            return Err(Error::Conflict("auto_auth cannot enable auth in an existing store"));
+        }
+
+        let mut config = Config { endpoints: vec![endpoint.clone()], ..Config::default() };
+        if let Some(password) = password.filter(|_| node.auth_enabled()) {
+            config.identity = Identity::Password { user: ROOT.to_owned(), password };
+        }
+        let listen =
+            |sockets| ServerBuilder::new(Listen { runtimes: self.threads, ..Listen::new(sockets) });
+        let builder = match tls {
+            Some((listener, client)) => {
+                config.tls = client;
+                listen(Vec::new()).tls_socket(Door::Client, socket, listener)
+            }
+            None => listen(vec![(Door::Client, socket)]),
+        };
+        let controls = self.test_controls.then(Arc::default);
+        let serving = Some(builder.controls(controls.clone()).serve(node, running)?);
+        Ok(Server { endpoint, config, controls, serving, _files: (input, temporary) })
+    }
+
+    fn read_seed(&self) -> Result<Option<Seed>, Error> {
+        if (self.seed.is_some() || self.auto_auth) && matches!(self.data, Data::Backup(_)) {
+            return Err(Error::Conflict("seed and auto_auth require a new store; remove backup"));
+        }
+        server::read_seed(self.seed.as_deref(), self.auto_auth).map_err(Error::Seed)
+    }
+
+    fn storage(&self, options: &mut Options) -> Result<(Arc<dyn Storage>, Option<Input>), Error> {
+        let Data::Backup(path) = &self.data else {
+            return Ok((server::on_disk(matches!(self.data, Data::Directory(_)), false), None));
+        };
+        // A backup may come from a cluster with several members.
+        options.force_new_cluster = true;
+        let (storage, input) = open_backup(path, options)
+            .map_err(|source| Error::Backup { path: path.clone(), source })?;
+        options.fit_quota_to(input.path());
+        Ok((storage, Some(input)))
     }
 
     fn directory(&self) -> Result<(PathBuf, Option<TempDir>), Error> {
@@ -121,6 +198,20 @@ impl Builder {
         }
         Ok((path.clone(), None))
     }
+}
+
+/// Generates the certificates, and returns the settings of the server and of its clients.
+fn mutual_tls(data_dir: &Path) -> Result<(TlsListener, Tls), tls::Error> {
+    let files = MutualTlsFiles::below(data_dir);
+    files.generate(&["localhost", "127.0.0.1", "::1"].map(str::to_owned), 1)?;
+    let MutualTlsFiles { ca, server, client } = files;
+    let client_auth = ClientAuth { ca: Some(ca.clone()), ..ClientAuth::default() };
+    let protocol = Protocol { tls12: true, tls13: true, cipher_suites: Vec::new() };
+    let config = tls::server_config(&server, Some(&client_auth), &protocol)?;
+    Ok((
+        TlsListener { config, common_name: tls::common_name, client_cert_auth: true },
+        Tls { ca: Some(ca), cert: Some(client.cert), key: Some(client.key), ..Tls::default() },
+    ))
 }
 
 /// `ekd` waits for the database lock, but here the caller itself may hold it.

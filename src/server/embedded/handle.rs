@@ -1,6 +1,7 @@
 //! The handle of a running embedded server.
 
 use std::fmt;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tempfile::TempDir;
@@ -9,11 +10,14 @@ use super::{Builder, Error};
 use crate::client::{Client, Config};
 use crate::input::Input;
 use crate::server::Serving;
+use crate::server::controls::Controls;
 
 /// A running server. Dropping it stops the server, as [`Server::stop`] does.
 #[must_use = "the server stops when it is dropped"]
 pub struct Server {
     pub(super) endpoint: String,
+    pub(super) config: Config,
+    pub(super) controls: Option<Arc<Controls>>,
     pub(super) serving: Option<Serving>,
     /// Removed after the server has stopped.
     pub(super) _files: (Option<Input>, Option<TempDir>),
@@ -39,9 +43,16 @@ impl Server {
     }
 
     /// Returns a new client for this server. Its calls need a tokio runtime.
+    ///
+    /// # Panics
+    /// Panics if the files of [`Builder::auto_mtls`] have been removed.
     pub fn client(&self) -> Client {
-        let config = Config { endpoints: vec![self.endpoint.clone()], ..Config::default() };
-        Client::new(config).expect("one plaintext endpoint is a valid configuration")
+        Client::new(self.client_config()).expect("the server's own configuration is valid")
+    }
+
+    /// Returns the settings of [`Self::client`]: the endpoint, any TLS files and root's password.
+    pub fn client_config(&self) -> Config {
+        self.config.clone()
     }
 
     /// Closes all connections, commits the acknowledged writes and waits for the server's threads.

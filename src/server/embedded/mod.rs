@@ -20,15 +20,17 @@
 //! ```
 //!
 //! Any other etcd client can connect to [`Server::endpoint`]. Use a [`Builder`] to keep the data,
-//! to serve a backup or to choose the port.
+//! to start from a seed or a backup, to require TLS or a login, or to enable test controls.
 //!
 //! The server has its own threads, so it works with any async runtime or none. It installs no
-//! signal handlers, and logs through the `tracing` crate. It does not offer TLS.
+//! signal handlers, and logs through the `tracing` crate.
 
 mod builder;
+mod controls;
 mod error;
 mod handle;
 
+pub use super::controls::Fault;
 pub use builder::Builder;
 pub use error::Error;
 pub use handle::Server;

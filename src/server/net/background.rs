@@ -1,14 +1,13 @@
 //! The background tasks of a runtime: reply delivery, watch catch-up and lease expiry.
 
 use std::rc::Rc;
-use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use super::context::Local;
-use crate::pb::etcdserverpb::{LeaseCheckpointRequest, LeaseRevokeRequest};
+use crate::pb::etcdserverpb::LeaseCheckpointRequest;
 use crate::server::lessor;
 use crate::server::state::Inbox;
 use crate::server::write::propose::Checked;
@@ -54,12 +53,8 @@ pub(super) async fn expire_leases(local: Rc<Local>) {
             let node = node.clone();
             // If this fails, the lessor reports the lease again in a later round.
             revoking.spawn_local(async move {
-                let revoke = Checked::LeaseRevoke(LeaseRevokeRequest { id });
-                match node.propose(revoke).await {
-                    Ok(_) => drop(node.counters().expired.fetch_add(1, Ordering::Relaxed)),
-                    Err(error) => {
-                        tracing::debug!(id, %error, "failed to revoke an expired lease; will retry");
-                    }
+                if let Err(error) = node.revoke_expired(id).await {
+                    tracing::debug!(id, %error, "failed to revoke an expired lease; will retry");
                 }
             });
         }

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use hyper::body::Incoming;
@@ -13,6 +14,7 @@ use super::listener::Door;
 use super::socket::Stream;
 use super::tls::Security;
 use super::{access, http};
+use crate::server::controls::{self, Controls};
 use crate::server::error::Refused;
 use crate::server::gateway::{self, websocket};
 use crate::server::grpc::transport::call::Peer;
@@ -36,6 +38,7 @@ pub(super) struct Frontend {
     pub(super) served: Rc<Served<Local>>,
     /// The gRPC methods that the JSON gateway calls, or `None` if the gateway is disabled.
     pub(super) gateway: Option<Rc<Served<Local>>>,
+    pub(super) controls: Option<Arc<Controls>>,
 }
 
 struct Connection {
@@ -90,6 +93,13 @@ impl Connection {
         // With TLS, the client's certificate check already prevents DNS rebinding.
         if !self.peer.tls && !access::host_allowed(&rules.hosts, request.headers()) {
             return access::misdirected(request.headers());
+        }
+        // The controls never send CORS headers, whatever `--cors` allows.
+        if let Some(controls) = &self.frontend.controls
+            && request.uri().path().starts_with(controls::http::PREFIX)
+        {
+            let node = &self.frontend.served.state.node;
+            return Box::pin(controls::http::respond(controls, node, request)).await;
         }
         let origin = access::allowed_origin(&rules.cors, request.headers());
         let mut response = self.route(request).await;

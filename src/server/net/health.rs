@@ -11,10 +11,10 @@ use crate::server::grpc::Body;
 use crate::server::read;
 
 /// The parameters of a query string: `a=1&b`.
-pub(super) struct Query(Vec<(String, String)>);
+pub(crate) struct Query(Vec<(String, String)>);
 
 impl Query {
-    pub(super) fn parse(query: &str) -> Self {
+    pub(crate) fn parse(query: &str) -> Self {
         let parts = query.split('&').filter(|part| !part.is_empty());
         Self(
             parts
@@ -22,6 +22,24 @@ impl Query {
                 .map(|(name, value)| (form_decoded(name), form_decoded(value)))
                 .collect(),
         )
+    }
+
+    /// Returns the value of each of `names`, and rejects unknown or repeated parameters.
+    pub(crate) fn only<const N: usize>(
+        &self,
+        names: [&str; N],
+    ) -> Result<[Option<&str>; N], String> {
+        let mut values = [None; N];
+        for (name, value) in &self.0 {
+            let index = names.iter().position(|known| known == name);
+            let index = index.ok_or_else(|| {
+                format!("unknown parameter {name}; this path takes [{}]", names.join(", "))
+            })?;
+            if values[index].replace(value.as_str()).is_some() {
+                return Err(format!("parameter {name} is repeated"));
+            }
+        }
+        Ok(values)
     }
 
     fn all<'q>(&'q self, name: &'q str) -> impl Iterator<Item = &'q str> {

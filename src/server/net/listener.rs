@@ -13,6 +13,7 @@ use super::socket::Socket;
 use super::tls::{Security, TlsListener};
 use crate::disk::{OnDisk, Storage, Unsynced};
 use crate::server::bootstrap::start::Error;
+use crate::server::controls::Controls;
 use crate::server::grpc::Limits;
 use crate::server::maintenance::auto_compact::Retention;
 use crate::server::node::Node;
@@ -81,12 +82,13 @@ pub fn serve(listen: Listen, node: Node, running: Running) -> Result<Serving, Er
     ServerBuilder::new(listen).serve(node, running)
 }
 
-/// Extends [`Listen`] with TLS listeners and the gateway switch.
+/// Extends [`Listen`] with TLS listeners, the gateway switch and test controls.
 #[derive(Debug)]
 pub(crate) struct ServerBuilder {
     listen: Listen,
     sockets: Vec<(Door, Socket, Security)>,
     gateway: bool,
+    controls: Option<Arc<Controls>>,
 }
 
 impl ServerBuilder {
@@ -94,7 +96,7 @@ impl ServerBuilder {
     pub(crate) fn new(mut listen: Listen) -> Self {
         let plaintext = |(kind, socket)| (kind, socket, Security::Plaintext);
         let sockets = listen.sockets.drain(..).map(plaintext).collect();
-        Self { listen, sockets, gateway: true }
+        Self { listen, sockets, gateway: true, controls: None }
     }
 
     /// Adds an `https` or `unixs` listener.
@@ -115,9 +117,15 @@ impl ServerBuilder {
         self
     }
 
+    /// Enables test controls. The server must be temporary and listen only on loopback.
+    pub(crate) fn controls(mut self, controls: Option<Arc<Controls>>) -> Self {
+        self.controls = controls;
+        self
+    }
+
     /// Starts the runtime threads.
     pub(crate) fn serve(self, node: Node, running: Running) -> Result<Serving, Error> {
-        let Self { listen, mut sockets, gateway } = self;
+        let Self { listen, mut sockets, gateway, controls } = self;
         node.lessor().promote(Instant::now(), listen.rules.election_timeout);
         let (stop, shutdown) = watch::channel(None);
         let (senders, queues): (Vec<_>, Vec<_>) =
@@ -135,6 +143,7 @@ impl ServerBuilder {
                 rules: listen.rules.clone(),
                 retention: listen.retention,
                 gateway,
+                controls: controls.clone(),
                 balancer: Arc::clone(&balancer),
                 queue,
                 shutdown: shutdown.clone(),

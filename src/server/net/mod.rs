@@ -4,7 +4,7 @@ mod access;
 mod background;
 pub(crate) mod context;
 mod frontend;
-mod health;
+pub(super) mod health;
 pub(crate) mod http;
 pub(crate) mod listener;
 mod runtime;

@@ -20,6 +20,7 @@ use super::frontend::Frontend;
 use super::listener::Door;
 use super::socket::{Socket, Stream};
 use super::tls::Security;
+use crate::server::controls::Controls;
 use crate::server::error::texts;
 use crate::server::grpc::{Answers, Limits, Served, Stop};
 use crate::server::maintenance::auto_compact::{self, Retention};
@@ -88,6 +89,7 @@ pub(super) struct Runtime {
     pub(super) rules: Rules,
     pub(super) retention: Option<Retention>,
     pub(super) gateway: bool,
+    pub(super) controls: Option<Arc<Controls>>,
     pub(super) balancer: Arc<Balancer>,
     pub(super) queue: mpsc::UnboundedReceiver<Accepted>,
     /// Receives the shutdown deadline.
@@ -116,8 +118,17 @@ impl Runtime {
             tasks.spawn_local(background::expire_leases(Rc::clone(&state)));
         }
         let (stop, answers) = (Stop::default(), Answers::default());
+        if let Some(controls) = &self.controls {
+            tasks.spawn_local(controls.attach(stop.clone()));
+        }
         let served = Door::ALL.map(|kind| {
-            let (table, state, limits) = (table(kind), Rc::clone(&state), self.limits.clone());
+            let table = match self.controls.clone() {
+                Some(controls) => {
+                    table(kind).with_injections(move |path| controls.take_fault(path))
+                }
+                None => table(kind),
+            };
+            let (state, limits) = (Rc::clone(&state), self.limits.clone());
             let (stop, answers) = (stop.clone(), answers.clone());
             Rc::new(Served { table, state, limits, stop, answers })
         });
@@ -131,7 +142,8 @@ impl Runtime {
             tokio::select! {
                 Some(Accepted { stream, kind, security, permit }) = queue.recv() => {
                     let served = Rc::clone(&served[kind as usize]);
-                    let frontend = Frontend { kind, security, served, gateway: gateway.clone() };
+                    let (gateway, controls) = (gateway.clone(), self.controls.clone());
+                    let frontend = Frontend { kind, security, served, gateway, controls };
                     let balancer = Arc::clone(&balancer);
                     connections.spawn_local(async move {
                         let peer = stream.peer().map(tracing::field::display);

@@ -1,5 +1,6 @@
 //! The embedded server, through its public API.
 
+use etcdkit::client::{Client, Config, Identity};
 use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
 use etcdkit::server::embedded::{Error, Server};
 
@@ -65,4 +66,20 @@ async fn zero_quota_selects_the_default() {
     let server = Server::builder().quota_bytes(1).quota_bytes(0).start().unwrap();
     server.client().put(put("1")).await.unwrap();
     assert_eq!(values(&server).await, ["1"]);
+}
+
+#[tokio::test]
+async fn seed_and_generated_credentials_apply() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, "k: 007").unwrap();
+    let builder = Server::builder().seed(file.path()).auto_auth(true);
+    for mtls in [false, true] {
+        let server = builder.clone().auto_mtls(mtls).start().unwrap();
+        assert_eq!(values(&server).await, ["007"]);
+        // Without the password, only the certificate can identify root.
+        let client = Client::new(Config { identity: Identity::None, ..server.client_config() });
+        assert_eq!(client.unwrap().put(put("1")).await.is_ok(), mtls);
+    }
+    std::fs::write(&file, "k: 1\nk: 2").unwrap();
+    assert!(matches!(builder.start(), Err(Error::Seed(message)) if message.contains(":2: ")));
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod auth;
 pub(crate) mod concurrency;
+pub(crate) mod controls;
 pub(crate) mod embedded;
 pub(crate) mod gateway;
 pub(crate) mod kv;

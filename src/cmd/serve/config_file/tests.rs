@@ -111,7 +111,7 @@ fn natural_value_forms_are_accepted() {
         assert_eq!(read(&format!("{flag}: {value}")).unwrap().text(flag), expected);
     }
     for bytes in [&b"\xef\xbb\xbfa"[..], b"\xff\xfea\0", b"\xfe\xff\0a"] {
-        assert_eq!(decode(bytes).as_deref(), Some("a"));
+        assert_eq!(decode_text(bytes).as_deref(), Some("a"));
     }
 }
 

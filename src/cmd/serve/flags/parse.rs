@@ -4,13 +4,14 @@
 //! -name value   --name value   -name=value   --name=value   booleans: --name, --name=false
 //! ```
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt as _;
 
 use super::legacy::{self, Legacy};
 use super::table::{FLAGS, Kind, closest, flag};
 use super::values::Values;
 use crate::cmd::compat::go_flags::{self, quoted};
+use crate::cmd::serve::data_dir;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Parsed {
@@ -29,8 +30,14 @@ pub(crate) fn parse(args: &[OsString]) -> Parsed {
     try_parse(args).unwrap_or_else(Parsed::Usage)
 }
 
+fn describe_stray(arg: &[u8]) -> String {
+    let hint = data_dir::suggest_flag(OsStr::from_bytes(arg).as_ref());
+    let hint = hint.map(|hint| format!("\nhint: {hint}")).unwrap_or_default();
+    format!("{} is not a valid flag{hint}", quoted(arg))
+}
+
 fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
-    let stray = |arg| Ok(Parsed::Stray(format!("{} is not a valid flag", quoted(arg))));
+    let stray = |arg| Ok(Parsed::Stray(describe_stray(arg)));
     let (mut values, mut version, mut old_flags) = (Values::default(), false, Vec::new());
     let mut args = args.iter().map(|arg| arg.as_bytes());
     while let Some(arg) = args.next() {

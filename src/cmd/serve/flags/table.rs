@@ -82,6 +82,7 @@ flags! {
         Etcd Text "data-dir" "" "Data directory [default: <name>.etcd]"
         Etcd Text "wal-dir" "" "Store the WAL here instead of in the data directory"
         Own Bool "ephemeral" "false" "Use a temporary directory and skip fsync"
+        Own Text "seed" "" "Load a YAML, JSON or export file into a new store"
         Own Text "from" "" "Serve a backup without modifying it"
         Own Text "archive-path" "" "With --from: the entry to serve if an archive holds several backups"
         Own Text "max-unpacked-size" "" "With --from: stop unpacking beyond this size, such as 200GiB"
@@ -111,7 +112,7 @@ flags! {
         Etcd Text "client-crl-file" "" "Reject the client certificates in this revocation list (DER or PEM)"
         Etcd List "client-cert-allowed-hostname" "" "Accept only client certificates that are valid for one of these hosts"
         Own List "client-cert-allowed-cn" "" "Accept only client certificates with one of these common names"
-        Etcd Uint "self-signed-cert-validity" "1" "Lifetime of the --auto-tls certificate in years"
+        Etcd Uint "self-signed-cert-validity" "1" "Lifetime of generated certificates in years"
         Etcd List "cipher-suites" "" "Restrict TLS 1.2 to these cipher suites (IANA names)"
         Etcd Text "tls-min-version" "TLS1.2" "Oldest protocol to accept: TLS1.2 or TLS1.3"
         Etcd Text "tls-max-version" "" "Newest protocol to accept: TLS1.2 or TLS1.3"
@@ -120,6 +121,11 @@ flags! {
         Etcd Text "auth-token" "simple" "Token type: simple, or jwt,sign-method=ALG,priv-key=FILE[,pub-key=FILE][,ttl=5m]"
         Etcd Uint "auth-token-ttl" "300" "Seconds until an unused simple token expires"
         Etcd Int "bcrypt-cost" "10" "Work factor for new password hashes, from 4 to 31"
+    }
+    "Development and testing" {
+        Own Bool "auto-mtls" "false" "Generate a CA, server and client certificates"
+        Own Bool "auto-auth" "false" "Enable authentication in a new store, with a generated root password"
+        Own Bool "test-controls" "false" "Serve /ekd/test/ to expire leases, drop streams and inject errors; requires a temporary server on loopback"
     }
     "Limits" {
         Etcd Int "quota-backend-bytes" "0" "Reject writes once the database exceeds this size; 0 means 2 GiB, negative means no limit"

@@ -1,11 +1,11 @@
 //! Assembles the settings from their parts.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use super::listeners::{Listener, listeners};
 use super::tls::TlsSettings;
-use super::{auth, cluster, storage, unused};
+use super::{auth, cluster, development, storage, unused};
 use crate::cmd::serve::backup::Backup;
 use crate::cmd::serve::data_dir;
 use crate::cmd::serve::flags::Values;
@@ -34,6 +34,9 @@ pub(crate) struct Settings {
     pub(crate) retention: Option<Retention>,
     pub(crate) backup: Option<Backup>,
     pub(crate) ephemeral: bool,
+    pub(crate) seed: Option<PathBuf>,
+    pub(crate) auto_auth: bool,
+    pub(crate) test_controls: bool,
     pub(crate) ready_file: Option<PathBuf>,
     /// Only logged. etcd's own tests look for it.
     pub(crate) catchup_entries: u64,
@@ -45,7 +48,9 @@ impl Settings {
     /// # Errors
     /// A value is invalid, or two flags conflict.
     pub(crate) fn new(values: &mut Values) -> Result<Self, String> {
+        development::expand_auto_mtls(values)?;
         let listeners = listeners(values)?;
+        development::check(values, &listeners)?;
         let election_ms = cluster::election_timeout(values)?;
         unused::check(values)?;
         let options = options(values, election_ms)?;
@@ -73,6 +78,9 @@ impl Settings {
             retention: storage::retention(values)?,
             backup: Backup::new(values)?,
             ephemeral,
+            seed: values.path("seed"),
+            auto_auth: values.boolean("auto-auth"),
+            test_controls: values.boolean("test-controls"),
             ready_file: values.path("ready-file"),
             catchup_entries: values.uint("snapshot-catchup-entries"),
         })
@@ -83,10 +91,13 @@ impl Settings {
         self.ephemeral || self.backup.is_some()
     }
 
-    /// The backup or the data directory, unless the server is ephemeral.
-    pub(crate) fn source(&self) -> Option<&Path> {
-        let path = self.backup.as_ref().map_or(&self.options.data_dir, |backup| &backup.path);
-        (!self.ephemeral).then_some(path)
+    /// Describes the data for the ready line.
+    pub(crate) fn source(&self) -> String {
+        match &self.backup {
+            Some(backup) => format!("{} (writes are discarded)", backup.path.display()),
+            None if self.ephemeral => "nothing is kept".to_owned(),
+            None => self.options.data_dir.display().to_string(),
+        }
     }
 }
 

@@ -5,6 +5,7 @@
 mod auth;
 mod build;
 mod cluster;
+mod development;
 mod listeners;
 mod storage;
 #[cfg(test)]

@@ -7,7 +7,7 @@ use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::serve::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
 use crate::cmd::serve::flags::Values;
 use crate::server::{Address, Door, TlsListener};
-use crate::tls::{self, CipherSuite, ClientAuth, KeyPairFiles, Protocol};
+use crate::tls::{self, CipherSuite, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
 const SELF_SIGNED_DIR: &str = "fixtures/client";
@@ -26,12 +26,14 @@ pub(crate) struct TlsSettings {
 enum Identity {
     Files(KeyPairFiles),
     SelfSigned { hosts: Vec<String>, years: u64 },
+    Mutual { hosts: Vec<String>, years: u64 },
 }
 
 /// Whether any flag asks for TLS.
 pub(super) fn is_requested(values: &Values) -> bool {
     ["cert-file", "key-file", "trusted-ca-file"].iter().any(|flag| values.path(flag).is_some())
         || values.boolean("auto-tls")
+        || values.boolean("auto-mtls")
         || values.boolean("client-cert-auth")
 }
 
@@ -62,30 +64,44 @@ impl TlsSettings {
         Ok(Some(Self { identity, client_auth, client_cert_auth, protocol }))
     }
 
-    /// Reads the files. With `--auto-tls`, first creates them below `directory`.
+    /// Reads the files. With `--auto-tls` or `--auto-mtls`, first creates them below `directory`.
     pub(crate) fn load(&self, directory: &Path) -> Result<TlsListener, tls::Error> {
+        let mut client_auth = self.client_auth.clone();
         let files = match &self.identity {
             Identity::Files(files) => files.clone(),
+            Identity::Mutual { hosts, years } => {
+                let files = MutualTlsFiles::below(directory);
+                files.generate(hosts, *years)?;
+                client_auth.get_or_insert_default().ca = Some(files.ca);
+                files.server
+            }
             Identity::SelfSigned { hosts, years } => {
                 tls::self_signed(&directory.join(SELF_SIGNED_DIR), hosts, *years)?
             }
         };
         Ok(TlsListener {
-            config: tls::server_config(&files, self.client_auth.as_ref(), &self.protocol)?,
+            config: tls::server_config(&files, client_auth.as_ref(), &self.protocol)?,
             common_name: tls::common_name,
             client_cert_auth: self.client_cert_auth,
         })
     }
 
-    /// The certificate that [`Self::load`] generates, if it does.
-    pub(crate) fn self_signed_certificate(&self, directory: &Path) -> Option<PathBuf> {
-        matches!(self.identity, Identity::SelfSigned { .. })
-            .then(|| directory.join(SELF_SIGNED_DIR).join("cert.pem"))
+    /// The files that [`Self::load`] generates for clients, each with its variable.
+    pub(crate) fn client_files(&self, directory: &Path) -> Vec<(&'static str, PathBuf)> {
+        let files = match self.identity {
+            Identity::Files(_) => Vec::new(),
+            Identity::SelfSigned { .. } => vec![directory.join(SELF_SIGNED_DIR).join("cert.pem")],
+            Identity::Mutual { .. } => {
+                let MutualTlsFiles { ca, client, .. } = MutualTlsFiles::below(directory);
+                vec![ca, client.cert, client.key]
+            }
+        };
+        ["ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY"].into_iter().zip(files).collect()
     }
 }
 
 fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identity>, String> {
-    let auto = values.boolean("auto-tls");
+    let (auto, mutual) = (values.boolean("auto-tls"), values.boolean("auto-mtls"));
     match (values.path("cert-file"), values.path("key-file")) {
         (Some(cert), Some(key)) => {
             if auto {
@@ -95,9 +111,12 @@ fn identity(values: &mut Values, listeners: &[Listener]) -> Result<Option<Identi
         }
         (Some(_), None) => Err("--cert-file requires --key-file".to_owned()),
         (None, Some(_)) => Err("--key-file requires --cert-file".to_owned()),
-        (None, None) if !auto => Ok(None),
+        (None, None) if !auto && !mutual => Ok(None),
         (None, None) => match values.uint("self-signed-cert-validity") {
             0 => Err("--self-signed-cert-validity must be at least 1 year".to_owned()),
+            years if mutual => {
+                Ok(Some(Identity::Mutual { hosts: hosts(values, listeners), years }))
+            }
             years => Ok(Some(Identity::SelfSigned { hosts: hosts(values, listeners), years })),
         },
     }
@@ -123,7 +142,8 @@ fn hosts(values: &Values, listeners: &[Listener]) -> Vec<String> {
 /// As in etcd, either `--trusted-ca-file` or `--client-cert-auth` makes certificates mandatory.
 fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<ClientAuth>, String> {
     let ca = values.path("trusted-ca-file");
-    if ca.is_none() && !values.boolean("client-cert-auth") {
+    let has_ca = ca.is_some() || values.boolean("auto-mtls");
+    if !has_ca && !values.boolean("client-cert-auth") {
         for flag in ["client-crl-file", ALLOWED_HOSTNAME, ALLOWED_CN] {
             if values.text(flag).is_empty() {
                 continue;
@@ -137,7 +157,7 @@ fn client_auth(values: &mut Values, listeners: &[Listener]) -> Result<Option<Cli
         }
         return Ok(None);
     }
-    if ca.is_none() {
+    if !has_ca {
         values.warn(
             "--client-cert-auth trusts every CA of the operating system; set --trusted-ca-file"
                 .to_owned(),

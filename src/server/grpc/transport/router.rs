@@ -6,6 +6,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::Poll;
 
+use futures_util::FutureExt as _;
 use hyper::body::Incoming as RequestBody;
 use hyper::header::{HeaderMap, HeaderName, HeaderValue};
 use hyper::{Method as Verb, Request, Response, StatusCode};
@@ -40,6 +41,14 @@ impl Interrupt {
 }
 
 pub(crate) type Answer = Pin<Box<dyn Future<Output = Response<Body>>>>;
+
+/// An error that replaces the result of a call.
+#[derive(Debug, Clone)]
+pub(crate) struct Injection {
+    pub(crate) error: Refused,
+    /// Whether the handler still runs.
+    pub(crate) after_handler: bool,
+}
 
 /// A call with its body, on the way to its handler.
 struct Started<S> {
@@ -171,6 +180,38 @@ impl<S: Admit> Table<S> {
                 handler(state, call, Incoming::new(messages), outgoing)
             })
         })
+    }
+
+    /// Wraps every method, so that a call fails if `choose` returns an error for its path.
+    pub(crate) fn with_injections(
+        mut self,
+        choose: impl Fn(&'static str) -> Option<Injection> + Clone + 'static,
+    ) -> Self {
+        for Entry { path, streams, run } in std::mem::take(&mut self.methods).into_values() {
+            let choose = choose.clone();
+            self = self.add(path, streams, move |started| {
+                let Some(Injection { error, after_handler }) = choose(path) else {
+                    return run(started);
+                };
+                let response = body::refused(started.content_type.clone(), Some(&error));
+                if after_handler {
+                    return Box::pin(run(started).map(|_| response));
+                }
+                let mut messages = started.messages;
+                Box::pin(async move {
+                    // A client that is still sending could see a reset instead of the error.
+                    if !streams {
+                        let _ = messages.next().await;
+                    }
+                    response
+                })
+            });
+        }
+        self
+    }
+
+    pub(crate) fn is_stream(&self, path: &str) -> bool {
+        self.methods.get(path).is_some_and(|entry| entry.streams)
     }
 
     /// Returns the paths of all methods.

@@ -20,7 +20,7 @@ use prost::Message;
 use crate::framing::HEAD;
 
 use super::frame::{self, Messages, Reply, Undecodable};
-use crate::server::error::Refused;
+use crate::server::error::{Refused, texts};
 
 /// The client has gone, or the call has ended: nobody reads what would be sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -229,6 +229,16 @@ impl Streams {
         self.ending.notify_waiters();
     }
 
+    /// Ends the streams that are open now, and returns their number. New streams are accepted.
+    pub(crate) fn close_open(&self) -> usize {
+        let open: Vec<_> = self.open.take().values().filter_map(Weak::upgrade).collect();
+        for shared in &open {
+            shared.closed.set(true);
+            shared.wake();
+        }
+        open.len()
+    }
+
     /// Waits for [`Streams::end`] and returns its status.
     pub(crate) async fn ended(&self) -> Refused {
         loop {
@@ -272,6 +282,9 @@ impl Running {
 
     /// Runs the handler as far as it goes. Ready when something is to be said, or it has ended.
     pub(crate) fn poll_run(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+        if self.shared.closed.get() && self.handler.take().is_some() {
+            self.end = Some(texts::STOPPED);
+        }
         if let Some(handler) = &mut self.handler {
             let outcome = match handler.as_mut().poll(cx) {
                 Poll::Ready(outcome) => Some(outcome),

@@ -4,6 +4,7 @@ mod backup;
 mod config;
 mod harness;
 mod metrics;
+mod seed;
 mod signals;
 mod startup;
 

@@ -1,0 +1,191 @@
+//! A YAML or JSON document whose scalars keep their spelling and their line.
+//!
+//! The tree is built from parser events, because deserializing would turn `1.10` into a number.
+
+use std::collections::HashMap;
+use std::rc::Rc;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use bytes::Bytes;
+use serde_saphyr::granit_parser::{Event, Parser, ScalarStyle, Tag};
+
+use super::Error;
+
+/// Bounds the recursion of `Drop`. A valid seed has at most five levels.
+const MAX_DEPTH: usize = 32;
+
+#[derive(Clone)]
+pub(super) struct Node {
+    pub(super) line: usize,
+    depth: usize,
+    value: Value,
+}
+
+/// Clones share their contents, so an alias takes no extra memory.
+#[derive(Clone)]
+enum Value {
+    Null,
+    Scalar(Bytes),
+    List(Rc<[Node]>),
+    /// Names and values alternate.
+    Map(Rc<[Node]>),
+}
+
+/// One `name: value` pair of a map.
+pub(super) struct Entry {
+    pub(super) name: Bytes,
+    /// Has the line of the name.
+    pub(super) value: Node,
+}
+
+/// Parses a file with exactly one document.
+pub(super) fn parse(text: &str) -> Result<Node, Error> {
+    let mut anchors = HashMap::<usize, Node>::new();
+    let (mut parents, mut nodes) = (Vec::new(), Vec::<Node>::new());
+    let is_json = text.trim_start().starts_with('{');
+    for event in Parser::new_from_str(text) {
+        let (event, span) =
+            event.map_err(|error| Error::new(error.marker().line(), error.info()))?;
+        let line = span.start.line();
+        let (anchor, node) = match event {
+            // YAML would make such a comment part of the adjacent key or value.
+            Event::Scalar(text, ScalarStyle::Plain, ..)
+                if is_json && text.split_whitespace().any(is_json_comment) =>
+            {
+                return Err(Error::new(line, "JSON has no comments; remove it or start it with #"));
+            }
+            Event::Scalar(text, style, anchor, tag) => {
+                let value = scalar(&text, style, tag.as_deref());
+                let value = value.map_err(|reason| Error::new(line, reason))?;
+                (anchor, Node { line, depth: 0, value })
+            }
+            Event::Alias(anchor) => match anchors.get(&anchor) {
+                Some(node) => (0, Node { line, ..node.clone() }),
+                None => return Err(Error::new(line, "the alias refers to its own parent")),
+            },
+            Event::SequenceStart(_, anchor, _) | Event::MappingStart(_, anchor, _) => {
+                parents.push((line, anchor, nodes.len()));
+                continue;
+            }
+            Event::SequenceEnd | Event::MappingEnd => {
+                let Some((line, anchor, first)) = parents.pop() else { continue };
+                let children: Rc<[Node]> = nodes.drain(first..).collect();
+                let depth = 1 + children.iter().map(|child| child.depth).max().unwrap_or(0);
+                if depth > MAX_DEPTH {
+                    return Err(Error::new(line, "the value is nested too deeply"));
+                }
+                let kind = if event == Event::MappingEnd { Value::Map } else { Value::List };
+                (anchor, Node { line, depth, value: kind(children) })
+            }
+            _ => continue,
+        };
+        if anchor != 0 {
+            anchors.insert(anchor, node.clone());
+        }
+        nodes.push(node);
+    }
+    nodes.retain(|document| !matches!(document.value, Value::Null));
+    if let Some(second) = nodes.get(1) {
+        return Err(second.error("found a second YAML document; remove the `---` before it"));
+    }
+    nodes.pop().ok_or_else(|| Error::new(None, "the file is empty; write {} for no keys"))
+}
+
+fn is_json_comment(text: &str) -> bool {
+    text.starts_with("//") || text.starts_with("/*")
+}
+
+fn scalar(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Result<Value, &'static str> {
+    let is_null = style == ScalarStyle::Plain && ["~", "null", "Null", "NULL"].contains(&text);
+    match tag
+        .map(|tag| tag.suffix_in_namespace("tag:yaml.org,2002:").unwrap_or_default())
+        .as_deref()
+    {
+        None if is_null => Ok(Value::Null),
+        None | Some("str") => Ok(Value::Scalar(text.to_owned().into())),
+        Some("binary") => BASE64_STANDARD
+            .decode(text.split_whitespace().collect::<String>())
+            .map(|bytes| Value::Scalar(bytes.into()))
+            .map_err(|_| "the !!binary value is not valid base64"),
+        Some(_) => Err("unsupported YAML tag; quote a value that starts with `!`"),
+    }
+}
+
+/// Quotes a name for an error message.
+pub(super) fn quoted(name: &[u8]) -> String {
+    format!("{:?}", String::from_utf8_lossy(name))
+}
+
+impl Node {
+    pub(super) fn error(&self, reason: impl ToString) -> Error {
+        Error::new(self.line, reason)
+    }
+
+    pub(super) fn is_scalar(&self) -> bool {
+        matches!(self.value, Value::Scalar(_))
+    }
+
+    /// Returns a scalar's bytes. `subject` names the node in errors.
+    pub(super) fn bytes(&self, subject: &str) -> Result<Bytes, Error> {
+        let problem = match &self.value {
+            Value::Scalar(bytes) => return Ok(bytes.clone()),
+            Value::Null => "is missing or null; write it in quotes, such as \"\" or \"null\"",
+            Value::List(_) => "must be text, found a list; put it in quotes",
+            Value::Map(_) => "must be text, found a map; put it in quotes",
+        };
+        Err(self.error(format!("{subject} {problem}")))
+    }
+
+    pub(super) fn text(&self, subject: &str) -> Result<String, Error> {
+        String::from_utf8(self.bytes(subject)?.into())
+            .map_err(|_| self.error(format!("{subject} is not UTF-8")))
+    }
+
+    /// Returns the items of a list. A single value counts as a list of one.
+    pub(super) fn items(&self) -> &[Self] {
+        match &self.value {
+            Value::Null => &[],
+            Value::List(items) => items,
+            _ => std::slice::from_ref(self),
+        }
+    }
+
+    /// Returns the entries of a map in file order. Their names are unique and not empty.
+    pub(super) fn entries(&self, subject: &str) -> Result<Vec<Entry>, Error> {
+        let pairs = match &self.value {
+            Value::Null => return Ok(Vec::new()),
+            Value::Map(nodes) => nodes.as_chunks::<2>().0,
+            _ => return Err(self.error(format!("{subject} must be a map of `name: value` pairs"))),
+        };
+        let mut lines = HashMap::new();
+        let entry = |[key, value]: &[Self; 2]| {
+            let name = key.bytes("the name")?;
+            if name.is_empty() {
+                return Err(key.error("the name is empty"));
+            }
+            if let Some(first) = lines.insert(name.clone(), key.line) {
+                let name = quoted(&name);
+                return Err(key.error(format!("{name} is already defined on line {first}")));
+            }
+            Ok(Entry { name, value: Self { line: key.line, ..value.clone() } })
+        };
+        pairs.iter().map(entry).collect()
+    }
+
+    /// Returns the value of each of `names`, and rejects any other field.
+    pub(super) fn fields<const N: usize>(
+        &self,
+        subject: &str,
+        names: [&str; N],
+    ) -> Result<[Option<Self>; N], Error> {
+        let mut fields = [const { None }; N];
+        for Entry { name, value } in self.entries(subject)? {
+            let Some(index) = names.iter().position(|known| name == *known) else {
+                let (name, names) = (quoted(&name), names.join(", "));
+                return Err(value.error(format!("unknown field {name}; {subject} takes {names}")));
+            };
+            fields[index] = Some(value);
+        }
+        Ok(fields)
+    }
+}

@@ -1,0 +1,58 @@
+//! The rules of the flags for development and tests.
+
+use super::listeners::Listener;
+use crate::cmd::serve::flags::Values;
+use crate::server::{Address, Door};
+
+/// Sets the flags that `--auto-mtls` implies.
+pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {
+    if !values.boolean("auto-mtls") {
+        return Ok(());
+    }
+    for flag in ["cert-file", "key-file", "trusted-ca-file"] {
+        if values.path(flag).is_some() {
+            return Err(format!("--auto-mtls generates its own certificates; remove --{flag}"));
+        }
+    }
+    if !values.is_set("client-cert-auth") {
+        values.put("client-cert-auth", "true");
+    }
+    // The default listen URL is plaintext.
+    if !values.is_set("port") && !values.is_set("listen-client-urls") {
+        values.put("port", "2379");
+    }
+    Ok(())
+}
+
+pub(super) fn check(values: &Values, listeners: &[Listener]) -> Result<(), String> {
+    let (seed, from) = (values.path("seed").is_some(), values.path("from").is_some());
+    if values.is_set("seed") && !seed {
+        return Err("--seed is empty; give it a file or remove it".to_owned());
+    }
+    if seed || values.boolean("auto-auth") {
+        let flag = if seed { "--seed" } else { "--auto-auth" };
+        if from {
+            return Err(format!("{flag} applies only to a new store; remove it or --from"));
+        }
+        if values.path("wal-dir").is_some() {
+            return Err(format!("{flag} needs the WAL in the data directory; remove --wal-dir"));
+        }
+    }
+    let controls = values.boolean("test-controls");
+    if controls && !from && !values.boolean("ephemeral") {
+        return Err(
+            "--test-controls requires a temporary server; use --ephemeral or --from".to_owned()
+        );
+    }
+    for Listener { address, plaintext, .. } in
+        listeners.iter().filter(|it| it.kind != Door::Metrics)
+    {
+        if controls && matches!(address, Address::Tcp(address) if !address.ip().is_loopback()) {
+            return Err(format!("--test-controls requires loopback addresses, found {address}"));
+        }
+        if *plaintext && values.boolean("auto-mtls") {
+            return Err(format!("--auto-mtls requires an https:// or unixs:// URL for {address}"));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,234 @@
+//! Creates a data directory from a seed.
+//!
+//! A server without listeners applies the seed in a staging directory and stops. One rename then
+//! makes the result `member`, so an interruption leaves either no store or the whole one.
+
+use std::fs::{self, File};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use futures_util::future::try_join_all;
+
+use super::create::FOLDER_MODE;
+use super::start::{Error, Options, start_with_auth};
+use crate::analysis::seed::{self, Role, Seed, User};
+use crate::disk::{self, AtomicFile, Storage, parent_of};
+use crate::pb::authpb::UserAddOptions;
+use crate::pb::etcdserverpb as pb;
+use crate::server::auth::{AuthOptions, random_secret};
+use crate::server::blocking::block_on;
+use crate::server::error::{Refused, texts};
+use crate::server::node::Node;
+use crate::server::write::propose::{Checked, Command};
+use crate::store::auth::{AuthChange, ROOT};
+use crate::wal;
+
+/// Where a store is built, below the data directory.
+pub(crate) const STAGING_DIR: &str = "member.seeding";
+/// Where a generated password is kept, below the data directory.
+pub(crate) const PASSWORD_FILE: &str = "fixtures/root-password";
+/// The number of writes that can share an fsync.
+const BATCH: usize = 256;
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SeedError {
+    /// The server rejected a part of the seed.
+    #[error(transparent)]
+    Rejected(#[from] seed::Error),
+    #[error("{}: {source}", path.display())]
+    Io { path: PathBuf, source: io::Error },
+    #[error(transparent)]
+    Disk(#[from] disk::Error),
+    #[error(transparent)]
+    Server(#[from] Error),
+}
+
+impl SeedError {
+    /// Returns the message, with the position in `file` if the seed is at fault.
+    pub(crate) fn describe(&self, file: Option<&Path>) -> String {
+        match (self, file) {
+            (Self::Rejected(error), Some(file)) => error.in_file(file),
+            _ => self.to_string(),
+        }
+    }
+}
+
+fn at(path: &Path) -> impl FnOnce(io::Error) -> SeedError {
+    move |source| SeedError::Io { path: path.to_owned(), source }
+}
+
+/// Creates the store unless the directory has one. Returns root's password, if it is known.
+///
+/// The WAL must be in its default location.
+pub(crate) fn create_seeded(
+    storage: &Arc<dyn Storage>,
+    options: &Options,
+    auth: &AuthOptions,
+    mut seed: Seed,
+) -> Result<Option<String>, SeedError> {
+    let directory = &options.data_dir;
+    let (member, staging) = (directory.join("member"), directory.join(STAGING_DIR));
+    storage.create_dir_all(directory, FOLDER_MODE)?;
+    // Another process may be using the staging directory.
+    let lock = File::open(directory).map_err(at(directory))?;
+    lock.lock().map_err(at(directory))?;
+    storage.remove_all(&staging)?;
+
+    let password_file = directory.join(PASSWORD_FILE);
+    if has_store(&member) {
+        if !(seed.keys.is_empty() && seed.users.is_empty() && seed.roles.is_empty()) {
+            let data_dir = directory.display();
+            tracing::warn!(%data_dir, "the seed is not loaded, because the store already exists");
+        }
+        let stored = || Some(fs::read_to_string(&password_file).ok()?.trim_end().to_owned());
+        return Ok(root_password(&seed).or_else(stored));
+    }
+    storage.remove_all(&password_file)?;
+    if seed.auth && !seed.users.iter().any(|user| user.name == ROOT) {
+        let password = random_secret().map_err(rejected(None, "the root password"))?;
+        storage.create_dir_all(parent_of(&password_file), FOLDER_MODE)?;
+        AtomicFile::write(&password_file, password.as_bytes()).map_err(at(&password_file))?;
+        let (name, password) = (ROOT.to_owned(), Some(password));
+        seed.users.push(User { line: None, name, password, roles: Vec::new() });
+    }
+    add_root_role(&mut seed);
+
+    let staged = Options { data_dir: staging.clone(), ahead: wal::Ahead::Never, ..options.clone() };
+    let built = build(storage, &staged, auth, &seed).and_then(|()| {
+        storage.rename(&staging.join("member"), &member)?;
+        Ok(storage.sync_dir(directory)?)
+    });
+    let removed = storage.remove_all(&staging);
+    built?;
+    removed?;
+    if seed.expired > 0 {
+        tracing::warn!(keys = seed.expired, "skipped keys whose lease ended before the export");
+    }
+    tracing::info!(keys = seed.keys.len(), users = seed.users.len(), "loaded the seed");
+    Ok(root_password(&seed))
+}
+
+fn has_store(member: &Path) -> bool {
+    // A failed start can leave empty directories. `remove_dir` removes nothing else.
+    if !member.join("wal").exists() {
+        let _ = fs::remove_dir(member.join("snap"));
+        let _ = fs::remove_dir(member);
+    }
+    member.exists()
+}
+
+fn root_password(seed: &Seed) -> Option<String> {
+    seed.users.iter().find(|user| user.name == ROOT)?.password.clone()
+}
+
+/// Grants the root role to the root user, and defines the role if any user has it.
+fn add_root_role(seed: &mut Seed) {
+    let has_role = |user: &User| user.roles.iter().any(|role| role == ROOT);
+    if let Some(root) = seed.users.iter_mut().find(|user| user.name == ROOT && !has_role(user)) {
+        root.roles.push(ROOT.to_owned());
+    }
+    if seed.users.iter().any(has_role) && !seed.roles.iter().any(|role| role.name == ROOT) {
+        seed.roles.push(Role { line: None, name: ROOT.to_owned(), permissions: Vec::new() });
+    }
+}
+
+fn build(
+    storage: &Arc<dyn Storage>,
+    options: &Options,
+    auth: &AuthOptions,
+    seed: &Seed,
+) -> Result<(), SeedError> {
+    let parts = start_with_auth(storage, options, auth.clone())?;
+    let (node, running) = parts.run(Arc::clone(storage))?;
+    let applied = block_on(apply(&node, seed));
+    drop(node);
+    running.stop()?;
+    Ok(applied??)
+}
+
+fn rejected(line: Option<usize>, subject: &str) -> impl FnOnce(Refused) -> seed::Error {
+    move |error| {
+        let advice = match &error {
+            error if *error == texts::NO_SPACE => "; raise --quota-backend-bytes",
+            error if *error == texts::REQUEST_TOO_LARGE => "; raise --max-request-bytes",
+            _ => "",
+        };
+        seed::Error::new(line, format!("cannot store {subject}: {error}{advice}"))
+    }
+}
+
+async fn apply(node: &Node, seed: &Seed) -> Result<(), seed::Error> {
+    let leases: Vec<_> =
+        seed.leases.iter().map(|(&id, &ttl)| pb::LeaseGrantRequest { id, ttl }).collect();
+    for batch in leases.chunks(BATCH) {
+        let grants = batch.iter().map(|grant| write(node, Checked::LeaseGrant(*grant)));
+        try_join_all(grants).await.map_err(rejected(None, "a lease"))?;
+    }
+    for batch in seed.keys.chunks(BATCH) {
+        try_join_all(batch.iter().map(|(line, put)| put_key(node, *line, put))).await?;
+    }
+    for role in &seed.roles {
+        add_role(node, role).await.map_err(rejected(role.line, "the role"))?;
+    }
+    for user in &seed.users {
+        add_user(node, user).await.map_err(rejected(user.line, "the user"))?;
+    }
+    finish(node, seed.auth).await.map_err(rejected(None, "the seed"))
+}
+
+async fn put_key(
+    node: &Node,
+    line: Option<usize>,
+    put: &pb::PutRequest,
+) -> Result<(), seed::Error> {
+    write(node, Checked::Put(put.clone())).await.map_err(|error| {
+        rejected(line, &format!("key {:?}", String::from_utf8_lossy(&put.key)))(error)
+    })
+}
+
+async fn write(node: &Node, request: Checked) -> Result<(), Refused> {
+    node.afford(request.cost())?;
+    node.propose(request).await?;
+    Ok(())
+}
+
+async fn change(node: &Node, change: AuthChange) -> Result<(), Refused> {
+    change.check_names()?;
+    node.propose_as(None, Command::Auth(Box::new(change))).await?;
+    Ok(())
+}
+
+async fn add_role(node: &Node, Role { name, permissions, .. }: &Role) -> Result<(), Refused> {
+    change(node, AuthChange::RoleAdd(pb::AuthRoleAddRequest { name: name.clone() })).await?;
+    for permission in permissions {
+        let (name, perm) = (name.clone(), Some(permission.clone()));
+        let grant = pb::AuthRoleGrantPermissionRequest { name, perm };
+        change(node, AuthChange::RoleGrantPermission(grant)).await?;
+    }
+    Ok(())
+}
+
+async fn add_user(node: &Node, user: &User) -> Result<(), Refused> {
+    let options = Some(UserAddOptions { no_password: user.password.is_none() });
+    let mut add = pb::AuthUserAddRequest { name: user.name.clone(), options, ..Default::default() };
+    if let Some(password) = &user.password {
+        add.hashed_password = node.auth().passwords.hash(password).await?;
+    }
+    change(node, AuthChange::UserAdd(add)).await?;
+    for role in &user.roles {
+        let grant = pb::AuthUserGrantRoleRequest { user: user.name.clone(), role: role.clone() };
+        change(node, AuthChange::UserGrantRole(grant)).await?;
+    }
+    Ok(())
+}
+
+async fn finish(node: &Node, enable_auth: bool) -> Result<(), Refused> {
+    if enable_auth {
+        node.auth().check_token_keys()?;
+        change(node, AuthChange::Enable(pb::AuthEnableRequest {})).await?;
+    }
+    // The quota counts only committed data.
+    node.committed().await?;
+    Ok(node.afford(1)?)
+}

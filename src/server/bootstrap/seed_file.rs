@@ -1,0 +1,40 @@
+//! Reads a seed file into memory.
+
+use std::fs::File;
+use std::io::Read as _;
+use std::path::Path;
+
+use crate::analysis::seed::{Error, Seed};
+use crate::input::{decode_text, decompress};
+
+const MAX_BYTES: u64 = 1 << 30;
+
+/// Returns the contents for a new store, or `None` if neither argument asks for any.
+pub(crate) fn read_seed(file: Option<&Path>, enable_auth: bool) -> Result<Option<Seed>, String> {
+    let read = |file| read_file(file).map_err(|error| error.in_file(file));
+    let mut seed = file.map(read).transpose()?;
+    if enable_auth {
+        seed.get_or_insert_default().auth = true;
+    }
+    Ok(seed)
+}
+
+/// Reads a file, which may be compressed.
+fn read_file(path: &Path) -> Result<Seed, Error> {
+    let mut bytes = Vec::new();
+    File::open(path)
+        .and_then(|file| decompress(file)?.take(MAX_BYTES + 1).read_to_end(&mut bytes))
+        .map_err(|error| Error::new(None, error))?;
+    if bytes.len() as u64 > MAX_BYTES {
+        return Err(Error::new(None, "the seed exceeds 1 GiB; load it with `ekctl import`"));
+    }
+    // A small database can be valid UTF-8, but text has no NUL.
+    let Some(text) = decode_text(&bytes).filter(|text| !text.contains('\0')) else {
+        let is_binary = |line: &[u8]| line.contains(&0) || str::from_utf8(line).is_err();
+        let line = bytes.split(|byte| *byte == b'\n').position(is_binary).map(|at| at + 1);
+        let reason = "invalid text; save the file as UTF-8, or use `ekd --from` for a backup";
+        return Err(Error::new(line, reason));
+    };
+    drop(bytes);
+    Seed::parse(&text)
+}

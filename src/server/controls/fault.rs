@@ -1,0 +1,114 @@
+//! Describes which calls fail, and how.
+
+use crate::client::Code;
+use crate::pb::errors;
+use crate::server::error::{Refused, texts};
+use crate::server::grpc::transport::router::Injection;
+use crate::server::net::context::table;
+use crate::server::net::listener::Door;
+
+static ERRORS: [(&str, Refused); 16] = [
+    ("no-leader", texts::NO_LEADER),
+    ("leader-changed", texts::LEADER_CHANGED),
+    ("timeout", texts::TIMEOUT),
+    ("timeout-leader-failure", Refused::new(Code::Unavailable, errors::TIMEOUT_LEADER_FAILURE)),
+    ("timeout-connection-lost", Refused::new(Code::Unavailable, errors::TIMEOUT_CONNECTION_LOST)),
+    ("stopped", texts::STOPPED),
+    ("unhealthy", texts::UNHEALTHY),
+    ("too-many-requests", texts::TOO_MANY_REQUESTS),
+    ("request-too-large", texts::REQUEST_TOO_LARGE),
+    ("no-space", texts::NO_SPACE),
+    ("corrupt", texts::CORRUPT),
+    ("compacted", texts::COMPACTED),
+    ("future-revision", texts::FUTURE_REVISION),
+    ("lease-not-found", texts::LEASE_NOT_FOUND),
+    ("permission-denied", texts::PERMISSION_DENIED),
+    ("invalid-auth-token", texts::INVALID_AUTH_TOKEN),
+];
+
+/// An error for [`Server::fail_next`](crate::server::embedded::Server::fail_next) to inject.
+///
+/// ```
+/// use etcdkit::server::embedded::{Fault, Server};
+///
+/// let server = Server::builder().test_controls(true).start()?;
+/// // The next two puts are applied, but their callers receive a timeout.
+/// server.fail_next(Fault::new("timeout").method("Put").count(2).after_apply())?;
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+#[derive(Debug, Clone)]
+#[must_use = "pass it to `Server::fail_next`"]
+#[non_exhaustive]
+pub struct Fault {
+    error: String,
+    method: Option<String>,
+    count: u32,
+    after_apply: bool,
+}
+
+/// A validated fault that waits for calls.
+#[derive(Debug)]
+pub(super) struct PendingFault {
+    pub(super) paths: Vec<&'static str>,
+    pub(super) remaining: u32,
+    pub(super) injection: Injection,
+}
+
+impl Fault {
+    /// Fails one `Range`, `Put`, `DeleteRange`, `Txn` or `Compact` call without applying it.
+    ///
+    /// `error` is a name such as `no-leader`, `timeout` or `no-space`. The testing guide lists all
+    /// names, and so does the error for an unknown one.
+    pub fn new(error: impl Into<String>) -> Self {
+        Self { error: error.into(), method: None, count: 1, after_apply: false }
+    }
+
+    /// Fails only calls to this gRPC method, such as `Txn`, `LeaseGrant` or `Watch`.
+    pub fn method(self, method: impl Into<String>) -> Self {
+        Self { method: Some(method.into()), ..self }
+    }
+
+    /// Fails this many calls. Each retry is a call.
+    pub fn count(self, count: u32) -> Self {
+        Self { count, ..self }
+    }
+
+    /// Runs each call and then replaces its result with the error. Streams do not support this.
+    pub fn after_apply(self) -> Self {
+        Self { after_apply: true, ..self }
+    }
+
+    pub(super) fn validate(self) -> Result<PendingFault, String> {
+        let Some((_, error)) = ERRORS.iter().find(|(name, _)| *name == self.error) else {
+            let names = ERRORS.each_ref().map(|(name, _)| *name).join(", ");
+            return Err(format!("error must be one of {names}; found {:?}", self.error));
+        };
+        if self.count == 0 {
+            return Err("count must be at least 1".to_owned());
+        }
+        let injection = Injection { error: error.clone(), after_handler: self.after_apply };
+        Ok(PendingFault { paths: self.paths()?, remaining: self.count, injection })
+    }
+
+    fn paths(&self) -> Result<Vec<&'static str>, String> {
+        let table = table(Door::Client);
+        // The health service has a method named Watch too.
+        let paths = || table.paths().filter(|path| !path.starts_with("/grpc."));
+        let Some(method) = &self.method else {
+            let kv = paths().filter(|path| path.starts_with("/etcdserverpb.KV/"));
+            return Ok(kv.filter(|path| !table.is_stream(path)).collect());
+        };
+        let name = |path: &'static str| path.rsplit('/').next().unwrap_or(path);
+        match paths().find(|path| name(path).eq_ignore_ascii_case(method)) {
+            Some(path) if self.after_apply && table.is_stream(path) => {
+                Err(format!("{method} is a stream, so it can fail only before it starts"))
+            }
+            Some(path) => Ok(vec![path]),
+            None => {
+                let mut names: Vec<_> = paths().map(name).collect();
+                names.sort_unstable();
+                Err(format!("method must be one of {}; found {method:?}", names.join(", ")))
+            }
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! The controls of one server, shared by its runtimes.
+
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use futures_util::future::join_all;
+use tokio::sync::{mpsc, oneshot};
+
+use super::fault::{Fault, PendingFault};
+use crate::server::error::Refused;
+use crate::server::grpc::Stop;
+use crate::server::grpc::transport::router::Injection;
+use crate::server::lessor::ROUND_LEASES;
+use crate::server::node::Node;
+use crate::server::state::lock;
+use crate::server::write::propose::Unanswered;
+use crate::store::Refusal;
+
+const MAX_PENDING_FAULTS: usize = 1024;
+
+#[derive(Debug, Default)]
+pub(crate) struct Controls {
+    /// The oldest fault comes first.
+    faults: Mutex<Vec<PendingFault>>,
+    /// Asks each runtime to drop its streams and to reply with their number.
+    runtimes: Mutex<Vec<mpsc::Sender<oneshot::Sender<usize>>>>,
+}
+
+impl Controls {
+    /// Ages every lease. Returns how many expired, once their keys are deleted.
+    pub(crate) async fn advance_leases(&self, node: &Node, by: Duration) -> Result<usize, Refused> {
+        let expired = node.lessor().advance(Instant::now(), by);
+        for batch in expired.chunks(ROUND_LEASES) {
+            for revoked in join_all(batch.iter().map(|id| node.revoke_expired(*id))).await {
+                match revoked {
+                    // A client or the expiry task may have revoked it first.
+                    Ok(()) | Err(Unanswered::Refused(Refusal::LeaseNotFound)) => {}
+                    Err(error) => return Err(error.into()),
+                }
+            }
+        }
+        Ok(expired.len())
+    }
+
+    /// Ends all open streams and returns their number.
+    pub(crate) async fn drop_streams(&self) -> usize {
+        let runtimes = lock(&self.runtimes).clone();
+        let mut dropped = 0;
+        for runtime in runtimes {
+            let (reply, count) = oneshot::channel();
+            // A runtime that has stopped has no streams.
+            let _ = runtime.send(reply).await;
+            dropped += count.await.unwrap_or(0);
+        }
+        dropped
+    }
+
+    /// Registers a runtime, and returns the task that drops its streams on request.
+    pub(crate) fn attach(&self, stop: Stop) -> impl Future<Output = ()> + use<> {
+        let (sender, mut requests) = mpsc::channel(1);
+        lock(&self.runtimes).push(sender);
+        async move {
+            while let Some(reply) = requests.recv().await {
+                let _ = reply.send(stop.streams().close_open());
+            }
+        }
+    }
+
+    /// Queues a fault behind the pending ones.
+    pub(crate) fn fail_next(&self, fault: Fault) -> Result<(), String> {
+        let fault = fault.validate()?;
+        let mut faults = lock(&self.faults);
+        if faults.len() >= MAX_PENDING_FAULTS {
+            return Err(format!("{MAX_PENDING_FAULTS} faults are pending; clear them first"));
+        }
+        faults.push(fault);
+        Ok(())
+    }
+
+    /// Removes the pending faults, and returns how many more calls they would have failed.
+    pub(crate) fn clear_faults(&self) -> u64 {
+        lock(&self.faults).drain(..).map(|fault| u64::from(fault.remaining)).sum()
+    }
+
+    /// Counts a call against the oldest fault that matches its method.
+    pub(crate) fn take_fault(&self, path: &'static str) -> Option<Injection> {
+        let mut faults = lock(&self.faults);
+        let fault = faults.iter_mut().find(|fault| fault.paths.contains(&path))?;
+        fault.remaining -= 1;
+        let injection = fault.injection.clone();
+        faults.retain(|fault| fault.remaining > 0);
+        Some(injection)
+    }
+}
