@@ -5,6 +5,8 @@
 
 use serde_json::Value;
 
+use super::flags::Values;
+
 pub(super) const ALLOWED_CN: &str = "client-cert-allowed-cn";
 pub(super) const ALLOWED_HOSTNAME: &str = "client-cert-allowed-hostname";
 
@@ -12,18 +14,48 @@ pub(super) const ALLOWED_HOSTNAME: &str = "client-cert-allowed-hostname";
 pub(super) const ACCESS_LISTS: [&str; 5] =
     ["client-crl-file", ALLOWED_CN, ALLOWED_HOSTNAME, "host-whitelist", "cors"];
 
-/// Whether an unknown config key, or a key below it, is a misspelled or misplaced access list.
-pub(super) fn resembles_access_list(key: &str, value: &Value) -> bool {
+/// Parts of an unknown key's name, and the flags that they suggest.
+const NAME_PARTS: [(&str, &str); 4] = [
+    ("crl", "client-crl-file"),
+    ("allowedcn", ALLOWED_CN),
+    ("allowedhost", ALLOWED_HOSTNAME),
+    ("whitelist", "host-whitelist"),
+];
+
+/// Whether `applied` could admit a client that the `ignored` entries of `flag` would reject.
+pub(super) fn is_lost(applied: &Values, flag: &'static str, ignored: &[impl AsRef<str>]) -> bool {
+    let has = |entry: &str| ignored.iter().any(|each| each.as_ref() == entry);
+    if ignored.is_empty() || matches!(flag, "cors" | "host-whitelist") && has("*") {
+        return false;
+    }
+    let entries = applied.list(flag);
+    // A shorter allow-list is stricter, but every revocation list must be read.
+    let required = if flag == "client-crl-file" { ignored.len() } else { 1 };
+    entries.len() < required || !entries.iter().all(|entry| has(entry))
+}
+
+/// Like [`is_lost`], for the comma-separated value of a flag or a variable.
+pub(super) fn is_text_lost(applied: &Values, flag: &'static str, text: &str) -> bool {
+    let text = text.trim().trim_matches(['"', '\'']);
+    is_lost(applied, flag, &text.split_terminator(',').map(str::trim).collect::<Vec<_>>())
+}
+
+/// Whether an unknown config key, or a key below it, holds an access list that is not applied.
+///
+/// An unknown key may only define a YAML anchor, which a known key then uses.
+pub(super) fn holds_lost_list(applied: &Values, key: &str, value: &Value) -> bool {
     let letters = key.to_lowercase().replace(['-', '_'], "");
-    let is_list =
-        ["crl", "allowedcn", "allowedhost", "whitelist"].iter().any(|part| letters.contains(part));
-    match value {
+    let flag = NAME_PARTS.iter().find(|(part, _)| letters.contains(part)).map(|(_, flag)| *flag);
+    match (value, flag) {
         _ if letters.starts_with("peer") => false,
-        Value::Object(section) => {
-            section.iter().any(|(key, value)| resembles_access_list(key, value))
+        (Value::Object(section), _) => {
+            section.iter().any(|(key, value)| holds_lost_list(applied, key, value))
         }
-        Value::String(text) => is_list && !text.is_empty(),
-        Value::Array(items) => is_list && !items.is_empty(),
+        (Value::String(text), Some(flag)) => is_text_lost(applied, flag, text),
+        (Value::Array(items), Some(flag)) => {
+            let entries: Option<Vec<_>> = items.iter().map(Value::as_str).collect();
+            entries.is_none_or(|entries| is_lost(applied, flag, &entries))
+        }
         _ => false,
     }
 }

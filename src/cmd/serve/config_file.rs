@@ -1,7 +1,7 @@
 //! Reads flags from the YAML or JSON file named by `--config-file`.
 //!
 //! Keys are flag names in any case, except those in [`NESTED_KEYS`]. An unknown key causes a warning,
-//! or an error if it resembles an access list.
+//! or an error if ignoring it would drop an access list.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -9,7 +9,7 @@ use std::path::Path;
 use serde_json::{Map, Number, Value};
 use serde_saphyr::{DuplicateKeyPolicy, Spanned};
 
-use super::access_lists::{ACCESS_LISTS, ALLOWED_CN, ALLOWED_HOSTNAME, resembles_access_list};
+use super::access_lists::{ACCESS_LISTS, ALLOWED_CN, ALLOWED_HOSTNAME, holds_lost_list, is_lost};
 use super::flags::legacy::{self, Legacy};
 use super::flags::{FLAGS, Flag, Kind, Support, Values, closest, flag};
 use crate::cmd::compat::go_error;
@@ -91,20 +91,25 @@ fn parse(name: &str, text: &str) -> Result<Values, String> {
         Err(error) => return Err(format!("{name}: {error}")),
     };
     let spans = yaml(text, DuplicateKeyPolicy::LastWins).unwrap_or_default();
-    let mut reader = Reader { name, spans, values: Values::default() };
+    let mut reader = Reader { name, spans, ..Reader::default() };
     reader.section("", &root)?;
-    let mut values = reader.values;
+    let Reader { mut values, unknown, .. } = reader;
+    if let Some(UnknownKey { source, hint, .. }) =
+        unknown.iter().find(|it| holds_lost_list(&values, &it.key, &it.value))
+    {
+        return Err(format!(
+            "{source} is not a known setting, and ignoring it could admit unwanted clients{hint}"
+        ));
+    }
     if let Err(error) = serde_saphyr::from_str::<Value>(text)
         && let serde_saphyr::Error::DuplicateMappingKey { key, .. } = error.without_snippet()
     {
         let key = key.as_deref().unwrap_or("a key");
-        let mut first = Reader { name, spans: BTreeMap::new(), values: Values::default() };
+        let mut first = Reader { name, ..Reader::default() };
         // Only the lists matter here. An invalid value that was replaced is not an error.
         let _ = first.section("", &yaml(text, DuplicateKeyPolicy::FirstWins).unwrap_or_default());
-        let is_lost = |list: &&'static str| {
-            first.values.is_set(list) && first.values.list(list) != values.list(list)
-        };
-        if let Some(list) = ACCESS_LISTS.into_iter().find(is_lost) {
+        let is_discarded = |list: &&'static str| is_lost(&values, list, &first.values.list(list));
+        if let Some(list) = ACCESS_LISTS.into_iter().find(is_discarded) {
             return Err(format!("{name}: a repeated key discards {list}; merge the repeated keys"));
         }
         values.warn(format!("{name}: {key} is repeated; only its last value applies"));
@@ -116,11 +121,20 @@ fn parse(name: &str, text: &str) -> Result<Values, String> {
     Ok(values)
 }
 
+struct UnknownKey {
+    key: String,
+    value: Value,
+    source: String,
+    hint: String,
+}
+
+#[derive(Default)]
 struct Reader<'a> {
     name: &'a str,
     /// The position of each top-level value.
     spans: BTreeMap<String, Spanned<Value>>,
     values: Values,
+    unknown: Vec<UnknownKey>,
 }
 
 impl Reader<'_> {
@@ -170,12 +184,8 @@ impl Reader<'_> {
             (None, None) => {
                 let hint = suggest(&key).map(|similar| format!("; did you mean {similar}?"));
                 let hint = hint.unwrap_or_default();
-                if resembles_access_list(&key, value) {
-                    return Err(format!(
-                        "{source} is not a known setting, and ignoring it could admit unwanted clients{hint}"
-                    ));
-                }
                 self.values.warn(format!("{source} is not a known setting and is ignored{hint}"));
+                self.unknown.push(UnknownKey { key, value: value.clone(), source, hint });
             }
         }
         Ok(())

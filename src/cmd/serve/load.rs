@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use super::access_lists::ACCESS_LISTS;
+use super::access_lists::{ACCESS_LISTS, is_text_lost};
 use super::flags::{Support, Values};
 use super::{config_file, environment};
 use crate::cmd::config;
@@ -76,9 +76,8 @@ fn check_access_lists(
     command_line: &Values,
     variables: &[(OsString, OsString)],
 ) -> Result<(), String> {
-    let defaults = Values::default();
     for flag in ACCESS_LISTS {
-        let is_lost = |value: &str| !["", defaults.text(flag), file.text(flag)].contains(&value);
+        let is_lost = |value: &str| value != file.text(flag) && is_text_lost(file, flag, value);
         let variable = environment::variable(flag);
         let source = if is_lost(command_line.text(flag)) {
             format!("--{flag}")

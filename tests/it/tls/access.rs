@@ -8,7 +8,8 @@ use crate::cli::ekd::ekd;
 use crate::support::etcd;
 
 /// Config lines, and the certificates that etcd admits with them.
-const GO_FIELDS: [(&str, &str); 4] = [
+const GO_FIELDS: [(&str, &str); 5] = [
+    ("x: &tls {CRLFile: crl}\nClientTLSInfo: *tls", "leaf comma-cn no-cn wrong-name"),
     ("ClientTLSInfo: {CRLFile: crl}", "leaf comma-cn no-cn wrong-name"),
     ("ClientTLSInfo: {AllowedCN: 'leaf, production'}", "comma-cn"),
     ("clienttlsinfo: {allowedhostname: other}", "wrong-name"),
@@ -16,7 +17,8 @@ const GO_FIELDS: [(&str, &str); 4] = [
 ];
 
 /// Like [`GO_FIELDS`], for the keys that etcd 3.5.1 lacks.
-const LISTS: [(&str, &str); 5] = [
+const LISTS: [(&str, &str); 6] = [
+    ("  allowed-cn: [leaf, revoked]\n  allowed-cn: [revoked]", "revoked"),
     ("  allowed-cn: ['leaf, production']", "comma-cn"),
     ("  allowed-cn: [' leaf', revoked]", "revoked"),
     ("  allowed-cn: ['']", "no-cn"),
@@ -124,11 +126,33 @@ fn list_in_a_config_file_is_never_ignored() {
         ("client_transport_security: {allowed-cn: [a]}", "could admit unwanted clients"),
         ("ClientTLSInfo: {AllowedCNs: [a]}", "could admit unwanted clients"),
         ("client-transport-security: {allowed-cn: ''}", "is empty"),
+        ("x: {allowed-cn: [a]}\nclient-cert-allowed-cn: [a, b]", "could admit unwanted clients"),
+        ("crl-files: [a, b]\nclient-crl-file: a", "could admit unwanted clients"),
+        ("allowed_cn: '*'", "could admit unwanted clients"),
+        ("host-whitelist: a\nhost-whitelist: '*'", "discards host-whitelist"),
         ("host-whitelist: []", "is empty"),
         ("client-crl-file: a\nClientTLSInfo: {CRLFile: b}", "conflicts with another key"),
         ("ClientTLSInfo: {CRLFile: a}\nClientTLSInfo: {AllowedCN: b}", "discards client-crl-file"),
     ] {
         fs::write(site.path().join("f"), config).unwrap();
         assert_start_fails(&site, "--config-file=f", message);
+    }
+}
+
+#[test]
+fn ignored_list_that_rejects_no_further_client_is_accepted() {
+    let site = Site::new();
+    for (config, variable) in [
+        ("host-whitelist: a,b", "b, a"),
+        ("host-whitelist: a", "a,b"),
+        ("name: a", "\"*\""),
+        ("host_whitelist: '*'", ""),
+        ("host-whitelist: '*'\nhost-whitelist: a", ""),
+    ] {
+        fs::write(site.path().join("f"), config).unwrap();
+        let mut command = ekd(site.path());
+        command.env("ETCD_HOST_WHITELIST", variable).args(["run", "--config-file=f", "--", "true"]);
+        let output = command.output().unwrap();
+        assert!(output.status.success(), "{config}: {output:?}");
     }
 }
