@@ -18,7 +18,7 @@ use crate::client::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::{Body, Served};
 use crate::server::net::context::Local;
-use crate::server::net::http::with_body;
+use crate::server::net::http::{discard_body, with_body};
 
 const JSON: HeaderValue = HeaderValue::from_static("application/json");
 
@@ -30,8 +30,12 @@ pub(crate) async fn respond(
     peer: Option<SocketAddr>,
     request: Request<Incoming>,
 ) -> Result<Response<Body>, Refused> {
-    let route = Route::find(request.uri().path()).ok_or(NOT_FOUND)?;
+    let Some(route) = Route::find(request.uri().path()) else {
+        discard_body(request).await;
+        return Err(NOT_FOUND);
+    };
     if request.method() != Method::POST {
+        discard_body(request).await;
         return Err(Refused::new(Code::Unimplemented, "Method Not Allowed"));
     }
     let rpc = Rpc::new(route, request.headers(), peer)?;

@@ -137,6 +137,7 @@ impl Connection {
             && self.frontend.security.client_cert_auth()
             && grpc.state.node.auth_enabled()
         {
+            http::discard_body(request).await;
             return Ok(http::error(StatusCode::BAD_REQUEST, COMMON_NAME_IGNORED));
         }
         if !websocket::is_upgrade(request.headers()) {

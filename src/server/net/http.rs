@@ -1,10 +1,13 @@
 //! The HTTP endpoints other than the gateway: version, metrics and health.
 
 use std::rc::Rc;
+use std::time::Duration;
 
+use http_body::Body as _;
+use http_body_util::BodyExt as _;
 use hyper::body::Incoming;
 use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue, LOCATION, X_CONTENT_TYPE_OPTIONS};
-use hyper::{Method, Request, Response, StatusCode};
+use hyper::{Method, Request, Response, StatusCode, Version};
 
 use super::context::Local;
 use super::health::{Probe, Query, health};
@@ -15,6 +18,19 @@ use crate::server::metrics;
 pub const VERSION: &str = "3.7.1";
 
 pub(super) const PLAIN: HeaderValue = HeaderValue::from_static("text/plain; charset=utf-8");
+
+/// Reads the body of a rejected HTTP/2 request, if its declared length is small.
+///
+/// Responding before the body arrives resets the stream. curl then shows the reset, not the error.
+pub(crate) async fn discard_body(request: Request<Incoming>) {
+    const MAX_BYTES: u64 = 64 << 10;
+    const TIMEOUT: Duration = Duration::from_secs(10);
+    let (version, mut body) = (request.version(), request.into_body());
+    if version == Version::HTTP_2 && body.size_hint().exact().is_some_and(|it| it <= MAX_BYTES) {
+        let read = async { while let Some(Ok(_)) = body.frame().await {} };
+        let _ = tokio::time::timeout(TIMEOUT, read).await;
+    }
+}
 
 /// Handles a request on a metrics listener.
 pub(crate) async fn metrics_alone(local: Rc<Local>, request: Request<Incoming>) -> Response<Body> {

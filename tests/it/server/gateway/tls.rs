@@ -10,7 +10,7 @@ use tokio_rustls::{TlsConnector, rustls};
 
 use crate::cli::ekd::Server;
 use crate::support::fixtures::fixture;
-use crate::support::wire::{Answer, Sender, ask, send};
+use crate::support::wire::{Answer, Sender, ask, finish, request, send};
 
 /// Starts a server with mutual TLS and connects over HTTP/2 with the common name `leaf`.
 async fn connect(dir: &tempfile::TempDir, flag: &str) -> (Server, Sender) {
@@ -45,6 +45,18 @@ async fn post(sender: &Sender, path: &str, body: &str) -> Answer {
     send(sender, path, "POST", &[], body.into()).await
 }
 
+/// Sends the body only after another call has finished, and returns the HTTP status.
+async fn send_late_body(sender: &Sender, path: &str, method: &str) -> u16 {
+    let head = request(path, method, &[("content-length", "2")]);
+    let (answer, mut body) =
+        sender.clone().ready().await.unwrap().send_request(head, false).unwrap();
+    for _ in 0..2 {
+        grpc_count(sender).await;
+    }
+    body.send_data("{}".into(), true).expect("the stream is not reset");
+    finish(answer).await.http
+}
+
 async fn grpc_count(sender: &Sender) -> i64 {
     let request = RangeRequest { key: "a".into(), ..RangeRequest::default() };
     ask::<RangeResponse>(sender, "KV/Range", &request).await.unwrap().count
@@ -77,5 +89,14 @@ async fn common_name_does_not_authenticate_a_gateway_call() {
     let put = post(&sender, "/v3beta/kv/put", r#"{"key":"YQ=="}"#).await;
     assert_eq!(put.http, 400);
     assert!(put.data.starts_with(b"CommonName of client"));
+    assert_eq!(send_late_body(&sender, "/v3/kv/put", "POST").await, 400);
     assert_eq!(grpc_count(&sender).await, 0);
+}
+
+#[tokio::test]
+async fn rejection_does_not_reset_a_request_whose_body_is_late() {
+    let dir = tempfile::tempdir().unwrap();
+    let (_server, sender) = connect(&dir, "--client-cert-auth").await;
+    assert_eq!(send_late_body(&sender, "/v3/kv/get", "POST").await, 404);
+    assert_eq!(send_late_body(&sender, "/v3/kv/put", "PUT").await, 501);
 }
