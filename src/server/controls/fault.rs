@@ -55,7 +55,7 @@ pub(super) struct PendingFault {
 }
 
 impl Fault {
-    /// Fails one `Range`, `Put`, `DeleteRange`, `Txn` or `Compact` call without applying it.
+    /// Fails one call to the KV service, such as `Range`, `Put` or `Txn`, without applying it.
     ///
     /// `error` is a name such as `no-leader`, `timeout` or `no-space`. The testing guide lists all
     /// names, and so does the error for an unknown one.
@@ -73,7 +73,9 @@ impl Fault {
         Self { count, ..self }
     }
 
-    /// Runs each call and then replaces its result with the error. Streams do not support this.
+    /// Runs each call and then replaces its result with the error.
+    ///
+    /// [`Self::method`] must not name a stream.
     pub fn after_apply(self) -> Self {
         Self { after_apply: true, ..self }
     }
@@ -95,8 +97,7 @@ impl Fault {
         // The health service has a method named Watch too.
         let paths = || table.paths().filter(|path| !path.starts_with("/grpc."));
         let Some(method) = &self.method else {
-            let kv = paths().filter(|path| path.starts_with("/etcdserverpb.KV/"));
-            return Ok(kv.filter(|path| !table.is_stream(path)).collect());
+            return Ok(paths().filter(|path| path.starts_with("/etcdserverpb.KV/")).collect());
         };
         let name = |path: &'static str| path.rsplit('/').next().unwrap_or(path);
         match paths().find(|path| name(path).eq_ignore_ascii_case(method)) {

@@ -135,3 +135,16 @@ fn browsers_and_invalid_requests_have_no_effect() {
     }
     assert_eq!(server.clear_faults().unwrap(), 0);
 }
+
+#[tokio::test]
+async fn default_fault_covers_streamed_ranges() {
+    let server = start();
+    let sender = wire::connect(address(server.endpoint())).await;
+    let range = pb::RangeRequest { key: "a".into(), ..Default::default() };
+    for fault in [Fault::new("no-leader"), Fault::new("no-leader").after_apply()] {
+        server.fail_next(fault).unwrap();
+        let reply = wire::ask::<()>(&sender, "KV/RangeStream", &range).await;
+        assert_eq!(reply, Err((14, "etcdserver: no leader".to_owned())));
+    }
+    wire::ask::<()>(&sender, "KV/RangeStream", &range).await.unwrap();
+}
