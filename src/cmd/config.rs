@@ -139,14 +139,6 @@ pub(super) fn strip_bom(bytes: &[u8]) -> &[u8] {
 
 /// Decodes a text file: UTF-8 with or without a byte order mark, or UTF-16 with one.
 pub(super) fn decode_text(bytes: &[u8]) -> std::io::Result<String> {
-    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let (pairs, []) = bytes.as_chunks::<2>() else { return None };
-        char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<String, _>>().ok()
-    };
-    let text = match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        _ => String::from_utf8(strip_bom(bytes).to_vec()).ok(),
-    };
-    text.ok_or_else(|| std::io::Error::other("the text is not valid UTF-8"))
+    crate::input::decode_text(bytes)
+        .ok_or_else(|| std::io::Error::other("the text is not valid UTF-8"))
 }
