@@ -7,12 +7,14 @@ use std::rc::Rc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
-use serde_saphyr::granit_parser::{Event, Parser, ScalarStyle, Tag};
+use serde_saphyr::granit_parser::{Event, Options, Parser, ScalarStyle, Tag};
 
 use super::Error;
 
 /// Bounds the recursion of `Drop`. A valid seed has at most five levels.
 const MAX_DEPTH: usize = 32;
+/// YAML limits a name to 1024 characters, but JSON and etcd do not. The parser buffers this many.
+const MAX_NAME_CHARS: usize = 65_536;
 
 #[derive(Clone)]
 pub(super) struct Node {
@@ -43,7 +45,8 @@ pub(super) fn parse(text: &str) -> Result<Node, Error> {
     let mut anchors = HashMap::<usize, Node>::new();
     let (mut parents, mut nodes) = (Vec::new(), Vec::<Node>::new());
     let is_json = text.trim_start().starts_with('{');
-    for event in Parser::new_from_str(text) {
+    let escaped = escape_json(text);
+    for event in Parser::new_from_str_with_options(escaped.as_deref().unwrap_or(text), options()) {
         let (event, span) =
             event.map_err(|error| Error::new(error.marker().line(), error.info()))?;
         let line = span.start.line();
@@ -89,6 +92,32 @@ pub(super) fn parse(text: &str) -> Result<Node, Error> {
         return Err(second.error("found a second YAML document; remove the `---` before it"));
     }
     nodes.pop().ok_or_else(|| Error::new(None, "the file is empty; write {} for no keys"))
+}
+
+fn options() -> Options {
+    let mut options = Options::default();
+    options.simple_key_max_lookahead = MAX_NAME_CHARS;
+    // As in libyaml, a value does not gain a newline that the file lacks.
+    options.block_scalar_eof_without_line_feed = true;
+    options
+}
+
+/// Escapes the characters that JSON allows and YAML forbids. Returns `None` if there are none, or
+/// if the text is not JSON.
+fn escape_json(text: &str) -> Option<String> {
+    let is_forbidden = |it| matches!(it, '\u{7f}'..='\u{9f}' | '\u{fffe}' | '\u{ffff}');
+    text.find(is_forbidden)?;
+    // In valid JSON, these characters occur only inside strings.
+    serde_json::from_str::<serde::de::IgnoredAny>(text).ok()?;
+    let mut escaped = String::with_capacity(text.len());
+    for character in text.chars() {
+        if is_forbidden(character) {
+            escaped += &format!("\\u{:04x}", u32::from(character));
+        } else {
+            escaped.push(character);
+        }
+    }
+    Some(escaped)
 }
 
 fn is_json_comment(text: &str) -> bool {

@@ -87,8 +87,10 @@ impl Error {
             ),
             Self::TempDir(_) => Some("set TMPDIR to a writable directory".to_owned()),
             Self::Input(error) => error.hint(),
-Self::NotDirectory(path) => suggest_flag(path),
-Self::Data { damaged: Some(path), .. } if is_named_like_seed(path) => suggest_flag(path),
+            Self::NotDirectory(path) => suggest_flag(path),
+            Self::Data { damaged: Some(path), .. } if is_named_like_seed(path) => {
+                suggest_flag(path)
+            }
             Self::Data { damaged: Some(path), .. } => Some(format!(
                 "run `ekutl doctor {}` to see what is damaged and how to recover",
                 quote_path(path)

@@ -81,6 +81,9 @@ pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
             started.elapsed(),
             quiet,
         );
+        if settings.backup.is_some() && !quiet {
+            ready::note_discarded_writes();
+        }
         on_ready();
         watch_for_failure(serving.node().clone(), sender.clone()).map_err(Error::Thread)?;
         let Some(command) = command else { return wait_for_signal(&serving, &events) };

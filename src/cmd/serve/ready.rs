@@ -2,7 +2,7 @@
 
 use std::ffi::OsStr;
 use std::fs::{self, File, TryLockError};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, IsTerminal as _, Read as _, Write as _};
 use std::os::unix::net::UnixDatagram;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -77,6 +77,13 @@ fn remove_stale(path: &Path) -> io::Result<()> {
         return Err(io::Error::other("a running server uses it; choose another path"));
     }
     fs::remove_file(path)
+}
+
+/// Warns a user at a terminal. The note is not in the ready line, because scripts parse that line.
+pub(super) fn note_discarded_writes() {
+    if io::stderr().is_terminal() {
+        let _ = writeln!(io::stderr(), "note: writes to this backup are discarded on exit");
+    }
 }
 
 /// Logs and prints the endpoint, and notifies systemd. `source` is where the data came from.

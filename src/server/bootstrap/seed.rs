@@ -81,8 +81,9 @@ pub(crate) fn create_seeded(
             let data_dir = directory.display();
             tracing::warn!(%data_dir, "the seed is not loaded, because the store already exists");
         }
-        let stored = || Some(fs::read_to_string(&password_file).ok()?.trim_end().to_owned());
-        return Ok(root_password(&seed).or_else(stored));
+        // The seed may have been edited since, so a generated password takes precedence.
+        let generated = fs::read_to_string(&password_file).map(|text| text.trim_end().to_owned());
+        return Ok(generated.ok().or_else(|| root_password(&seed)));
     }
     storage.remove_all(&password_file)?;
     if seed.auth && !seed.users.iter().any(|user| user.name == ROOT) {

@@ -94,7 +94,7 @@ impl Settings {
     /// Describes the data for the ready line.
     pub(crate) fn source(&self) -> String {
         match &self.backup {
-            Some(backup) => format!("{} (writes are discarded)", backup.path.display()),
+            Some(backup) => backup.path.display().to_string(),
             None if self.ephemeral => "nothing is kept".to_owned(),
             None => self.options.data_dir.display().to_string(),
         }

@@ -1,6 +1,7 @@
 //! `--seed`, `--auto-auth` and `--auto-mtls`.
 
 use std::fs;
+use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::Stdio;
 
@@ -181,4 +182,39 @@ fn served_backup_takes_under_16_mib() {
         );
         assert!((1..16 << 10).contains(&kib.trim().parse::<u64>().unwrap()), "{backup}: {kib}");
     }
+}
+
+#[test]
+fn ready_line_of_a_backup_has_only_its_path() {
+    let dir = tempfile::tempdir().unwrap();
+    run(dir.path(), "", "ekctl snapshot save b.db");
+    let mut command = ekd(dir.path());
+    command.args(["--from=b.db", "--port=0"]).env("TMPDIR", dir.path());
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
+    let mut server = Server { child, endpoint: String::new() };
+    let line = BufReader::new(server.child.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+    assert_eq!(line.split(", ").collect::<Vec<_>>()[1..3], ["b.db", "revision 1"]);
+}
+
+#[test]
+fn block_at_the_end_of_the_file_gains_no_newline() {
+    // PyYAML reads the same values.
+    for (file, value) in [("a: |\n  x", "x"), ("a: |\n  x\n", "x\n")] {
+        let output = run(with_seed(file).path(), "--seed=seed", "ekctl get a");
+        assert_eq!(output, format!("a\n{value}\n"));
+    }
+}
+
+#[test]
+fn json_may_have_long_keys_and_characters_that_yaml_forbids() {
+    let (key, value) = ("k".repeat(5000), "\\\u{7f} \u{85} \u{9c} \u{2028} \u{feff} \u{ffff}");
+    let dir = with_seed(serde_json::json!({ &key: value }).to_string());
+    assert_eq!(run(dir.path(), "--seed=seed", "ekctl get --prefix k"), format!("{key}\n{value}\n"));
+}
+
+#[test]
+fn seed_that_is_not_loaded_does_not_replace_the_generated_password() {
+    let dir = with_seed("users: {root: {password: added-later}}");
+    run(dir.path(), "--auto-auth --data-dir=d", "true");
+    assert_eq!(run(dir.path(), "--seed=seed --data-dir=d", "ekctl user list"), "root\n");
 }
