@@ -185,7 +185,7 @@ fn flag_names(flags: &[Flag<'_>], parsed: &Parsed, typed: &str) -> Vec<(String, 
         .iter()
         .filter(|flag| !flag.hidden)
         .filter(|flag| {
-            flag.kind == Kind::List || parsed.given.iter().all(|given| given.name != flag.name)
+            flag.is_repeatable() || parsed.given.iter().all(|given| given.name != flag.name)
         })
         .collect();
     flags.sort_by_key(|flag| (!flag.inherited, flag.name));

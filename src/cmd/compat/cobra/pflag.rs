@@ -182,6 +182,12 @@ impl<'c> Flag<'c> {
         }
     }
 
+    /// Returns whether each use adds values instead of replacing them. Only a list splits at commas.
+    pub(super) fn is_repeatable(&self) -> bool {
+        let appends = |arg: &Arg| matches!(arg.get_action(), ArgAction::Append);
+        self.kind == Kind::List || matches!(&self.help, Help::Of(arg) if appends(arg))
+    }
+
     /// Whether its value names a folder.
     pub(super) fn is_folder(&self) -> bool {
         matches!(&self.help, Help::Of(arg) if arg.get_value_hint() == ValueHint::DirPath)
@@ -410,7 +416,7 @@ fn set(flag: &Flag<'_>, value: &[u8], parsed: &mut Parsed) -> Result<(), String>
         return Ok(());
     }
     match parsed.given.iter_mut().find(|before| before.name == given.name) {
-        Some(before) if flag.kind == Kind::List => before.values.extend(given.values),
+        Some(before) if flag.is_repeatable() => before.values.extend(given.values),
         Some(before) => before.values = given.values,
         None => parsed.given.push(given),
     }
