@@ -652,7 +652,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__export)
-            opts="-w -h --prefix --exact-key --rev --deleted --out --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --prefix --exact-key --rev --deleted --out --from-wal --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -710,7 +710,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__get)
-            opts="-w -h --order --sort-by --limit --prefix --from-key --rev --keys-only --count-only --print-value-only --min-create-rev --max-create-rev --min-mod-rev --max-mod-rev --hex --replay --wal-dir --deleted --encryption-config --show-secrets --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --order --sort-by --limit --prefix --from-key --rev --keys-only --count-only --print-value-only --min-create-rev --max-create-rev --min-mod-rev --max-mod-rev --hex --replay --wal-dir --deleted --from-wal --encryption-config --show-secrets --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -1180,7 +1180,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__history)
-            opts="-w -h --diff --encryption-config --show-secrets --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --diff --from-wal --encryption-config --show-secrets --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -1374,13 +1374,17 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__salvage)
-            opts="-w -h --out --to-rev --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --out --base --include-uncommitted --to-rev --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
             case "${prev}" in
                 --out)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --base)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;

@@ -170,6 +170,7 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l print-value-only -d 
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l hex -d 'Show keys and values in hexadecimal'
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l replay -d 'Apply the data directory\'s WAL in memory first'
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l deleted -d 'Show deleted keys with their last value'
+complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l from-wal -d 'With --deleted, also search the WAL for values that were compacted'
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -s h -l help -d 'Print help (see more with \'--help\')'
@@ -207,6 +208,7 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l archive-path -d 
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l diff -d 'Show what changed from each revision to the next'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l from-wal -d 'Also search the WAL for changes that were compacted'
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l no-mmap -d 'Read files with pread instead of mapping them'
@@ -238,6 +240,7 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l archive-path -d '
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l deleted -d 'Export the last value of each deleted key instead of the live keys'
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l from-wal -d 'With --deleted, also search the WAL for values that were compacted'
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -s h -l help -d 'Print help (see more with \'--help\')'
@@ -262,6 +265,7 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l quorum-lost -d 'P
 complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand doctor" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l out -d 'Snapshot file to create (required)' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l base -d 'Add an older backup or another member\'s data (repeatable)' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l to-rev -d 'Recover the keys as they were at this revision' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
@@ -269,6 +273,7 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -s w -l write-out -
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l archive-path -d 'File or directory to read inside an archive' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l include-uncommitted -d 'Include the WAL writes that the cluster is not known to have committed'
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand salvage" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekutl -n "__fish_ekutl_using_subcommand auth; and not __fish_seen_subcommand_from show reset-root help" -l timeout -d 'How long to wait for the database lock; 0 waits forever' -r

@@ -8,7 +8,7 @@ use super::database::read_buckets;
 use super::log::Tail;
 use super::salvage::{ensure_root, infer_auth_flag, salvage_with};
 use super::scratch::replay_without_keys;
-use super::{Error, Input, SalvageReport};
+use super::{Error, Input, SalvageOptions, SalvageReport};
 use crate::pb::authpb::{Role, UserAddOptions};
 use crate::schema::{Bucket, keys};
 use crate::store::auth::{DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, ROOT, hash_password};
@@ -37,7 +37,7 @@ pub(crate) fn list(input: Input<'_>) -> Result<AuthListing, Error> {
     input.open(|image, log| {
         let (mut buckets, mut partial) = (read_buckets(image), false);
         if let Some(mut log) = log {
-            log.drop_uncommitted(&buckets)?;
+            log.drop_uncommitted(&buckets);
             let (mut applied, last) =
                 (buckets.meta().consistent_index.unwrap_or(0), log.last_index());
             if buckets.auth_is_damaged() && log.initial_run_end() == Some(last) && last >= applied {
@@ -53,9 +53,9 @@ pub(crate) fn list(input: Input<'_>) -> Result<AuthListing, Error> {
                 )?;
             }
             partial |= log.summary.tail == Tail::Damaged;
-            infer_auth_flag(&mut buckets, Some(&log))?;
+            infer_auth_flag(&mut buckets, &[log])?;
         }
-        infer_auth_flag(&mut buckets, None)?;
+        infer_auth_flag(&mut buckets, &[])?;
         if buckets.auth_is_damaged() && buckets.get(Bucket::Auth).is_empty() {
             return Err(Error::NoAuthData(input.path.to_owned()));
         }
@@ -84,7 +84,7 @@ pub(crate) fn reset_root(
         return Err(Error::PasswordLength);
     }
     let hash = hash_password(password, DEFAULT_BCRYPT_COST)?;
-    salvage_with(input, out, None, |buckets, report| {
+    salvage_with(input, out, &SalvageOptions::default(), |buckets, report| {
         if let Some(problem) = report.problems.first() {
             return Err(Error::Incomplete(problem.clone()));
         }

@@ -7,7 +7,7 @@ use prost::Message;
 use crate::inspect::verify::{NEWEST, OLDEST};
 use crate::mvcc::Revision;
 use crate::pb::{authpb, leasepb};
-use crate::schema::{self, Bucket, Member, Meta, Row, keys};
+use crate::schema::{self, Bucket, Member, Meta, Row, Version, keys};
 
 /// The buckets that hold the auth flag, the users and the roles.
 pub(super) const AUTH: [Bucket; 3] = [Bucket::Auth, Bucket::AuthUsers, Bucket::AuthRoles];
@@ -35,6 +35,19 @@ impl Buckets {
 
     pub(super) fn set(&mut self, bucket: Bucket, key: &[u8], value: impl Into<Vec<u8>>) {
         self.get_mut(bucket).insert(key.to_vec(), value.into());
+    }
+
+    /// Replaces some buckets, and their damage marks, with those of `other`.
+    pub(super) fn copy_from(&mut self, other: &Self, buckets: &[Bucket]) {
+        for bucket in buckets {
+            self.get_mut(*bucket).clone_from(other.get(*bucket));
+            self.damaged.remove(bucket);
+            self.damaged.extend(other.damaged.get(bucket));
+        }
+    }
+
+    pub(super) fn are_intact(&self, buckets: &[Bucket]) -> bool {
+        !buckets.iter().any(|bucket| self.damaged.contains(bucket))
     }
 
     pub(super) fn decoded(&self, bucket: Bucket) -> impl Iterator<Item = Row<'_>> {
@@ -77,6 +90,13 @@ impl Buckets {
         })
     }
 
+    pub(super) fn cluster_version(&self) -> Option<Version> {
+        self.decoded(Bucket::Cluster).find_map(|row| match row {
+            Row::ClusterVersion(version) => Some(version),
+            _ => None,
+        })
+    }
+
     pub(super) fn users(&self) -> Vec<authpb::User> {
         self.messages(Bucket::AuthUsers)
     }
@@ -110,7 +130,7 @@ impl Buckets {
     }
 
     pub(super) fn auth_is_damaged(&self) -> bool {
-        AUTH.iter().any(|bucket| self.damaged.contains(bucket))
+        !self.are_intact(&AUTH)
     }
 
     pub(super) fn has_lease(&self, id: i64) -> bool {

@@ -3,6 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
+use super::sources::MAX_BASES;
 use crate::inspect::OpenError;
 use crate::inspect::verify::VerifyError;
 use crate::{bolt, data_dir, disk, store};
@@ -43,6 +44,14 @@ pub(crate) enum Error {
     NoAuthData(PathBuf),
     #[error("cannot recover revision {wanted}: the input holds revisions {oldest} to {newest}")]
     RevisionUnavailable { wanted: i64, oldest: i64, newest: i64 },
+    #[error("{} is from another history than the input: {reason}", base.display())]
+    OtherHistory { base: PathBuf, reason: String },
+    #[error("found no etcd data in the base {}", .0.display())]
+    EmptyBase(PathBuf),
+    #[error("at most {MAX_BASES} bases can be combined")]
+    TooManyBases,
+    #[error("{} is not a data directory, so it has no WAL", .0.display())]
+    NoWal(PathBuf),
     #[error("cannot make a complete copy of the input: {0}")]
     Incomplete(String),
 }
@@ -55,10 +64,14 @@ impl Error {
                 "choose another path with --out"
             }
             Self::NoAuthData(_) => "run `ekutl doctor` on it",
+            Self::NoWal(_) => "pass the data directory of a member, such as /var/lib/etcd",
             Self::Changed(_) => "stop etcd and try again",
-            Self::NothingRecovered(_) => "restore a backup, or salvage another member's directory",
+            Self::NothingRecovered(_) => "add a backup or another member's data with --base",
+            Self::OtherHistory { .. } => {
+                "use a backup of this cluster, or salvage each source separately"
+            }
             Self::RevisionUnavailable { wanted, oldest, .. } if wanted < oldest => {
-                "older revisions were compacted; look for them in a backup"
+                "older revisions were compacted; add an older backup with --base. The WAL must reach back to that backup"
             }
             Self::RevisionUnavailable { .. } => "omit --to-rev to recover the newest revision",
             Self::Incomplete(_) => "run `ekutl salvage` first, then use its output as the input",

@@ -148,18 +148,9 @@ impl Log {
         Some(format!("{reason}, so the last writes may be missing"))
     }
 
-    /// Drops the entries that the cluster is not known to have committed, and returns how many of
-    /// them are writes. A sole voter commits everything in its WAL.
-    pub(super) fn drop_uncommitted(&mut self, buckets: &Buckets) -> Result<u64, Error> {
-        let committed = self.committed(buckets);
-        let mut writes = 0;
-        self.each_request(committed.saturating_add(1)..=u64::MAX, |_, request| {
-            let mut is_write = requests::changes_auth(request);
-            requests::each_access(request, requests::Branches::Both, &mut |_| is_write = true);
-            writes += u64::from(is_write);
-        })?;
-        self.summary.truncate(committed);
-        Ok(writes)
+    /// Drops the entries that the cluster is not known to have committed.
+    pub(super) fn drop_uncommitted(&mut self, buckets: &Buckets) {
+        self.summary.truncate(self.committed(buckets));
     }
 
     /// Returns the index of the last entry that is known to be committed.

@@ -2,6 +2,7 @@
 //!
 //! - [`diagnose`] predicts whether etcd starts, and recommends what to do.
 //! - [`salvage()`] writes everything that is recoverable to a new snapshot.
+//! - [`with_wal_history`] finds the writes that compaction removed from the database.
 //! - [`auth`] lists users and roles, and replaces a lost root password.
 //!
 //! The `database` and `log` readers continue past damage and record what they skipped. Nothing
@@ -18,10 +19,19 @@ mod requests;
 mod rows;
 mod salvage;
 mod scratch;
+mod sources;
+mod span;
+#[cfg(test)]
+mod tests;
+mod timeline;
+mod wal_history;
 
 pub(crate) use doctor::{
     ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
 };
 pub(crate) use error::Error;
 pub(crate) use input::Input;
-pub(crate) use salvage::{KeyList, Revisions, SalvageReport, salvage};
+pub(crate) use salvage::{
+    KeyList, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
+};
+pub(crate) use wal_history::{WalHistory, with_wal_history};

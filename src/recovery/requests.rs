@@ -1,8 +1,9 @@
 //! Lists the keys and leases that a logged request refers to, without applying it.
 
 use crate::pb::etcdserverpb::alarm_request::AlarmAction;
+use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;
-use crate::pb::etcdserverpb::{InternalRaftRequest, PutRequest, TxnRequest};
+use crate::pb::etcdserverpb::{Compare, InternalRaftRequest, PutRequest, TxnRequest};
 use crate::store::{KeyRange, Op};
 use crate::wal::Entry;
 use crate::wal::Payload;
@@ -12,16 +13,9 @@ use crate::wal::Payload;
 pub(super) enum Access<'r> {
     Put(&'r PutRequest),
     Delete(KeyRange<'r>),
-    Compare(KeyRange<'r>),
+    Compare(&'r Compare),
     Grant { lease: i64 },
     Revoke { lease: i64 },
-}
-
-/// Which branches of a transaction to visit.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Branches {
-    Both,
-    Success,
 }
 
 /// Decodes the v3 request in an entry, if it has one.
@@ -32,9 +26,9 @@ pub(super) fn decode(entry: &Entry<'_>) -> Option<InternalRaftRequest> {
     }
 }
 
+/// Visits both branches of a transaction, the success branch first.
 pub(super) fn each_access<'r>(
     request: &'r InternalRaftRequest,
-    branches: Branches,
     visit: &mut impl FnMut(Access<'r>),
 ) {
     match Op::of(request) {
@@ -42,7 +36,7 @@ pub(super) fn each_access<'r>(
         Op::DeleteRange(delete) => {
             visit(Access::Delete(KeyRange::new(&delete.key, &delete.range_end)))
         }
-        Op::Txn(txn) => each_in_txn(txn, branches, visit),
+        Op::Txn(txn) => each_in_txn(txn, visit),
         Op::LeaseGrant(grant) => visit(Access::Grant { lease: grant.id }),
         Op::LeaseRevoke(revoke) => visit(Access::Revoke { lease: revoke.id }),
         Op::Compact(_) | Op::LeaseCheckpoint(_) | Op::Alarm(_) | Op::Elsewhere => {}
@@ -50,18 +44,17 @@ pub(super) fn each_access<'r>(
 }
 
 /// The decoder bounds the nesting depth, and so this recursion.
-fn each_in_txn<'r>(txn: &'r TxnRequest, branches: Branches, visit: &mut impl FnMut(Access<'r>)) {
+fn each_in_txn<'r>(txn: &'r TxnRequest, visit: &mut impl FnMut(Access<'r>)) {
     for compare in &txn.compare {
-        visit(Access::Compare(KeyRange::new(&compare.key, &compare.range_end)));
+        visit(Access::Compare(compare));
     }
-    let failure = txn.failure.iter().filter(|_| branches == Branches::Both);
-    for op in txn.success.iter().chain(failure) {
+    for op in txn.success.iter().chain(&txn.failure) {
         match &op.request {
             Some(Request::RequestPut(put)) => visit(Access::Put(put)),
             Some(Request::RequestDeleteRange(delete)) => {
                 visit(Access::Delete(KeyRange::new(&delete.key, &delete.range_end)));
             }
-            Some(Request::RequestTxn(nested)) => each_in_txn(nested, branches, visit),
+            Some(Request::RequestTxn(nested)) => each_in_txn(nested, visit),
             Some(Request::RequestRange(_)) | None => {}
         }
     }
@@ -85,4 +78,15 @@ pub(super) fn changes_auth(request: &InternalRaftRequest) -> bool {
 /// Returns whether a request raises or clears an alarm.
 pub(super) fn changes_alarm(request: &InternalRaftRequest) -> bool {
     request.alarm.as_ref().is_some_and(|alarm| alarm.action() != AlarmAction::Get)
+}
+
+/// Returns the mod revision that a compare-and-swap expects of an existing key.
+pub(super) fn expected_revision(compare: &Compare) -> Option<i64> {
+    let is_swap = compare.target() == CompareTarget::Mod
+        && compare.result() == CompareResult::Equal
+        && compare.range_end.is_empty();
+    match compare.target_union {
+        Some(TargetUnion::ModRevision(revision @ 1..)) if is_swap => Some(revision),
+        _ => None,
+    }
 }

@@ -15,6 +15,9 @@ pub(super) const START: Revision = Revision { main: 0, sub: 0 };
 /// A revision above all rows.
 pub(super) const END: Revision = Revision { main: i64::MAX, sub: 0 };
 
+/// The value of [`Row::file`] for a row that was written from the WAL.
+pub(super) const SPILL: u8 = u8::MAX;
+
 /// Where a row was found, from most to least reliable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Source {
@@ -24,12 +27,24 @@ pub(super) enum Source {
     Tree,
     /// The tree of the other meta page.
     OlderTree,
+    /// A tree of a base.
+    Base,
     /// An intact leaf that no tree refers to.
     OrphanPage,
     /// Found by its byte pattern in a page that is not a valid leaf.
     DamagedPage,
-    /// A WAL write that could not be replayed in order, and is assumed to have succeeded.
+    /// A WAL write whose outcome or revision is an estimate.
     Inferred,
+}
+
+/// What the WAL and the other sources show about a row.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Status {
+    Unconfirmed,
+    /// A checksummed WAL entry has the same content.
+    Confirmed,
+    /// A later write replaced or deleted the key, but the row of that write is gone.
+    Superseded,
 }
 
 /// One revision of one key. The value stays on disk, so a row takes 32 bytes of memory.
@@ -39,10 +54,11 @@ pub(super) struct Row {
     pub(super) sub: u32,
     pub(super) tombstone: bool,
     pub(super) source: Source,
-    /// A checksummed WAL entry has the same content.
-    pub(super) confirmed: bool,
-    /// 0 is the database, and `n` is `Table::spills[n - 1]`.
-    pub(super) file: u16,
+    pub(super) status: Status,
+    /// Bit `n` is set if tree `n` holds the row.
+    pub(super) trees: u32,
+    /// An index into [`Table::files`], where 0 is the input, or [`SPILL`].
+    pub(super) file: u8,
     pub(super) offset: u64,
     pub(super) length: u32,
 }
@@ -73,7 +89,8 @@ impl Row {
                 sub,
                 tombstone,
                 source,
-                confirmed: false,
+                status: Status::Unconfirmed,
+                trees: 0,
                 file: 0,
                 offset,
                 length,
@@ -82,6 +99,12 @@ impl Row {
 
     pub(super) fn revision(&self) -> Revision {
         Revision::new(self.main, self.sub.into())
+    }
+
+    /// Returns whether the row can serve as evidence. A row from a damaged page may be corrupt in
+    /// any field, and the row of a revision bump has no key.
+    pub(super) fn is_evidence(&self) -> bool {
+        self.source != Source::DamagedPage && self.length > 0
     }
 
     /// Returns the lowest revision after this row.
@@ -120,13 +143,6 @@ impl Holes {
         self.add(Some(Revision::new(main + 1, 0)..END));
     }
 
-    pub(super) fn remove(&mut self, range: Range<Revision>) {
-        let rest = |hole: &Range<Revision>| {
-            [hole.start..hole.end.min(range.start), hole.start.max(range.end)..hole.end]
-        };
-        self.0 = self.0.iter().flat_map(rest).filter(|hole| !hole.is_empty()).collect();
-    }
-
     pub(super) fn contains(&self, row: &Row) -> bool {
         let next = self.0.partition_point(|hole| hole.end <= row.revision());
         self.0.get(next).is_some_and(|hole| hole.start <= row.revision())
@@ -141,19 +157,22 @@ impl Holes {
 /// The recovered rows in revision order, and the files that hold their values.
 pub(super) struct Table<'i> {
     pub(super) rows: Vec<Row>,
-    pub(super) holes: Holes,
-    pub(super) database: &'i dyn Image,
-    /// Temporary files with the values that came from the WAL.
-    pub(super) spills: Vec<Arc<dyn Window>>,
+    pub(super) files: Vec<&'i dyn Image>,
+    /// A temporary file with the rows that came from the WAL.
+    pub(super) spill: Option<Arc<dyn Window>>,
 }
 
 impl Table<'_> {
     /// Returns the encoded `KeyValue` of a row.
     pub(super) fn bytes(&self, row: &Row) -> Result<Cow<'_, [u8]>, Error> {
-        Ok(match usize::from(row.file).checked_sub(1) {
-            None => self.database.bytes(row.offset, row.length as usize)?,
-            Some(spill) => self.spills[spill].bytes(row.offset, row.length as usize)?,
-        })
+        Ok(self.file(row).bytes(row.offset, row.length as usize)?)
+    }
+
+    fn file(&self, row: &Row) -> &dyn Image {
+        match &self.spill {
+            Some(spill) if row.file == SPILL => spill,
+            _ => self.files[usize::from(row.file)],
+        }
     }
 
     /// Passes the decoded row to `visit`.
@@ -164,7 +183,7 @@ impl Table<'_> {
         visit: impl FnOnce(KeyValue<'_>) -> T,
     ) -> Result<T, Error> {
         let bytes = self.bytes(row)?;
-        let changed = |_| Error::Changed(self.database.path().to_owned());
+        let changed = |_| Error::Changed(self.file(row).path().to_owned());
         KeyValue::decode(&bytes).map(visit).map_err(changed)
     }
 
@@ -173,28 +192,39 @@ impl Table<'_> {
         self.rows.partition_point(|row| row.main <= main)
     }
 
-    /// Adds rows in any order. Of several rows with one revision, the most reliable one stays.
-    pub(super) fn merge(&mut self, mut rows: Vec<Row>) {
-        if rows.len() > self.rows.len() {
-            std::mem::swap(&mut rows, &mut self.rows);
-        }
-        self.rows.append(&mut rows);
-        self.rows.sort_unstable_by_key(|row| (row.main, row.sub, !row.confirmed, row.source));
-        self.rows.dedup_by_key(|row| row.revision());
+    /// Returns the positions of the rows of one revision.
+    pub(super) fn rows_of(&self, main: i64) -> Range<usize> {
+        self.count_through(main - 1)..self.count_through(main)
     }
+}
 
-    /// Returns the ranges above `compacted` in which revisions are provably missing.
-    pub(super) fn gaps(&self, compacted: i64) -> Vec<Range<Revision>> {
-        // A new store is at revision 1, which has no row.
-        let base = compacted.max(1);
-        let (mut main, mut next) = (base, Revision::new(base + 1, 0));
-        let mut gaps = Vec::new();
-        for row in &self.rows[self.count_through(base)..] {
-            if row.revision() != next && row.revision() != Revision::new(main + 1, 0) {
-                gaps.push(next..row.revision());
-            }
-            (main, next) = (row.main, row.successor());
-        }
-        gaps
+/// Adds rows in any order. Of several rows with one revision, the most reliable one stays.
+pub(super) fn merge(rows: &mut Vec<Row>, mut more: Vec<Row>) {
+    if more.len() > rows.len() {
+        std::mem::swap(&mut more, rows);
     }
+    rows.append(&mut more);
+    rows.sort_unstable_by_key(|row| (row.main, row.sub, row.source));
+    rows.dedup_by(|next, kept| {
+        let same = next.revision() == kept.revision();
+        if same {
+            kept.trees |= next.trees;
+        }
+        same
+    });
+}
+
+/// Returns the ranges above `compacted` in which revisions are provably missing.
+pub(super) fn gaps(rows: &[Row], compacted: i64) -> Vec<Range<Revision>> {
+    // A new store is at revision 1, which has no row.
+    let base = compacted.max(1);
+    let (mut main, mut next) = (base, Revision::new(base + 1, 0));
+    let mut gaps = Vec::new();
+    for row in &rows[rows.partition_point(|row| row.main <= base)..] {
+        if row.revision() != next && row.revision() != Revision::new(main + 1, 0) {
+            gaps.push(next..row.revision());
+        }
+        (main, next) = (row.main, row.successor());
+    }
+    gaps
 }

@@ -8,13 +8,13 @@ use tempfile::TempPath;
 
 use super::buckets::{AUTH, Buckets};
 use super::log::Log;
-use super::rows::{Row, Source, Table};
+use super::rows::{Row, SPILL, Source, Status, Table};
 use super::{Error, requests};
 use crate::bolt::{self, Bulk, Db};
 use crate::disk::{Handle, OnDisk, Open, Storage, Unsynced, Window};
-use crate::mvcc::Revision;
+use crate::mvcc::{KeyValue, Revision};
 use crate::schema::Bucket;
-use crate::store::{self, FreshRow, Replayer};
+use crate::store::{self, Replayer};
 use crate::wal::Entry;
 
 const PAGE_SIZE: u32 = 4096;
@@ -58,7 +58,7 @@ pub(super) fn write_row(bulk: &mut Bulk, table: &Table<'_>, row: &Row) -> Result
     Ok(bulk.put(&key[..Revision::LENGTH + usize::from(row.tombstone)], &table.bytes(row)?)?)
 }
 
-/// A store that applies WAL entries exactly as a server does.
+/// A store without keys, which applies auth, alarm and lease entries as a server does.
 pub(super) struct ScratchStore {
     pub(super) replayer: Replayer,
     buckets: Buckets,
@@ -73,14 +73,13 @@ impl ScratchStore {
         directory: &Path,
         mut buckets: Buckets,
         check_permissions: bool,
-        keys: impl FnMut(&mut Bulk) -> Result<(), Error>,
     ) -> Result<Self, Error> {
         let auth_suspended = buckets.auth_enabled() && !check_permissions;
         if auth_suspended {
             buckets.set_auth_enabled(false);
         }
         let (file, _) = temporary_file(directory)?;
-        write_database(&file, &buckets, keys)?;
+        write_database(&file, &buckets, |_| Ok(()))?;
         let (path, options) = (file.path().to_owned(), bolt::Options::default());
         let loaded = store::load(Db::of_handle(file, &options)?, options)?;
         Ok(Self { replayer: Replayer::new(loaded, path)?, buckets, auth_suspended })
@@ -102,7 +101,6 @@ impl ScratchStore {
             copy_bucket(&view.base().tx(), bucket, &mut self.buckets)
                 .map_err(store::Error::from)?;
         }
-        self.buckets.set_compacted(writer.compacted());
         if self.auth_suspended {
             self.buckets.set_auth_enabled(true);
         }
@@ -127,7 +125,7 @@ pub(super) fn replay_without_keys(
     range: RangeInclusive<u64>,
 ) -> Result<Buckets, Error> {
     let check_permissions = !buckets.auth_is_damaged();
-    let mut store = ScratchStore::new(directory, buckets, check_permissions, |_| Ok(()))?;
+    let mut store = ScratchStore::new(directory, buckets, check_permissions)?;
     log.each_entry(range, |entry| {
         let relevant = requests::decode(entry).is_some_and(|request| {
             requests::changes_auth(&request)
@@ -142,27 +140,32 @@ pub(super) fn replay_without_keys(
 /// A temporary file for rows that the database does not hold.
 pub(super) struct Spill {
     file: Arc<dyn Handle>,
-    number: u16,
     written: u64,
     buffer: Vec<u8>,
 }
 
 impl Spill {
-    /// Creates the file that will be the next element of `table.spills`.
-    pub(super) fn new(directory: &Path, table: &Table<'_>) -> Result<Self, Error> {
+    pub(super) fn new(directory: &Path) -> Result<Self, Error> {
         let (file, _) = temporary_file(directory)?;
-        Ok(Self { file, number: table.spills.len() as u16 + 1, written: 0, buffer: Vec::new() })
+        Ok(Self { file, written: 0, buffer: Vec::new() })
     }
 
-    pub(super) fn push(&mut self, row: FreshRow<'_>, source: Source) -> Result<Row, Error> {
-        let FreshRow { main, sub, tombstone, encoded } = row;
-        let (offset, length) = (self.written + self.buffer.len() as u64, encoded.len() as u32);
-        self.buffer.extend_from_slice(encoded);
+    /// Stores a row. A `kv` with version 0 is a tombstone.
+    pub(super) fn push(
+        &mut self,
+        (main, sub): (i64, u32),
+        kv: &KeyValue<'_>,
+        source: Source,
+    ) -> Result<Row, Error> {
+        let start = self.buffer.len();
+        kv.encode(&mut self.buffer);
+        let (offset, length) = (self.written + start as u64, (self.buffer.len() - start) as u32);
         if self.buffer.len() >= SPILL_BUFFER_BYTES {
             self.flush()?;
         }
-        let confirmed = source == Source::Wal;
-        Ok(Row { main, sub, tombstone, source, confirmed, file: self.number, offset, length })
+        let status = if source == Source::Wal { Status::Confirmed } else { Status::Unconfirmed };
+        let tombstone = kv.version == 0;
+        Ok(Row { main, sub, tombstone, source, status, trees: 0, file: SPILL, offset, length })
     }
 
     fn flush(&mut self) -> Result<(), Error> {

@@ -162,7 +162,7 @@ impl Alarms {
     }
 
     /// What the raised alarms forbid; `nested` is whether puts of nested transactions count.
-    fn allow(&self, op: Op<'_>, nested: bool) -> Result<(), Refusal> {
+    pub(super) fn allow(&self, op: Op<'_>, nested: bool) -> Result<(), Refusal> {
         if self.0.is_empty() {
             return Ok(());
         }
@@ -232,13 +232,16 @@ fn puts(txn: &TxnRequest, nested: bool) -> bool {
     })
 }
 
-fn lease_grant(writer: &mut Writer, grant: &LeaseGrantRequest) -> Result<(), Refusal> {
+/// Rejects a grant that is invalid in every state.
+pub(crate) fn check_grant(grant: &LeaseGrantRequest) -> Result<(), Refusal> {
     if grant.id == 0 {
         return Err(Refusal::LeaseNotFound);
     }
-    if grant.ttl > TTL_MOST {
-        return Err(Refusal::LeaseTtl);
-    }
+    if grant.ttl > TTL_MOST { Err(Refusal::LeaseTtl) } else { Ok(()) }
+}
+
+fn lease_grant(writer: &mut Writer, grant: &LeaseGrantRequest) -> Result<(), Refusal> {
+    check_grant(grant)?;
     if writer.grant(grant.id, grant.ttl) { Ok(()) } else { Err(Refusal::LeaseExists) }
 }
 
@@ -415,12 +418,12 @@ impl<'c> Comparing<'c> {
 }
 
 /// As etcd: a value that is not there equals nothing; every number of it is 0.
-fn missing_holds(compare: &Compare) -> bool {
+pub(crate) fn missing_holds(compare: &Compare) -> bool {
     let value = compare.target == CompareTarget::Value as i32;
     !value && compares(compare, &KeyValue::default())
 }
 
-fn compares(compare: &Compare, record: &KeyValue<'_>) -> bool {
+pub(crate) fn compares(compare: &Compare, record: &KeyValue<'_>) -> bool {
     let target = compare.target_union.as_ref();
     let number = |own: i64, pick: fn(&TargetUnion) -> Option<i64>| {
         own.cmp(&target.and_then(pick).unwrap_or(0))

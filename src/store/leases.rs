@@ -21,6 +21,14 @@ pub struct Leases {
 }
 
 impl Leases {
+    /// Returns a single lease with one key, for a permission check.
+    pub(crate) fn with_key(id: i64, key: &[u8]) -> Self {
+        let mut leases = Self::default();
+        leases.grant(id, 0, 0);
+        leases.attach(key, id);
+        leases
+    }
+
     pub fn get(&self, id: i64) -> Option<&Lease> {
         self.by_id.get(&id)
     }

@@ -44,6 +44,7 @@ mod wal_replay;
 mod writer;
 
 pub use apply::{Alarms, Applied, Comparing, Failure, Op, Ranges, Refusal, apply, put, txn};
+pub(crate) use apply::{check_grant, compares, missing_holds};
 pub use background::{Background, Commits};
 pub use changes::Change;
 pub use committer::{Committer, Defrag, Job};

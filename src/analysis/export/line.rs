@@ -40,6 +40,8 @@ pub(super) struct KeyLine {
     version: i64,
     #[serde(skip_serializing_if = "Option::is_none")]
     deleted_revision: Option<i64>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) outcome_unknown: bool,
 }
 
 impl KeyLine {
@@ -55,6 +57,7 @@ impl KeyLine {
             mod_revision: pair.mod_revision,
             version: pair.version,
             deleted_revision,
+            outcome_unknown: false,
         }
     }
 

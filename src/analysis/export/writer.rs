@@ -51,8 +51,20 @@ impl<'w> Writer<'w> {
     }
 
     pub(crate) fn key(&mut self, pair: &KeyValue, deleted_revision: Option<i64>) -> io::Result<()> {
+        self.logged_key(pair, deleted_revision, false)
+    }
+
+    /// Writes a key whose value may come from a request that was rejected.
+    pub(crate) fn logged_key(
+        &mut self,
+        pair: &KeyValue,
+        deleted_revision: Option<i64>,
+        outcome_unknown: bool,
+    ) -> io::Result<()> {
+        let mut line = KeyLine::new(pair, deleted_revision);
+        line.outcome_unknown = outcome_unknown;
         self.summary.keys += 1;
-        self.line(&Line::Key(KeyLine::new(pair, deleted_revision)))
+        self.line(&Line::Key(line))
     }
 
     pub(crate) fn finish(mut self) -> io::Result<ExportSummary> {

@@ -6,6 +6,14 @@ use super::{KubernetesPrinter, escape};
 use crate::cmd::output::{Format, Look, Show, diff, json, kv};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
+/// A change that only the WAL has.
+pub(crate) struct Logged {
+    pub(crate) index: u64,
+    pub(crate) outcome_unknown: bool,
+}
+
+type FindLogged<'a, T> = &'a dyn Fn(&T) -> Option<Logged>;
+
 /// A key's history. Each item is loaded as it is printed, so the values need not fit in memory.
 pub(crate) struct HistoryView<'a, T> {
     /// 0 if nothing was compacted.
@@ -13,6 +21,8 @@ pub(crate) struct HistoryView<'a, T> {
     /// Oldest first.
     pub(crate) items: &'a [T],
     pub(crate) load: &'a dyn Fn(&T) -> io::Result<Event>,
+    /// `None` if the WAL was not searched.
+    pub(crate) logged: Option<FindLogged<'a, T>>,
     pub(crate) diff: bool,
     /// Decodes the values. Without it, they are printed as stored.
     pub(crate) printer: Option<&'a KubernetesPrinter>,
@@ -51,7 +61,9 @@ impl<T> Show for HistoryView<'_, T> {
             return self.write_events(printer, out);
         }
         let compacted = self.compact_revision;
-        if compacted > 0 {
+        if compacted > 0 && self.logged.is_some() {
+            writeln!(out, "changes up to revision {compacted} may be missing from the WAL")?;
+        } else if compacted > 0 {
             writeln!(out, "compacted at revision {compacted}: earlier changes are not available")?;
         }
         match (self.items, compacted) {
@@ -68,12 +80,20 @@ impl<T> Show for HistoryView<'_, T> {
             if previous.is_some() || compacted > 0 {
                 writeln!(out)?;
             }
-            write!(out, "revision {}: {}", pair.mod_revision, kind.as_str_name())?;
-            if kind == EventType::Put {
+            match pair.mod_revision {
+                0 => write!(out, "revision unknown: {}", kind.as_str_name())?,
+                revision => write!(out, "revision {revision}: {}", kind.as_str_name())?,
+            }
+            if kind == EventType::Put && pair.version > 0 {
                 write!(out, ", version {}", pair.version)?;
             }
             if pair.lease != 0 {
                 write!(out, ", lease {:x}", pair.lease)?;
+            }
+            if let Some(Logged { index, outcome_unknown }) = self.logged.and_then(|find| find(item))
+            {
+                let mark = if outcome_unknown { ", outcome unknown" } else { "" };
+                write!(out, " (WAL entry {index}{mark})")?;
             }
             writeln!(out)?;
             match (previous.filter(|_| self.diff), self.printer) {
@@ -98,6 +118,10 @@ impl<T> Show for HistoryView<'_, T> {
                 json::object(out, |object| {
                     object.always_int("revision", pair.mod_revision)?;
                     object.int("type", event.r#type.into())?;
+                    if let Some(logged) = self.logged.and_then(|find| find(item)) {
+                        object.uint("walIndex", logged.index)?;
+                        object.flag("outcomeUnknown", logged.outcome_unknown)?;
+                    }
                     kv::json_pair(&pair, object.member("kv")?)
                 })
             })

@@ -11,6 +11,6 @@ pub(crate) mod tables;
 pub(crate) use args::{QueryArgs, parse_delimiter};
 pub(crate) use export::ExportFlags;
 pub(crate) use format::{SummaryFormat, count, escape};
-pub(crate) use history::HistoryView;
+pub(crate) use history::{HistoryView, Logged};
 pub(crate) use kubernetes::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 pub(crate) use out_file::OutFile;

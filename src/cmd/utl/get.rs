@@ -70,6 +70,9 @@ pub(super) struct GetArgs {
     /// Show deleted keys with their last value
     #[arg(long, help_heading = cobra::BEYOND)]
     deleted: bool,
+    /// With --deleted, also search the WAL for values that were compacted
+    #[arg(long, help_heading = cobra::BEYOND)]
+    from_wal: bool,
     #[command(flatten)]
     kubernetes: KubernetesArgs,
     #[arg(hide = true)]
@@ -86,6 +89,12 @@ pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
         failure => failure,
     })?;
     let source = Source { path: &path, wal_dir: args.wal_dir.as_deref() };
+    if args.from_wal {
+        super::analysis::check_from_wal(args.deleted, args.rev)?;
+        return source.read_wal_history(context, |history, context| {
+            printer.print_from_wal(history, &request, &mut context.out)
+        });
+    }
     if args.replay {
         let replayed = source.replay(Purpose::Inspect, context)?;
         let store::Replayed { cluster_id, member_id, term, .. } = replayed;

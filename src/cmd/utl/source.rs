@@ -6,6 +6,7 @@ use super::context::describe_unapplied;
 use super::{Context, Failure};
 use crate::cmd::Progress;
 use crate::inspect::{self, Beyond, Database, DiskError};
+use crate::recovery::{self, WalHistory, with_wal_history};
 use crate::store::{self, ReplayError, Replayed};
 
 /// How often a running member is read before an error counts.
@@ -45,6 +46,24 @@ impl Source<'_> {
             self.suggest_replay(self.unapplied(database), context);
             read(database, context)
         })
+    }
+
+    /// Calls `read` with the history that the database and the WAL hold together.
+    pub(super) fn read_wal_history<T>(
+        self,
+        context: &mut Context,
+        read: impl FnOnce(&WalHistory<'_>, &mut Context) -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        let opening = context.opening.clone();
+        let input = recovery::Input { path: self.path, wal_dir: self.wal_dir, opening: &opening };
+        let progress = Progress::until_done(context.voice, "reading the WAL");
+        with_wal_history(input, |history| {
+            drop(progress);
+            for warning in &history.warnings {
+                context.note(format_args!("warning: {}: {warning}", self.path.display()));
+            }
+            read(history, context)
+        })?
     }
 
     /// Applies the WAL in memory, and reports every write that may be missing or wrong.
@@ -112,6 +131,15 @@ impl Source<'_> {
         {
             let hint = if beyond.ahead.is_ok() { "; pass --replay to include them" } else { "" };
             context.note(format_args!("{}: {message}{hint}", self.path.display()));
+        }
+    }
+}
+
+impl From<recovery::Error> for Failure {
+    fn from(error: recovery::Error) -> Self {
+        match error.hint() {
+            Some(hint) => Self::new(&error).with_hint(hint),
+            None => Self::new(&error),
         }
     }
 }

@@ -22,7 +22,7 @@ pub(crate) fn export<E: From<HistoryError> + From<io::Error>>(
     let first_half = |done, total| progress(done, 2 * total);
     if selection.deleted {
         let found = find_deleted(rows, wanted, revision, &first_half)?;
-        let keys = found.keys.iter().map(|key| (key.last_value, Some(key.deleted_revision)));
+        let keys = found.keys.iter().map(|key| (key.last_value, key.deleted_revision));
         let summary = write::<E>(rows, revision, keys, out, progress)?;
         return Ok(ExportSummary { compacted_keys: found.compacted, ..summary });
     }

@@ -20,5 +20,5 @@ pub(crate) use divergence::{Divergence, divergence};
 pub(crate) use export::export;
 pub(crate) use report::{Overview, overview};
 pub(crate) use rows::{RowId, Rows};
-pub(crate) use select::{DeletedKey, DeletedKeys, deleted, key_history};
+pub(crate) use select::{DeletedKey, DeletedKeys, arrange, deleted, key_history};
 pub(crate) use top::{KeyUsage, Top, top};

@@ -6,6 +6,7 @@ use super::{RowId, Rows};
 use crate::analysis::{KeyList, OnProgress};
 use crate::inspect::keyspace::history::Row;
 use crate::inspect::{GetRequest, HistoryError, Order, SortBy};
+use crate::pb::mvccpb::KeyValue;
 
 /// Returns the rows of a key, oldest first.
 pub(crate) fn key_history(
@@ -40,14 +41,17 @@ pub(super) fn scan_live<'r>(
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct DeletedKey {
-    pub(crate) last_value: RowId,
-    pub(crate) deleted_revision: i64,
+pub(crate) struct DeletedKey<R = RowId> {
+    pub(crate) last_value: R,
+    /// `None` if the revision cannot be determined.
+    pub(crate) deleted_revision: Option<i64>,
+    /// The value comes from the WAL, and may not be the one that the key had last.
+    pub(crate) outcome_unknown: bool,
 }
 
 #[derive(Debug)]
-pub(crate) struct DeletedKeys {
-    pub(crate) keys: Vec<DeletedKey>,
+pub(crate) struct DeletedKeys<R = RowId> {
+    pub(crate) keys: Vec<DeletedKey<R>>,
     /// The number of keys before revision filters and the limit are applied.
     pub(crate) count: usize,
     /// Whether the limit left keys out.
@@ -75,8 +79,11 @@ pub(super) fn find_deleted(
             *tombstone = row.row.revision.main;
             tombstones += 1;
         } else if *tombstone != 0 && is_put(row) {
-            let deleted_revision = std::mem::take(tombstone);
-            found.push(row.kv.key, DeletedKey { last_value: RowId::of(row), deleted_revision });
+            let deleted_revision = Some(std::mem::take(tombstone));
+            found.push(
+                row.kv.key,
+                DeletedKey { last_value: RowId::of(row), deleted_revision, outcome_unknown: false },
+            );
         }
         Ok(())
     })?;
@@ -95,20 +102,30 @@ pub(crate) fn deleted(
 ) -> Result<DeletedKeys, HistoryError> {
     let revision = rows.resolve(request.revision)?;
     let all = find_deleted(rows, |key| request.keys.contain(key), revision, progress)?;
+    arrange(all, request, |row| rows.pair(*row))
+}
+
+/// Filters, sorts and limits deleted keys that are in key order.
+pub(crate) fn arrange<R: Copy, E>(
+    all: DeletedKeys<R>,
+    request: &GetRequest,
+    load: impl Fn(&R) -> Result<KeyValue, E>,
+) -> Result<DeletedKeys<R>, E> {
     let mut sorted = Vec::new();
     for (key, position) in all.keys.iter().zip(0..) {
-        rows.read(key.last_value, |Row { kv, .. }| {
-            if request.created.contains(kv.create) && request.modified.contains(kv.modified) {
-                let rank: (i64, Box<[u8]>) = match request.sort_by {
-                    SortBy::Key => (position, [].into()),
-                    SortBy::Version => (kv.version, [].into()),
-                    SortBy::Create => (kv.create, [].into()),
-                    SortBy::Modified => (kv.modified, [].into()),
-                    SortBy::Value => (0, kv.value.into()),
-                };
-                sorted.push((rank, *key));
-            }
-        })?;
+        let pair = load(&key.last_value)?;
+        if request.created.contains(pair.create_revision)
+            && request.modified.contains(pair.mod_revision)
+        {
+            let rank = match request.sort_by {
+                SortBy::Key => (position, None),
+                SortBy::Version => (pair.version, None),
+                SortBy::Create => (pair.create_revision, None),
+                SortBy::Modified => (pair.mod_revision, None),
+                SortBy::Value => (0, Some(pair.value)),
+            };
+            sorted.push((rank, *key));
+        }
     }
     sorted.sort_by(
         |(a, _), (b, _)| if request.order == Order::Descending { b.cmp(a) } else { a.cmp(b) },

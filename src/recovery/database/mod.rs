@@ -5,9 +5,14 @@
 //! therefore cannot add a row to a range that the tree still covers.
 
 mod carve;
-mod keys;
+mod orphans;
 mod pages;
+mod read;
 mod roots;
+mod tree;
+mod zeros;
 
-pub(super) use keys::Database;
+pub(super) use read::{Database, MAX_TREES};
 pub(super) use roots::read_buckets;
+pub(super) use tree::{Loss, Tree};
+pub(super) use zeros::has_zeroed_sectors;

@@ -76,11 +76,11 @@ impl<'i> Pages<'i> {
         std::iter::successors(Some(2), next).take_while(move |id| *id < self.count()).map(Pgid)
     }
 
-    /// Visits the leaves of a tree in key order.
-    pub(super) fn walk(&self, root: &Root<'i>, visit: &mut dyn FnMut(Step<'_, 'i>)) {
+    /// Visits the leaves of a tree in key order, each with its depth.
+    pub(super) fn walk(&self, root: &Root<'i>, visit: &mut dyn FnMut(Step<'_, 'i>, usize)) {
         match root {
-            Root::Inline(page) if page.is_well_formed() => visit(Step::Leaf(page)),
-            Root::Inline(page) => visit(Step::Lost(page.id(), Some(page))),
+            Root::Inline(page) if page.is_well_formed() => visit(Step::Leaf(page), 0),
+            Root::Inline(page) => visit(Step::Lost(page.id(), Some(page)), 0),
             Root::Page(id) => self.descend(*id, [None, None], 0, &mut HashSet::new(), visit),
         }
     }
@@ -92,20 +92,20 @@ impl<'i> Pages<'i> {
         [first, limit]: [Option<&[u8]>; 2],
         depth: usize,
         branches: &mut HashSet<Pgid>,
-        visit: &mut dyn FnMut(Step<'_, 'i>),
+        visit: &mut dyn FnMut(Step<'_, 'i>, usize),
     ) {
-        let Some(page) = self.get(id) else { return visit(Step::Lost(id, None)) };
+        let Some(page) = self.get(id) else { return visit(Step::Lost(id, None), depth) };
         let last = page.key(page.count().saturating_sub(1));
         let in_bounds =
             (first.is_none() || page.key(0) == first) && (limit.is_none() || last < limit);
         if !in_bounds || !page.is_well_formed() {
-            return visit(Step::Lost(id, Some(&page)));
+            return visit(Step::Lost(id, Some(&page)), depth);
         }
         if page.is_leaf() {
-            return visit(Step::Leaf(&page));
+            return visit(Step::Leaf(&page), depth);
         }
         if depth == MAX_DEPTH || !branches.insert(id) {
-            return visit(Step::Lost(id, None));
+            return visit(Step::Lost(id, None), depth);
         }
         for index in 0..page.count() {
             if let Ok(element) = page.branch(index) {

@@ -21,13 +21,18 @@ pub(super) struct Commit<'i> {
     pub(super) damaged: bool,
     /// A valid meta page names this root.
     pub(super) has_meta_page: bool,
+    /// Both meta pages are valid, and the newer one names this root.
+    pub(super) is_last: bool,
 }
 
 impl<'i> Commit<'i> {
     fn read(pages: &Pages<'i>, root: Pgid) -> Self {
-        let mut commit =
-            Self { has_meta_page: pages.meta_roots.contains(&root), ..Self::default() };
-        pages.walk(&Root::Page(root), &mut |step| match step {
+        let mut commit = Self {
+            has_meta_page: pages.meta_roots.contains(&root),
+            is_last: matches!(pages.meta_roots[..], [last, _] if last == root),
+            ..Self::default()
+        };
+        pages.walk(&Root::Page(root), &mut |step, _| match step {
             Step::Leaf(page) => (0..page.count()).for_each(|index| commit.add(pages, page, index)),
             Step::Lost(id, _) => {
                 commit.damaged = true;
@@ -64,7 +69,7 @@ impl<'i> Commit<'i> {
             return self.has_meta_page && !self.damaged && self.unknown.is_empty();
         };
         let mut intact = true;
-        pages.walk(root, &mut |step| match step {
+        pages.walk(root, &mut |step, _| match step {
             Step::Leaf(page) => intact &= copy_rows(page, bucket, into),
             Step::Lost(_, page) => {
                 intact = false;
@@ -76,8 +81,21 @@ impl<'i> Commit<'i> {
         intact
     }
 
+    /// Reads all buckets except `key`. A damaged one is taken from `fallback`, and marked.
+    pub(super) fn read_buckets(&self, pages: &Pages<'i>, fallback: &Buckets) -> Buckets {
+        let mut buckets = Buckets::default();
+        buckets.unknown.clone_from(&self.unknown);
+        for bucket in Bucket::ALL.into_iter().filter(|bucket| *bucket != Bucket::Key) {
+            if !self.copy_bucket(pages, bucket, &mut buckets) {
+                buckets.copy_from(fallback, &[bucket]);
+                buckets.damaged.insert(bucket);
+            }
+        }
+        buckets
+    }
+
     /// Returns a value that is greater for a later commit.
-    fn recency(&self, pages: &Pages<'i>) -> impl Ord + use<> {
+    pub(super) fn recency(&self, pages: &Pages<'i>) -> impl Ord + use<> {
         let mut buckets = Buckets::default();
         self.copy_bucket(pages, Bucket::Meta, &mut buckets);
         self.copy_bucket(pages, Bucket::Auth, &mut buckets);
@@ -121,12 +139,7 @@ pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) 
         }
     }
     let all_pages = || pages.ids().filter_map(|id| pages.get(id));
-    for page in all_pages().filter(|page| !pages.meta_roots.contains(&page.id())) {
-        let names_buckets = !page.is_leaf() || page.leaf(0).is_ok_and(|first| first.is_bucket());
-        if names_buckets && page.key(0).and_then(Bucket::named).is_some() {
-            commits.push(Commit::read(pages, page.id()));
-        }
-    }
+    commits.extend(orphaned_commits(pages));
     commits[ordered..].sort_by_cached_key(|commit| Reverse(commit.recency(pages)));
     let (mut buckets, lost) = combine(pages, &commits);
     // Only these buckets outgrow the root page and have rows that identify their bucket.
@@ -143,6 +156,16 @@ pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) 
         }
     }
     (commits, buckets)
+}
+
+/// Scans the file for root pages that no valid meta page names.
+pub(super) fn orphaned_commits<'i>(pages: &Pages<'i>) -> impl Iterator<Item = Commit<'i>> {
+    let is_root = |page: &Page<'_>| {
+        let names_buckets = !page.is_leaf() || page.leaf(0).is_ok_and(|first| first.is_bucket());
+        names_buckets && page.key(0).and_then(Bucket::named).is_some()
+    };
+    let ids = pages.ids().filter(|id| !pages.meta_roots.contains(id));
+    ids.filter_map(|id| pages.get(id)).filter(is_root).map(|page| Commit::read(pages, page.id()))
 }
 
 /// Reads each bucket from ever older commits until one has it intact. Also returns the buckets for

@@ -173,10 +173,7 @@ impl Evidence {
     /// Returns the oldest etcd version that accepts the recorded storage and cluster versions.
     pub(super) fn required_version(&self) -> Option<EtcdVersion> {
         let storage = self.buckets.meta().storage_version.and_then(Result::ok);
-        let cluster = self.buckets.decoded(Bucket::Cluster).find_map(|row| match row {
-            Row::ClusterVersion(version) => Some(version),
-            _ => None,
-        });
+        let cluster = self.buckets.cluster_version();
         let cluster = cluster.or_else(|| self.wal.cluster_version.clone());
         [storage, cluster].iter().flatten().filter_map(EtcdVersion::of).max()
     }

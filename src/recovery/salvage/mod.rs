@@ -1,27 +1,28 @@
-//! Combines a damaged database and its WAL into a new snapshot.
+//! Combines a damaged database, its WAL and any bases into a new snapshot.
 //!
 //! ```text
-//!  database   rows from trees and orphaned pages, and holes where the tree is lost
-//!  combine    replays the WAL over them, from its first entry or from a point found by `align`
-//!  infer      fills the remaining holes with the last logged write of each key
+//!  sources    the rows of all databases, and the entries of all WALs
+//!  timeline   what each entry did, with proofs kept apart from guesses
+//!  verdict    the final state of each key, and the list that names it if it may be wrong
+//!  assemble   the rows that give those states
 //!  history    compacts away whatever history is still inconsistent
 //!  output     writes the snapshot and its SHA-256
 //! ```
-//! Database pages have no checksums. If any file is damaged, the result therefore counts as complete
-//! only if the WAL reproduces it all. Each reason for doubt is a problem in the report.
+//! `docs/ARCHITECTURE.md` states the invariants. Database pages have no checksums. If any file is
+//! damaged, the result therefore counts as complete only if checksummed input reproduces it all.
 
-mod align;
-mod combine;
-mod compare;
+mod assemble;
 mod history;
-mod infer;
 mod output;
+mod problems;
 mod repair;
-mod replay;
 mod report;
 mod run;
+mod uncommitted;
+mod verdict;
 
 pub(super) use repair::{ensure_root, infer_auth_flag};
 pub(crate) use report::{KeyList, Revisions, SalvageReport};
-pub(crate) use run::salvage;
 pub(super) use run::salvage_with;
+pub(crate) use run::{SalvageOptions, salvage};
+pub(crate) use uncommitted::UncommittedWrite;

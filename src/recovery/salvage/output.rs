@@ -7,7 +7,8 @@ use crate::bolt::trailer::digest;
 use crate::data_dir::DataDir;
 use crate::disk::{AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
 use crate::recovery::Error;
-use crate::recovery::database::Database;
+use crate::recovery::buckets::Buckets;
+use crate::recovery::rows::Table;
 use crate::recovery::scratch::{temporary_file, write_database, write_row};
 
 /// Fails early if `out` exists, cannot be created, or would change the input directory.
@@ -28,12 +29,15 @@ pub(super) fn check_destination(out: &Path, input: Option<&DataDir>) -> Result<(
     temporary_file(parent_of(out)).map(drop)
 }
 
-pub(super) fn write_snapshot(database: &Database<'_>, out: &Path) -> Result<(), Error> {
+pub(super) fn write_snapshot(
+    table: &Table<'_>,
+    buckets: &Buckets,
+    out: &Path,
+) -> Result<(), Error> {
     let failed = |source| Error::Output { path: out.to_owned(), source };
     let (output, temporary) = AtomicFile::create_named(out, AtomicFile::PRIVATE).map_err(failed)?;
     let file = Unsynced(OnDisk::default()).open(&temporary, Open::Write)?;
-    let table = &database.table;
-    write_database(&file, &database.buckets, |bulk| {
+    write_database(&file, buckets, |bulk| {
         table.rows.iter().try_for_each(|row| write_row(bulk, table, row))
     })?;
     let length = file.length()?;

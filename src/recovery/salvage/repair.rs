@@ -8,19 +8,18 @@ use super::SalvageReport;
 use crate::pb::authpb::User;
 use crate::recovery::Error;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::Database;
 use crate::recovery::log::Log;
 use crate::schema::{Bucket, keys};
 use crate::store::auth::ROOT;
 
 /// The TTL in seconds of a lease whose record and grant are both lost.
-pub(super) const FALLBACK_TTL: i64 = 3600;
+const FALLBACK_TTL: i64 = 3600;
 
 /// Recreates the leases in `used` that are missing. Their keys would otherwise never expire.
 pub(super) fn restore_leases(
     buckets: &mut Buckets,
     used: BTreeSet<i64>,
-    log: Option<&Log>,
+    logs: &[Log],
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     let missing = used.into_iter().filter(|id| !buckets.has_lease(*id));
@@ -28,7 +27,7 @@ pub(super) fn restore_leases(
     if ttls.is_empty() {
         return Ok(());
     }
-    if let Some(log) = log {
+    for log in logs {
         log.each_request(0..=u64::MAX, |_, request| {
             if let Some(grant) = &request.lease_grant {
                 ttls.entry(grant.id).and_modify(|ttl| *ttl = grant.ttl);
@@ -49,14 +48,14 @@ pub(super) fn restore_leases(
 /// Enables auth if its flag is damaged and anything suggests that auth was in use.
 pub(in crate::recovery) fn infer_auth_flag(
     buckets: &mut Buckets,
-    log: Option<&Log>,
+    logs: &[Log],
 ) -> Result<(), Error> {
     if !buckets.damaged.contains(&Bucket::Auth) || buckets.auth_enabled() {
         return Ok(());
     }
     let mut in_use =
         !buckets.get(Bucket::AuthUsers).is_empty() || !buckets.get(Bucket::AuthRoles).is_empty();
-    if let Some(log) = log {
+    for log in logs {
         log.each_request(0..=u64::MAX, |_, request| {
             in_use |= request.header.as_ref().is_some_and(|header| !header.username.is_empty());
         })?;
@@ -83,10 +82,10 @@ pub(in crate::recovery) fn ensure_root(buckets: &mut Buckets) -> User {
 
 pub(super) fn repair_auth(
     buckets: &mut Buckets,
-    log: Option<&Log>,
+    logs: &[Log],
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
-    infer_auth_flag(buckets, log)?;
+    infer_auth_flag(buckets, logs)?;
     if buckets.auth_is_damaged() {
         report.problems.push(if buckets.auth_enabled() {
             "the auth data is damaged; auth is enabled in the snapshot, but users and roles may be \
@@ -127,9 +126,8 @@ pub(super) fn repair_auth(
 }
 
 /// Updates the raft position, and drops what a restored cluster must not inherit.
-pub(super) fn repair_metadata(database: &mut Database<'_>, report: &mut SalvageReport) {
-    let buckets = &mut database.buckets;
-    buckets.set(Bucket::Meta, keys::CONSISTENT_INDEX, database.index.unwrap_or(0).to_be_bytes());
+pub(super) fn repair_metadata(buckets: &mut Buckets, index: u64, report: &mut SalvageReport) {
+    buckets.set(Bucket::Meta, keys::CONSISTENT_INDEX, index.to_be_bytes());
     if !std::mem::take(buckets.get_mut(Bucket::Alarm)).is_empty() {
         report.notes.push(
             "active alarms were cleared, because they would block writes after a restore"

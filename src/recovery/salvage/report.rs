@@ -1,16 +1,18 @@
 //! What a salvage recovered, from where, and what is missing.
 
-use std::ops::Range;
+use std::collections::HashSet;
+use std::hash::BuildHasher;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde::{Serialize, Serializer};
 
-use crate::mvcc::Revision;
-use crate::recovery::rows::{END, Source};
+use super::uncommitted::UncommittedWrites;
+use crate::recovery::rows::Source;
+use crate::recovery::span::{Span, UNBOUNDED};
 
 /// The number of keys that a report names per list. The rest are only counted.
-const MAX_LISTED_KEYS: usize = 10_000;
+pub(super) const MAX_LISTED_KEYS: usize = 1_000_000;
 
 /// The result of a salvage. Its serialized form is the `-w json` output.
 #[derive(Debug, Default, Serialize)]
@@ -29,10 +31,17 @@ pub(crate) struct SalvageReport {
     pub(crate) missing_revisions: Vec<Revisions>,
     /// Revisions that neither the tree nor an exact replay covers.
     pub(crate) unverified_revisions: Vec<Revisions>,
-    /// Keys for which the WAL overruled the database.
+    /// Keys for which a more reliable source overruled another.
     pub(crate) corrected_keys: KeyList,
-    /// Recovered keys that may have been changed or deleted later.
+    /// Keys whose value may be wrong, outdated or deleted.
     pub(crate) uncertain_keys: KeyList,
+    /// Keys that the snapshot lacks, but that may have existed.
+    pub(crate) missing_keys: KeyList,
+    /// Keys from orphaned pages that nothing confirms or contradicts.
+    pub(crate) unconfirmed_keys: KeyList,
+    /// Keys with the right value, whose revision or version is an estimate.
+    pub(crate) renumbered_keys: KeyList,
+    pub(crate) uncommitted_writes: UncommittedWrites,
     /// The reasons why the result is partial or unverified.
     pub(crate) problems: Vec<String>,
     pub(crate) notes: Vec<String>,
@@ -56,6 +65,7 @@ pub(crate) struct RowCounts {
     pub(crate) damaged_pages: u64,
     pub(crate) wal: u64,
     pub(crate) inferred: u64,
+    pub(crate) base: u64,
 }
 
 impl RowCounts {
@@ -67,6 +77,7 @@ impl RowCounts {
             Source::OlderTree => &mut self.older_tree,
             Source::OrphanPage => &mut self.orphaned_pages,
             Source::DamagedPage => &mut self.damaged_pages,
+            Source::Base => &mut self.base,
             Source::Wal => &mut self.wal,
             Source::Inferred => &mut self.inferred,
         } += 1;
@@ -81,17 +92,11 @@ pub(crate) struct Revisions {
     pub(crate) to: Option<i64>,
 }
 
-impl Revisions {
-    /// Returns every revision that `range` overlaps.
-    pub(super) fn overlapping(range: &Range<Revision>) -> Self {
-        let to = range.end.main - i64::from(range.end.sub == 0);
-        Self { from: range.start.main.max(1), to: (range.end != END).then_some(to) }
-    }
-
-    /// Returns the revisions that certainly lack a row. The one before a gap may be whole.
-    pub(super) fn missing_in(gap: &Range<Revision>) -> Self {
-        let from = (gap.start.main + i64::from(gap.start.sub > 0)).min(gap.end.main);
-        Self { from, ..Self::overlapping(gap) }
+impl From<Span> for Revisions {
+    fn from(span: Span) -> Self {
+        // Revision 1 has no row, so a loss from revision 2 on is a loss from the start.
+        let from = if span.low <= 2 { 1 } else { span.low };
+        Self { from, to: (span.high != UNBOUNDED).then_some(span.high) }
     }
 }
 
@@ -99,6 +104,8 @@ impl Revisions {
 pub(crate) struct KeyList {
     pub(crate) count: u64,
     pub(crate) keys: Vec<ListedKey>,
+    #[serde(skip)]
+    hashes: HashSet<u64>,
 }
 
 #[derive(Debug, Serialize)]
@@ -109,20 +116,18 @@ pub(crate) struct ListedKey {
 }
 
 impl KeyList {
+    /// Adds a key unless the list has it.
     pub(super) fn add(&mut self, key: &[u8], revision: i64) {
+        if !self.hashes.insert(self.hashes.hasher().hash_one(key)) {
+            return;
+        }
         self.count += 1;
         if self.keys.len() < MAX_LISTED_KEYS {
             self.keys.push(ListedKey { key: key.to_vec(), revision });
         }
     }
-
-    pub(super) fn append(&mut self, mut other: Self) {
-        self.count += other.count;
-        self.keys.append(&mut other.keys);
-        self.keys.truncate(MAX_LISTED_KEYS);
-    }
 }
 
-fn as_base64<S: Serializer>(key: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
+pub(super) fn as_base64<S: Serializer>(key: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(&BASE64_STANDARD.encode(key))
 }

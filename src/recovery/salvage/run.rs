@@ -1,186 +1,217 @@
-//! Runs the stages of a salvage in order, and decides whether the result is complete.
+//! Runs the stages of a salvage in order.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use super::combine::{Combiner, Coverage};
-use super::{Revisions, SalvageReport, history, infer, output, repair};
+use super::assemble::Assembly;
+use super::{Revisions, SalvageReport, history, output, problems, repair, uncommitted, verdict};
 use crate::disk::parent_of;
-use crate::inspect::trailer;
-use crate::inspect::verify::{Severity, verify};
-use crate::mvcc::Revision;
 use crate::recovery::buckets::Buckets;
-use crate::recovery::database::Database;
-use crate::recovery::log::{Log, Tail};
-use crate::recovery::rows::END;
+use crate::recovery::rows::gaps;
+use crate::recovery::sources::Sources;
+use crate::recovery::span::{Span, UNBOUNDED, union};
+use crate::recovery::timeline::{Journal, Replay, Timeline, solve};
 use crate::recovery::{Error, Input};
 use crate::schema::Bucket;
 
+#[derive(Debug, Default)]
+pub(crate) struct SalvageOptions {
+    /// Older backups, and the data of other members.
+    pub(crate) bases: Vec<PathBuf>,
+    /// Recovers the keys as of this revision. Users and roles are always the newest ones, so that
+    /// going back in time never restores a revoked permission.
+    pub(crate) to_revision: Option<i64>,
+    pub(crate) include_uncommitted: bool,
+}
+
 /// Writes everything that is recoverable from `input` to a new snapshot at `out`.
-///
-/// With `to_revision`, the keys are recovered as of that revision. Users and roles are always the
-/// newest ones, so that going back in time never restores a revoked permission.
 pub(crate) fn salvage(
     input: Input<'_>,
     out: &Path,
-    to_revision: Option<i64>,
+    options: &SalvageOptions,
 ) -> Result<SalvageReport, Error> {
-    salvage_with(input, out, to_revision, |_, _| Ok(()))
+    salvage_with(input, out, options, |_, _| Ok(()))
 }
 
 /// Like [`salvage`], but `edit` can change or reject the result before it is written.
 pub(in crate::recovery) fn salvage_with(
     input: Input<'_>,
     out: &Path,
-    to_revision: Option<i64>,
+    options: &SalvageOptions,
     edit: impl FnOnce(&mut Buckets, &SalvageReport) -> Result<(), Error>,
 ) -> Result<SalvageReport, Error> {
-    output::check_destination(out, input.directory()?.as_ref())?;
-    input.open(|image, mut log| {
-        let (mut database, mut report) = (Database::read(image), SalvageReport::default());
-        let (scratch, auth_was_enabled) = (parent_of(out), database.buckets.auth_enabled());
-        let mut coverage = Coverage::None;
-        if let Some(log) = log.as_mut() {
-            limit_to_committed(log, &database.buckets, &mut report)?;
-            let target = to_revision.unwrap_or(i64::MAX);
-            coverage =
-                Combiner { database: &mut database, log, report: &mut report, target, scratch }
-                    .run()?;
-        } else if input.path.ends_with("snap/db") {
-            report.notes.push(
-                "the WAL was not read; pass the data directory to include the writes in it"
-                    .to_owned(),
-            );
-        }
-        if let Some(revision) = to_revision {
-            rewind(&mut database, revision)?;
-        }
-        let has_holes = report_holes(&database, &mut report);
-        if let (Some(log), Coverage::Partial(matches), None) = (&log, &coverage, to_revision)
-            && has_holes
+    let bases = options.bases.iter().map(|path| Input { path, wal_dir: None, ..input });
+    for source in [input].into_iter().chain(bases) {
+        output::check_destination(out, source.directory()?.as_ref())?;
+    }
+    Sources::open(input, &options.bases, |mut sources| {
+        let mut report = start_report(input, &mut sources, options)?;
+        let Recovered { assembly, mut buckets, checksummed } =
+            recover(&sources, options, parent_of(out), &mut report)?;
+        let inexact_through = assembly.inexact_through;
+        assembly.apply(&mut sources.table);
+        let leases = history::settle(&mut sources.table, inexact_through, &mut report)?;
+        if sources.table.rows.is_empty()
+            && !report.unverified_revisions.is_empty()
+            && sources.damaged
         {
-            infer::infer(&mut database, log, matches, scratch)?;
-        }
-        let leases = history::settle(&mut database, &mut report)?;
-        if has_holes && database.table.rows.is_empty() {
             return Err(Error::NothingRecovered(input.path.to_owned()));
         }
-        if !matches!(coverage, Coverage::Full) {
-            check_unconfirmed(input, &database, &mut report)?;
-        }
-        if to_revision.is_some() || !report.is_complete() {
-            repair::restore_leases(&mut database.buckets, leases, log.as_ref(), &mut report)?;
-        }
-        if to_revision.is_some() || database.table.holes.is_open_ended() {
-            report.notes.push(
-                "clients may have seen a higher revision; if they cache or watch keys, as \
-                 Kubernetes does, restore with --bump-revision and --mark-compacted"
-                    .to_owned(),
+        buckets.set_compacted(report.compacted);
+        problems::of_key_lists(&mut report);
+        problems::of_bases(&sources, options, &mut report);
+        if buckets.damaged.contains(&Bucket::Lease) {
+            report.problems.push(
+                "the lease data is incomplete, so leases may be missing or have another TTL".into(),
             );
         }
-        if auth_was_enabled && !report.is_complete() {
-            database.buckets.set_auth_enabled(true);
+        if !checksummed {
+            problems::of_unconfirmed(input, &sources, &mut report)?;
         }
-        repair::repair_auth(&mut database.buckets, log.as_ref(), &mut report)?;
-        repair::repair_metadata(&mut database, &mut report);
-        edit(&mut database.buckets, &report)?;
+        let logs = &sources.logs.all;
+        if options.to_revision.is_some() || !report.is_complete() {
+            repair::restore_leases(&mut buckets, leases, logs, &mut report)?;
+        }
+        if sources.buckets.auth_enabled() && buckets.auth_is_damaged() {
+            buckets.set_auth_enabled(true);
+        }
+        repair::repair_auth(&mut buckets, logs, &mut report)?;
+        repair::repair_metadata(&mut buckets, sources.last_index, &mut report);
+        edit(&mut buckets, &report)?;
         [report.leases, report.users, report.roles] =
             [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles]
-                .map(|bucket| database.buckets.get(bucket).len());
-        report.auth_enabled = database.buckets.auth_enabled();
-        output::write_snapshot(&database, out)?;
+                .map(|bucket| buckets.get(bucket).len());
+        report.auth_enabled = buckets.auth_enabled();
+        output::write_snapshot(&sources.table, &buckets, out)?;
         Ok(report)
     })
 }
 
-fn limit_to_committed(
-    log: &mut Log,
-    buckets: &Buckets,
-    report: &mut SalvageReport,
-) -> Result<(), Error> {
-    let voters = log.voters(buckets).len();
-    if voters > 1 {
-        report.notes.push(format!(
-            "this member is one of {voters} voters; another one may have newer data"
-        ));
-    }
-    if log.summary.tail == Tail::Torn {
-        report.notes.push("the last WAL record is incomplete and was discarded".to_owned());
-    }
-    let writes = log.drop_uncommitted(buckets)?;
-    if writes > 0 {
-        report.problems.push(format!(
-            "writes left out because the cluster is not known to have committed them: {writes}"
-        ));
-    }
-    Ok(())
-}
-
-/// Drops all rows after `revision`.
-fn rewind(database: &mut Database<'_>, revision: i64) -> Result<(), Error> {
-    let (oldest, newest) = (database.oldest.max(1), database.last_revision());
-    if !(oldest..=newest).contains(&revision) {
-        return Err(Error::RevisionUnavailable { wanted: revision, oldest, newest });
-    }
-    let table = &mut database.table;
-    table.rows.truncate(table.count_through(revision));
-    table.holes.remove(Revision::new(revision + 1, 0)..END);
-    if database.buckets.compacted() > revision {
-        database.buckets.set_compacted(database.oldest);
-    }
-    Ok(())
-}
-
-/// Lists the missing and unverified revisions. Returns whether there are any.
-fn report_holes(database: &Database<'_>, report: &mut SalvageReport) -> bool {
-    let table = &database.table;
-    report.missing_revisions =
-        table.gaps(database.buckets.compacted()).iter().map(Revisions::missing_in).collect();
-    report.unverified_revisions = table.holes.0.iter().map(Revisions::overlapping).collect();
-    if table.holes.0.is_empty() {
-        return false;
-    }
-    report.problems.push(
-        "writes in the unverified revisions may be lost, so keys may be missing, outdated or back \
-         after a delete"
-            .to_owned(),
-    );
-    true
-}
-
-/// Reports a problem if the input is damaged and the result depends on data without a checksum.
-fn check_unconfirmed(
+/// Reports what is known before the replay, and decides about the uncommitted entries.
+fn start_report(
     input: Input<'_>,
-    database: &Database<'_>,
-    report: &mut SalvageReport,
-) -> Result<(), Error> {
-    if database.buckets.damaged.contains(&Bucket::Lease) {
-        report.problems.push(
-            "the lease data is damaged, so leases may be missing or have another TTL".to_owned(),
+    sources: &mut Sources<'_>,
+    options: &SalvageOptions,
+) -> Result<SalvageReport, Error> {
+    let (problems, notes) = (sources.problems.clone(), sources.notes.clone());
+    let mut report = SalvageReport { problems, notes, ..SalvageReport::default() };
+    if input.path.ends_with("snap/db") {
+        report.notes.push(
+            "the WAL was not read; pass the data directory to include the writes in it".into(),
         );
     }
-    if database.damaged {
-        report
-            .problems
-            .push("the database is damaged, and no complete WAL confirms the result".to_owned());
+    // Uncommitted writes come after every revision that can be recovered without them.
+    if options.include_uncommitted || options.to_revision.is_none() {
+        report.uncommitted_writes = uncommitted::list(sources)?;
     }
-    if !report.is_complete() {
-        return Ok(());
-    }
-    let findings = verify(input.path, None, input.wal_dir, input.opening)?.findings;
-    if let Some(finding) = findings.iter().find(|finding| finding.severity >= Severity::Unread) {
-        let (file, what) = (finding.file.display(), &finding.what);
+    if options.include_uncommitted {
+        report.uncommitted_writes.included = true;
+        sources.include_uncommitted();
+    } else if let count @ 1.. = report.uncommitted_writes.count {
         report.problems.push(format!(
-            "nothing is known to be lost, but the input is damaged and no checksum covers all of \
-             the result ({file}: {what})"
+            "writes left out because the cluster is not known to have committed them: {count}; \
+             they may have been acknowledged, so pass --include-uncommitted if no other member has \
+             newer data"
         ));
-    } else if trailer(database.table.database)?.is_none()
-        && report.rows.confirmed_by_wal < report.rows.total
+    }
+    Ok(report)
+}
+
+struct Recovered {
+    assembly: Assembly,
+    buckets: Buckets,
+    /// Checksummed input reproduces the whole result.
+    checksummed: bool,
+}
+
+/// Replays the WAL, and decides the state of every key.
+fn recover(
+    sources: &Sources<'_>,
+    options: &SalvageOptions,
+    scratch: &Path,
+    report: &mut SalvageReport,
+) -> Result<Recovered, Error> {
+    let journal = Journal::read(sources, scratch)?;
+    let mut timeline = solve(&journal)?;
+    check_bases(&timeline, &options.bases)?;
+    let (buckets, checksummed) = (timeline.replay.buckets(), timeline.replay.checksummed);
+    let left_out = report.uncommitted_writes.count > 0 && !options.include_uncommitted;
+    if options.to_revision.is_some()
+        || left_out
+        || timeline.replay.now.high > timeline.replay.revision()
     {
-        let (count, total) = (report.rows.total - report.rows.confirmed_by_wal, report.rows.total);
-        report.notes.push(format!(
-            "no checksum covers {count} of the {total} key revisions, so a changed value in them \
-             cannot be detected"
-        ));
+        report.notes.push(
+            "clients may have seen a higher revision; if they cache or watch keys, as Kubernetes \
+             does, restore with --bump-revision and --mark-compacted"
+                .into(),
+        );
+    }
+    report.compacted = buckets.compacted().min(timeline.replay.revision());
+    match options.to_revision {
+        Some(revision) => {
+            let oldest = check_revision(&timeline.replay, revision)?;
+            if revision < report.compacted {
+                report.compacted = oldest;
+            }
+            timeline = timeline.rewind(revision)?;
+        }
+        None => report.problems.extend(sources.end_problem.clone()),
+    }
+    let replay = &timeline.replay;
+    report.revision = replay.revision();
+    report.missing_revisions = missing_revisions(replay, report.compacted);
+    problems::of_timeline(&timeline, report);
+    let verdicts = verdict::decide(replay)?;
+    verdict::name_keys(&timeline, &verdicts, report)?;
+    let assembly = Assembly::new(replay, &verdicts, report.compacted, scratch)?;
+    Ok(Recovered { assembly, buckets, checksummed })
+}
+
+/// Rejects a base if the WAL contradicts several of its rows, including its last one.
+fn check_bases(timeline: &Timeline<'_>, bases: &[PathBuf]) -> Result<(), Error> {
+    let (findings, rows) = (&timeline.replay.findings, &timeline.replay.journal.sources.table.rows);
+    for (base, file) in bases.iter().zip(1..) {
+        let differing = findings.disputed_rows.union(&findings.overruled);
+        let own: Vec<_> =
+            differing.filter(|row| rows[**row].file == file && rows[**row].is_evidence()).collect();
+        if own.len() > 1
+            && own.last().copied() == rows.iter().rposition(|row| row.file == file).as_ref()
+        {
+            let reason = format!("the WAL contradicts {} of its key revisions", own.len());
+            return Err(Error::OtherHistory { base: base.clone(), reason });
+        }
     }
     Ok(())
+}
+
+/// Fails unless the sources hold `revision`. Returns how far back their history goes from there.
+fn check_revision(replay: &Replay<'_>, revision: i64) -> Result<i64, Error> {
+    let coverage = &replay.journal.coverage;
+    let oldest_before = |limit: i64| {
+        let spans = replay.unlogged_revisions().map(|span| span.intersect(Span::at_most(limit)));
+        let horizons = spans.flat_map(|span| coverage.pieces(span)).map(|piece| piece.1);
+        horizons.filter(|horizon| *horizon < UNBOUNDED).max().unwrap_or(0)
+    };
+    let (oldest, newest) = (oldest_before(revision), replay.revision());
+    if (oldest..=newest).contains(&revision) {
+        return Ok(oldest);
+    }
+    Err(Error::RevisionUnavailable {
+        wanted: revision,
+        oldest: oldest_before(newest).max(1),
+        newest,
+    })
+}
+
+/// Returns the revisions above `compacted` that existed, and that no database and no WAL has.
+fn missing_revisions(replay: &Replay<'_>, compacted: i64) -> Vec<Revisions> {
+    let rows = &replay.journal.sources.table.rows;
+    let after_last = Span::at_least(rows.last().map_or(1, |row| row.main).max(compacted) + 1);
+    let unlogged = union(replay.proven_unlogged_revisions());
+    // The revision before a gap may be whole.
+    let lacking = gaps(rows, compacted).into_iter().map(|gap| Span {
+        low: (gap.start.main + i64::from(gap.start.sub > 0)).min(gap.end.main),
+        ..Span::overlapping(&gap)
+    });
+    let missing = lacking.chain([after_last]).flat_map(|span| span.parts_of(&unlogged));
+    missing.map(|span| Revisions { from: span.low, to: Some(span.high) }).collect()
 }

@@ -7,7 +7,7 @@ use crate::store::{End, KeyRange};
 
 /// A set of keys, stored as sorted intervals that neither overlap nor touch.
 #[derive(Debug, Default)]
-pub(super) struct KeySet(Vec<Interval>);
+pub(crate) struct KeySet(Vec<Interval>);
 
 #[derive(Debug)]
 struct Interval {
@@ -61,7 +61,7 @@ impl KeySet {
     }
 
     /// Returns whether the set contains the start of `range` and every key in it.
-    pub(super) fn covers(&self, range: KeyRange<'_>) -> bool {
+    pub(crate) fn covers(&self, range: KeyRange<'_>) -> bool {
         self.interval_of(range.start).is_some_and(|interval| match range.end {
             End::One => true,
             End::Before(end) => interval.reaches(end),

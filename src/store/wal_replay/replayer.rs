@@ -58,6 +58,18 @@ impl Replayer {
         })
     }
 
+    pub(crate) fn auth(&self) -> &AuthState {
+        &self.auth
+    }
+
+    pub(crate) fn has_alarms(&self) -> bool {
+        self.alarms.iter().next().is_some()
+    }
+
+    pub(crate) fn alarms_allow(&self, op: Op<'_>) -> bool {
+        self.alarms.allow(op, self.stores_checkpoints).is_ok()
+    }
+
     /// Applies one entry in memory.
     pub(crate) fn apply(&mut self, entry: &Entry<'_>) -> Result<(), ReplayError> {
         let index = entry.index;

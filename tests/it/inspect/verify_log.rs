@@ -174,6 +174,10 @@ pub(crate) fn at(records: &[Record], index: u64) -> usize {
     records.iter().rposition(found).unwrap()
 }
 
+pub(crate) fn term_of(records: &[Record], index: u64) -> u64 {
+    decoded(&records[at(records, index)]).unwrap().term
+}
+
 fn last(records: &[Record], kind: u64) -> usize {
     records.iter().rposition(|record| record.kind == kind).unwrap()
 }

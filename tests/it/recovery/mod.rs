@@ -1,5 +1,6 @@
 //! Tests of `ekutl doctor`, `ekutl salvage` and `ekutl auth`.
 
+mod aged;
 mod auth;
 mod doctor;
 mod doctor_members;

@@ -1,4 +1,6 @@
 //! Salvages directories with seeded random damage to pages and WAL frames.
+//!
+//! This covers arbitrary bytes. The tests in `src/recovery/tests` cover arbitrary histories.
 
 use std::ops::Range;
 
@@ -25,19 +27,27 @@ fn damage(bytes: &mut Vec<u8>, unit: usize, random: &mut Rng) {
     }
 }
 
-fn check(source: &Workspace, seeds: Range<u64>) {
+/// With `is_purged`, a backup stands in for the start of the WAL.
+fn check(source: &Workspace, is_purged: bool, seeds: Range<u64>) {
     let (keys, auth) = (source.keys("data"), source.json(0, "ekutl auth show data"));
-    let mut recovered = 0;
-    for seed in seeds.clone() {
+    source.expect(0, "ekutl salvage data --out backup.db");
+    let base = if is_purged {
+        format!("--base '{}'", source.path("backup.db").display())
+    } else {
+        String::new()
+    };
+    for seed in seeds {
         let (work, mut random) = (Workspace::copy_of(&source.path("data")), Rng::with_seed(seed));
+        let mut wal_is_intact = true;
         for _ in 0..random.u8(1..=3) {
             let (file, unit) = if random.u8(..3) == 0 { (WAL, SECTOR) } else { (DB, PAGE) };
+            wal_is_intact &= file != WAL;
             work.edit(file, |bytes| damage(bytes, unit, &mut random));
         }
         let doctor = work.run("ekutl doctor data");
         assert!(doctor.code <= 1, "seed {seed}: {doctor:?}");
-        let ran = work.run("ekutl salvage data --out out.db");
-        if ran.code == 2 {
+        let ran = work.run(&format!("ekutl salvage data {base} --out out.db"));
+        if ran.code == 2 && !wal_is_intact {
             assert!(ran.stderr.contains("no recoverable keys"), "seed {seed}: {ran:?}");
             assert!(!work.path("out.db").exists(), "seed {seed}");
             continue;
@@ -45,31 +55,27 @@ fn check(source: &Workspace, seeds: Range<u64>) {
         assert!(ran.code <= 1, "seed {seed}: {ran:?}");
         let verified = work.run("ekutl verify out.db");
         assert_eq!(verified.code, 0, "seed {seed}: {verified:?}");
-        let same = work.keys("out.db") == keys;
-        if ran.code == 0 && doctor.stdout.starts_with("data: damaged") {
-            assert!(same, "seed {seed}: complete, but the keys differ: {ran:?}\n{doctor:?}");
+        if ran.code == 0 || wal_is_intact {
+            assert!(work.keys("out.db") == keys, "seed {seed}: the keys differ: {ran:?}");
             assert_eq!(work.json(0, "ekutl auth show out.db"), auth, "seed {seed}");
         }
         if auth["enabled"] == true && !ran.stdout.contains("auth enabled") {
             assert!(ran.stdout.contains("DISABLED"), "seed {seed}: {ran:?}");
         }
-        recovered += usize::from(same);
     }
-    // Giving up on every input would satisfy the checks above.
-    assert!(recovered * 3 > seeds.count(), "only {recovered} cases were fully recovered");
 }
 
 #[test]
 fn with_the_full_wal() {
-    check(&Workspace::mixed_workload(), 0..15);
-    check(&Workspace::fixture("data-3.4"), 15..25);
-    check(&Workspace::fixture("data-3.7"), 25..40);
+    check(&Workspace::mixed_workload(), false, 0..15);
+    check(&Workspace::fixture("data-3.4"), false, 15..25);
+    check(&Workspace::fixture("data-3.7"), false, 25..40);
 }
 
 #[test]
 fn with_a_purged_wal() {
-    check(&Workspace::mixed_workload().purged(80), 40..60);
-    check(&Workspace::fixture("data-3.6").purged(408), 60..75);
+    check(&Workspace::mixed_workload().purged(80), true, 40..60);
+    check(&Workspace::fixture("data-3.6").purged(408), true, 60..75);
 }
 
 #[test]
@@ -78,6 +84,6 @@ fn manual_many_seeds() {
     let mixed = Workspace::mixed_workload();
     let fixtures = ["data-3.4", "data-3.5", "data-3.6", "data-3.7"].map(Workspace::fixture);
     for (number, source) in (1..).zip([mixed.purged(80), mixed].into_iter().chain(fixtures)) {
-        check(&source, number * 1000..number * 1000 + 150);
+        check(&source, number == 1, number * 1000..number * 1000 + 150);
     }
 }

@@ -2,19 +2,15 @@
 
 use std::fs;
 
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete};
+use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, pairs};
 use crate::server::node::put;
 use crate::server::recover::set;
 use crate::support::etcd;
 
 const FIXTURES: [&str; 6] =
     ["data-3.4", "data-3.5", "data-3.6", "data-3.7", "killed-3.5", "killed-3.7"];
-
-fn pairs(keys: &Value) -> Vec<(&Value, &Value)> {
-    keys.as_array().unwrap().iter().map(|kv| (&kv["key"], &kv["value"])).collect()
-}
 
 #[test]
 fn healthy_directories_are_complete() {

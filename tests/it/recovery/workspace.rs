@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use etcdkit::pb::etcdserverpb::compare::{CompareTarget, TargetUnion};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::{
@@ -14,7 +15,7 @@ use etcdkit::pb::write::Release;
 use etcdkit::server::Checked;
 use serde_json::Value;
 
-use crate::inspect::verify_log::{Changed, mark, purge};
+use crate::inspect::verify_log::{Changed, Record, at, mark, purge, term_of};
 use crate::server::node::{block, serve};
 use crate::server::recover::{files, small};
 use crate::support::fixtures::fixture;
@@ -51,13 +52,21 @@ impl Workspace {
     /// Runs a server that takes these requests.
     pub(super) fn serving(requests: impl IntoIterator<Item = Checked>) -> Self {
         let workspace = Self(tempfile::tempdir().unwrap());
-        let (node, running) = serve(&small(workspace.0.path(), Release::V3_7));
+        workspace.serve(requests);
+        workspace
+    }
+
+    /// Restarts the server for more requests. Returns the index of its last entry.
+    pub(super) fn serve(&self, requests: impl IntoIterator<Item = Checked>) -> u64 {
+        let (node, running) = serve(&small(self.0.path(), Release::V3_7));
         for request in requests {
             block(node.propose(request)).unwrap();
         }
+        block(node.compaction(node.view().compacted())).unwrap();
+        let last = node.facts().raft_index;
         drop(node);
         running.stop().unwrap();
-        workspace
+        last
     }
 
     /// Creates a directory with conditional transactions, leases, range deletes and a compaction
@@ -77,7 +86,11 @@ impl Workspace {
                 lease: if step % 10 == 4 { lease } else { 0 },
                 ..PutRequest::default()
             };
-            requests.push(if step % 3 == 0 { create_if_absent(put) } else { Checked::Put(put) });
+            requests.push(if step % 3 == 0 {
+                guarded(0, Checked::Put(put))
+            } else {
+                Checked::Put(put)
+            });
             requests.extend(match step {
                 90 => Some(compact(60)),
                 120 => Some(Checked::LeaseRevoke(LeaseRevokeRequest { id: 1 })),
@@ -91,11 +104,27 @@ impl Workspace {
 
     /// Returns a copy whose WAL starts after a snapshot at `index`.
     pub(super) fn purged(&self, index: u64) -> Self {
-        let changed = Changed::of(self.path("data").to_str().unwrap(), |records| {
+        self.rewritten(|records| {
+            let term = term_of(records, index);
             purge(records, index);
-            records.insert(2, mark(index, 2));
-        });
-        Self::copy_of(changed.folder.path())
+            records.insert(2, mark(index, term));
+        })
+    }
+
+    /// Returns a copy whose WAL skips from entry `left` to a snapshot at entry `returned`.
+    pub(super) fn caught_up(&self, left: u64, returned: u64) -> Self {
+        self.rewritten(|records| {
+            let snapshot = mark(returned, term_of(records, returned));
+            records.splice(at(records, left + 1)..=at(records, returned), [snapshot]);
+        })
+    }
+
+    fn rewritten(&self, change: impl FnOnce(&mut Vec<Record>)) -> Self {
+        let copy =
+            Self::copy_of(Changed::of(self.path("data").to_str().unwrap(), change).folder.path());
+        // A real last segment ends in preallocated zeros.
+        copy.edit(WAL, |wal| wal.extend([0; 512]));
+        copy
     }
 
     pub(super) fn path(&self, name: &str) -> PathBuf {
@@ -169,14 +198,33 @@ impl Workspace {
     }
 }
 
-fn create_if_absent(put: PutRequest) -> Checked {
+pub(super) fn pairs(keys: &Value) -> Vec<(&Value, &Value)> {
+    keys.as_array().unwrap().iter().map(|kv| (&kv["key"], &kv["value"])).collect()
+}
+
+/// Returns the sorted keys of a list in a salvage report.
+pub(super) fn listed(list: &Value) -> Vec<String> {
+    let decode = |listed: &Value| BASE64_STANDARD.decode(listed["key"].as_str().unwrap()).unwrap();
+    let keys = list["keys"].as_array().unwrap().iter().map(decode);
+    let mut keys: Vec<_> = keys.map(|key| String::from_utf8(key).unwrap()).collect();
+    keys.sort();
+    keys
+}
+
+/// Makes a put or a delete conditional on the mod revision of its key.
+pub(super) fn guarded(revision: i64, write: Checked) -> Checked {
+    let (key, request) = match write {
+        Checked::Put(put) => (put.key.clone(), Request::RequestPut(put)),
+        Checked::DeleteRange(delete) => (delete.key.clone(), Request::RequestDeleteRange(delete)),
+        _ => panic!("expected a put or a delete"),
+    };
     let compare = Compare {
-        key: put.key.clone(),
+        key,
         target: CompareTarget::Mod.into(),
-        target_union: Some(TargetUnion::ModRevision(0)),
+        target_union: Some(TargetUnion::ModRevision(revision)),
         ..Compare::default()
     };
-    let success = vec![RequestOp { request: Some(Request::RequestPut(put)) }];
+    let success = vec![RequestOp { request: Some(request) }];
     Checked::Txn(Box::new(TxnRequest { compare: vec![compare], success, failure: Vec::new() }))
 }
 

@@ -43,6 +43,7 @@ pub(in crate::cmd::ctl) fn run(args: &HistoryArgs, context: &mut Context) -> Res
         compact_revision: history.compact_revision,
         items: &history.events,
         load: &|event: &Event| Ok(event.clone()),
+        logged: None,
         diff: args.diff,
         printer: printer.as_ref(),
         as_events: format.is_some(),

@@ -11,4 +11,4 @@ mod source;
 mod top;
 
 pub(super) use command::{Command, run};
-pub(super) use deleted::show_deleted;
+pub(super) use deleted::{check_from_wal, show_deleted, show_deleted_in_wal};

@@ -22,6 +22,10 @@ impl SourceArgs {
         Self { replay, wal_dir: None }
     }
 
+    pub(super) fn at<'a>(&'a self, path: &'a Path) -> Source<'a> {
+        Source { path, wal_dir: self.wal_dir.as_deref() }
+    }
+
     /// Calls `read` on a view of the database that does not change.
     pub(super) fn open<T>(
         &self,
@@ -30,8 +34,7 @@ impl SourceArgs {
         context: &mut Context,
         read: impl FnOnce(&Rows<'_>, &mut Context) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
-        let source = Source { path, wal_dir: self.wal_dir.as_deref() };
-        source.read(self.replay.then_some(purpose), context, |database, context| {
+        self.at(path).read(self.replay.then_some(purpose), context, |database, context| {
             read(&Rows::open(database)?, context)
         })
     }

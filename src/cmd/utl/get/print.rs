@@ -6,9 +6,10 @@ use std::slice;
 use super::{Context, Failure, GetArgs};
 use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter};
 use crate::cmd::output::{Format, Look, RangeWriter, write_count};
-use crate::cmd::utl::analysis::show_deleted;
+use crate::cmd::utl::analysis::{show_deleted, show_deleted_in_wal};
 use crate::inspect::{self, Database, GetRequest, HistoryError};
 use crate::pb::etcdserverpb::ResponseHeader;
+use crate::recovery::WalHistory;
 
 /// The parts of a response header that come from the WAL.
 #[derive(Debug, Clone, Copy)]
@@ -73,6 +74,17 @@ impl Printer {
                 && !hex
                 && matches!(format, Format::Simple | Format::Raw),
         })
+    }
+
+    pub(super) fn print_from_wal(
+        &self,
+        history: &WalHistory<'_>,
+        request: &GetRequest,
+        out: &mut dyn Write,
+    ) -> Result<(), Failure> {
+        let mut escaping = Escaping(out);
+        let out: &mut dyn Write = if self.escape { &mut escaping } else { &mut *escaping.0 };
+        show_deleted_in_wal(history, request, &self.look, self.kubernetes.as_ref(), out)
     }
 
     pub(super) fn print(

@@ -89,11 +89,7 @@ pub(super) fn look<T: Show>(context: &Context) -> Result<Look, Failure> {
 }
 
 pub(super) fn failure(error: Error) -> Failure {
-    let failure = Failure::new(&error).with_exit(Exit::CannotTell);
-    match error.hint() {
-        Some(hint) => failure.with_hint(hint),
-        None => failure,
-    }
+    Failure::from(error).with_exit(Exit::CannotTell)
 }
 
 /// Writes `text` after `prefix`, escaped and wrapped with a hanging indent.

@@ -27,14 +27,16 @@ pub(super) enum Command {
     Doctor(doctor::DoctorArgs),
     /// Recover the keys of a damaged directory or file into a new snapshot
     ///
-    /// Combines the readable database pages with the WAL, and keeps leases, users and roles. Never
-    /// changes the input or overwrites a file. Restore the result with "ekutl snapshot restore".
+    /// Combines the readable database pages with the WAL and any backups, and names the keys that
+    /// may be wrong. Keeps leases, users and roles. Never changes the input or overwrites a file.
+    /// Restore the result with "ekutl snapshot restore".
     #[command(
         override_usage = "salvage [options] <data-dir|file> --out <file>",
         next_help_heading = cobra::BEYOND,
         after_help = "Exit codes: 0 if the result is complete, 1 if it is partial or unverified, \
              2 if nothing was recovered.",
         after_long_help = "  ekutl salvage /var/lib/etcd --out recovered.db\n  \
+                           ekutl salvage /var/lib/etcd --base backup.db --out recovered.db\n  \
                            ekutl salvage /var/lib/etcd --to-rev 4711 --out before-delete.db"
     )]
     Salvage(salvage::SalvageArgs),

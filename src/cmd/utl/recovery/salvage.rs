@@ -8,7 +8,9 @@ use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{Format, Look, Show, legible};
-use crate::recovery::{KeyList, Revisions, SalvageReport, salvage};
+use crate::recovery::{
+    KeyList, Revisions, SalvageOptions, SalvageReport, UncommittedWrite, salvage,
+};
 
 const MAX_ITEMS: usize = 10;
 
@@ -18,6 +20,12 @@ pub(in crate::cmd::utl) struct SalvageArgs {
     /// Snapshot file to create (required)
     #[arg(long, value_name = "string")]
     out: Option<PathBuf>,
+    /// Add an older backup or another member's data (repeatable)
+    #[arg(long, value_name = "file")]
+    base: Vec<PathBuf>,
+    /// Include the WAL writes that the cluster is not known to have committed
+    #[arg(long)]
+    include_uncommitted: bool,
     /// Recover the keys as they were at this revision
     #[arg(long, value_name = "revision")]
     to_rev: Option<String>,
@@ -33,12 +41,16 @@ pub(super) fn run(args: &SalvageArgs, context: &mut Context) -> Result<Exit, Fai
             Failure::Args(format!("--to-rev must be a positive integer, found {text:?}"))
         })
     };
-    let revision = args.to_rev.as_deref().map(parse).transpose()?;
+    let to_revision = args.to_rev.as_deref().map(parse).transpose()?;
     let look = common::look::<Written>(context)?;
     let path = args.source.unpack(context)?;
+    let unpack = |base| context.input(base).map_err(|failure| failure.with_exit(Exit::CannotTell));
+    let bases = args.base.iter().map(unpack).collect::<Result<_, _>>()?;
+    let options =
+        SalvageOptions { bases, to_revision, include_uncommitted: args.include_uncommitted };
     let progress = Progress::until_done(context.voice, "salvaging");
     let report =
-        salvage(args.source.input(&path, context), out, revision).map_err(common::failure)?;
+        salvage(args.source.input(&path, context), out, &options).map_err(common::failure)?;
     drop(progress);
     let written = Written::new(out, report);
     context.show(&look, &written)?;
@@ -84,8 +96,9 @@ impl Show for Written {
             (rows.older_tree, "the tree of the other meta page"),
             (rows.orphaned_pages, "orphaned pages"),
             (rows.damaged_pages, "damaged pages"),
+            (rows.base, "a base"),
             (rows.wal, "WAL replay"),
-            (rows.inferred, "WAL writes that are assumed to have succeeded"),
+            (rows.inferred, "WAL writes whose outcome or revision is an estimate"),
         ] {
             if count > 0 {
                 writeln!(out, "  {count} from {source}")?;
@@ -93,16 +106,26 @@ impl Show for Written {
         }
         section(out, "Missing revisions", &ranges(&report.missing_revisions))?;
         section(out, "Unverified revisions", &ranges(&report.unverified_revisions))?;
-        section(
-            out,
-            "Taken from the WAL, which disagrees with the database",
-            &names(&report.corrected_keys),
-        )?;
-        section(
-            out,
-            "Keys that may be wrong, outdated or deleted",
-            &names(&report.uncertain_keys),
-        )?;
+        for (heading, list) in [
+            ("Keys that were corrected from a more reliable source", &report.corrected_keys),
+            ("Keys that may be wrong, outdated or deleted", &report.uncertain_keys),
+            ("Keys that may be missing", &report.missing_keys),
+            (
+                "Keys from orphaned pages that nothing confirms or contradicts",
+                &report.unconfirmed_keys,
+            ),
+            (
+                "Keys with the right value but an estimated revision or version",
+                &report.renumbered_keys,
+            ),
+        ] {
+            section(out, heading, &names(list))?;
+        }
+        let uncommitted = &report.uncommitted_writes;
+        let action = if uncommitted.included { "included" } else { "left out" };
+        let writes =
+            abridge(uncommitted.writes.iter().map(describe), uncommitted.count as usize, MAX_ITEMS);
+        section(out, &format!("Writes that are not known to be committed ({action})"), &writes)?;
         section(out, "Problems", &report.problems)?;
         section(out, "Notes", &report.notes)
     }
@@ -123,9 +146,20 @@ fn ranges(ranges: &[Revisions]) -> Vec<String> {
 }
 
 fn names(list: &KeyList) -> Vec<String> {
-    let texts = list
-        .keys
-        .iter()
-        .map(|listed| format!("{} (revision {})", listed.key.escape_ascii(), listed.revision));
+    let texts = list.keys.iter().map(|listed| match listed.revision {
+        0 => listed.key.escape_ascii().to_string(),
+        revision => format!("{} (revision {revision})", listed.key.escape_ascii()),
+    });
     abridge(texts, list.count as usize, MAX_ITEMS)
+}
+
+fn describe(write: &UncommittedWrite) -> String {
+    let key = write.key.escape_ascii();
+    let subject = match (&write.lease, &write.range_end[..]) {
+        (Some(lease), _) => lease.clone(),
+        (None, []) => key.to_string(),
+        (None, [0]) => format!("{key} and all later keys"),
+        (None, end) => format!("{key} up to {}", end.escape_ascii()),
+    };
+    format!("entry {}: {} {subject}", write.index, write.operation)
 }

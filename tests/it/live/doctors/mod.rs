@@ -3,4 +3,5 @@
 mod members;
 mod offline;
 mod online;
+mod salvage;
 mod site;

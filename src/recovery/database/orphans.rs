@@ -1,0 +1,79 @@
+//! Finds rows in the pages that no tree uses: free pages, and the children of a lost branch.
+
+use super::carve;
+use super::pages::Pages;
+use super::tree::leaf_rows;
+use crate::bolt::{Metas, Pgid};
+use crate::recovery::rows::{Row, START, Source};
+
+/// The number of consecutive pages that are searched for rows at once.
+const MAX_CARVED_PAGES: u64 = 16_384;
+/// This many consecutive pages without a page header or a row have probably lost leaves.
+const LARGE_DAMAGE_PAGES: u64 = 16;
+
+#[derive(Default)]
+pub(super) struct Orphans {
+    /// In revision order, with the best copy of each row.
+    pub(super) rows: Vec<Row>,
+    /// Rows that a later copy of their leaf lacks.
+    pub(super) compacted: Vec<Row>,
+    /// The file is truncated, or has a large unreadable area.
+    pub(super) has_large_damage: bool,
+}
+
+impl Orphans {
+    pub(super) fn scan(pages: &Pages<'_>, used: &[bool]) -> Self {
+        let metas = Metas::read(pages.tx.reader().image()).into_iter().flat_map(|all| all.pages);
+        let is_truncated = metas.flatten().any(|meta| meta.hwm.0 > pages.count());
+        let mut found = Self { has_large_damage: is_truncated, ..Self::default() };
+        let (mut rows, mut leaf, mut end) = (Vec::new(), Vec::new(), 0);
+        // The first and the last revision of each leaf.
+        let (mut firsts, mut lasts) = (Vec::new(), Vec::new());
+        let is_unused = |id: u64| used.get(id as usize) == Some(&false);
+        for id in pages.ids() {
+            if id.0 < end || !is_unused(id.0) {
+                continue;
+            }
+            // The overflow pages of a free leaf may have been reused, so stop at the next header.
+            let continues = |next: &u64| is_unused(*next) && !pages.has_header(Pgid(*next));
+            let mut count =
+                1 + (id.0 + 1..id.0 + MAX_CARVED_PAGES).take_while(continues).count() as u64;
+            if let Some(page) = pages.get(id)
+                && u64::from(page.header().overflow) < count
+                && page.is_leaf()
+                && page.is_well_formed()
+                && leaf_rows(&page, Source::OrphanPage, START, &mut leaf).is_some()
+            {
+                count = 1 + u64::from(page.header().overflow);
+                firsts.extend(leaf.first().map(Row::revision));
+                lasts.extend(leaf.last().map(Row::revision));
+                rows.extend_from_slice(&leaf);
+            } else {
+                let ((offset, bytes), before) = (pages.raw(id, count), rows.len());
+                carve::rows(&bytes, offset, |row| rows.push(row));
+                // A file normally ends in preallocated zeros.
+                found.has_large_damage |= count >= LARGE_DAMAGE_PAGES
+                    && rows.len() == before
+                    && pages.has_header(Pgid(id.0 + count));
+            }
+            end = id.0 + count;
+        }
+        rows.sort_unstable_by_key(|row| (row.main, row.sub, row.source));
+        firsts.sort_unstable();
+        lasts.sort_unstable();
+        // etcd only appends rows. A leaf that spans a row and lacks it therefore shows that
+        // compaction has removed the row.
+        for copies in rows.chunk_by(|a, b| a.revision() == b.revision()) {
+            let revision = copies[0].revision();
+            let spanning = firsts.partition_point(|first| *first <= revision)
+                - lasts.partition_point(|last| *last < revision);
+            let holding = copies.iter().filter(|row| row.source == Source::OrphanPage).count();
+            if holding == spanning {
+                found.rows.push(copies[0]);
+            } else if holding > 0 {
+                found.compacted.push(copies[0]);
+            }
+        }
+        found
+    }
+}

@@ -1,0 +1,133 @@
+//! Chooses the commits of a database file to read, and collects their rows.
+
+use std::cmp::Reverse;
+
+use super::orphans::Orphans;
+use super::pages::Pages;
+use super::roots::{orphaned_commits, read_commits};
+use super::tree::{Loss, Tree, Walk};
+use crate::disk::Image;
+use crate::recovery::buckets::Buckets;
+use crate::recovery::rows::{END, Holes, Row, START, Source, merge};
+use crate::schema::Bucket;
+
+/// The most trees that one file contributes.
+pub(in crate::recovery) const MAX_TREES: usize = 3;
+
+/// Everything that is readable in one database file.
+pub(in crate::recovery) struct Database {
+    /// In revision order.
+    pub(in crate::recovery) rows: Vec<Row>,
+    /// Newest first. An undamaged file has one.
+    pub(in crate::recovery) trees: Vec<Tree>,
+    /// The newest readable content of each bucket.
+    pub(in crate::recovery) buckets: Buckets,
+    /// What the newest tree has lost.
+    pub(in crate::recovery) losses: Vec<Loss>,
+    /// Compacted rows that free pages still hold. They show how old the free pages are.
+    pub(in crate::recovery) free_rows: Vec<Row>,
+    /// The newest tree is from the last commit, so the file holds nothing newer.
+    pub(in crate::recovery) is_current: bool,
+    pub(in crate::recovery) damaged: bool,
+}
+
+impl Database {
+    /// Returns a database of which nothing is usable.
+    pub(in crate::recovery) fn lost() -> Self {
+        let mut buckets = Buckets::default();
+        buckets.damaged.extend(Bucket::ALL);
+        let (rows, trees, losses, free_rows) = Default::default();
+        Self { rows, trees, buckets, losses, free_rows, is_current: false, damaged: true }
+    }
+
+    pub(in crate::recovery) fn read(image: &dyn Image) -> Self {
+        let pages = Pages::open(image);
+        let (mut walks, buckets) = walk_commits(&pages);
+        let mut found = Self { buckets, ..Self::lost() };
+        let mut holes = Holes::default();
+        if let Some(newest) = walks.first_mut() {
+            found.buckets = newest.tree.buckets.clone();
+            found.is_current = newest.is_last && newest.tree.index.is_some();
+            found.damaged = newest.damaged || !found.is_current;
+            found.losses = std::mem::take(&mut newest.losses);
+            holes = newest.holes.clone();
+            if !found.is_current {
+                holes.add_after(newest.tree.revision.low);
+            }
+        } else {
+            found.buckets.damaged.extend(Bucket::ALL);
+            found.losses.push(Loss { rows: START..END, leaves: None });
+            holes.add_after(0);
+        }
+        let mut used = vec![false; pages.count() as usize];
+        for (number, mut walk) in walks.into_iter().enumerate() {
+            let source = if number == 0 { Source::Tree } else { Source::OlderTree };
+            for row in &mut walk.rows {
+                (row.source, row.trees) = (source, 1 << number);
+            }
+            merge(&mut found.rows, walk.rows);
+            used.iter_mut().zip(walk.used).for_each(|(used, now)| *used |= now);
+            found.trees.push(walk.tree);
+        }
+        if !holes.0.is_empty() {
+            found.add_orphans(Orphans::scan(&pages, &used), &holes);
+        }
+        found
+    }
+
+    /// Adds the orphaned rows of the ranges that no tree covers.
+    fn add_orphans(&mut self, mut orphans: Orphans, holes: &Holes) {
+        let is_covered = |row: &mut Row| {
+            !holes.contains(row) || self.trees.iter().any(|tree| tree.covers(row.main))
+        };
+        let is_compacted = |row: &Row| {
+            row.is_evidence()
+                && self.rows.binary_search_by_key(&row.revision(), Row::revision).is_err()
+        };
+        self.free_rows = orphans.rows.extract_if(.., is_covered).filter(is_compacted).collect();
+        self.free_rows.append(&mut orphans.compacted);
+        for loss in self.losses.iter_mut().filter(|loss| loss.leaves.is_none()) {
+            let rest = orphans.rows.partition_point(|row| row.revision() < loss.rows.start);
+            let has_leaves =
+                orphans.rows.get(rest).is_some_and(|row| row.revision() < loss.rows.end);
+            if has_leaves && !orphans.has_large_damage {
+                loss.leaves = Some(0);
+            }
+        }
+        merge(&mut self.rows, orphans.rows);
+    }
+}
+
+/// Returns the useful trees, newest first, and the newest readable content of each bucket.
+fn walk_commits(pages: &Pages<'_>) -> (Vec<Walk>, Buckets) {
+    let (mut commits, buckets) = read_commits(pages);
+    commits.retain(|commit| commit.has_meta_page);
+    if let Some(last) = commits.iter().find(|commit| commit.is_last)
+        && let Some(walk) = Walk::read(pages, last, &buckets, false).filter(|walk| !walk.damaged)
+    {
+        return (vec![walk], buckets);
+    }
+    // A root that is newer than the meta pages means that those are stale or lost.
+    let named = commits.iter().map(|commit| commit.recency(pages)).max();
+    let newer = orphaned_commits(pages)
+        .filter(|commit| commit.buckets.contains_key(&Bucket::Key))
+        .max_by_key(|commit| commit.recency(pages))
+        .filter(|commit| Some(commit.recency(pages)) > named);
+    let mut walks: Vec<_> = commits
+        .iter()
+        .filter_map(|commit| Walk::read(pages, commit, &buckets, newer.is_some()))
+        .collect();
+    walks.sort_by_key(|walk| Reverse(walk.tree.index.unwrap_or(u64::MAX)));
+    // Without any meta page, the newest root in the file is the last one written.
+    let may_be_stale = !pages.meta_roots.is_empty();
+    // A root from before a restore has a higher index too, but no higher revision.
+    if let Some(walk) = newer.and_then(|commit| Walk::read(pages, &commit, &buckets, may_be_stale))
+        && walks.iter().all(|named| named.tree.revision.low <= walk.tree.revision.low)
+    {
+        walks.insert(0, walk);
+    }
+    if let Some(intact) = walks.iter().position(|walk| !walk.damaged) {
+        walks.truncate(intact + 1);
+    }
+    (walks, buckets)
+}

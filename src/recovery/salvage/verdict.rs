@@ -1,0 +1,209 @@
+//! Decides the final state of each key, and names every key that may be wrong.
+
+use std::collections::{BTreeMap, HashSet};
+
+use super::SalvageReport;
+use super::history::{NEVER, link};
+use crate::recovery::Error;
+use crate::recovery::database::has_zeroed_sectors;
+use crate::recovery::rows::{Source, gaps};
+use crate::recovery::span::{Span, UNBOUNDED};
+use crate::recovery::timeline::{KeyId, KeyState, Origin, Replay, Timeline};
+
+/// A leaf of 4 KiB holds at most this many rows.
+const MAX_ROWS_PER_LEAF: u64 = 100;
+/// Fewer free rows than this say nothing about the age of the free pages.
+const MIN_FREE_ROWS: usize = 8;
+
+/// The final state of a key whose last stored row may not be that state.
+#[derive(Clone, Copy)]
+pub(super) struct Verdict {
+    /// `None` if no request affects the key.
+    pub(super) key: Option<KeyId>,
+    pub(super) state: KeyState,
+}
+
+/// Returns a verdict for each key of the journal, in order, and then those for other keys.
+pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
+    let (sources, keys) = (replay.journal.sources, &replay.journal.keys);
+    let mut verdicts: Vec<_> =
+        keys.all().map(|key| Verdict { key: Some(key), state: replay.state(key) }).collect();
+    let rows = &sources.table.rows[..sources.table.count_through(replay.now.low)];
+    let newest = sources.newest_tree().map_or(0, |number| 1 << number);
+    let needs_verdict = |number: usize| {
+        let row = &rows[number];
+        let is_put =
+            !row.tombstone && row.length > 0 && !replay.findings.overruled.contains(&number);
+        is_put
+            && keys.of_row(number).is_none()
+            && (row.trees & newest == 0
+                || replay.journal.coverage.superseded_by(row) <= replay.now.low)
+    };
+    if (0..rows.len()).any(needs_verdict) {
+        let links = link(&sources.table, rows)?;
+        let last =
+            (0..rows.len()).filter(|row| links.replaced_at[*row] == NEVER && needs_verdict(*row));
+        verdicts.extend(last.map(|row| Verdict { key: None, state: replay.state_of_row(row) }));
+    }
+    drop_implausible(replay, &mut verdicts);
+    Ok(verdicts)
+}
+
+/// Leaves out the unproven puts that the input's database more likely compacted than lost.
+///
+/// Without this, an old backup or an old part of the WAL would bring deleted keys back.
+fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) {
+    let sources = replay.journal.sources;
+    let last = sources.table.rows.iter().rfind(|row| row.file == 0).map_or(0, |row| row.main);
+    let (mut dropped, mut by_loss) = (Vec::new(), BTreeMap::<usize, Vec<usize>>::new());
+    for (number, Verdict { state, .. }) in verdicts.iter().enumerate() {
+        let span = match state.origin {
+            _ if state.is_proven || !state.exists => continue,
+            Origin::Write(write) if !replay.findings.replaced.contains_key(&write) => {
+                replay.span_of(&replay.writes[write])
+            }
+            Origin::Row(row) if sources.table.rows[row].file != 0 && !sources.has_conflict(row) => {
+                Span::one(sources.table.rows[row].main)
+            }
+            _ => continue,
+        };
+        if span.high > last {
+            continue;
+        }
+        let size = |span: Span| span.high - span.low + 1;
+        let pieces = replay.journal.coverage.pieces(span).filter(|piece| piece.1 > replay.now.low);
+        let loss =
+            sources.losses.partition_point(|loss| Span::overlapping(&loss.rows).high < span.low);
+        if size(span) > 2 * pieces.map(|piece| size(piece.0)).sum::<i64>() + 1 {
+            dropped.push(number);
+        } else if sources.losses.get(loss).is_some_and(|loss| loss.rows.start.main <= span.high) {
+            by_loss.entry(loss).or_default().push(number);
+        }
+    }
+    for (loss, puts) in by_loss {
+        if sources.losses[loss]
+            .leaves
+            .is_some_and(|leaves| puts.len() as u64 > leaves * MAX_ROWS_PER_LEAF)
+        {
+            dropped.extend(puts);
+        }
+    }
+    for number in dropped {
+        let Verdict { key, state } = &mut verdicts[number];
+        // A guessed put may simply have failed, which leaves the input's row current.
+        let earlier = key.map(|key| replay.state_without_guess(key));
+        let earlier = earlier.filter(|earlier| matches!(earlier.origin, Origin::Row(row) if sources.table.rows[row].file == 0));
+        *state = KeyState {
+            is_questioned: true,
+            ..earlier.unwrap_or(KeyState { exists: false, ..*state })
+        };
+    }
+}
+
+/// Fills the key lists of the report.
+pub(super) fn name_keys(
+    timeline: &Timeline<'_>,
+    verdicts: &[Verdict],
+    report: &mut SalvageReport,
+) -> Result<(), Error> {
+    let replay = &timeline.replay;
+    let (sources, keys) = (replay.journal.sources, &replay.journal.keys);
+    let table = &sources.table;
+    let newest = sources.newest_tree().map_or(0, |number| 1 << number);
+    // Only a revision without a row can hide the deletion of a key.
+    let missing = gaps(&table.rows, 0).last().map_or(0, |gap| gap.end.main);
+    let last_loss = missing.max(sources.buckets.compacted() + 1);
+    let free_pages_are_recent = free_pages_are_recent(replay)?;
+    for Verdict { key, state } in verdicts {
+        let is_disputed = key.is_some_and(|key| timeline.disputed_keys.contains(&key));
+        let (revision, row) = match state.origin {
+            Origin::None => (0, None),
+            Origin::Row(row) => (table.rows[row].main, Some(&table.rows[row])),
+            Origin::Write(write) => (replay.revision_of(&replay.writes[write]), None),
+        };
+        let is_suspect = !state.is_proven
+            && state.exists
+            && row.is_none_or(|row| row.trees & newest == 0)
+            && replay.unlogged_revisions().any(|span| {
+                !span.after(revision).intersect(Span::at_most(last_loss - 1)).is_empty()
+            });
+        let is_renumbered = matches!(state.origin, Origin::Write(write) if {
+            let write = &replay.writes[write];
+            write.record.is_some_and(|record| !record.counters_are_exact || replay.span_of(write).exact().is_none())
+        });
+        let list = match (is_disputed || state.is_questioned, is_suspect) {
+            (true, _) if !state.exists => &mut report.missing_keys,
+            (false, true)
+                if free_pages_are_recent
+                    && row.is_some_and(|row| row.source == Source::OrphanPage) =>
+            {
+                &mut report.unconfirmed_keys
+            }
+            (true, _) | (_, true) => &mut report.uncertain_keys,
+            _ if state.is_disputed => &mut report.corrected_keys,
+            _ if state.exists && is_renumbered => &mut report.renumbered_keys,
+            _ => continue,
+        };
+        match (key, row) {
+            (Some(key), _) => list.add(keys.name(*key), revision),
+            (None, Some(row)) => table.read(row, |kv| list.add(kv.key, revision))?,
+            (None, None) => {}
+        }
+    }
+    name_differing_rows(replay, report)
+}
+
+/// Names the keys of the rows on which two sources disagree.
+fn name_differing_rows(replay: &Replay<'_>, report: &mut SalvageReport) -> Result<(), Error> {
+    let (sources, findings) = (replay.journal.sources, &replay.findings);
+    let table = &sources.table;
+    for (write, row) in &findings.replaced {
+        let key = replay.journal.keys.name(replay.writes[*write].key);
+        report.corrected_keys.add(key, table.rows[*row].main);
+        // The replay of compacted revisions starts from a state that no database has.
+        if !replay.checksummed && table.rows[*row].main <= replay.compacted {
+            report.uncertain_keys.add(key, table.rows[*row].main);
+        }
+    }
+    for row in
+        findings.overruled.iter().map(|row| &table.rows[*row]).filter(|row| row.is_evidence())
+    {
+        table.read(row, |kv| report.corrected_keys.add(kv.key, row.main))?;
+    }
+    for row in findings.disputed_rows.iter().map(|row| &table.rows[*row]) {
+        table.read(row, |kv| report.uncertain_keys.add(kv.key, row.main))?;
+    }
+    for (kept, dropped) in &sources.conflicts {
+        let number = table.rows.partition_point(|row| row.revision() < kept.revision());
+        let is_settled = findings.confirmed[number]
+            || findings.overruled.contains(&number)
+            || !dropped.is_evidence()
+            || has_zeroed_sectors(table, dropped)?;
+        let list = if is_settled { &mut report.corrected_keys } else { &mut report.uncertain_keys };
+        for row in [kept, dropped] {
+            table.read(row, |kv| list.add(kv.key, row.main))?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether the free pages seem to have been freed after the WAL began.
+///
+/// An orphaned leaf is either a child of a lost branch or a free page. The WAL shows the deletions
+/// from a free page only if that page is younger than the WAL.
+fn free_pages_are_recent(replay: &Replay<'_>) -> Result<bool, Error> {
+    let (sources, keys) = (replay.journal.sources, &replay.journal.keys);
+    let start = replay.unlogged_revisions().map(|span| span.high).max().unwrap_or(UNBOUNDED);
+    let mut older = HashSet::new();
+    for row in sources.free_rows.iter().filter(|row| row.main <= start) {
+        // The WAL does not name the keys that a lease took with it.
+        sources.table.read(row, |kv| older.extend((kv.lease == 0).then(|| kv.key.to_vec())))?;
+    }
+    if older.len() < MIN_FREE_ROWS {
+        return Ok(false);
+    }
+    for write in replay.writes.iter().filter(|write| replay.span_of(write).high > start) {
+        older.remove(keys.name(write.key));
+    }
+    Ok(older.is_empty())
+}

@@ -1,0 +1,123 @@
+//! Reads the WALs of several members as one sequence of entries.
+
+use std::collections::HashMap;
+use std::ops::RangeInclusive;
+
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::recovery::log::Log;
+use crate::recovery::{Error, requests};
+use crate::wal::Entry;
+
+#[derive(Default)]
+pub(in crate::recovery) struct Logs {
+    pub(in crate::recovery) all: Vec<Log>,
+    /// Sorted, disjoint index ranges, each with the log that supplies it.
+    pieces: Vec<(RangeInclusive<u64>, usize)>,
+}
+
+impl Logs {
+    /// Adds the entries up to `committed` that the earlier logs lack.
+    pub(super) fn add(&mut self, log: Log, committed: u64) {
+        self.all.push(log);
+        self.extend(self.all.len() - 1, 0..=committed);
+    }
+
+    /// Takes the missing entries in `range` from one log.
+    pub(super) fn extend(&mut self, number: usize, range: RangeInclusive<u64>) {
+        let mut added = Vec::new();
+        for run in self.all[number].runs() {
+            let (mut next, last) = intersect(&run, &range).into_inner();
+            for (taken, _) in &self.pieces {
+                added.push((next..=last.min(taken.start() - 1), number));
+                next = next.max(taken.end() + 1);
+            }
+            added.push((next..=last, number));
+            added.retain(|(range, _)| !range.is_empty());
+        }
+        self.pieces.append(&mut added);
+        self.pieces.sort_by_key(|(range, _)| *range.start());
+    }
+
+    /// Returns the first index in `range` at which `other` has a different entry, or else the
+    /// number of entries that both have.
+    pub(super) fn compare(
+        &self,
+        other: &Log,
+        range: RangeInclusive<u64>,
+    ) -> Result<Result<u64, u64>, Error> {
+        let digest = |entry: &Entry<'_>| (entry.term, crc32c::crc32c(entry.data()));
+        let (mut own, mut result) = (HashMap::new(), Ok(0));
+        self.each_entry(range.clone(), |entry| {
+            own.insert(entry.index, digest(entry));
+            Ok(())
+        })?;
+        other.each_entry(range, |entry| {
+            // Each member writes the entries of term 1 itself, from its own flags.
+            if let (Ok(count), Some(own), 2..) = (result, own.get(&entry.index), entry.term) {
+                result = if *own == digest(entry) { Ok(count + 1) } else { Err(entry.index) };
+            }
+            Ok(())
+        })?;
+        Ok(result)
+    }
+
+    pub(in crate::recovery) fn last_index(&self) -> u64 {
+        self.pieces.last().map_or(0, |(range, _)| *range.end())
+    }
+
+    /// Returns the first index of the consecutive entries that end at `index`.
+    pub(super) fn run_start(&self, index: u64) -> Option<u64> {
+        let mut start = index + 1;
+        for (range, _) in self.pieces.iter().rev() {
+            if range.contains(&(start - 1)) {
+                start = *range.start();
+            }
+        }
+        (start <= index).then_some(start)
+    }
+
+    /// Returns whether entry 1 was applied to an empty key space.
+    pub(in crate::recovery) fn starts_empty(&self) -> bool {
+        self.all.iter().any(|log| log.initial_run_end().is_some())
+    }
+
+    /// Returns whether entry 1 was applied to a restored snapshot.
+    pub(super) fn starts_restored(&self) -> bool {
+        !self.starts_empty() && self.all.iter().any(|log| log.run_end(1).is_some())
+    }
+
+    pub(in crate::recovery) fn each_entry(
+        &self,
+        range: RangeInclusive<u64>,
+        mut visit: impl FnMut(&Entry<'_>) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        let parts = self.pieces.iter().map(|(piece, number)| (intersect(piece, &range), *number));
+        parts
+            .filter(|(part, _)| !part.is_empty())
+            .try_for_each(|(part, number)| self.all[number].each_entry(part, &mut visit))
+    }
+
+    pub(super) fn each_request(
+        &self,
+        range: RangeInclusive<u64>,
+        mut visit: impl FnMut(u64, &InternalRaftRequest) -> Result<(), Error>,
+    ) -> Result<(), Error> {
+        self.each_entry(range, |entry| {
+            requests::decode(entry).map_or(Ok(()), |request| visit(entry.index, &request))
+        })
+    }
+
+    /// Reads a request again that an earlier pass found at `index`.
+    pub(in crate::recovery) fn request(&self, index: u64) -> Result<InternalRaftRequest, Error> {
+        let mut found = None;
+        self.each_entry(index..=index, |entry| {
+            found = requests::decode(entry);
+            Ok(())
+        })?;
+        found.ok_or_else(|| Error::Changed("the WAL".into()))
+    }
+}
+
+fn intersect(a: &RangeInclusive<u64>, b: &RangeInclusive<u64>) -> RangeInclusive<u64> {
+    *a.start().max(b.start())..=*a.end().min(b.end())
+}

@@ -1,0 +1,14 @@
+//! Combines the input and its bases into one set of rows and one sequence of WAL entries.
+//!
+//! A row and a committed entry never change, so the sources of one cluster can only differ in what
+//! they still have. Any other difference is corruption, or a base from another history.
+
+mod combine;
+mod coverage;
+mod lineage;
+mod logs;
+mod overlap;
+
+pub(super) use combine::{MAX_BASES, Sources};
+pub(super) use coverage::Coverage;
+pub(super) use logs::Logs;

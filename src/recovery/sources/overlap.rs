@@ -1,0 +1,117 @@
+//! Merges the rows of a base into the table, and compares the revisions that both cover.
+
+use super::Coverage;
+use crate::recovery::Error;
+use crate::recovery::database::has_zeroed_sectors;
+use crate::recovery::rows::{Row, Table, merge};
+
+#[derive(Default)]
+pub(super) struct Overlap {
+    pub(super) equal: u64,
+    /// Rows that differ, or that one side lacks although it must have them.
+    different: u64,
+    /// The revisions of the differences after the last equal row.
+    trailing: Vec<i64>,
+    /// The last difference changes the length of a row, which overwritten bytes cannot do.
+    last_is_resized: bool,
+    /// Each row that was kept, with the different copy that was dropped.
+    pub(super) conflicts: Vec<(Row, Row)>,
+}
+
+impl Overlap {
+    /// `base` has a bit for each tree of the base.
+    pub(super) fn merge(
+        table: &mut Table<'_>,
+        coverage: &Coverage<'_>,
+        mut rows: Vec<Row>,
+        base: u32,
+    ) -> Result<Self, Error> {
+        let (mut overlap, mut next, mut added) = (Self::default(), 0, 0);
+        for number in 0..=rows.len() {
+            let new = rows.get(number).copied();
+            while let Some(old) = table.rows.get(next)
+                && new.is_none_or(|new| old.revision() < new.revision())
+            {
+                overlap.check_absence(coverage, old, base);
+                next += 1;
+            }
+            let Some(new) = new else { break };
+            match table.rows.get(next).filter(|old| old.revision() == new.revision()) {
+                Some(&old) => {
+                    let kept = overlap.choose(table, coverage, old, new)?;
+                    table.rows[next] = Row { trees: old.trees | new.trees, ..kept };
+                    next += 1;
+                }
+                None => {
+                    overlap.check_absence(coverage, &new, !base);
+                    rows[added] = new;
+                    added += 1;
+                }
+            }
+        }
+        rows.truncate(added);
+        merge(&mut table.rows, rows);
+        Ok(overlap)
+    }
+
+    /// Returns whether the differences are those of two histories. Damage is local, but two
+    /// histories differ everywhere after the point where they split.
+    pub(super) fn diverges(&self) -> bool {
+        self.different > self.equal
+            || self.trailing.len() > 1
+            || self.trailing.len() == 1 && self.last_is_resized
+    }
+
+    pub(super) fn describe(&self) -> String {
+        let (different, total) = (self.different, self.different + self.equal);
+        let from = self.trailing.first().map(|first| format!(", and all from revision {first} on"));
+        format!("{different} of {total} shared key revisions differ{}", from.unwrap_or_default())
+    }
+
+    fn add_difference(&mut self, row: &Row, is_resized: bool) {
+        self.different += 1;
+        self.trailing.push(row.main);
+        self.last_is_resized = is_resized;
+    }
+
+    /// Counts `row` if one of the `other` trees lacks it and cannot have compacted it.
+    fn check_absence(&mut self, coverage: &Coverage<'_>, row: &Row, other: u32) {
+        let Some(current_at) = coverage.select(row.trees).map(|tree| tree.finished).max() else {
+            return;
+        };
+        // etcd versions differ in whether they keep a tombstone at the compacted revision.
+        let kept_at = if row.tombstone { row.main - 1 } else { current_at.max(row.main) };
+        if row.is_evidence()
+            && coverage.select(other).any(|tree| tree.compacted <= kept_at && tree.covers(row.main))
+        {
+            self.add_difference(row, false);
+        }
+    }
+
+    /// Returns the more reliable of two copies of a row.
+    fn choose(
+        &mut self,
+        table: &Table<'_>,
+        coverage: &Coverage<'_>,
+        old: Row,
+        new: Row,
+    ) -> Result<Row, Error> {
+        if table.bytes(&old)? == table.bytes(&new)? {
+            self.equal += 1;
+            self.trailing.clear();
+            return Ok(if old.is_evidence() { old } else { new });
+        }
+        let rank = |row: &Row| {
+            let checksummed = coverage.select(row.trees).any(|tree| tree.checksummed);
+            let is_plausible = row.is_evidence() && !has_zeroed_sectors(table, row)?;
+            Ok::<_, Error>((is_plausible, checksummed, row.trees != 0))
+        };
+        let (old_rank, new_rank) = (rank(&old)?, rank(&new)?);
+        if old_rank.0 && new_rank.0 {
+            self.add_difference(&old, old.length != new.length);
+        }
+        let (kept, dropped) = if new_rank > old_rank { (new, old) } else { (old, new) };
+        self.conflicts.push((kept, dropped));
+        Ok(kept)
+    }
+}

@@ -1,0 +1,184 @@
+//! Writes a data directory for a model, damages it, and salvages it.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use fastrand::Rng;
+use prost::Message;
+use sha2::{Digest, Sha256};
+
+use super::model::{Commit, Keys, Model, keys_of};
+use crate::disk::{Memory, OnDisk, Storage, Unsynced};
+use crate::inspect::Opening;
+use crate::inspect::verify::{Severity, verify};
+use crate::pb::mvccpb::KeyValue;
+use crate::pb::raftpb::{ConfState, HardState};
+use crate::pb::write::Release;
+use crate::recovery::buckets::Buckets;
+use crate::recovery::database::Database;
+use crate::recovery::{Error, Input, SalvageOptions, SalvageReport, salvage};
+use crate::wal::{self, Metadata, SnapshotRecord};
+
+pub(super) const DB: &str = "data/member/snap/db";
+const SEGMENT: &str = "data/member/wal/0000000000000000-0000000000000000.wal";
+const PAGE: usize = 4096;
+
+pub(super) struct Case<'m> {
+    directory: tempfile::TempDir,
+    pub(super) model: &'m Model,
+    pub(super) commit: &'m Commit,
+    /// The indexes of the entries that the WAL holds intact.
+    pub(super) logged: BTreeSet<u64>,
+}
+
+pub(super) struct Salvaged {
+    pub(super) report: SalvageReport,
+    pub(super) rows: Vec<KeyValue>,
+    pub(super) keys: Keys,
+    pub(super) buckets: Buckets,
+}
+
+impl<'m> Case<'m> {
+    /// Creates a healthy directory. Its WAL may be purged, and may skip to a received snapshot.
+    pub(super) fn new(model: &'m Model, random: &mut Rng) -> Self {
+        let commit = model.commits.iter().nth_back(random.usize(..4)).unwrap();
+        let mut ends = [(); 3].map(|()| random.u64(2..=commit.index));
+        ends.sort_unstable();
+        let (purged, skipped) = (random.u8(..4) > 0, random.u8(..3) == 0);
+        let is_logged = |index: &u64| {
+            (!purged || *index > ends[0]) && (!skipped || *index <= ends[1] || *index > ends[2])
+        };
+        let logged = (1..=model.last().index).filter(is_logged).collect();
+        let case = Self { directory: tempfile::tempdir().unwrap(), model, commit, logged };
+        fs::create_dir_all(case.path("data/member/snap")).unwrap();
+        fs::write(case.path(DB), &commit.file).unwrap();
+        case.write_wal();
+        case
+    }
+
+    fn write_wal(&self) {
+        let storage: Arc<dyn Storage> = Arc::new(Unsynced(OnDisk::default()));
+        let options = wal::Options { segment_bytes: 1 << 19, ..wal::Options::new(Release::V3_7) };
+        let metadata = Metadata { node_id: 1, cluster_id: 1 };
+        let mut log =
+            wal::create(&storage, &self.path("data/member/wal"), metadata, &options).unwrap();
+        for index in 1..=self.model.last().index {
+            let entry = self.model.entry(index);
+            let state = HardState { term: Some(entry.term), vote: Some(1), commit: Some(index) };
+            if self.logged.contains(&index) {
+                log.append([entry], Some(state)).unwrap();
+            } else if self.logged.contains(&(index + 1)) || index == self.model.last().index {
+                let conf_state = Some(ConfState { voters: vec![1], ..ConfState::default() });
+                log.append_snapshot(&SnapshotRecord { index, term: 2, conf_state }).unwrap();
+                log.append([], Some(state)).unwrap();
+            }
+        }
+        log.flush().unwrap();
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    /// Returns whether the WAL has every entry after `index`.
+    pub(super) fn reaches(&self, index: u64) -> bool {
+        (index + 1..=self.model.last().index).all(|index| self.logged.contains(&index))
+    }
+
+    /// Destroys parts of the database in a way that its structure reveals.
+    pub(super) fn lose_pages(&self, random: &mut Rng) {
+        let mut file = self.commit.file.clone();
+        let count = file.len() / PAGE;
+        let mut zero = |page: usize| file[page * PAGE..][..PAGE].fill(0);
+        let heads = |kind: u8| {
+            (2..count).filter(move |page| {
+                self.commit.file[page * PAGE..][..10]
+                    == [&(*page as u64).to_le_bytes()[..], &[kind, 0]].concat()
+            })
+        };
+        match random.u8(..8) {
+            0 => return fs::remove_file(self.path(DB)).unwrap(),
+            1 => file.truncate(random.usize(2..count) * PAGE),
+            2 => heads(1).for_each(zero),
+            3 => (random.usize(..2)..2).for_each(zero),
+            _ => {
+                let leaves: Vec<_> = heads(2).collect();
+                (0..random.u8(1..5)).for_each(|_| zero(leaves[random.usize(..leaves.len())]));
+            }
+        }
+        fs::write(self.path(DB), file).unwrap();
+    }
+
+    /// Flips a bit in the key or the value of a stored row. Returns false if there is no such row.
+    pub(super) fn flip_bit(&self, pair: &KeyValue, random: &mut Rng) -> bool {
+        let mut file = self.commit.file.clone();
+        let (database, rows) = read(&file);
+        let Some(number) = rows.iter().position(|row| row == pair) else { return false };
+        let value_end = KeyValue { lease: 0, ..pair.clone() }.encoded_len();
+        let at = if random.bool() {
+            2 + random.usize(..pair.key.len())
+        } else {
+            value_end - 1 - random.usize(..pair.value.len())
+        };
+        file[database.rows[number].offset as usize + at] ^= 1 << random.u8(..8);
+        fs::write(self.path(DB), file).unwrap();
+        true
+    }
+
+    /// Zeroes a sector in the middle of the WAL.
+    pub(super) fn lose_entries(&mut self, random: &mut Rng) {
+        let mut file = fs::read(self.path(SEGMENT)).unwrap();
+        let sectors = file.iter().rposition(|byte| *byte != 0).unwrap() / 512;
+        if sectors > 12 {
+            file[random.usize(1..sectors - 10) * 512..][..512].fill(0);
+            fs::write(self.path(SEGMENT), file).unwrap();
+            let log = self.with_input("data", |input| input.open(|_, log| Ok(log))).unwrap();
+            self.logged = log.unwrap().runs().flatten().collect();
+        }
+    }
+
+    /// Saves a commit as a snapshot.
+    pub(super) fn backup(&self, commit: &Commit) -> Vec<PathBuf> {
+        let path = self.path("backup.db");
+        fs::write(&path, [&commit.file[..], &Sha256::digest(&commit.file)].concat()).unwrap();
+        vec![path]
+    }
+
+    pub(super) fn with_input<T>(&self, name: &str, read: impl FnOnce(Input<'_>) -> T) -> T {
+        read(Input { path: &self.path(name), wal_dir: None, opening: &Opening::default() })
+    }
+
+    /// Salvages, and checks that the result is a valid snapshot.
+    pub(super) fn salvage(&self, input: &str, options: &SalvageOptions) -> Result<Salvaged, Error> {
+        let out = self.path("out.db");
+        let report = self.with_input(input, |input| salvage(input, &out, options))?;
+        let findings = verify(&out, None, None, &Opening::default()).unwrap().findings;
+        assert!(findings.iter().all(|finding| finding.severity < Severity::Unread), "{findings:?}");
+        let (database, rows) = read(&fs::read(&out).unwrap());
+        fs::remove_file(out).unwrap();
+        Ok(Salvaged { report, keys: keys_of(rows.iter()), rows, buckets: database.buckets })
+    }
+}
+
+impl Salvaged {
+    pub(super) fn names(&self, key: &[u8]) -> bool {
+        let SalvageReport { uncertain_keys, missing_keys, unconfirmed_keys, .. } = &self.report;
+        [uncertain_keys, missing_keys, unconfirmed_keys]
+            .iter()
+            .flat_map(|list| &list.keys)
+            .any(|listed| listed.key == key)
+    }
+}
+
+/// Reads an intact database.
+pub(super) fn read(file: &[u8]) -> (Database, Vec<KeyValue>) {
+    let database = Database::read(&Memory { name: Path::new("db").into(), content: file.to_vec() });
+    let rows = database.rows.iter().map(|row| KeyValue {
+        mod_revision: row.main,
+        ..KeyValue::decode(&file[row.offset as usize..][..row.length as usize]).unwrap()
+    });
+    let rows = rows.collect();
+    (database, rows)
+}

@@ -1,0 +1,275 @@
+//! One test for each invariant in `docs/ARCHITECTURE.md`.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use bytes::Bytes;
+use fastrand::Rng;
+
+use super::case::{Case, DB, Salvaged, read};
+use super::model::{Keys, Model, keys_of};
+use crate::recovery::buckets::AUTH;
+use crate::recovery::{Error, SalvageOptions, WalHistory, with_wal_history};
+use crate::schema::Bucket;
+
+/// Declares a quick and a long test for each check.
+macro_rules! invariants {
+    ($($check:ident,)*) => {$(
+        mod $check {
+            #[test]
+            fn few_seeds() {
+                super::for_each_case(0..40, super::$check);
+            }
+
+            #[test]
+            #[ignore = "a longer run of the same check"]
+            fn manual_many_seeds() {
+                super::for_each_case(40..600, super::$check);
+            }
+        }
+    )*};
+}
+
+invariants! {
+    healthy_input_comes_out_unchanged,
+    backup_that_the_wal_reaches_repairs_everything,
+    every_wrong_key_is_reported,
+    another_source_never_replaces_a_current_row,
+    disagreement_is_reported,
+    backup_of_another_history_never_gives_a_complete_wrong_result,
+    wal_history_has_every_logged_put_and_proves_only_real_changes,
+}
+
+fn for_each_case(seeds: Range<u64>, check: fn(&mut Case<'_>, &mut Rng)) {
+    let fails = |seed: &u64| {
+        let mut random = Rng::with_seed(*seed);
+        let model = Model::run(&mut random);
+        let run = || (0..3).for_each(|_| check(&mut Case::new(&model, &mut random), &mut random));
+        catch_unwind(AssertUnwindSafe(run)).is_err()
+    };
+    assert_eq!(seeds.filter(fails).collect::<Vec<_>>(), [0; 0], "these seeds failed");
+}
+
+/// Returns the keys whose value or lease differs.
+fn wrong_keys(found: &Keys, truth: &Keys) -> BTreeSet<Bytes> {
+    let content = |keys: &Keys, key| keys.get(key).map(|pair| (pair.value.clone(), pair.lease));
+    found
+        .keys()
+        .chain(truth.keys())
+        .filter(|key| content(found, *key) != content(truth, *key))
+        .cloned()
+        .collect()
+}
+
+/// Checks the keys at the compacted revision, and every row after it.
+#[track_caller]
+fn assert_exact(model: &Model, result: &Salvaged, revision: i64) {
+    let (compacted, problems) = (result.report.compacted, &result.report.problems);
+    assert_eq!(wrong_keys(&result.keys, &model.keys_at(revision)), BTreeSet::new(), "{problems:?}");
+    assert_eq!(result.report.revision, revision, "{problems:?}");
+    let (old, new) =
+        result.rows.split_at(result.rows.partition_point(|row| row.mod_revision <= compacted));
+    assert!(keys_of(old.iter()) == model.keys_at(compacted), "compacted keys differ: {problems:?}");
+    let rows = model.events.iter().map(|event| &event.pair);
+    let history = rows.filter(|row| (compacted + 1..=revision).contains(&row.mod_revision));
+    assert!(history.eq(new), "the history differs: {problems:?}");
+}
+
+#[track_caller]
+fn assert_complete(model: &Model, result: &Salvaged) {
+    assert_eq!(result.report.problems, [""; 0]);
+    assert_exact(model, result, model.last().revision);
+    let truth = read(&model.last().file).0.buckets;
+    assert_eq!(result.report.compacted, truth.compacted());
+    for bucket in AUTH.into_iter().chain([Bucket::Lease]) {
+        assert_eq!(result.buckets.get(bucket), truth.get(bucket), "{bucket:?}");
+    }
+}
+
+/// Checks that each wrong key is named, unless no source has its last change.
+#[track_caller]
+fn assert_reported(case: &Case<'_>, result: &Salvaged, revision: i64) {
+    for key in wrong_keys(&result.keys, &case.model.keys_at(revision)) {
+        let mut events =
+            case.model.events.iter().filter(|event| event.pair.mod_revision <= revision);
+        let is_unverified = |revision: i64| {
+            let ranges = &result.report.unverified_revisions;
+            ranges
+                .iter()
+                .any(|range| (range.from..=range.to.unwrap_or(i64::MAX)).contains(&revision))
+        };
+        // The revocation of a lease does not name its keys, so a lost put can hide a deletion.
+        let last = events.rfind(|event| event.pair.key == key);
+        let put = events
+            .rfind(|event| event.pair.key == key)
+            .filter(|put| put.pair.lease != 0 && last.unwrap().pair.version == 0);
+        let is_lost = last.into_iter().chain(put).any(|event| {
+            !case.logged.contains(&event.index) && is_unverified(event.pair.mod_revision)
+        });
+        assert!(is_lost || result.names(&key), "{key:?} is wrong: {:?}", result.report.problems);
+        assert!(!result.report.is_complete());
+    }
+}
+
+fn salvage_damaged(case: &Case<'_>, input: &str, options: &SalvageOptions) -> Option<Salvaged> {
+    match case.salvage(input, options) {
+        Err(Error::NothingRecovered(_)) => None,
+        result => Some(result.unwrap()),
+    }
+}
+
+fn random_backup(case: &Case<'_>, random: &mut Rng) -> SalvageOptions {
+    let commit = &case.model.commits[random.usize(..case.model.commits.len())];
+    SalvageOptions { bases: case.backup(commit), ..SalvageOptions::default() }
+}
+
+fn healthy_input_comes_out_unchanged(case: &mut Case<'_>, random: &mut Rng) {
+    for options in [SalvageOptions::default(), random_backup(case, random)] {
+        let result = case.salvage("data", &options).unwrap();
+        assert_complete(case.model, &result);
+        assert_eq!(result.report.corrected_keys.count, 0);
+        assert!(!result.report.notes.concat().contains("disagrees"), "{:?}", result.report.notes);
+    }
+}
+
+fn backup_that_the_wal_reaches_repairs_everything(case: &mut Case<'_>, random: &mut Rng) {
+    let model = case.model;
+    let commit = model.commits.iter().find(|commit| case.reaches(commit.index)).unwrap();
+    let mut options = SalvageOptions { bases: case.backup(commit), ..SalvageOptions::default() };
+    case.lose_pages(random);
+    let result = case.salvage("data", &options).unwrap();
+    assert_exact(model, &result, model.last().revision);
+    if result.report.is_complete() {
+        assert_complete(model, &result);
+    }
+    let revision = random.i64(commit.revision..=model.last().revision);
+    options.to_revision = Some(revision);
+    assert_exact(model, &case.salvage("data", &options).unwrap(), revision);
+}
+
+fn every_wrong_key_is_reported(case: &mut Case<'_>, random: &mut Rng) {
+    let kind = random.u8(..4);
+    if kind > 0 {
+        case.lose_pages(random);
+    }
+    if kind < 2 {
+        case.lose_entries(random);
+    }
+    for mut options in [SalvageOptions::default(), random_backup(case, random)] {
+        let Some(result) = salvage_damaged(case, "data", &options) else { continue };
+        assert_reported(case, &result, case.model.last().revision);
+        if result.report.is_complete() {
+            assert_complete(case.model, &result);
+        }
+        let revision = random.i64(1..=case.model.last().revision);
+        options.to_revision = Some(revision);
+        match case.salvage("data", &options) {
+            Err(Error::RevisionUnavailable { .. } | Error::NothingRecovered(_)) => {}
+            result => assert_reported(case, &result.unwrap(), revision),
+        }
+    }
+}
+
+fn another_source_never_replaces_a_current_row(case: &mut Case<'_>, random: &mut Rng) {
+    case.lose_pages(random);
+    if random.bool() {
+        case.lose_entries(random);
+    }
+    let alone =
+        case.path(DB).exists().then(|| salvage_damaged(case, DB, &SalvageOptions::default()));
+    let Some(alone) = alone.flatten() else { return };
+    let truth = case.model.keys_at(case.model.last().revision);
+    for options in [SalvageOptions::default(), random_backup(case, random)] {
+        let keys =
+            salvage_damaged(case, "data", &options).map(|result| result.keys).unwrap_or_default();
+        for (key, pair) in alone.keys.iter().filter(|(key, pair)| truth.get(*key) == Some(pair)) {
+            assert!(keys.get(key) == Some(pair), "{key:?} was right in the database alone");
+        }
+    }
+}
+
+fn disagreement_is_reported(case: &mut Case<'_>, random: &mut Rng) {
+    let (model, stored) = (case.model, case.model.keys_at(case.commit.revision));
+    let Some(pair) = random.choice(stored.values()) else { return };
+    let commit = model.commits.iter().find(|commit| case.reaches(commit.index)).unwrap();
+    if commit.index > case.commit.index || stored.len() < 4 {
+        return;
+    }
+    assert!(case.flip_bit(pair, random));
+    let options = SalvageOptions { bases: case.backup(commit), ..SalvageOptions::default() };
+    let result = case.salvage("data", &options).unwrap();
+    assert_exact(model, &result, model.last().revision);
+    let is_corrected =
+        result.report.corrected_keys.keys.iter().any(|listed| listed.key == pair.key);
+    assert!(is_corrected || result.names(&pair.key), "{:?}", pair.key);
+}
+
+fn backup_of_another_history_never_gives_a_complete_wrong_result(
+    case: &mut Case<'_>,
+    random: &mut Rng,
+) {
+    let other = Model::run(random);
+    let commit = &other.commits[random.usize(2..other.commits.len())];
+    if random.bool() {
+        case.lose_pages(random);
+    }
+    match case.salvage(
+        "data",
+        &SalvageOptions { bases: case.backup(commit), ..SalvageOptions::default() },
+    ) {
+        Err(error) => assert!(
+            matches!(error, Error::OtherHistory { .. } | Error::NothingRecovered(_)),
+            "{error}"
+        ),
+        Ok(result) if result.report.is_complete() => assert_complete(case.model, &result),
+        Ok(_) => {}
+    }
+}
+
+fn wal_history_has_every_logged_put_and_proves_only_real_changes(case: &mut Case<'_>, _: &mut Rng) {
+    let events = &case.model.events;
+    let check = |history: &WalHistory<'_>| {
+        for key in
+            events.iter().map(|event| &event.pair.key).collect::<BTreeSet<_>>().into_iter().take(12)
+        {
+            let (real, changes) = (
+                events.iter().filter(|event| event.pair.key == key),
+                history.changes(key).unwrap(),
+            );
+            let pairs: Vec<_> =
+                changes.iter().map(|change| history.pair(change).unwrap()).collect();
+            for (change, pair) in changes.iter().zip(&pairs).filter(|(change, _)| change.is_proven)
+            {
+                assert!(
+                    real.clone().any(|event| {
+                        (&event.pair.value, event.pair.lease) == (&pair.value, pair.lease)
+                            && change.index.is_none_or(|index| index == event.index)
+                            && change.revision.is_none_or(|main| main == event.pair.mod_revision)
+                    }),
+                    "{key:?} never had {change:?}"
+                );
+            }
+            for event in
+                real.filter(|event| case.logged.contains(&event.index) && event.pair.version == 1)
+            {
+                assert!(
+                    pairs.iter().any(|pair| pair.value == event.pair.value),
+                    "{key:?} lacks entry {}",
+                    event.index
+                );
+            }
+        }
+        for deleted in
+            history.deleted(|_| true).unwrap().keys.iter().filter(|key| !key.outcome_unknown)
+        {
+            let pair = history.pair(&deleted.last_value).unwrap();
+            let mut real =
+                events.iter().rev().map(|event| &event.pair).filter(|real| real.key == pair.key);
+            let (delete, put) = (real.next().unwrap(), real.next().unwrap());
+            assert_eq!((delete.version, &put.value), (0, &pair.value));
+            assert!(deleted.deleted_revision.is_none_or(|main| main == delete.mod_revision));
+        }
+    };
+    case.with_input("data", |input| with_wal_history(input, check)).unwrap();
+}

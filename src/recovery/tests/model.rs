@@ -1,0 +1,130 @@
+//! Runs a workload on a store, and records what really happened.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use bytes::Bytes;
+use fastrand::Rng;
+use prost::Message;
+
+use super::workload::Workload;
+use crate::bolt::{self, Db};
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::pb::membershippb::ClusterVersionSetRequest;
+use crate::pb::mvccpb::KeyValue;
+use crate::pb::write::Release;
+use crate::recovery::buckets::Buckets;
+use crate::recovery::scratch::{temporary_file, write_database};
+use crate::schema::{Bucket, keys};
+use crate::store::{self, Replayer};
+use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
+
+const MEMBER: &str = r#"{"id":1,"peerURLs":["http://localhost:2380"],"name":"default"}"#;
+
+pub(super) type Keys = BTreeMap<Bytes, KeyValue>;
+
+/// A row, and the index of the entry that wrote it. A tombstone has version 0.
+pub(super) struct Event {
+    pub(super) index: u64,
+    pub(super) pair: KeyValue,
+}
+
+/// The database file after an entry.
+pub(super) struct Commit {
+    pub(super) index: u64,
+    pub(super) revision: i64,
+    pub(super) file: Vec<u8>,
+}
+
+pub(super) struct Model {
+    entries: Vec<Vec<u8>>,
+    pub(super) events: Vec<Event>,
+    /// The last one reflects every entry.
+    pub(super) commits: Vec<Commit>,
+}
+
+impl Model {
+    pub(super) fn run(random: &mut Rng) -> Self {
+        let mut buckets = Buckets::default().initial();
+        buckets.set(Bucket::Members, b"1", MEMBER);
+        buckets.set(Bucket::Meta, keys::STORAGE_VERSION, "3.7.0");
+        buckets.set(Bucket::Meta, b"confState", r#"{"voters":[1],"auto_leave":false}"#);
+        buckets.set(Bucket::Cluster, b"clusterVersion", "3.7.0");
+        let directory = tempfile::tempdir().unwrap();
+        let (file, path) = temporary_file(directory.path()).unwrap();
+        write_database(&file, &buckets, |_| Ok(())).unwrap();
+        let options = bolt::Options { headroom: 0, ..bolt::Options::default() };
+        let loaded = store::load(Db::of_handle(file, &options).unwrap(), options).unwrap();
+        let mut store = Replayer::new(loaded, path.to_owned()).unwrap();
+
+        let add = ConfChange {
+            id: 0,
+            kind: ConfChangeType::AddNode,
+            node_id: 1,
+            context: MEMBER.as_bytes(),
+        };
+        let cluster_version_set = Some(ClusterVersionSetRequest { ver: "3.7.0".into() });
+        let version = InternalRaftRequest { id: 1, cluster_version_set, ..Default::default() };
+        let entries = vec![add.encode(Release::V3_7), version.encode_to_vec()];
+        let mut model = Self { entries, events: Vec::new(), commits: Vec::new() };
+        let (mut workload, mut keys, last) =
+            (Workload::new(random.fork()), Keys::new(), random.u64(60..400));
+        for index in 3..=last {
+            let auth = store.auth().enabled().then(|| store.auth().revision());
+            model
+                .entries
+                .push(workload.next(&keys, store.loaded.writer.revision(), auth).encode_to_vec());
+            store.apply(&model.entry(index)).unwrap();
+            for row in store.loaded.writer.publish().iter() {
+                let pair =
+                    KeyValue { mod_revision: row.main, ..KeyValue::decode(row.encoded).unwrap() };
+                apply(&mut keys, &pair);
+                model.events.push(Event { index, pair });
+            }
+            if index % 12 == 0 || index == last {
+                store.commit().unwrap();
+                // Some commits are caught before their compaction has run.
+                let is_interrupted = random.u8(..5) == 0;
+                while !is_interrupted && store.loaded.committer.compacts() {
+                    store.loaded.committer.compact().unwrap();
+                }
+                let revision = store.loaded.writer.revision();
+                model.commits.push(Commit { index, revision, file: fs::read(&path).unwrap() });
+            }
+        }
+        model
+    }
+
+    pub(super) fn entry(&self, index: u64) -> Entry<'_> {
+        let (kind, term) =
+            if index == 1 { (EntryKind::ConfChange, 1) } else { (EntryKind::Normal, 2) };
+        Entry { kind, term, index, data: Some(&self.entries[index as usize - 1]) }
+    }
+
+    pub(super) fn last(&self) -> &Commit {
+        self.commits.last().unwrap()
+    }
+
+    pub(super) fn keys_at(&self, revision: i64) -> Keys {
+        keys_of(
+            self.events
+                .iter()
+                .map(|event| &event.pair)
+                .filter(|pair| pair.mod_revision <= revision),
+        )
+    }
+}
+
+pub(super) fn keys_of<'p>(rows: impl Iterator<Item = &'p KeyValue>) -> Keys {
+    let mut keys = Keys::new();
+    rows.for_each(|pair| apply(&mut keys, pair));
+    keys
+}
+
+fn apply(keys: &mut Keys, pair: &KeyValue) {
+    if pair.version == 0 {
+        keys.remove(&pair.key);
+    } else {
+        keys.insert(pair.key.clone(), pair.clone());
+    }
+}

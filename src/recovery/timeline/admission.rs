@@ -1,0 +1,309 @@
+//! Follows users, roles and alarms through the WAL, and decides which requests they let through.
+//!
+//! These buckets have no history. Their state is known after a tree, until the next gap. It is
+//! also known before a tree, back to the last entry that can have changed it.
+
+use std::collections::HashMap;
+use std::ops::Range;
+use std::path::Path;
+use std::sync::Arc;
+
+use super::belief::{Belief, Doubt};
+use super::journal::{Checkpoint, Journal};
+use super::request::Action;
+use crate::pb::etcdserverpb::InternalRaftRequest;
+use crate::recovery::buckets::{AUTH, Buckets};
+use crate::recovery::scratch::ScratchStore;
+use crate::recovery::{Error, requests};
+use crate::schema::{Bucket, Version};
+use crate::store::auth::{Access, Ambiguity, AuthState, Identity, ROOT, Verdict};
+use crate::store::{KeyRange, Op};
+use crate::wal::{Entry, Payload};
+
+const ALARMS: [Bucket; 1] = [Bucket::Alarm];
+
+#[derive(Default)]
+pub(super) struct Admission {
+    /// Whether each step passes the permission check and the alarms, leases aside.
+    pub(super) gates: Vec<Belief>,
+    /// The steps whose permission also depends on the keys of a lease.
+    pub(super) restricted: HashMap<usize, Restricted>,
+    /// The buckets with the auth data and the alarms after the last step.
+    pub(super) buckets: Buckets,
+    /// The steps whose permission depends on etcd's patch release.
+    pub(super) ambiguous: Vec<(usize, Ambiguity)>,
+    /// What a tree has differently from a replay.
+    pub(super) differences: Vec<&'static str>,
+}
+
+/// The user of a request, who may not write every key.
+pub(super) struct Restricted {
+    pub(super) auth: Arc<AuthState>,
+    pub(super) identity: Option<Identity>,
+    pub(super) version: Option<Version>,
+}
+
+/// Converts the verdict on a step, and adds it to `ambiguous` if it is not proven.
+pub(super) fn belief_in(
+    verdict: Verdict,
+    step: usize,
+    ambiguous: &mut Vec<(usize, Ambiguity)>,
+) -> Belief {
+    match verdict {
+        Verdict::Allowed => Belief::TRUE,
+        Verdict::Denied => Belief::FALSE,
+        Verdict::DependsOnPatch(ambiguity) => {
+            let likely = ambiguity.is_applied();
+            ambiguous.push((step, ambiguity));
+            Belief::guess(likely, Doubt::Rules)
+        }
+    }
+}
+
+pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admission, Error> {
+    let (sources, steps) = (journal.sources, &journal.steps);
+    let mut buckets = sources.buckets.clone();
+    if sources.logs.starts_empty() {
+        buckets = buckets.initial();
+    }
+    let find = |wanted: fn(&Action) -> bool| -> Vec<_> {
+        (0..steps.len()).filter(|step| wanted(&steps[*step].action)).collect()
+    };
+    let mut walker = Walker {
+        journal,
+        scratch,
+        result: Admission { buckets, ..Admission::default() },
+        store: None,
+        shared_auth: None,
+        version: None,
+        auth: Tracker {
+            known: true,
+            changes: find(|action| matches!(action, Action::Auth { .. })),
+        },
+        alarms: Tracker { known: true, changes: find(|action| matches!(action, Action::Alarm)) },
+        toggles: find(|action| matches!(action, Action::Auth { toggles: true })),
+        checksummed: true,
+    };
+    sources.logs.each_entry(0..=u64::MAX, |entry| {
+        while steps[walker.position()].index < entry.index {
+            walker.step(None)?;
+        }
+        if steps[walker.position()].index == entry.index {
+            walker.step(Some(entry))
+        } else {
+            Ok(())
+        }
+    })?;
+    while walker.position() < steps.len() - 1 {
+        walker.step(None)?;
+    }
+    walker.consult_trees()?;
+    walker.close_store()?;
+    let mut result = walker.result;
+    result.gates.push(Belief::TRUE);
+    // The lost end of the WAL may have enabled auth, and only a current tree would show that.
+    let is_outdated = sources.end_problem.is_some() && sources.buckets.auth_is_damaged();
+    if !walker.auth.known || is_outdated {
+        result.buckets.damaged.insert(Bucket::Auth);
+    }
+    Ok(result)
+}
+
+/// Knowledge about the auth data, or about the alarms.
+struct Tracker {
+    known: bool,
+    /// The steps that can change it.
+    changes: Vec<usize>,
+}
+
+pub(super) fn any_in(steps: &[usize], range: Range<usize>) -> bool {
+    steps
+        .get(steps.partition_point(|step| *step < range.start))
+        .is_some_and(|step| *step < range.end)
+}
+
+struct Walker<'j, 's> {
+    journal: &'j Journal<'s>,
+    scratch: &'j Path,
+    result: Admission,
+    /// Holds the current state instead of `result.buckets` while it is open.
+    store: Option<ScratchStore>,
+    shared_auth: Option<Arc<AuthState>>,
+    version: Option<Version>,
+    auth: Tracker,
+    alarms: Tracker,
+    /// The steps that enable or disable auth.
+    toggles: Vec<usize>,
+    /// The auth data derives only from checksummed input.
+    checksummed: bool,
+}
+
+impl Walker<'_, '_> {
+    fn position(&self) -> usize {
+        self.result.gates.len()
+    }
+
+    fn store(&mut self) -> Result<&mut ScratchStore, Error> {
+        let buckets = &self.result.buckets;
+        Ok(match &mut self.store {
+            Some(store) => store,
+            empty => empty.insert(ScratchStore::new(
+                self.scratch,
+                buckets.clone(),
+                !buckets.auth_is_damaged(),
+            )?),
+        })
+    }
+
+    fn close_store(&mut self) -> Result<(), Error> {
+        self.shared_auth = None;
+        if let Some(store) = self.store.take() {
+            self.result.buckets = store.finish()?;
+        }
+        Ok(())
+    }
+
+    fn step(&mut self, entry: Option<&Entry<'_>>) -> Result<(), Error> {
+        self.consult_trees()?;
+        let mut gate = Belief::TRUE;
+        match (&self.journal.steps[self.position()].action, entry) {
+            (Action::Gap(0), _) => {}
+            (Action::Gap(_), _) | (_, None) => {
+                (self.auth.known, self.alarms.known, self.checksummed) = (false, false, false);
+            }
+            (Action::Version, Some(entry)) => {
+                let payload = Payload::decode(entry).ok();
+                self.version =
+                    payload.as_ref().and_then(Payload::cluster_version).and_then(Version::parse);
+                self.store()?.apply(entry)?;
+            }
+            (Action::Auth { .. } | Action::Alarm, Some(entry)) => {
+                self.shared_auth = None;
+                let store = self.store()?;
+                store.apply(entry)?;
+                if let Some((_, ambiguity)) = store.replayer.ambiguous.pop() {
+                    self.result.ambiguous.push((self.position(), ambiguity));
+                    (self.auth.known, self.checksummed) = (false, false);
+                }
+            }
+            (_, Some(entry)) => gate = self.gate(entry)?,
+        }
+        self.result.gates.push(gate);
+        Ok(())
+    }
+
+    /// Takes the state from a tree at this position, or from a later tree if that is safe.
+    fn consult_trees(&mut self) -> Result<(), Error> {
+        let position = self.position();
+        for point in self.journal.checkpoints_ahead(position) {
+            let (stored, is_here) = (&point.tree.buckets, point.position == position);
+            let applies = |tracker: &Tracker| {
+                is_here || !tracker.known && !any_in(&tracker.changes, position..point.reach)
+            };
+            if applies(&self.auth) && stored.are_intact(&AUTH) {
+                self.close_store()?;
+                self.take_auth(point);
+            } else if is_here && !self.auth.known {
+                self.close_store()?;
+                self.result.buckets.copy_from(stored, &AUTH);
+            }
+            if applies(&self.alarms) && stored.are_intact(&ALARMS) {
+                self.close_store()?;
+                self.result.buckets.copy_from(stored, &ALARMS);
+                self.alarms.known = true;
+            }
+            if is_here {
+                self.version = stored.cluster_version().or(self.version.take());
+            }
+        }
+        Ok(())
+    }
+
+    fn take_auth(&mut self, point: &Checkpoint<'_>) {
+        let (stored, replayed) = (&point.tree.buckets, &self.result.buckets);
+        let mut differences = Vec::new();
+        if self.auth.known && !any_in(&self.auth.changes, point.position..point.reach) {
+            // etcd 3.4 salts a password when it applies the entry, so hashes may differ.
+            let users = |buckets: &Buckets| -> Vec<_> {
+                buckets.users().into_iter().map(|user| (user.name, user.roles)).collect()
+            };
+            let checks = [
+                ("users", users(stored) != users(replayed)),
+                ("roles", stored.roles() != replayed.roles()),
+                ("whether auth is enabled", stored.auth_enabled() != replayed.auth_enabled()),
+            ];
+            differences.extend(checks.into_iter().filter(|check| check.1).map(|check| check.0));
+        }
+        // A damaged file may also have a changed password hash, which no comparison finds.
+        let is_suspect = !differences.is_empty() || self.journal.sources.damaged;
+        if point.tree.checksummed || !(is_suspect && self.checksummed) {
+            self.result.buckets.copy_from(stored, &AUTH);
+        }
+        self.checksummed |= point.tree.checksummed;
+        self.result.differences.append(&mut differences);
+        self.auth.known = true;
+    }
+
+    fn gate(&mut self, entry: &Entry<'_>) -> Result<Belief, Error> {
+        let (position, is_known) = (self.position(), self.auth.known && self.alarms.known);
+        let replayer = &self.store()?.replayer;
+        if is_known && !replayer.auth().enabled() && !replayer.has_alarms() {
+            return Ok(Belief::TRUE);
+        }
+        let Some(request) = requests::decode(entry) else { return Ok(Belief::FALSE) };
+        let (allowed, has_alarms) =
+            (replayer.alarms_allow(Op::of(&request)), replayer.has_alarms());
+        let alarms = if self.alarms.known {
+            Belief::proven(allowed)
+        } else if has_alarms
+            || any_in(&self.alarms.changes, position..self.journal.run_end(position))
+        {
+            Belief::guess(true, Doubt::Unknown)
+        } else {
+            Belief::guess(true, Doubt::Rules)
+        };
+        let is_checked = matches!(self.journal.steps[position].action, Action::Write(_));
+        Ok(if is_checked { alarms.and(self.permission(&request)?) } else { alarms })
+    }
+
+    fn permission(&mut self, request: &InternalRaftRequest) -> Result<Belief, Error> {
+        let (position, identity) =
+            (self.position(), Identity::from_header(request.header.as_ref()));
+        let auth = match self.shared_auth.clone() {
+            Some(auth) => auth,
+            None => Arc::new(self.store()?.replayer.auth().clone()),
+        };
+        self.shared_auth = Some(Arc::clone(&auth));
+        let verdict = auth.check_logged(self.version.as_ref(), request, None);
+        let verdict = belief_in(verdict, position, &mut self.result.ambiguous);
+        let is_restricted =
+            auth.check_range(identity.as_ref(), Access::Write, KeyRange::all()).is_err();
+        let mut uses_lease = request.lease_revoke.is_some();
+        requests::each_access(request, &mut |access| {
+            uses_lease |= matches!(access, requests::Access::Put(put) if put.lease != 0);
+        });
+        if self.auth.known {
+            if is_restricted && uses_lease {
+                let version = self.version.clone();
+                self.result.restricted.insert(position, Restricted { auth, identity, version });
+            }
+            return Ok(verdict);
+        }
+        let stays_disabled = self.journal.checkpoints_ahead(position).any(|point| {
+            point.tree.buckets.are_intact(&[Bucket::Auth])
+                && !point.tree.buckets.auth_enabled()
+                && !any_in(&self.toggles, position..point.reach)
+        });
+        // The header shows whether the last known state still fits.
+        let fits = match &identity {
+            Some(who) => auth.enabled() && who.revision == auth.revision(),
+            None => !auth.enabled(),
+        };
+        Ok(match identity {
+            _ if stays_disabled => Belief::TRUE,
+            _ if fits && !(is_restricted && uses_lease) => verdict.doubted(Doubt::Rules),
+            Some(who) if &*who.user == ROOT => Belief::guess(true, Doubt::Rules),
+            _ => Belief::guess(!fits || verdict.likely, Doubt::Unknown),
+        })
+    }
+}

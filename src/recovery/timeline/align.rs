@@ -1,0 +1,231 @@
+//! Matches stored rows to the steps that can have written them.
+//!
+//! Equal content proves nothing, because clients repeat values. A row only bounds the revisions:
+//! its writer is no later than the last possible step, and no earlier than the first. A gap can
+//! have written anything, so it is always a possible writer, and no match reaches across it.
+
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::ops::Range;
+
+use super::KeyId;
+use super::admission::any_in;
+use super::bounds::Bounds;
+use super::deduce::pin_swapped_revisions;
+use super::journal::Journal;
+use super::request::{Action, Op, Target};
+use crate::recovery::requests::expected_revision;
+use crate::recovery::span::Span;
+
+/// The number of consecutive rows that must match before a row counts as written by the WAL.
+const MIN_STREAK: usize = 3;
+
+/// The rows that an operation can write.
+#[derive(Hash)]
+enum Pattern {
+    Put(KeyId, u64),
+    AnyPut(KeyId),
+    Delete(KeyId),
+    AnyDelete,
+}
+
+impl Pattern {
+    /// A collision only adds a possible writer, which is safe.
+    fn code(&self) -> u32 {
+        BuildHasherDefault::<DefaultHasher>::default().hash_one(self) as u32
+    }
+}
+
+/// Which matches can show that the WAL has begun.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Anchors {
+    Any,
+    /// Only requests that a client does not repeat after they succeeded.
+    Strong,
+}
+
+pub(super) struct Aligner<'j, 's> {
+    journal: &'j Journal<'s>,
+    /// Sorted pairs of a pattern code and a step.
+    patterns: Vec<(u32, u32)>,
+}
+
+impl<'j, 's> Aligner<'j, 's> {
+    pub(super) fn new(journal: &'j Journal<'s>) -> Self {
+        let mut patterns = Vec::new();
+        for (step, number) in journal.steps.iter().zip(0..) {
+            let Action::Write(op) = &step.action else { continue };
+            op.each_leaf(&mut |leaf| {
+                let pattern = match leaf {
+                    Op::Put(put) if put.ignore_value => Pattern::AnyPut(put.key),
+                    Op::Put(put) => Pattern::Put(put.key, put.digest),
+                    Op::Delete(Target::Key(key)) => Pattern::Delete(*key),
+                    Op::Delete(_) => Pattern::AnyDelete,
+                    Op::Read(_) | Op::Txn(_) => return,
+                };
+                patterns.push((pattern.code(), number));
+            });
+        }
+        patterns.sort_unstable();
+        Self { journal, patterns }
+    }
+
+    /// Returns the first and the last entry among `steps` that can have written a row.
+    pub(super) fn writers(
+        &self,
+        row: usize,
+        steps: Range<usize>,
+        bounds: &Bounds,
+    ) -> Option<(usize, usize)> {
+        let keys = &self.journal.keys;
+        let patterns = match (keys.of_row(row), self.journal.sources.table.rows[row].tombstone) {
+            (key, true) => [key.map(Pattern::Delete), Some(Pattern::AnyDelete)],
+            (key, false) => {
+                [key.map(|key| Pattern::Put(key, keys.digest(row))), key.map(Pattern::AnyPut)]
+            }
+        };
+        let ends = patterns.into_iter().flatten().filter_map(|pattern| {
+            let code = pattern.code();
+            let find =
+                |step: usize| self.patterns.partition_point(|pair| *pair < (code, step as u32));
+            let found = self.patterns.get(find(steps.start)..find(steps.end))?;
+            let mut possible =
+                found.iter().map(|pair| pair.1 as usize).filter(|step| bounds.adds[*step].high > 0);
+            let first = possible.next()?;
+            Some((first, possible.next_back().unwrap_or(first)))
+        });
+        ends.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))
+    }
+
+    /// Like `writers`, but a gap counts too. A row without a matching entry narrows nothing,
+    /// because it may be corrupt.
+    fn writers_or_gaps(
+        &self,
+        row: usize,
+        steps: Range<usize>,
+        bounds: &Bounds,
+    ) -> Option<(usize, usize)> {
+        let (first, last) = self.writers(row, steps.clone(), bounds)?;
+        let gaps = &self.journal.gaps;
+        let gaps = &gaps[gaps.partition_point(|gap| *gap < steps.start)
+            ..gaps.partition_point(|gap| *gap < steps.end)];
+        let mut open = gaps.iter().copied().filter(|gap| bounds.adds[*gap].high > 0);
+        let (earliest, latest) = (open.clone().next(), open.next_back());
+        Some((
+            earliest.map_or(first, |gap| gap.min(first)),
+            latest.map_or(last, |gap| gap.max(last)),
+        ))
+    }
+
+    /// Returns the first row of each revision that an entry can have written.
+    fn samples(
+        &self,
+        bounds: &Bounds,
+    ) -> impl DoubleEndedIterator<Item = (usize, i64)> + use<'j, 's> {
+        let rows = &self.journal.sources.table.rows;
+        let first =
+            self.journal.steps.iter().position(|step| matches!(step.action, Action::Write(_)));
+        let start = first
+            .map_or(rows.len(), |step| rows.partition_point(|row| row.main <= bounds.at[step].low));
+        let is_first = |row: &usize| *row == 0 || rows[row - 1].main < rows[*row].main;
+        (start..rows.len())
+            .filter(is_first)
+            .filter(|row| rows[*row].is_evidence())
+            .map(|row| (row, rows[row].main))
+    }
+
+    /// Narrows the bounds by all stored rows.
+    pub(super) fn align(&self, bounds: &mut Bounds, anchors: Anchors) {
+        for (position, revision) in self.raise(bounds, anchors) {
+            bounds.restrict(position, Span::at_most(revision - 1));
+        }
+        self.lower(bounds);
+        pin_swapped_revisions(self.journal, bounds);
+    }
+
+    /// Raises the lower bounds, from the newest row to the oldest.
+    ///
+    /// By logic alone, every conditional request could have failed, and every matching row could be
+    /// older than the WAL. A streak of matches rules that out in practice. For each run, this
+    /// returns its start and the oldest revision that follows such a streak.
+    fn raise(&self, bounds: &mut Bounds, anchors: Anchors) -> Vec<(usize, i64)> {
+        let (mut starts, mut streak) = (Vec::<(usize, i64)>::new(), Vec::new());
+        // The steps from `end` on start at or above the current revision.
+        let (mut end, mut run) = (bounds.adds.len(), 0);
+        for (row, revision) in self.samples(bounds).rev() {
+            while end > 0 {
+                bounds.backward(end - 1);
+                if bounds.at[end - 1].low < revision {
+                    break;
+                }
+                end -= 1;
+            }
+            let first = bounds.at[1..].partition_point(|after| after.high < revision);
+            let Some((_, last)) = self.writers_or_gaps(row, first..end, bounds) else {
+                streak.clear();
+                continue;
+            };
+            for position in last + 1..=end {
+                bounds.at[position].low = bounds.at[position].low.max(revision);
+            }
+            end = last + 1;
+            let gaps = &self.journal.gaps;
+            let start = gaps[gaps.partition_point(|gap| *gap <= last) - 1] + 1;
+            if std::mem::replace(&mut run, start) != start || start > last {
+                streak.clear();
+            }
+            if self.is_anchor(row, last, anchors) {
+                streak.push(revision);
+            }
+            if let Some(oldest) = streak.len().checked_sub(MIN_STREAK) {
+                starts.pop_if(|(position, _)| *position == start);
+                starts.push((start, streak[oldest]));
+            }
+        }
+        bounds.propagate();
+        starts
+    }
+
+    fn is_anchor(&self, row: usize, step: usize, anchors: Anchors) -> bool {
+        let is_strong = match &self.journal.steps[step].action {
+            _ if self.journal.sources.table.rows[row].tombstone => return false,
+            Action::Write(Op::Txn(txn)) => {
+                txn.compares.iter().any(|compare| expected_revision(&compare.message()).is_some())
+            }
+            Action::Write(_) => false,
+            _ => return false,
+        };
+        is_strong || anchors == Anchors::Any
+    }
+
+    /// Lowers the upper bounds, from the oldest row to the newest.
+    fn lower(&self, bounds: &mut Bounds) {
+        // The steps before `start` end below the current revision.
+        let (mut start, count) = (0, bounds.adds.len());
+        for (row, revision) in self.samples(bounds) {
+            while start < count {
+                bounds.forward(start);
+                if bounds.at[start + 1].high >= revision {
+                    break;
+                }
+                start += 1;
+            }
+            let end = bounds.at[..count].partition_point(|before| before.low < revision);
+            let Some((first, _)) = self.writers_or_gaps(row, start..end, bounds) else { continue };
+            for position in start..=first {
+                bounds.at[position].high = bounds.at[position].high.min(revision - 1);
+            }
+            start = first;
+        }
+        bounds.propagate();
+    }
+
+    /// Returns whether the WAL covers the revision of a row, but no entry can have written it.
+    pub(super) fn is_unexplained(&self, row: usize, bounds: &Bounds) -> bool {
+        let steps = bounds.writers(self.journal.sources.table.rows[row].main);
+        let entries = steps.start..steps.end.min(bounds.adds.len() - 1);
+        let at_open_end = entries.end < steps.end && bounds.adds[entries.end].high > 0;
+        !at_open_end
+            && !any_in(&self.journal.gaps, entries.clone())
+            && self.writers(row, entries, bounds).is_none()
+    }
+}

@@ -1,0 +1,146 @@
+//! The WAL entries as a sequence of steps, and the positions of the trees between them.
+//!
+//! Position `n` is the state before step `n`. The first and the last step are gaps, for whatever
+//! came before and after the WAL. They are empty if the WAL is known to be whole at that end.
+
+use std::collections::HashMap;
+use std::path::Path;
+
+use super::admission::{self, Admission};
+use super::keys::Keys;
+use super::request::{Action, Converter, Op, Target};
+use crate::recovery::Error;
+use crate::recovery::database::Tree;
+use crate::recovery::sources::{Coverage, Sources};
+use crate::recovery::span::UNBOUNDED;
+use crate::wal::Payload;
+
+pub(super) struct Step {
+    /// The index of the entry, or of the last entry of a gap.
+    pub(super) index: u64,
+    pub(super) action: Action,
+}
+
+/// A position at which a tree recorded the state.
+#[derive(Clone, Copy)]
+pub(super) struct Checkpoint<'s> {
+    pub(super) position: usize,
+    /// The buckets may reflect the steps up to this position too.
+    pub(super) reach: usize,
+    pub(super) number: usize,
+    pub(super) tree: &'s Tree,
+}
+
+pub(in crate::recovery) struct Journal<'s> {
+    pub(in crate::recovery) sources: &'s Sources<'s>,
+    pub(in crate::recovery) coverage: Coverage<'s>,
+    pub(in crate::recovery) keys: Keys,
+    pub(super) steps: Vec<Step>,
+    /// The steps that are gaps.
+    pub(super) gaps: Vec<usize>,
+    /// Sorted by position.
+    pub(super) checkpoints: Vec<Checkpoint<'s>>,
+    /// The steps that grant or revoke each lease.
+    pub(super) lease_steps: HashMap<i64, Vec<usize>>,
+    pub(super) admission: Admission,
+}
+
+impl<'s> Journal<'s> {
+    /// `scratch` is a directory for temporary files.
+    pub(in crate::recovery) fn read(
+        sources: &'s Sources<'s>,
+        scratch: &Path,
+    ) -> Result<Self, Error> {
+        let mut converter = Converter::default();
+        let steps = read_steps(sources, &mut converter)?;
+        converter.keys.index_rows(&sources.table, &converter.leases)?;
+        let (mut gaps, mut lease_steps) = (Vec::new(), HashMap::<_, Vec<_>>::new());
+        for (number, step) in steps.iter().enumerate() {
+            match step.action {
+                Action::Gap(_) => gaps.push(number),
+                Action::Grant { lease, .. } | Action::Write(Op::Delete(Target::Lease(lease))) => {
+                    lease_steps.entry(lease).or_default().push(number);
+                }
+                _ => {}
+            }
+        }
+        let mut journal = Self {
+            sources,
+            coverage: Coverage::new(&sources.trees),
+            keys: converter.keys,
+            steps,
+            gaps,
+            checkpoints: Vec::new(),
+            lease_steps,
+            admission: Admission::default(),
+        };
+        for (number, tree) in sources.trees.iter().enumerate() {
+            let Some(index) = tree.index else { continue };
+            let position = journal.steps.partition_point(|step| step.index <= index);
+            let reach = if tree.index_may_lag() { journal.run_end(position) } else { position };
+            journal.checkpoints.push(Checkpoint { position, reach, number, tree });
+        }
+        // At one position, the input's newest tree comes last, so its buckets are the ones kept.
+        journal.checkpoints.sort_by_key(|point| (point.position, !point.number));
+        journal.admission = admission::evaluate(&journal, scratch)?;
+        Ok(journal)
+    }
+
+    /// Returns the position of the next gap.
+    pub(super) fn run_end(&self, position: usize) -> usize {
+        let next = self.gaps.get(self.gaps.partition_point(|gap| *gap < position));
+        next.copied().unwrap_or(position)
+    }
+
+    /// Returns the checkpoints from `position` up to the next gap.
+    pub(super) fn checkpoints_ahead(
+        &self,
+        position: usize,
+    ) -> impl Iterator<Item = &Checkpoint<'s>> {
+        let run = position..=self.run_end(position);
+        self.checkpoints.iter().filter(move |point| run.contains(&point.position))
+    }
+
+    pub(super) fn checkpoints_at(&self, position: usize) -> impl Iterator<Item = &Checkpoint<'s>> {
+        self.checkpoints.iter().filter(move |point| point.position == position)
+    }
+
+    pub(in crate::recovery) fn index_of(&self, step: u32) -> u64 {
+        self.steps[step as usize].index
+    }
+}
+
+fn read_steps(sources: &Sources<'_>, converter: &mut Converter) -> Result<Vec<Step>, Error> {
+    let gap = |index, revisions| Step { index, action: Action::Gap(revisions) };
+    let mut steps = vec![gap(0, if sources.logs.starts_empty() { 0 } else { UNBOUNDED })];
+    let mut indexes: Vec<_> = sources.trees.iter().filter_map(|tree| tree.index).collect();
+    indexes.sort_unstable();
+    // Adds the gap after entry `from` up to entry `to`, split at each tree.
+    let skip = |steps: &mut Vec<Step>, mut from: u64, to: u64| {
+        for end in indexes.iter().copied().filter(|index| *index < to).chain([to]) {
+            if end > from {
+                steps.push(gap(end, (end - from).cast_signed().min(UNBOUNDED)));
+                from = end;
+            }
+        }
+    };
+    let mut last = 0;
+    sources.logs.each_entry(0..=u64::MAX, |entry| {
+        // An entry that cannot be decoded becomes part of a gap.
+        let Ok(payload) = Payload::decode(entry) else { return Ok(()) };
+        if entry.index > last + 1 {
+            skip(&mut steps, last, entry.index - 1);
+        }
+        last = entry.index;
+        let action = match &payload {
+            _ if payload.cluster_version().is_some() => Some(Action::Version),
+            Payload::V3(request) => converter.action(request),
+            _ => None,
+        };
+        steps.extend(action.map(|action| Step { index: entry.index, action }));
+        Ok(())
+    })?;
+    skip(&mut steps, last, sources.last_index);
+    steps.push(gap(u64::MAX, if sources.end_problem.is_some() { UNBOUNDED } else { 0 }));
+    Ok(steps)
+}

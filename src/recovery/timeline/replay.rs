@@ -1,0 +1,331 @@
+//! One pass over all steps, which records every write that happened or may have happened.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use super::KeyId;
+use super::align::Aligner;
+use super::belief::Belief;
+use super::bounds::Bounds;
+use super::compare::Estimates;
+use super::journal::Journal;
+use super::leases::Leases;
+use super::reconcile::Findings;
+use super::request::Action;
+use super::state::{Record, Slot};
+use crate::recovery::Error;
+use crate::recovery::buckets::Buckets;
+use crate::recovery::span::{Span, UNBOUNDED};
+use crate::schema::Bucket;
+use crate::store::auth::Ambiguity;
+
+/// A revision in a request is not trusted as an estimate above this limit.
+pub(super) const MAX_ESTIMATE: i64 = 1 << 48;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::recovery) enum Outcome {
+    /// The key has this state after the step.
+    Proven,
+    /// The write probably happened, and it may be used.
+    Guessed,
+    /// The write may have happened, but it is not used.
+    Possible,
+}
+
+/// A put or a delete of one key.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::recovery) struct Write {
+    pub(in crate::recovery) step: u32,
+    pub(in crate::recovery) key: KeyId,
+    /// The sub revision. It is valid if `is_exact`.
+    pub(in crate::recovery) sub: u32,
+    pub(in crate::recovery) outcome: Outcome,
+    /// The write created a row. A delete does not if the key was absent.
+    pub(in crate::recovery) has_row: bool,
+    /// The main and the sub revision are proven.
+    pub(in crate::recovery) is_exact: bool,
+    /// The table holds the row.
+    pub(in crate::recovery) is_stored: bool,
+    /// `None` for a delete.
+    pub(in crate::recovery) record: Option<Record>,
+}
+
+/// The choices that one pass is run with.
+#[derive(Clone, Default)]
+pub(super) struct Settings {
+    /// The tree whose index is ignored.
+    pub(super) ignored_tree: Option<usize>,
+    /// The steps whose evaluation contradicted the stored rows, and therefore proves nothing.
+    pub(super) disputed: HashSet<usize>,
+    /// The estimated revisions are too far off to decide comparisons.
+    pub(super) distrust_estimates: bool,
+    /// The revision at which the pass stops.
+    pub(super) limit: Option<i64>,
+}
+
+pub(in crate::recovery) struct Replay<'j> {
+    pub(in crate::recovery) journal: &'j Journal<'j>,
+    /// In the order of the WAL.
+    pub(in crate::recovery) writes: Vec<Write>,
+    pub(in crate::recovery) findings: Findings,
+    /// The possible revisions at the current position.
+    pub(in crate::recovery) now: Span,
+    pub(in crate::recovery) compacted: i64,
+    /// The state derives only from checksummed input: the WAL, and a snapshot with its hash.
+    pub(in crate::recovery) checksummed: bool,
+    pub(super) settings: Settings,
+    pub(super) bounds: Bounds,
+    /// The most likely revision at each position so far.
+    pub(super) estimated: Vec<i64>,
+    pub(super) estimates: Estimates,
+    pub(super) compacted_is_known: bool,
+    pub(super) slots: Vec<Slot>,
+    /// The gaps so far whose rows the table may lack, each with its revisions.
+    pub(super) gaps: Vec<(usize, Span)>,
+    /// From this revision on, every key that a gap left behind has a stored row.
+    pub(super) gap_horizon: i64,
+    /// The ranks of the keys that may exist, for range requests.
+    pub(super) present: BTreeSet<u32>,
+    /// The keys that may be attached to each lease.
+    pub(super) attached: HashMap<i64, BTreeSet<KeyId>>,
+    /// The number of stored rows that `present` and `attached` reflect.
+    rows_seen: usize,
+    pub(super) leases: Leases,
+    /// The steps whose outcome or revision is not proven.
+    pub(super) unproven: Vec<usize>,
+    /// The steps whose permission depends on etcd's patch release.
+    pub(super) ambiguous: Vec<(usize, Ambiguity)>,
+}
+
+impl<'j> Replay<'j> {
+    pub(super) fn run(
+        journal: &'j Journal<'j>,
+        aligner: &Aligner<'_, '_>,
+        bounds: Bounds,
+        settings: Settings,
+    ) -> Result<Self, Error> {
+        let mut replay = Self {
+            journal,
+            writes: Vec::new(),
+            findings: Findings::new(journal.sources.table.rows.len()),
+            now: Span::one(1),
+            compacted: 0,
+            checksummed: true,
+            settings,
+            bounds,
+            estimated: vec![1],
+            estimates: Estimates::default(),
+            compacted_is_known: true,
+            slots: vec![Slot::default(); journal.keys.all().len()],
+            gaps: Vec::new(),
+            gap_horizon: 0,
+            present: BTreeSet::new(),
+            attached: HashMap::new(),
+            rows_seen: 0,
+            leases: Leases::new(journal.sources),
+            unproven: Vec::new(),
+            ambiguous: journal.admission.ambiguous.clone(),
+        };
+        for step in 0..journal.steps.len() {
+            if replay.now.low >= replay.limit() {
+                break;
+            }
+            replay.consult_trees(step);
+            let estimate = replay.step(step, aligner)?;
+            replay.bounds.forward(step);
+            replay.now = replay.bounds.at[step + 1];
+            replay.estimated.push(replay.now.nearest(estimate));
+        }
+        let last_row = journal.sources.table.rows.last().map_or(1, |row| row.main);
+        replay.now = match replay.settings.limit {
+            Some(limit) => Span::one(limit),
+            // Rows from damaged pages do not narrow the bounds, but they are part of the result.
+            None => Span::new(replay.now.nearest(last_row), replay.now.high),
+        };
+        replay.bounds.propagate();
+        Ok(replay)
+    }
+
+    pub(super) fn limit(&self) -> i64 {
+        self.settings.limit.unwrap_or(UNBOUNDED)
+    }
+
+    /// Returns the most likely revision at the current position.
+    pub(in crate::recovery) fn revision(&self) -> i64 {
+        self.now.nearest(self.estimated.last().copied().unwrap_or(1))
+    }
+
+    /// Returns the revisions that the row of a write can have.
+    pub(in crate::recovery) fn span_of(&self, write: &Write) -> Span {
+        self.bounds.written(write.step as usize, write.step as usize)
+    }
+
+    /// Returns the most likely revision of a write.
+    pub(in crate::recovery) fn revision_of(&self, write: &Write) -> i64 {
+        self.span_of(write).nearest(self.estimated[write.step as usize] + 1)
+    }
+
+    /// Returns the revisions that no proven step accounts for.
+    pub(in crate::recovery) fn unproven_revisions(&self) -> impl Iterator<Item = Span> {
+        let spans = self.unproven.iter().map(|step| self.bounds.written(*step, *step));
+        spans.map(|span| span.intersect(Span::at_most(self.limit())))
+    }
+
+    /// Returns the revisions that no WAL covers and whose rows the table may lack.
+    pub(in crate::recovery) fn unlogged_revisions(&self) -> impl Iterator<Item = Span> {
+        self.gaps.iter().map(|(_, span)| *span)
+    }
+
+    /// Returns the part of [`Self::unlogged_revisions`] that is proven to exist and to be unlogged.
+    pub(in crate::recovery) fn proven_unlogged_revisions(&self) -> impl Iterator<Item = Span> {
+        let at = &self.bounds.at;
+        self.journal.gaps.chunk_by(|a, b| a + 1 == *b).map(|steps| {
+            Span::new(at[steps[0]].high + 1, at[steps[steps.len() - 1] + 1].low.min(self.limit()))
+        })
+    }
+
+    /// Returns whether a gap that can hide changes follows a write.
+    pub(in crate::recovery) fn has_gap_after(&self, write: &Write) -> bool {
+        self.gaps.last().is_some_and(|gap| gap.0 > write.step as usize)
+    }
+
+    /// Returns whether a write may have created a row that the table lacks.
+    pub(in crate::recovery) fn may_be_unstored(&self, number: usize) -> bool {
+        let (write, rows) = (&self.writes[number], &self.journal.sources.table.rows);
+        let span = self.span_of(write);
+        let trees = self.last_row(write.key, span.low).map_or(0, |row| rows[row].trees);
+        self.findings.replaced.contains_key(&number)
+            || !write.is_stored
+                && self.bounds.adds[write.step as usize].high > 0
+                && !self.journal.coverage.shows_successor(trees, span)
+    }
+
+    /// Describes the requests whose permission depends on etcd's patch release, unless a tree
+    /// shows their outcome.
+    pub(in crate::recovery) fn ambiguous_permissions(&self) -> impl Iterator<Item = String> {
+        let first = self.journal.checkpoints.last().map_or(0, |point| point.position);
+        let open = self.ambiguous.iter().filter(move |(step, _)| *step >= first);
+        open.map(|(step, ambiguity)| {
+            format!("WAL entry {}: {ambiguity}", self.journal.steps[*step].index)
+        })
+    }
+
+    /// Returns all buckets except `key`, as of the last step.
+    pub(in crate::recovery) fn buckets(&self) -> Buckets {
+        let mut buckets = self.journal.admission.buckets.clone();
+        buckets.set_compacted(self.compacted);
+        self.leases.store(&mut buckets);
+        buckets
+    }
+
+    /// Evaluates a step, and returns the most likely revision after it.
+    fn step(&mut self, step: usize, aligner: &Aligner<'_, '_>) -> Result<i64, Error> {
+        let gate = self.journal.admission.gates[step];
+        match &self.journal.steps[step].action {
+            Action::Gap(entries) => {
+                self.cross_gap(step);
+                // Most entries are successful writes. That says nothing about the WAL's start.
+                let is_inside = self.now.high < UNBOUNDED && *entries < UNBOUNDED;
+                return Ok(self.revision() + if is_inside { *entries } else { 0 });
+            }
+            Action::Write(op) => {
+                self.admit_rows()?;
+                let wrote = self.write(step, op, aligner)?;
+                return Ok(self.revision() + i64::from(wrote));
+            }
+            Action::Grant { lease, ttl } => {
+                let existed = self.leases.exists(self.journal, step, *lease);
+                self.leases.grant(*lease, *ttl, gate, existed);
+            }
+            Action::Checkpoint(checkpoints) => self.leases.checkpoint(checkpoints),
+            Action::Compact(revision) => self.compact(step, *revision, gate),
+            Action::Auth { .. } | Action::Alarm | Action::Version => {}
+        }
+        Ok(self.revision())
+    }
+
+    fn cross_gap(&mut self, step: usize) {
+        if self.bounds.adds[step].high == 0 {
+            return;
+        }
+        self.bounds.forward(step);
+        (self.checksummed, self.compacted_is_known) = (false, false);
+        if step + 1 < self.journal.steps.len() {
+            self.leases.forget();
+        }
+        self.unproven.push(step);
+        let span = self.bounds.written(step, step).intersect(Span::at_most(self.limit()));
+        let horizon = self.journal.coverage.horizon(span);
+        if horizon > 0 {
+            self.gaps.push((step, span));
+            self.gap_horizon = self.gap_horizon.max(horizon);
+        }
+    }
+
+    fn compact(&mut self, step: usize, revision: i64, gate: Belief) {
+        if gate == Belief::FALSE || revision <= self.compacted || revision > self.now.high {
+            return;
+        }
+        self.compacted_is_known &= gate.is_proven() && revision <= self.now.low;
+        if self.now.high == UNBOUNDED {
+            self.raise_estimate(step, revision);
+        }
+        if gate.likely && revision <= self.revision() {
+            self.compacted = revision;
+        }
+    }
+
+    /// Notes that a client had seen `revision` before this step.
+    pub(super) fn raise_estimate(&mut self, step: usize, revision: i64) {
+        if revision <= self.now.high.min(MAX_ESTIMATE) {
+            self.estimated[step] = self.estimated[step].max(revision);
+        }
+    }
+
+    /// Compares the leases and the compacted revision with the trees at a position.
+    fn consult_trees(&mut self, position: usize) {
+        for point in self.journal.checkpoints_at(position) {
+            if self.settings.ignored_tree == Some(point.number) {
+                continue;
+            }
+            let (stored, may_be_ahead) = (&point.tree.buckets, point.tree.index_may_lag());
+            let keep_own = self.checksummed && !point.tree.checksummed;
+            if !self.leases.take(self.journal, point, keep_own) {
+                self.findings.buckets.insert("leases");
+            }
+            if stored.are_intact(&[Bucket::Meta]) {
+                let is_ahead = may_be_ahead && stored.compacted() > self.compacted;
+                let differs =
+                    self.compacted_is_known && !is_ahead && stored.compacted() != self.compacted;
+                if differs {
+                    self.findings.buckets.insert("the compacted revision");
+                }
+                if !(differs && keep_own) {
+                    (self.compacted, self.compacted_is_known) = (stored.compacted(), true);
+                }
+            }
+            self.checksummed |= point.tree.checksummed;
+        }
+    }
+
+    /// Adds the stored rows that may exist by now to `present` and `attached`.
+    fn admit_rows(&mut self) -> Result<(), Error> {
+        let table = &self.journal.sources.table;
+        while let Some(row) = table.rows.get(self.rows_seen).filter(|row| row.main <= self.now.high)
+        {
+            if let Some(key) = self.journal.keys.of_row(self.rows_seen).filter(|_| !row.tombstone)
+                && !self.findings.confirmed[self.rows_seen]
+            {
+                self.admit(key, table.read(row, |kv| kv.lease)?);
+            }
+            self.rows_seen += 1;
+        }
+        Ok(())
+    }
+
+    pub(super) fn admit(&mut self, key: KeyId, lease: i64) {
+        self.present.extend(self.journal.keys.rank(key));
+        if lease != 0 {
+            self.attached.entry(lease).or_default().insert(key);
+        }
+    }
+}

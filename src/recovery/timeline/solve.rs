@@ -1,0 +1,259 @@
+//! Searches for a reading of the WAL that agrees with the stored rows.
+//!
+//! If there is none, the rows win. The steps that contradict them then prove nothing, and their
+//! keys are reported.
+
+use std::collections::BTreeSet;
+
+use super::align::{Aligner, Anchors};
+use super::bounds::Bounds;
+use super::deduce::use_final_states;
+use super::replay::Settings;
+use super::request::{Action, Op, Target};
+use super::{Journal, KeyId, Replay};
+use crate::recovery::Error;
+use crate::recovery::span::Span;
+
+/// Further passes only prove a little more. Stopping early is safe.
+const MAX_PASSES: usize = 8;
+/// After this many rounds of disputes, no step that a tree reflects is trusted.
+const MAX_DISPUTE_ROUNDS: usize = 4;
+/// Shorter rows resemble each other too easily to tell corruption from a repeated request.
+const MIN_DISTINCT_BYTES: u32 = 96;
+
+pub(in crate::recovery) struct Timeline<'j> {
+    pub(in crate::recovery) replay: Replay<'j>,
+    /// The keys of the steps that contradict the stored rows.
+    pub(in crate::recovery) disputed_keys: BTreeSet<KeyId>,
+    /// The first and the last index of these steps.
+    pub(in crate::recovery) disputed_entries: Option<(u64, u64)>,
+    /// The trees whose index does not match their revision.
+    pub(in crate::recovery) misplaced_trees: Vec<usize>,
+}
+
+impl<'j> Timeline<'j> {
+    /// Replays again, up to `revision`.
+    pub(in crate::recovery) fn rewind(self, revision: i64) -> Result<Self, Error> {
+        let Replay { journal, bounds, settings, findings, .. } = { self.replay };
+        let settings = Settings { limit: Some(revision), ..settings };
+        let mut replay = Replay::run(journal, &Aligner::new(journal), bounds, settings)?;
+        replay.findings.disputed_rows.extend(findings.disputed_rows);
+        replay.findings.buckets = findings.buckets;
+        Ok(Self { replay, ..self })
+    }
+}
+
+pub(in crate::recovery) fn solve<'j>(journal: &'j Journal<'j>) -> Result<Timeline<'j>, Error> {
+    let solver = Solver { journal, aligner: Aligner::new(journal) };
+    let mut timeline = solver.search()?;
+    if timeline.replay.estimates.are_off() {
+        let Replay { bounds, settings, .. } = { timeline.replay };
+        timeline.replay = solver.pass(bounds, Settings { distrust_estimates: true, ..settings })?;
+        solver.find_unexplained(&mut timeline.replay);
+    }
+    timeline.replay.findings.buckets.extend(&journal.admission.differences);
+    Ok(timeline)
+}
+
+struct Solver<'j> {
+    journal: &'j Journal<'j>,
+    aligner: Aligner<'j, 'j>,
+}
+
+impl<'j> Solver<'j> {
+    fn search(&self) -> Result<Timeline<'j>, Error> {
+        let rows = &self.journal.sources.table.rows;
+        for anchors in [Anchors::Any, Anchors::Strong] {
+            let (bounds, misplaced) = self.initial_bounds(None, false);
+            let replay = self.converge(bounds, Settings::default(), anchors)?;
+            // Weak anchors can mistake repeated requests that failed for the original ones.
+            let is_trusted = anchors == Anchors::Strong
+                || replay
+                    .findings
+                    .overruled
+                    .iter()
+                    .all(|row| rows[*row].length >= MIN_DISTINCT_BYTES);
+            if is_trusted && agrees(&replay) {
+                return Ok(self.finish(replay, misplaced, []));
+            }
+        }
+        for point in self.journal.checkpoints.iter().rev() {
+            let (mut bounds, mut misplaced) = self.initial_bounds(Some(point.number), false);
+            self.aligner.align(&mut bounds, Anchors::Any);
+            let settings = Settings { ignored_tree: Some(point.number), ..Settings::default() };
+            let replay = self.converge(bounds, settings, Anchors::Any)?;
+            let (at, revision) = (&replay.bounds.at, point.tree.revision);
+            if at[point.position].intersect(revision).is_empty()
+                && replay.findings.rewritten == 0
+                && agrees(&replay)
+            {
+                // The tree claims to reflect these steps, but lacks their rows.
+                let skipped =
+                    at[1..].partition_point(|after| after.high <= revision.low)..point.position;
+                misplaced.push(point.number);
+                return Ok(self.finish(replay, misplaced, skipped));
+            }
+        }
+        // The rows may go on after the WAL has ended.
+        let (bounds, misplaced) = self.initial_bounds(None, true);
+        if self.journal.sources.damaged {
+            let replay = self.converge(bounds, Settings::default(), Anchors::Strong)?;
+            if agrees(&replay) {
+                return Ok(self.finish(replay, misplaced, []));
+            }
+        }
+        self.prefer_rows()
+    }
+
+    /// Aligns the rows first, and distrusts every step that contradicts them.
+    fn prefer_rows(&self) -> Result<Timeline<'j>, Error> {
+        let (mut bounds, misplaced) = self.initial_bounds(None, false);
+        self.aligner.align(&mut bounds, Anchors::Any);
+        let (mut settings, mut reported, mut round) = (Settings::default(), BTreeSet::new(), 0);
+        loop {
+            round += 1;
+            let replay = self.converge(bounds.clone(), settings.clone(), Anchors::Any)?;
+            if replay.findings.disputed_steps.is_empty() || round > MAX_DISPUTE_ROUNDS {
+                reported.extend(&replay.findings.disputed_steps);
+                for row in &replay.findings.disputed_rows {
+                    reported
+                        .extend(replay.bounds.writers(self.journal.sources.table.rows[*row].main));
+                }
+                return Ok(self.finish(replay, misplaced, reported));
+            }
+            for &step in &replay.findings.disputed_steps {
+                // The mistake can be in any step since the last revision that the rows fix.
+                for earlier in (0..=step).rev() {
+                    if !reported.insert(earlier) || bounds.at[earlier].exact().is_some() {
+                        break;
+                    }
+                }
+            }
+            settings.disputed.extend(&reported);
+            if round == MAX_DISPUTE_ROUNDS {
+                let last_row = self.journal.sources.table.rows.last().map_or(0, |row| row.main);
+                let last_tree = self.journal.checkpoints.last().map_or(0, |point| point.position);
+                reported.extend(reported.first().map_or(0..0, |first| *first..last_tree));
+                settings.disputed.extend(0..last_tree.max(bounds.writers(last_row).end));
+            }
+        }
+    }
+
+    /// Returns the bounds that the trees give, and the trees that contradict the others.
+    fn initial_bounds(&self, ignored: Option<usize>, open_end: bool) -> (Bounds, Vec<usize>) {
+        let (journal, sources) = (self.journal, self.journal.sources);
+        let (mut bounds, mut misplaced) = (Bounds::new(journal, open_end), Vec::new());
+        let last_row = sources.table.rows.iter().rfind(|row| row.is_evidence() || row.length == 0);
+        if !bounds.restrict(journal.steps.len(), Span::at_least(last_row.map_or(1, |row| row.main)))
+        {
+            return self.initial_bounds(ignored, true);
+        }
+        let mut points: Vec<_> =
+            journal.checkpoints.iter().filter(|point| Some(point.number) != ignored).collect();
+        points.sort_by_key(|point| (!point.tree.checksummed, point.number));
+        for point in points {
+            if !bounds.restrict(point.position, point.tree.revision) {
+                if !open_end && sources.damaged {
+                    let (open, none) = self.initial_bounds(ignored, true);
+                    if none.is_empty() {
+                        return (open, none);
+                    }
+                }
+                misplaced.push(point.number);
+            }
+        }
+        bounds.restrict(1, Span::at_least(sources.first_revision));
+        for tree in sources.trees.iter().filter(|tree| tree.index.is_none()) {
+            bounds.restrict(journal.steps.len(), Span::at_least(tree.revision.low));
+        }
+        (bounds, misplaced)
+    }
+
+    fn pass(&self, bounds: Bounds, settings: Settings) -> Result<Replay<'j>, Error> {
+        Replay::run(self.journal, &self.aligner, bounds, settings)
+    }
+
+    /// Alternates between replay and alignment until neither learns anything.
+    fn converge(
+        &self,
+        bounds: Bounds,
+        settings: Settings,
+        anchors: Anchors,
+    ) -> Result<Replay<'j>, Error> {
+        let mut before = bounds.clone();
+        let mut replay = self.pass(bounds, settings.clone())?;
+        for _ in 1..MAX_PASSES {
+            let is_gap = |step: &usize| matches!(self.journal.steps[*step].action, Action::Gap(_));
+            if !replay.findings.disputed_steps.is_empty()
+                || replay.unproven.iter().all(is_gap) && replay.checksummed
+            {
+                break;
+            }
+            let mut bounds = replay.bounds.clone();
+            use_final_states(&replay, &mut bounds);
+            self.aligner.align(&mut bounds, anchors);
+            if bounds.at == before.at && bounds.adds == replay.bounds.adds {
+                break;
+            }
+            before = bounds.clone();
+            drop(replay);
+            replay = self.pass(bounds, settings.clone())?;
+        }
+        self.find_unexplained(&mut replay);
+        Ok(replay)
+    }
+
+    fn find_unexplained(&self, replay: &mut Replay<'_>) {
+        let findings = &mut replay.findings;
+        for (number, row) in self.journal.sources.table.rows.iter().enumerate() {
+            let is_settled = findings.confirmed[number] || findings.overruled.contains(&number);
+            if !is_settled
+                && row.is_evidence()
+                && self.aligner.is_unexplained(number, &replay.bounds)
+            {
+                findings.disputed_rows.insert(number);
+            }
+        }
+    }
+
+    fn finish(
+        &self,
+        replay: Replay<'j>,
+        misplaced_trees: Vec<usize>,
+        disputed: impl IntoIterator<Item = usize>,
+    ) -> Timeline<'j> {
+        let (mut disputed_keys, mut disputed_entries) = (BTreeSet::new(), None);
+        for number in disputed {
+            let step = &self.journal.steps[number];
+            let Action::Write(op) = &step.action else { continue };
+            disputed_entries.get_or_insert((step.index, step.index)).1 = step.index;
+            op.each_leaf(&mut |leaf| match leaf {
+                Op::Put(put) => drop(disputed_keys.insert(put.key)),
+                Op::Delete(Target::Key(key)) => drop(disputed_keys.insert(*key)),
+                _ => {}
+            });
+            let rest = &replay.writes
+                [replay.writes.partition_point(|write| (write.step as usize) < number)..];
+            disputed_keys.extend(
+                rest.iter()
+                    .take_while(|write| write.step as usize == number)
+                    .map(|write| write.key),
+            );
+        }
+        Timeline { replay, disputed_keys, disputed_entries, misplaced_trees }
+    }
+}
+
+/// Returns whether a replay contradicts no stored row, apart from the corrupt ones that it repaired.
+fn agrees(replay: &Replay<'_>) -> bool {
+    let findings = &replay.findings;
+    let is_repaired = |key| matches!(replay.state(key).origin, super::Origin::Write(write) if findings.replaced.contains_key(&write));
+    findings.disputed_steps.is_empty()
+        && findings.disputed_rows.is_empty()
+        && (replay.checksummed
+            || replay
+                .journal
+                .keys
+                .all()
+                .all(|key| !replay.state(key).is_disputed || is_repaired(key)))
+}

@@ -1,0 +1,363 @@
+//! Evaluates a put, a delete, a transaction or a lease revocation on a partly known state.
+//!
+//! The rules are those of `store::apply`, with [`Belief`] in place of `bool`. A property test
+//! compares the two.
+
+use std::num::NonZeroU32;
+
+use super::admission::belief_in;
+use super::align::Aligner;
+use super::belief::{Belief, Doubt};
+use super::request::{Op, Put, Target};
+use super::state::{Record, Value};
+use super::{KeyId, KeyState, Origin, Outcome, Replay, Write};
+use crate::recovery::Error;
+use crate::recovery::span::Span;
+use crate::store::auth::Access;
+use crate::store::{self, KeyRange};
+
+/// An operation that a step may have run.
+struct Leaf<'o> {
+    op: &'o Op,
+    /// Whether the comparisons led to it.
+    reached: Belief,
+    /// Leaves with the same number run together.
+    branch: usize,
+    /// Whether it writes a row if it runs.
+    writes: Belief,
+}
+
+impl Replay<'_> {
+    /// Records the writes of a step, and returns whether it probably added a revision.
+    pub(super) fn write(
+        &mut self,
+        step: usize,
+        op: &Op,
+        aligner: &Aligner<'_, '_>,
+    ) -> Result<bool, Error> {
+        let is_disputed = self.settings.disputed.contains(&step);
+        let distrust = if is_disputed { Doubt::Unknown } else { Doubt::None };
+        let mut leaves = Vec::new();
+        self.choose(step, op, (Belief::TRUE, 0), distrust, &mut leaves)?;
+        let mut accepted = self.journal.admission.gates[step].and(self.may_use_leases(step, op)?);
+        let mut writes = Belief::FALSE;
+        for leaf in &leaves {
+            accepted = accepted.and(leaf.reached.not().or(self.is_valid(step, leaf.op)));
+            writes = writes.or(leaf.reached.and(leaf.writes));
+        }
+        accepted = accepted.doubted(distrust);
+        writes = writes.and(accepted).doubted(distrust);
+
+        let room = self.bounds.room(step);
+        let adds = if writes.is_proven() { Span::one(writes.likely.into()) } else { room };
+        if adds.intersect(room).is_empty() {
+            self.findings.disputed_steps.push(step);
+            self.settings.disputed.insert(step);
+            return self.write(step, op, aligner);
+        }
+        self.bounds.adds[step] = adds;
+        self.bounds.forward(step);
+        if adds.low > 0 && !is_disputed {
+            // The revisions show that the step wrote, so it was accepted.
+            accepted = Belief::TRUE;
+            let mut branches =
+                leaves.iter().filter(|leaf| leaf.writes != Belief::FALSE).map(|leaf| leaf.branch);
+            if let Some(only) =
+                branches.next().filter(|first| branches.all(|other| other == *first))
+            {
+                leaves.retain(|leaf| leaf.branch == only);
+                leaves.iter_mut().for_each(|leaf| leaf.reached = Belief::TRUE);
+            }
+        }
+        if self.bounds.at[step + 1].high > self.limit() {
+            accepted = accepted.and(Belief::guess(self.revision() < self.limit(), Doubt::Unknown));
+        }
+        let (first, mut is_whole) = (self.writes.len(), true);
+        // If the step wrote and has one operation on one key, that key existed.
+        let is_only = adds.low > 0 && leaves.len() == 1;
+        for leaf in &leaves {
+            let runs = accepted.and(leaf.reached);
+            if let Op::Delete(Target::Lease(lease)) = leaf.op {
+                self.leases.revoke(*lease, runs, adds.high == 0 && leaf.writes == Belief::TRUE);
+            }
+            is_whole &= match leaf.op {
+                _ if runs == Belief::FALSE || adds.high == 0 && runs != Belief::TRUE => true,
+                Op::Put(put) => self.put(step, put, runs)?,
+                Op::Delete(target) => self.delete(step, *target, runs, is_only)?,
+                Op::Read(_) | Op::Txn(_) => true,
+            };
+        }
+        let all_proven = self.writes[first..].iter().all(|write| write.outcome == Outcome::Proven);
+        let revision = self.bounds.written(step, step).exact().filter(|_| adds.low > 0);
+        self.checksummed &= !is_disputed && (adds.high == 0 || is_whole && revision.is_some());
+        match revision.filter(|_| all_proven) {
+            Some(revision) => self.reconcile(first, revision, is_whole, aligner)?,
+            None if adds.high > 0 => self.unproven.push(step),
+            None => {}
+        }
+        Ok(adds.nearest(writes.likely.into()) > 0)
+    }
+
+    /// Collects the operations that the comparisons may lead to. All see the state before the step.
+    fn choose<'o>(
+        &mut self,
+        step: usize,
+        op: &'o Op,
+        (reached, branch): (Belief, usize),
+        distrust: Doubt,
+        leaves: &mut Vec<Leaf<'o>>,
+    ) -> Result<(), Error> {
+        let writes = match op {
+            _ if reached == Belief::FALSE => return Ok(()),
+            Op::Put(_) => Belief::TRUE,
+            Op::Read(_) => Belief::FALSE,
+            Op::Delete(target) => self.any_exists(*target)?.doubted(distrust),
+            Op::Txn(txn) => {
+                let mut holds = Belief::TRUE;
+                for compare in &txn.compares {
+                    holds = holds.and(self.holds(step, compare)?.doubted(distrust));
+                }
+                for (ops, taken) in [(&txn.success, holds), (&txn.failure, holds.not())] {
+                    // The address of a list of operations identifies it.
+                    let branch = if taken.is_proven() { branch } else { ops.as_ptr().addr() };
+                    for op in ops {
+                        self.choose(step, op, (reached.and(taken), branch), distrust, leaves)?;
+                    }
+                }
+                return Ok(());
+            }
+        };
+        leaves.push(Leaf { op, reached, branch, writes });
+        Ok(())
+    }
+
+    /// Returns whether an operation passes the checks that precede the first write.
+    fn is_valid(&self, step: usize, op: &Op) -> Belief {
+        match op {
+            Op::Put(put) => {
+                let lease = match put.lease {
+                    0 => Belief::TRUE,
+                    lease => self.leases.exists(self.journal, step, lease),
+                };
+                let needs_key = put.ignore_value || put.ignore_lease;
+                if needs_key { lease.and(existence(put.key, &self.state(put.key))) } else { lease }
+            }
+            // If the lease may be gone already, then so are its keys, and the result is the same.
+            Op::Delete(Target::Lease(lease)) => {
+                Belief::proven(self.leases.exists(self.journal, step, *lease) != Belief::FALSE)
+            }
+            Op::Read(revision) if *revision > self.now.high => Belief::FALSE,
+            Op::Read(revision) => {
+                // A store that was never compacted has the compacted revision -1.
+                let oldest = if self.compacted > 0 { self.compacted } else { -1 };
+                let is_proven = self.compacted_is_known && *revision <= self.now.low;
+                let doubt = if is_proven { Doubt::None } else { Doubt::Unknown };
+                Belief::guess((oldest..=self.revision()).contains(revision), doubt)
+            }
+            Op::Delete(_) | Op::Txn(_) => Belief::TRUE,
+        }
+    }
+
+    /// Returns whether the user may write every key of the leases that the request uses.
+    fn may_use_leases(&mut self, step: usize, op: &Op) -> Result<Belief, Error> {
+        let journal = self.journal;
+        let Some(user) = journal.admission.restricted.get(&step) else { return Ok(Belief::TRUE) };
+        let mut leases = Vec::new();
+        op.each_leaf(&mut |leaf| match leaf {
+            Op::Put(Put { lease, .. }) | Op::Delete(Target::Lease(lease)) => leases.push(*lease),
+            _ => {}
+        });
+        let doubt = if self.may_have_unknown_keys() { Doubt::LostWrite } else { Doubt::None };
+        let mut allowed = Belief::guess(true, doubt);
+        for lease in leases {
+            let is_foreign = |key: KeyId| {
+                let range = KeyRange::one(journal.keys.name(key));
+                user.auth.check_range(user.identity.as_ref(), Access::Write, range).is_err()
+            };
+            if !self
+                .attached
+                .get(&lease)
+                .is_some_and(|keys| keys.iter().any(|key| is_foreign(*key)))
+            {
+                continue;
+            }
+            let foreign =
+                self.keys_in(Target::Lease(lease))?.into_iter().filter(|(key, _)| is_foreign(*key));
+            if let Some((key, state)) =
+                foreign.max_by_key(|(_, state)| (state.exists, state.is_proven))
+            {
+                let request = journal.sources.logs.request(journal.steps[step].index)?;
+                let leases = store::Leases::with_key(lease, journal.keys.name(key));
+                let verdict =
+                    user.auth.check_logged(user.version.as_ref(), &request, Some(&leases));
+                let verdict = belief_in(verdict, step, &mut self.ambiguous);
+                allowed = allowed.and(existence(key, &state).not().or(verdict));
+            }
+        }
+        Ok(allowed)
+    }
+
+    /// Returns whether a key may exist that neither a row nor a request names.
+    pub(super) fn may_have_unknown_keys(&self) -> bool {
+        self.gap_horizon > self.now.low
+    }
+
+    /// Returns the keys that may exist in a target, in key order.
+    pub(super) fn keys_in(&mut self, target: Target) -> Result<Vec<(KeyId, KeyState)>, Error> {
+        let keys = &self.journal.keys;
+        let candidates: Vec<_> = match target {
+            Target::Key(key) => vec![key],
+            Target::Range(range) => {
+                self.present.range(keys.ranks_in(range)).map(|rank| keys.with_rank(*rank)).collect()
+            }
+            Target::Lease(lease) => {
+                let mut attached: Vec<_> =
+                    self.attached.get(&lease).into_iter().flatten().copied().collect();
+                attached.sort_unstable_by_key(|key| keys.name(*key));
+                attached
+            }
+        };
+        let mut found = Vec::new();
+        for key in candidates {
+            let mut state = self.state(key);
+            if let Target::Lease(lease) = target {
+                state.exists = self.record(&state)?.is_some_and(|record| record.lease == lease);
+            }
+            // Dropping absent keys keeps repeated requests on one range linear.
+            match target {
+                _ if state.exists || state.is_questioned || state.is_ambiguous => {
+                    found.push((key, state))
+                }
+                Target::Key(_) => found.extend((!state.is_proven).then_some((key, state))),
+                Target::Range(_) => drop(keys.rank(key).map(|rank| self.present.remove(&rank))),
+                Target::Lease(lease) => drop(self.attached.entry(lease).or_default().remove(&key)),
+            }
+        }
+        Ok(found)
+    }
+
+    fn is_open_ended(&self, target: Target) -> bool {
+        !matches!(target, Target::Key(_)) && self.may_have_unknown_keys()
+    }
+
+    fn any_exists(&mut self, target: Target) -> Result<Belief, Error> {
+        let doubt = if self.is_open_ended(target) { Doubt::Unknown } else { Doubt::None };
+        let found = self.keys_in(target)?.into_iter().map(|(key, state)| match target {
+            // A client rarely deletes a key that never existed.
+            Target::Key(_)
+                if state.origin == Origin::None && self.slots[key.index()].questioned > 0 =>
+            {
+                Belief::guess(true, Doubt::Key(key))
+            }
+            _ => existence(key, &state),
+        });
+        Ok(found.fold(Belief::guess(false, doubt), Belief::or))
+    }
+
+    /// Returns whether the put is proven.
+    fn put(&mut self, step: usize, put: &Put, mut runs: Belief) -> Result<bool, Error> {
+        let state = self.state(put.key);
+        let (before, span) = (self.record(&state)?, self.bounds.written(step, step));
+        if runs == Belief::TRUE && put.lease != 0 {
+            self.leases.confirm(put.lease);
+        }
+        let mut record = Record {
+            value: Value::Logged {
+                step: NonZeroU32::new(step as u32).expect("step 0 is a gap"),
+                ordinal: put.ordinal,
+            },
+            digest: put.digest,
+            lease: put.lease,
+            create: before.map_or(span.nearest(self.revision() + 1), |before| before.create),
+            version: before.map_or(1, |before| before.version + 1),
+            counters_are_exact: state.is_proven
+                && before.map_or(span.exact().is_some(), |before| before.counters_are_exact),
+        };
+        if (put.ignore_value || put.ignore_lease) && !state.is_proven {
+            runs = runs.doubted(Doubt::Key(put.key));
+        }
+        match before {
+            Some(before) if put.ignore_value => {
+                (record.value, record.digest) = (before.value, before.digest)
+            }
+            None if put.ignore_value => {
+                self.doubt(put.key, step as u32);
+                self.admit(put.key, put.lease);
+                self.unproven.push(step);
+                return Ok(false);
+            }
+            _ => {}
+        }
+        if let Some(before) = before.filter(|_| put.ignore_lease) {
+            record.lease = before.lease;
+        }
+        self.add(step, put.key, &state, runs, Some(record), true);
+        Ok(runs.is_proven())
+    }
+
+    /// Returns whether the deleted keys are proven.
+    fn delete(
+        &mut self,
+        step: usize,
+        target: Target,
+        runs: Belief,
+        is_only: bool,
+    ) -> Result<bool, Error> {
+        let mut is_whole = runs.is_proven() && !self.is_open_ended(target);
+        for (key, state) in self.keys_in(target)? {
+            let has_row = state.is_proven || is_only && matches!(target, Target::Key(_));
+            is_whole &= has_row;
+            let runs = match target {
+                // The key may have moved to another lease.
+                Target::Lease(_) => runs.and(existence(key, &state)),
+                _ => runs,
+            };
+            self.add(step, key, &state, runs, None, has_row);
+        }
+        Ok(is_whole)
+    }
+
+    fn add(
+        &mut self,
+        step: usize,
+        key: KeyId,
+        state: &KeyState,
+        runs: Belief,
+        record: Option<Record>,
+        has_row: bool,
+    ) {
+        let sources = self.journal.sources;
+        // Whether a database supplies the state of the key, and whether that is the input's.
+        let (is_stored, is_input) = match state.origin {
+            Origin::Row(row) => (true, state.exists && sources.table.rows[row].file == 0),
+            Origin::None => (!sources.trees.is_empty(), false),
+            Origin::Write(_) => (false, false),
+        };
+        let is_protected = match runs.doubt {
+            Doubt::None | Doubt::Rules => false,
+            Doubt::Key(other) => is_stored && other != key,
+            Doubt::LostWrite => is_input,
+            Doubt::Unknown => is_stored,
+        };
+        let outcome = match runs {
+            Belief::TRUE => Outcome::Proven,
+            _ if runs.likely && !is_protected => Outcome::Guessed,
+            _ => Outcome::Possible,
+        };
+        let step = step as u32;
+        self.push(Write {
+            step,
+            key,
+            sub: 0,
+            outcome,
+            has_row,
+            is_exact: false,
+            is_stored: false,
+            record,
+        });
+    }
+}
+
+fn existence(key: KeyId, state: &KeyState) -> Belief {
+    Belief::guess(state.exists, if state.is_proven { Doubt::None } else { Doubt::Key(key) })
+}

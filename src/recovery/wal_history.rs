@@ -1,0 +1,222 @@
+//! Finds the writes that compaction removed from the database, but that the WAL still holds.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+
+use bytes::Bytes;
+
+use super::sources::Sources;
+use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve};
+use super::{Error, Input};
+use crate::analysis::export::{ExportSummary, Writer};
+use crate::inspect::analysis::{DeletedKey, DeletedKeys};
+use crate::pb::mvccpb::KeyValue;
+
+/// A put or a delete of one key.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Change {
+    origin: Origin,
+    pub(crate) is_delete: bool,
+    /// `None` if the revision cannot be determined.
+    pub(crate) revision: Option<i64>,
+    /// The index of the WAL entry, if the database lacks the change.
+    pub(crate) index: Option<u64>,
+    /// The request is known to have made this change. Otherwise it may have been rejected.
+    pub(crate) is_proven: bool,
+}
+
+/// The stored history of a data directory, extended by its committed WAL entries.
+pub(crate) struct WalHistory<'j> {
+    replay: Replay<'j>,
+    cache: RefCell<ValueCache>,
+    /// Damage that may have hidden changes.
+    pub(crate) warnings: Vec<String>,
+}
+
+/// Calls `read` with the history of a data directory.
+pub(crate) fn with_wal_history<T>(
+    input: Input<'_>,
+    read: impl FnOnce(&WalHistory<'_>) -> T,
+) -> Result<T, Error> {
+    if input.directory()?.is_none() {
+        return Err(Error::NoWal(input.path.to_owned()));
+    }
+    Sources::open(input, &[], |sources| {
+        let journal = Journal::read(&sources, &input.opening.temporary)?;
+        let timeline = solve(&journal)?;
+        let mut warnings = sources.problems.clone();
+        warnings.extend(sources.end_problem.clone());
+        for (applies, warning) in [
+            (sources.damaged, "the database is damaged"),
+            (sources.uncommitted.is_some(), "the last WAL entries are not known to be committed"),
+            (sources.logs.all.iter().any(|log| log.summary.damaged), "the WAL is damaged"),
+            (timeline.disputed_entries.is_some(), "the database disagrees with the WAL"),
+        ] {
+            warnings.extend(applies.then(|| format!("{warning}, so changes may be missing")));
+        }
+        Ok(read(&WalHistory { replay: timeline.replay, cache: RefCell::default(), warnings }))
+    })
+}
+
+impl WalHistory<'_> {
+    pub(crate) fn revision(&self) -> i64 {
+        self.replay.revision()
+    }
+
+    /// Returns the last revision at which a change may be missing, or 0.
+    pub(crate) fn incomplete_through(&self) -> i64 {
+        let coverage = &self.replay.journal.coverage;
+        let pieces = self.replay.unlogged_revisions().flat_map(|span| coverage.pieces(span));
+        let lost = pieces.filter(|(span, horizon)| *horizon > 0 && span.low <= self.revision());
+        lost.map(|(span, _)| span.high.min(self.revision())).max().unwrap_or(0)
+    }
+
+    /// Returns the changes of a key, oldest first.
+    pub(crate) fn changes(&self, key: &[u8]) -> Result<Vec<Change>, Error> {
+        Ok(self.collect(|other| other == key)?.into_values().next().unwrap_or_default().1)
+    }
+
+    /// Returns the wanted keys that once existed or may have, and that are gone, in key order.
+    pub(crate) fn deleted(
+        &self,
+        wanted: impl Fn(&[u8]) -> bool,
+    ) -> Result<DeletedKeys<Change>, Error> {
+        let (replay, mut keys, mut compacted) = (&self.replay, Vec::new(), 0);
+        for (key, changes) in self.collect(wanted)?.into_values() {
+            let state = match (key, changes.last().map(|change| change.origin)) {
+                (Some(key), _) => replay.state(key),
+                (None, Some(Origin::Row(row))) => replay.state_of_row(row),
+                _ => continue,
+            };
+            if state.exists {
+                continue;
+            }
+            let is_likely = |change: &Change| !matches!(change.origin, Origin::Write(write) if replay.writes[write].outcome == Outcome::Possible);
+            let last_put =
+                changes.iter().rposition(|change| !change.is_delete && is_likely(change));
+            let Some(at) = last_put.or(changes.iter().rposition(|change| !change.is_delete)) else {
+                compacted += u64::from(changes.iter().any(|change| change.is_proven));
+                continue;
+            };
+            let (put, later) = (changes[at], &changes[at + 1..]);
+            let is_last = later.iter().all(|change| change.is_delete) && !self.has_gap_after(&put);
+            let delete = later.first().filter(|delete| delete.is_proven && is_last);
+            keys.push(DeletedKey {
+                last_value: put,
+                deleted_revision: delete.and_then(|delete| delete.revision),
+                outcome_unknown: !(state.is_proven && put.is_proven && is_last),
+            });
+        }
+        Ok(DeletedKeys { count: keys.len(), keys, more: false, compacted })
+    }
+
+    /// Writes the last values of deleted keys as an export. An `io::Error` comes from `out`.
+    pub(crate) fn export<E: From<Error> + From<io::Error>>(
+        &self,
+        found: &DeletedKeys<Change>,
+        out: &mut dyn Write,
+    ) -> Result<ExportSummary, E> {
+        let leases = self.replay.buckets().leases();
+        let ttls: BTreeMap<_, _> = leases.iter().map(|lease| (lease.id, lease.ttl)).collect();
+        let mut writer = Writer::begin(out, self.revision())?;
+        for key in &found.keys {
+            let pair = self.pair(&key.last_value)?;
+            if let Some(ttl) = ttls.get(&pair.lease).filter(|_| writer.needs_lease(pair.lease)) {
+                writer.lease(pair.lease, *ttl)?;
+            }
+            writer.logged_key(&pair, key.deleted_revision, key.outcome_unknown)?;
+        }
+        Ok(ExportSummary { compacted_keys: found.compacted, ..writer.finish()? })
+    }
+
+    /// Reads the key and the value of a change. A revision or a version that is unknown is 0.
+    pub(crate) fn pair(&self, change: &Change) -> Result<KeyValue, Error> {
+        let (journal, mod_revision) = (self.replay.journal, change.revision.unwrap_or(0));
+        let mut pair = KeyValue { mod_revision, ..KeyValue::default() };
+        match change.origin {
+            Origin::Row(row) => {
+                journal.sources.table.read(&journal.sources.table.rows[row], |kv| {
+                    [pair.key, pair.value] = [kv.key, kv.value].map(Bytes::copy_from_slice);
+                    (pair.create_revision, pair.version, pair.lease) =
+                        (kv.create, kv.version, kv.lease);
+                })?
+            }
+            Origin::Write(write) => {
+                let write = &self.replay.writes[write];
+                pair.key = Bytes::copy_from_slice(journal.keys.name(write.key));
+                if let Some(record) = write.record {
+                    pair.value = self.replay.value(&record, &mut self.cache.borrow_mut())?;
+                    pair.lease = record.lease;
+                    if record.counters_are_exact {
+                        (pair.create_revision, pair.version) = (record.create, record.version);
+                    }
+                }
+            }
+            Origin::None => {}
+        }
+        Ok(pair)
+    }
+
+    /// Returns whether entries are missing that may have changed the key after `change`.
+    fn has_gap_after(&self, change: &Change) -> bool {
+        let (replay, coverage) = (&self.replay, &self.replay.journal.coverage);
+        match change.origin {
+            Origin::Write(write) => replay.has_gap_after(&replay.writes[write]),
+            Origin::Row(row) => {
+                let row = &replay.journal.sources.table.rows[row];
+                replay
+                    .unlogged_revisions()
+                    .any(|span| !coverage.shows_successor(row.trees, span.after(row.main)))
+            }
+            Origin::None => false,
+        }
+    }
+
+    /// Returns the changes of each wanted key, oldest first.
+    fn collect(&self, wanted: impl Fn(&[u8]) -> bool) -> Result<ChangesByKey, Error> {
+        let (replay, mut found) = (&self.replay, ChangesByKey::new());
+        let (table, keys) = (&replay.journal.sources.table, &replay.journal.keys);
+        for (number, write) in replay.writes.iter().enumerate() {
+            if wanted(keys.name(write.key)) && replay.may_be_unstored(number) {
+                let entry = found
+                    .entry(keys.name(write.key).into())
+                    .or_insert((Some(write.key), Vec::new()));
+                let is_proven = write.outcome == Outcome::Proven && write.has_row;
+                entry.1.push(Change {
+                    origin: Origin::Write(number),
+                    is_delete: write.record.is_none(),
+                    revision: replay.span_of(write).exact().filter(|_| is_proven),
+                    index: Some(replay.journal.index_of(write.step)),
+                    is_proven,
+                });
+            }
+        }
+        for (number, row) in table.rows.iter().enumerate() {
+            table.read(row, |kv| {
+                if row.length > 0 && wanted(kv.key) && !replay.findings.overruled.contains(&number)
+                {
+                    let entry =
+                        found.entry(kv.key.into()).or_insert((keys.of_row(number), Vec::new()));
+                    let (origin, revision) = (Origin::Row(number), Some(row.main));
+                    entry.1.push(Change {
+                        origin,
+                        is_delete: row.tombstone,
+                        revision,
+                        index: None,
+                        is_proven: true,
+                    });
+                }
+            })?;
+        }
+        for (_, changes) in found.values_mut() {
+            changes.sort_by_key(|change| match change.origin {
+                Origin::Write(write) => replay.span_of(&replay.writes[write]).low,
+                _ => change.revision.unwrap_or(0),
+            });
+        }
+        Ok(found)
+    }
+}
+
+type ChangesByKey = BTreeMap<Box<[u8]>, (Option<KeyId>, Vec<Change>)>;
