@@ -95,12 +95,14 @@ pub(crate) fn compare_members(
     let writers = subjects.iter().filter_map(|subject| subject.evidence.wal.writer);
     let is_one_cluster =
         writers.map(|writer| writer.cluster_id).collect::<BTreeSet<_>>().len() <= 1;
+    let mut warnings = Vec::new();
     if is_one_cluster {
         share_membership(&mut subjects);
+        warnings.extend(identify_by_elimination(&mut subjects));
     }
     let members =
         subjects.iter().map(|subject| report(subject, assess(subject, version))).collect();
-    let mut result = ClusterDiagnosis { members, ..ClusterDiagnosis::default() };
+    let mut result = ClusterDiagnosis { members, warnings, ..ClusterDiagnosis::default() };
     if !is_one_cluster {
         let clusters = result.members.iter().filter_map(|member| {
             Some(format!("{} belongs to cluster {}", member.path, member.cluster_id.as_ref()?))
@@ -144,6 +146,20 @@ fn share_membership(subjects: &mut [Subject<'_>]) {
     }
 }
 
+/// Only the WAL says whose directory it is. If one directory has none and one member has no
+/// directory, this matches them and returns a warning.
+fn identify_by_elimination(subjects: &mut [Subject<'_>]) -> Option<String> {
+    let known: Vec<_> = subjects.iter().filter_map(|subject| subject.evidence.own_id).collect();
+    let anonymous = subjects.len() - known.len();
+    let subject = subjects.iter_mut().find(|subject| subject.evidence.own_id.is_none())?;
+    let (path, evidence) = (subject.path().display(), &mut subject.evidence);
+    let left: Vec<_> = evidence.members.iter().filter(|(id, _)| !known.contains(id)).collect();
+    let (1, &[(&id, facts)]) = (anonymous, &left[..]) else { return None };
+    (evidence.own_id, evidence.own_facts) = (Some(id), facts.clone());
+    let name = evidence.name_of(id);
+    Some(format!("{path} records no member ID; the advice assumes {name}, the only member left"))
+}
+
 fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
     let evidence = &subject.evidence;
     let facts = evidence.report.database.as_ref();
@@ -179,7 +195,7 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
     let data = DataComparison::of(subjects, &voters);
     result.differences = data.agreement.differences().map(|(_, text)| text.to_owned()).collect();
     result.is_incomplete = !data.gaps.is_empty();
-    result.warnings = data.gaps;
+    result.warnings.extend(data.gaps);
     for subject in subjects.iter().filter(|subject| subject.evidence.report.live) {
         let path = subject.path().display();
         result.warnings.push(format!("{path} is in use, so it may get newer data"));

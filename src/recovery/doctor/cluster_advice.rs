@@ -83,7 +83,9 @@ impl<'a> Planner<'a> {
             let path = subject.path().display();
             match state {
                 _ if subject.evidence.own_id.is_some_and(|id| !seen.insert(id)) => {
-                    description += &format!(" Do not use {path}, a second copy of a member.");
+                    description += &format!(
+                        " {path} is a second copy of a member. Never start an outdated copy."
+                    );
                 }
                 State::Sound => {}
                 State::Blocked => {

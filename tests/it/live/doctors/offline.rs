@@ -79,6 +79,40 @@ fn corrupt_member_is_found_by_comparing_directories() {
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn lost_quorum_is_rebuilt_from_the_member_that_has_every_write() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.lose_writes(2);
+        site.stop(&[0, 1, 2]);
+        site.shell("rm -r m0");
+        let report = site.expect(1, "ekutl doctor --quorum-lost m2 m1");
+        assert_has(&report, "Keep m1");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn lost_quorum_keeps_the_writes_that_only_damaged_members_have() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.stop(&[2]);
+        site.write();
+        site.kill(0);
+        site.kill(1);
+        assert_has(&site.expect(0, "ekutl doctor m2 m1"), "Keep m1");
+        site.shell("rm -r m0/member/wal m0/member/snap/db m1/member/snap/db");
+        let report = site.expect(1, "ekutl doctor m0 m1 m2");
+        assert_has(&report, "ekutl salvage m1 --base m2");
+        assert_has(&report, "the advice assumes m0");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn full_cluster_is_compacted() {
     each_version(|site| {
         site.launch(&["--quota-backend-bytes=2000000"]);

@@ -136,6 +136,24 @@ fn raised_quota_keeps_the_history() {
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn lost_quorum_is_rebuilt_from_the_survivor() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.stop(&[0, 2]);
+        site.shell("rm -r m0 m2");
+        eventually("m1 has no leader", || site.status(1).leader == 0);
+        let report = site.doctor(1, 1);
+        assert_has(&report, "error quorum lost: 1 of 3 voters respond, and 2 are needed");
+        assert_has(&report, "ekutl doctor --quorum-lost");
+        site.follow(&report);
+        site.kill(1);
+        site.follow(&site.expect(0, "ekutl doctor --quorum-lost m1"));
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn hashes_are_compared_at_the_compacted_revision_after_a_restart() {
     each_version(|site| {
         site.launch(&[]);
