@@ -30,6 +30,6 @@ pub use bucket::Bucket;
 pub use decode::{Row, Undecodable, decode};
 pub use membership::{ConfState, Downgrade, Member, MemberChange};
 pub use meta::{Meta, StorageVersion};
-pub(crate) use roster::replay::LoggedChange;
+pub(crate) use roster::replay::{LoggedChange, is_replayed};
 pub use roster::{Asked, MAX_LEARNERS, Refusal, Roster, Standing, judge};
 pub use version::Version;

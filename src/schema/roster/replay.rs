@@ -90,11 +90,6 @@ impl Roster {
         roster
     }
 
-    /// Accepts at least `count` learners, as `--max-learners` does.
-    pub(crate) fn allow_learners(&mut self, count: usize) {
-        self.most_learners = self.most_learners.max(count);
-    }
-
     /// Applies a change. Returns false if the server rejected it.
     pub(crate) fn apply(&mut self, change: &LoggedChange) -> bool {
         self.change(&Asked::new(change.kind, change.node, &change.context)).is_ok()
@@ -102,8 +97,7 @@ impl Roster {
 
     /// Applies the committed `changes`, and returns the index of the last entry to replay.
     ///
-    /// `own` is the member that wrote the WAL, if known. `committed` is the higher of the commit
-    /// index and the database's consistent index. `last` is the index of the WAL's last entry.
+    /// `last` is the index of the WAL's last entry. [`is_replayed`] describes the other arguments.
     pub(crate) fn replay<'c>(
         &mut self,
         changes: impl IntoIterator<Item = &'c LoggedChange>,
@@ -113,18 +107,29 @@ impl Roster {
     ) -> u64 {
         let mut end = committed;
         for change in changes {
-            // Entry 1 adds the first member of a new cluster, and needs no vote.
-            if change.index > end.max(1) && !self.is_sole_voter(own) {
+            if !is_replayed(change.index, committed, own, self.voters()) {
                 break;
             }
             self.apply(change);
             end = end.max(change.index);
         }
-        if self.is_sole_voter(own) { last } else { end.min(last) }
+        if is_replayed(last, committed, own, self.voters()) { last } else { end.min(last) }
     }
+}
 
-    fn is_sole_voter(&self, own: Option<u64>) -> bool {
-        let mut voters = self.voters();
-        voters.next().is_some_and(|id| own.is_none_or(|own| own == id)) && voters.next().is_none()
-    }
+/// Returns whether a replay applies entry `index`, given the `voters` after the entries it applied.
+///
+/// `committed` is the higher of the commit index and the database's consistent index. `own` is the
+/// member that wrote the WAL, if known.
+pub(crate) fn is_replayed(
+    index: u64,
+    committed: u64,
+    own: Option<u64>,
+    mut voters: impl Iterator<Item = u64>,
+) -> bool {
+    // Entry 1 adds the first member of a new cluster, and needs no vote.
+    index <= committed.max(1)
+        || voters
+            .next()
+            .is_some_and(|first| own.is_none_or(|own| own == first) && voters.all(|id| id == first))
 }

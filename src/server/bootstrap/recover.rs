@@ -20,7 +20,7 @@ use crate::bolt::Db;
 use crate::disk::Storage;
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
-use crate::schema::{self, Bucket, LoggedChange, Member, Roster, Row, Version};
+use crate::schema::{self, Bucket, Member, Row, Version};
 use crate::snap::{self, Snap, SnapName};
 use crate::store::auth::AuthState;
 use crate::store::{self, Alarms, Loaded};
@@ -274,20 +274,6 @@ impl Recovery<'_> {
         Refused::Entry { wal: self.places.wal.clone(), index, reason }
     }
 
-    /// Returns the index of the last entry to apply.
-    fn replay_end(&self, own: u64, last: u64) -> u64 {
-        let Base { cluster, cluster_at, .. } = &self.base;
-        let mut roster = Roster::from_members(cluster.members(), cluster.removed());
-        roster.allow_learners(self.options.rules.max_learners);
-        if *cluster_at > 0 && cluster.voters().next().is_none() {
-            // The member records are lost. `--force-new-cluster` then keeps every entry.
-            roster.insert(own, false, &[]);
-        }
-        let changes = LoggedChange::read_after(*cluster_at, &self.opened.wal, self.summary());
-        let committed = self.summary().hard_state.commit().max(self.from);
-        roster.replay(&changes, Some(own), committed, last)
-    }
-
     /// Validates the WAL before any entry is applied.
     fn plan(&self) -> Result<Plan, Refused> {
         let (summary, start) = (self.summary(), self.base.start);
@@ -309,13 +295,19 @@ impl Recovery<'_> {
         // The cluster after the replay.
         let mut cluster = self.base.cluster.clone();
         let rows = &mut Rows { writer: None, release: self.release };
-        let to = self.replay_end(metadata.node_id, last);
+        let (own, committed) = (metadata.node_id, commit.max(self.from));
+        // If the member records are lost, `--force-new-cluster` keeps every entry.
+        let assumed_voter =
+            (self.base.cluster_at > 0 && cluster.voters().next().is_none()).then_some(own);
+        let mut to = committed.min(last);
         // Those below are in the database, and in the cluster.
         let below = self.from.min(self.base.cluster_at);
         summary.each_entry_above(&self.opened.wal, below, |entry| {
-            if entry.index > to {
+            let voters = cluster.voters().map(|voter| voter.id).chain(assumed_voter);
+            if !schema::is_replayed(entry.index, committed, Some(own), voters) {
                 return Ok(());
             }
+            to = to.max(entry.index);
             if entry.index > self.base.cluster_at
                 && let Some(conf) = entry::conf(entry).map_err(|e| self.refused(entry.index, e))?
             {
@@ -341,7 +333,6 @@ impl Recovery<'_> {
                 _ => Ok(()),
             }
         })?;
-        let own = metadata.node_id;
         let dir = || self.options.data_dir.clone();
         // An empty log is one whose making was interrupted: it begins with this member alone.
         let empty = last == 0;
