@@ -38,13 +38,15 @@ impl AtomicFile {
         Ok((Self::new(path, file, Some(name.clone())), name))
     }
 
-    /// Uses the name `temporary`, and replaces a file that an interrupted writer left there.
+    /// Uses the name `temporary` if it is free. Otherwise, this is [`AtomicFile::create`].
     ///
-    /// A lock shows that the name is in use. In that case, this is [`AtomicFile::create`].
+    /// An unlocked file of that name is removed, but the name is not reused. Its writer may be an
+    /// etcdctl, which takes no lock and would publish our unfinished file.
     pub(crate) fn create_at(path: &Path, temporary: &Path) -> io::Result<Self> {
         match remove_abandoned(temporary) {
-            Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
-            _ => {}
+            Ok(()) => return Self::create(path),
+            Err(error) if error.kind() == ErrorKind::NotFound => {}
+            Err(error) => return Err(error),
         }
         let file = match create_new(temporary, Self::PRIVATE) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => return Self::create(path),

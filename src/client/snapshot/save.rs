@@ -72,7 +72,7 @@ impl Client {
     ///
     /// Choose the member with [`Client::at`]. The data goes to `PATH.part` with mode 0600. That
     /// file is verified, synced and then renamed, so `path` never holds a partial snapshot.
-    /// If another save is using `PATH.part`, this one uses an unnamed file instead.
+    /// If `PATH.part` already exists, the save uses an unnamed file instead.
     /// File writes block the current thread.
     ///
     /// # Errors

@@ -133,6 +133,8 @@ async fn overlapping_saves_publish_only_their_own_data() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("backup.db");
         fs::write(directory.path().join("backup.db.part"), "left by a killed run").unwrap();
+        clients[0].save_snapshot(&path, |_| {}).await.unwrap();
+        fs::remove_file(&path).unwrap();
         let mut saves =
             clients.each_ref().map(|client| Box::pin(client.save_snapshot(&path, |_| {})));
         // The first poll creates the temporary file.
@@ -147,4 +149,21 @@ async fn overlapping_saves_publish_only_their_own_data() {
         drop(saves);
         assert_eq!(directory.path().read_dir().unwrap().count(), 1, "{order:?}");
     }
+}
+
+#[tokio::test]
+async fn running_etcdctl_cannot_publish_an_unfinished_save() {
+    let server = serving(snapshot(), 0).await;
+    let config = Config { endpoints: vec![server.endpoint()], ..Config::default() };
+    let (client, directory) = (Client::new(config).unwrap(), tempfile::tempdir().unwrap());
+    let [path, part] = ["backup.db", "backup.db.part"].map(|name| directory.path().join(name));
+    fs::write(&path, "earlier backup").unwrap();
+    // etcdctl writes this file without a lock, and then renames whatever has its name.
+    fs::write(&part, "download").unwrap();
+    let mut save = Box::pin(client.save_snapshot(&path, |_| {}));
+    assert!(save.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending());
+    let _ = fs::rename(&part, &path);
+    assert_eq!(fs::read(&path).unwrap(), b"earlier backup");
+    save.await.unwrap();
+    assert!(fs::read(&path).unwrap() == snapshot());
 }
