@@ -51,7 +51,7 @@ pub(super) enum ErrorKind {
     NoSuchEntry(PathBuf),
     #[error("contains {} possible inputs:{}", .0.len(), list(.0))]
     Ambiguous(Vec<PathBuf>),
-    #[error("contains {} snapshots:{}", .0.len(), list(.0))]
+    #[error("contains {} possible backups:{}", .0.len(), list(.0))]
     SeveralSnapshots(Vec<PathBuf>),
     #[error("was not unpacked because the operation was cancelled")]
     Cancelled,
@@ -90,7 +90,7 @@ impl Error {
             ErrorKind::NoCandidate => "to read a specific entry, name it with --archive-path",
             ErrorKind::NoSuchEntry(_) => "omit --archive-path to search the whole archive",
             ErrorKind::Ambiguous(_) => "choose one with --archive-path",
-            ErrorKind::SeveralSnapshots(_) => "name one of these files instead of the directory",
+            ErrorKind::SeveralSnapshots(_) => "name one of them instead of the directory",
             ErrorKind::Read(_) | ErrorKind::Cancelled => return None,
         };
         Some(hint)

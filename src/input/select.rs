@@ -8,6 +8,7 @@ use super::decompress;
 use super::error::ErrorKind;
 use super::extract::{Extractor, is_macos_metadata};
 use super::format::{Format, peek};
+use super::gardener;
 use crate::disk::parent_of;
 use crate::{snap, wal};
 
@@ -79,10 +80,26 @@ pub(super) fn snapshot_in(directory: &Path) -> Result<Option<PathBuf>, ErrorKind
         return Ok(None);
     }
     // A `.part` file is an unfinished download.
-    files.retain(|file| file.is_file() && file.extension().is_none_or(|end| end != "part"));
-    files.retain(|file| rank(file) == Rank::Backup);
+    files.retain(|file| file.extension().is_none_or(|end| end != "part") && may_be_backup(file));
+    if !files.iter().any(|file| file.is_file() && rank(file) == Rank::Backup) {
+        return Ok(None);
+    }
     files.sort();
     if files.len() > 1 { Err(ErrorKind::SeveralSnapshots(files)) } else { Ok(files.pop()) }
+}
+
+/// Archives and damaged files count, because an older snapshot must not be read in their place.
+fn may_be_backup(path: &Path) -> bool {
+    if !path.is_file() {
+        return path.join("member").is_dir();
+    }
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    // OpenShift stores its static pods in an archive next to the snapshot.
+    if name.starts_with("static_kuberesources") || gardener::is_delta(path) {
+        return false;
+    }
+    [".db", ".gz", ".tgz", ".zst", ".xz", ".zip", ".tar"].iter().any(|end| name.ends_with(end))
+        || rank(path) <= Rank::Archive
 }
 
 /// Returns the entries of the directory that holds `file`.

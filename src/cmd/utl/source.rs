@@ -94,7 +94,8 @@ impl Source<'_> {
                 "warning: {path}: WAL entries after {} are omitted, because this member did not \
                  record them as committed\n\
                  hint: compare the members with `ekutl verify`, and use the one with the highest \
-                 commit index",
+                 commit index. If every member omits them, `ekutl salvage --include-uncommitted` \
+                 keeps them",
                 replayed.to
             ));
         }

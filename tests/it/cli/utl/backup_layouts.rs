@@ -29,7 +29,26 @@ fn only_snapshot_in_a_directory_is_read() {
 #[test]
 fn several_snapshots_are_listed() {
     let sandbox = prepare("mkdir all; cp input all/a.db; gzip -c input >all/b.gz");
-    sandbox.fails("ekutl hashkv all", 1, "all contains 2 snapshots:\n  all/a.db\n  all/b.gz\n");
+    sandbox.fails(
+        "ekutl hashkv all",
+        1,
+        "all contains 2 possible backups:\n  all/a.db\n  all/b.gz\n",
+    );
+}
+
+#[test]
+fn older_snapshot_never_stands_in_for_a_packed_or_damaged_backup() {
+    for (name, script) in [
+        ("b", "tar -cf all/b input"),
+        ("b.db.gz", "gzip -c input >whole; head -c 30 whole >all/b.db.gz"),
+        ("b.zst", ": >all/b.zst"),
+        ("b.db", "echo '<html>' >all/b.db"),
+        ("b.etcd", "mkdir -p all/b.etcd/member"),
+    ] {
+        let sandbox = prepare(&format!("mkdir all; cp input all/a.db; {script}"));
+        let list = format!("\n  all/a.db\n  all/{name}\n");
+        sandbox.fails("ekutl snapshot restore all --data-dir out", 1, &list);
+    }
 }
 
 #[test]

@@ -274,8 +274,37 @@ async fn replay_ends_where_a_second_voter_is_added() {
     let context = br#"{"id":7,"peerURLs":["http://127.0.0.1:1"]}"#;
     let add = ConfChange { id: 1, kind: ConfChangeType::AddNode, node_id: 7, context };
     append(&sandbox, &[(EntryKind::ConfChange, add.encode(Release::V3_7)), unacknowledged_put()]);
+    let hint = sandbox.succeeds("ekutl export --replay input").stderr;
+    assert!(hint.contains("ekutl salvage --include-uncommitted"), "{hint}");
+    sandbox.run("ekutl salvage --include-uncommitted input --out all.db");
+    assert!(sandbox.succeeds("ekutl get pending all.db").stdout.starts_with("pending\n"));
     for reading in read_with_each(&sandbox, "--data-dir input --force-new-cluster") {
         reading.check((reading.name == "salvage").into(), Some(20), "committed");
+    }
+}
+
+#[tokio::test]
+async fn learner_does_not_end_a_replay_until_it_is_promoted() {
+    let change = |kind, context: &str| {
+        let change = ConfChange { id: 1, kind, node_id: 7, context: context.as_bytes() };
+        (EntryKind::ConfChange, change.encode(Release::V3_7))
+    };
+    let learner = r#"{"id":7,"peerURLs":["http://127.0.0.1:1"],"isLearner":true}"#;
+    for promoted in [false, true] {
+        let sandbox = killed(EKD.as_ref()).await;
+        append(&sandbox, &[change(ConfChangeType::AddLearnerNode, learner)]);
+        if promoted {
+            append(&sandbox, &[change(ConfChangeType::AddNode, r#"{"id":7,"isPromote":true}"#)]);
+        }
+        append(&sandbox, &[unacknowledged_put()]);
+        for reading in read_with_each(&sandbox, "--data-dir input --force-new-cluster") {
+            assert_eq!(
+                reading.keys.unwrap().contains_key("pending"),
+                !promoted,
+                "{}",
+                reading.name
+            );
+        }
     }
 }
 
