@@ -20,6 +20,7 @@
 //! - The consistent index commits in the same transaction as the rows it covers.
 //! - A compaction is recorded in the file before its first row is deleted.
 
+mod alarm_doubts;
 mod apply;
 pub(crate) mod auth;
 mod background;
@@ -43,6 +44,7 @@ mod view;
 mod wal_replay;
 mod writer;
 
+pub(crate) use alarm_doubts::AlarmDoubts;
 pub use apply::{Alarms, Applied, Comparing, Failure, Op, Ranges, Refusal, apply, put, txn};
 pub(crate) use apply::{check_grant, compares, missing_holds};
 pub use background::{Background, Commits};

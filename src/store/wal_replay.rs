@@ -228,7 +228,8 @@ fn replay_onto(
         Ok(())
     })?;
     replayer.commit()?;
-    let Replayer { mut loaded, applied, refused, ambiguous, .. } = replayer;
+    let Replayer { mut loaded, applied, refused, ambiguous, alarm_doubts, .. } = replayer;
+    loaded.warnings.extend(alarm_doubts.warning());
     for (index, ambiguity) in ambiguous {
         loaded.warnings.push(format!("WAL entry {index}: {ambiguity}"));
     }

@@ -422,13 +422,14 @@ impl Recovery<'_> {
                 Ok(())
             })?;
         }
+        let mut doubts = store::AlarmDoubts::default();
         let mut applier = Applier::new(writer, alarms, cluster, how);
         applier.auth = Arc::new(auth);
         summary.each_entry_above(&wal, from, |entry| -> Result<(), Error> {
             if entry.index > to {
                 return Ok(());
             }
-            replay::replay_entry(&mut applier, entry)?;
+            replay::replay_entry(&mut applier, &mut doubts, entry)?;
             if applier.writer.due(std::time::Instant::now()).is_some_and(|due| due.is_zero())
                 && let Some(job) = applier.writer.freeze()
             {
@@ -436,6 +437,9 @@ impl Recovery<'_> {
             }
             Ok(())
         })?;
+        if let Some(warning) = doubts.warning() {
+            tracing::warn!("{warning}");
+        }
         drop(wal);
         let reached = applier.writer.applied().0;
         if to > from && reached != to {

@@ -26,6 +26,11 @@ pub(crate) fn mark_request_id(id: u64) -> u64 {
     (id & !ID_TIME_BITS) | ID_MARK
 }
 
+/// Returns whether the request has the mark of [`mark_request_id`].
+pub(crate) fn is_from_ekd(request: &InternalRaftRequest) -> bool {
+    request.header.as_ref().is_some_and(|header| header.id & ID_TIME_BITS == ID_MARK)
+}
+
 /// The result of [`AuthState::check_logged`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Verdict {
@@ -144,7 +149,7 @@ impl AuthState {
         let minor = version.map_or(4, |version| version.minor.max(4));
         if let Some((rule, subject)) = changed
             && let Some(patch) = rule.changed_in(minor)
-            && request.header.as_ref().is_none_or(|header| header.id & ID_TIME_BITS != ID_MARK)
+            && !is_from_ekd(request)
         {
             let user = who.map(|who| who.user.to_string()).unwrap_or_default();
             Verdict::DependsOnPatch(Ambiguity { rule, release: (minor, patch), user, subject })

@@ -18,7 +18,7 @@ mod state;
 pub(crate) use change::AuthChange;
 pub(crate) use error::AuthError;
 pub(crate) use key_set::KeySet;
-pub(crate) use logged::{Ambiguity, Verdict, mark_request_id};
+pub(crate) use logged::{Ambiguity, Verdict, is_from_ekd, mark_request_id};
 pub(crate) use password::{
     DEFAULT_BCRYPT_COST, MAX_PASSWORD_BYTES, hash_password, verify_password,
 };

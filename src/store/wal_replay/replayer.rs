@@ -8,7 +8,7 @@ use crate::schema::{Bucket, Row, StorageVersion, Version};
 use crate::store::apply::{Alarms, Applied, Failure, Op, apply};
 use crate::store::auth::{Ambiguity, AuthChange, AuthState, Identity, Verdict};
 use crate::store::load::{Loaded, each_row};
-use crate::store::{Error, ReplayError};
+use crate::store::{AlarmDoubts, Error, ReplayError};
 use crate::wal::{Entry, Payload, PayloadError};
 
 /// Applies changes to keys, leases, alarms and auth. It skips membership and version changes.
@@ -20,6 +20,7 @@ pub(crate) struct Replayer {
     pub(crate) refused: u64,
     /// The entries whose permission check depends on etcd's patch release. The caller reports them.
     pub(crate) ambiguous: Vec<(u64, Ambiguity)>,
+    pub(crate) alarm_doubts: AlarmDoubts,
     cluster_version: Option<Version>,
     alarms: Alarms,
     auth: AuthState,
@@ -49,6 +50,7 @@ impl Replayer {
             applied: 0,
             refused: 0,
             ambiguous: Vec::new(),
+            alarm_doubts: AlarmDoubts::default(),
             cluster_version,
             alarms: Alarms::load(&view)?,
             auth,
@@ -67,7 +69,12 @@ impl Replayer {
     }
 
     pub(crate) fn alarms_allow(&self, op: Op<'_>) -> bool {
-        self.alarms.allow(op, self.stores_checkpoints).is_ok()
+        self.alarms.allow(op, self.is_3_6()).is_ok()
+    }
+
+    /// Returns whether the rules of etcd 3.6 apply. The storage version lags the cluster version.
+    fn is_3_6(&self) -> bool {
+        self.stores_checkpoints || self.cluster_version.as_ref().is_some_and(|it| it.minor >= 6)
     }
 
     /// Applies one entry in memory.
@@ -116,7 +123,10 @@ impl Replayer {
         mut request: InternalRaftRequest,
     ) -> Result<(), ReplayError> {
         let (version, leases) = (self.cluster_version.as_ref(), self.loaded.writer.leases());
-        let allowed = match self.auth.check_logged(version, &request, Some(leases)) {
+        let verdict = self.auth.check_logged(version, &request, Some(leases));
+        self.alarm_doubts.observe(index, &request, version, &self.alarms, &verdict);
+        let as_3_6 = self.is_3_6();
+        let allowed = match verdict {
             Verdict::Allowed => true,
             Verdict::Denied => false,
             Verdict::DependsOnPatch(ambiguity) => {
@@ -139,7 +149,7 @@ impl Replayer {
             }
             false => self.refused += 1,
             true if change.is_some() => self.applied += 1,
-            true => match apply(writer, &mut self.alarms, op, None, self.stores_checkpoints) {
+            true => match apply(writer, &mut self.alarms, op, None, as_3_6) {
                 Ok(Applied::Elsewhere) => {}
                 Ok(_) => self.applied += 1,
                 Err(Failure::Refused(_)) => self.refused += 1,

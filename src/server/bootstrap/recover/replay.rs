@@ -2,16 +2,21 @@
 
 use crate::server::write::apply::Applier;
 use crate::server::write::entry;
-use crate::store::{self, auth::Verdict};
+use crate::store::{self, AlarmDoubts, auth::Verdict};
 use crate::wal::{Entry, Payload};
 
 /// A request that the server rejected is rejected again, and changes nothing.
-pub(super) fn replay_entry(applier: &mut Applier, entry: &Entry<'_>) -> Result<(), store::Error> {
+pub(super) fn replay_entry(
+    applier: &mut Applier,
+    doubts: &mut AlarmDoubts,
+    entry: &Entry<'_>,
+) -> Result<(), store::Error> {
     let mut skip_check = false;
     let decoded = match Payload::decode(entry) {
         Ok(Payload::V3(request)) => {
             let (version, leases) = (applier.cluster.version(), applier.writer.leases());
             let verdict = applier.auth.check_logged(version, &request, Some(leases));
+            doubts.observe(entry.index, &request, version, &applier.alarms, &verdict);
             if let Verdict::DependsOnPatch(ambiguity) = verdict {
                 tracing::warn!("WAL entry {}: {ambiguity}", entry.index);
                 skip_check = ambiguity.is_applied();

@@ -105,3 +105,44 @@ fn requests_that_depend_on_the_patch_release_are_reported() {
 fn write_that_ekd_denied_stays_denied_in_an_old_directory() {
     check(&etcd::binary("3.5.1", "etcd"), EKD.as_ref(), NEW_CHECKS, "app/last other/kept", &[]);
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn writes_during_an_alarm_are_replayed_or_reported() {
+    for (version, etcd) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
+        let (directory, is_old) = (TempDir::new().unwrap(), version < "3.6");
+        let data = directory.path().join("data");
+        Server::start(&etcd, Some(&data), &[]).stop(Signal::TERM);
+        let empty = std::fs::read(data.join("member/snap/db")).unwrap();
+        let server = Server::start(&etcd, Some(&data), &[HS256]);
+        server.add_user(ANONYMOUS, "root", &[]);
+        server.add_user(ANONYMOUS, "app", &[]);
+        server.ok(ANONYMOUS, "Put", json!({"key": "first"}));
+        server.ok(ANONYMOUS, "AuthEnable", json!({}));
+        let (root, app) = (server.token("root"), server.token("app"));
+        let alarm = |action, kind| {
+            server.ok(&root, "Alarm", json!({"action": action, "memberID": 1, "alarm": kind}));
+        };
+        alarm("ACTIVATE", "NOSPACE");
+        assert!(server.call(&root, "Put", json!({"key": "full"})).is_err());
+        let put = json!({"success": [{"request_put": {"key": "nested"}}]});
+        let nested = server.call(&root, "Txn", json!({"success": [{"request_txn": put}]}));
+        let unpermitted = server.call(&app, "DeleteRange", json!({"key": "first"}));
+        alarm("ACTIVATE", "CORRUPT");
+        alarm("DEACTIVATE", "NOSPACE");
+        let lifted = server.call(&root, "Put", json!({"key": "lifted"}));
+        alarm("DEACTIVATE", "CORRUPT");
+        assert_eq!([nested, unpermitted, lifted].map(|reply| reply.is_ok()), [is_old; 3]);
+        server.stop(Signal::KILL);
+        std::fs::write(data.join("member/snap/db"), empty).unwrap();
+        for command in [
+            "ekutl get nested --replay data",
+            "ekd run --data-dir data -- ekctl --dial-timeout=60s --user=root:root-secret get nested",
+        ] {
+            let output = bash(directory.path(), &format!("{command} 2>&1"));
+            for text in ["nested\n", "during an alarm", "skipped 2 of WAL entries"] {
+                assert_eq!(output.contains(text), is_old, "{version}: {command}: {output}");
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+//! Finds the requests that a replay rejects during an alarm, although etcd may have applied them.
+//!
+//! etcd 3.4 and 3.5 enforce only the latest change to their alarms. Raising one suspends permission
+//! checks, and disarming one kind also lifts the other. A restart enforces everything again, and
+//! the WAL does not record restarts.
+
+use super::auth::{Verdict, is_from_ekd};
+use super::{Alarms, Op, Refusal};
+use crate::pb::etcdserverpb::{AlarmType, InternalRaftRequest};
+use crate::schema::Version;
+
+/// The skipped requests whose outcome is unknown.
+#[derive(Debug, Default)]
+pub(crate) struct AlarmDoubts {
+    /// The indexes of the first and the last one.
+    span: Option<(u64, u64)>,
+    count: u64,
+    /// CORRUPT was active during the current NOSPACE alarm.
+    overlapped: bool,
+}
+
+impl AlarmDoubts {
+    /// Examines a request before it is applied. An unknown cluster `version` counts as old.
+    pub(crate) fn observe(
+        &mut self,
+        index: u64,
+        request: &InternalRaftRequest,
+        version: Option<&Version>,
+        alarms: &Alarms,
+        verdict: &Verdict,
+    ) {
+        let [full, corrupt] = [AlarmType::Nospace, AlarmType::Corrupt].map(|it| alarms.raised(it));
+        self.overlapped = full && (self.overlapped || corrupt);
+        if !(full || corrupt) || version.is_some_and(|it| it.minor >= 6) || is_from_ekd(request) {
+            return;
+        }
+        let is_doubtful = match alarms.allow(Op::of(request), false) {
+            Ok(()) => *verdict == Verdict::Denied,
+            Err(Refusal::NoSpace) => self.overlapped,
+            Err(_) => true,
+        };
+        if is_doubtful {
+            self.span.get_or_insert((index, index)).1 = index;
+            self.count += 1;
+        }
+    }
+
+    pub(crate) fn warning(&self) -> Option<String> {
+        let ((first, last), count) = (self.span?, self.count);
+        Some(format!(
+            "skipped {count} of WAL entries {first} to {last} during an alarm. etcd 3.4 and 3.5 do \
+             not always enforce alarms and permissions then, so check these requests with \
+             `ek-dump-logs`"
+        ))
+    }
+}
