@@ -19,21 +19,25 @@ pub(super) const METRICS_HINT: &str =
 /// Runs every check. `now` is in Unix seconds.
 pub(crate) fn diagnose(survey: &Survey, now: i64) -> Vec<Finding> {
     let down = survey.unreachable();
-    let qualify = |mut finding: Finding| {
-        if finding.severity == Severity::Ok && !down.is_empty() {
-            finding.message += &format!(" (not checked: {})", names(&down));
-        }
-        finding
-    };
+    let qualify = |finding| note_unchecked(finding, &down);
+    let unhashed: Vec<_> =
+        survey.members.iter().filter(|member| member.is_learner || member.state.is_err()).collect();
     let mut findings = membership::reachability(survey);
     findings.extend([leader(survey), membership::quorum(survey)]);
     findings.extend([lag(survey), versions(survey)].map(qualify));
     findings.extend([space::quota(survey), space::fragmentation(survey)].map(qualify));
     findings.extend(alarms(survey));
-    findings.push(qualify(integrity::hashes(survey)));
+    findings.push(note_unchecked(integrity::hashes(survey), &unhashed));
     findings.extend(certificates(survey, now).into_iter().map(qualify));
     findings.push(qualify(fsync(survey)));
     findings
+}
+
+fn note_unchecked(mut finding: Finding, members: &[&Member]) -> Finding {
+    if finding.severity == Severity::Ok && !members.is_empty() {
+        finding.message += &format!(" (not checked: {})", names(members));
+    }
+    finding
 }
 
 fn leader(survey: &Survey) -> Finding {

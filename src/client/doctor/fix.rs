@@ -31,6 +31,13 @@ pub(crate) enum Fix {
     },
 }
 
+/// Returns a new name for a member that shares its name with another.
+///
+/// etcd merges the entries of `--initial-cluster` that have one name, and then cannot join.
+pub(crate) fn unique_name(name: &str, id: u64) -> String {
+    format!("{name}-{id:x}")
+}
+
 impl fmt::Display for Fix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // A leading dash would make a flag. A new member may take any name.

@@ -3,7 +3,7 @@
 use super::agreement::quorum as majority;
 use super::checks::MAX_LAG;
 use super::finding::{Command, Finding, Severity};
-use super::fix::Fix;
+use super::fix::{Fix, unique_name};
 use super::survey::{Member, Survey, names};
 
 pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
@@ -36,6 +36,13 @@ pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
     for endpoint in &survey.foreign_endpoints {
         let message = format!("{endpoint} belongs to another cluster");
         findings.push(finding(Severity::Error, message).hint("remove it from the endpoints"));
+    }
+    for endpoint in &survey.unlisted_endpoints {
+        let message = format!("{endpoint} has this cluster's ID, but is not one of its members");
+        findings.push(finding(Severity::Error, message).hint(
+            "it was removed, or --force-new-cluster split the cluster; back up both sides, and \
+             compare them with `ekutl diff` before you stop one",
+        ));
     }
     for failure in &survey.failed_endpoints {
         findings.push(finding(Severity::Warning, format!("cannot use endpoint {failure}")));
@@ -150,20 +157,28 @@ pub(super) fn replace(
     let mut targets = targets.to_vec();
     targets.sort_by_key(|member| member.is_learner);
     for member in targets.into_iter().filter(|member| member.has_started) {
-        let name = &member.name;
+        let is_shared = survey.members.iter().filter(|other| other.name == member.name).count() > 1;
+        let peer_urls = member.peer_urls.join(",");
+        let (old, name) = match is_shared {
+            true => {
+                (format!("{} at {peer_urls}", member.name), unique_name(&member.name, member.id))
+            }
+            false => (member.name.clone(), member.name.clone()),
+        };
         if let Some(learner) = standby.pop_if(|_| !member.is_learner) {
-            let instruction = format!("stop {name}, and promote {} in its place", learner.name);
+            let instruction = format!("stop {old}, and promote {} in its place", learner.name);
             finding = finding.then(instruction, [promote(learner, &staying)]);
             continue;
         }
-        let add = Fix::AddLearner { name: name.clone(), peer_urls: member.peer_urls.join(",") };
-        let stop = format!("stop {name}, move its data directory aside, and add it as a learner");
+        let add = Fix::AddLearner { name: name.clone(), peer_urls };
+        let stop = format!("stop {old}, move its data directory aside, and add it as a learner");
         let start = format!("start {name} with the settings that `member add` printed");
         finding = finding.then(stop, [command(add)]);
         finding = match member.is_learner {
             true => finding.then(start, []),
-            false => finding
-                .then(start + ", and promote it", [command(Fix::Promote { member: name.clone() })]),
+            false => {
+                finding.then(start + ", and promote it", [command(Fix::Promote { member: name })])
+            }
         };
     }
     finding

@@ -25,6 +25,6 @@ mod tests;
 pub(crate) use agreement::{Agreement, Progress, Relation, quorum};
 pub(crate) use checks::diagnose;
 pub(crate) use finding::{Command, Finding, Severity};
-pub(crate) use fix::Fix;
+pub(crate) use fix::{Fix, unique_name};
 pub(crate) use space::fits;
 pub(crate) use survey::{Member, Survey, SurveyOptions, survey};

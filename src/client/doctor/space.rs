@@ -94,7 +94,7 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
     let voters = survey.responding_voters();
     // Compaction would destroy evidence, and disarming would clear a CORRUPT alarm as well.
     if survey.data_is_in_doubt() {
-        return finding.hint("resolve the corruption first");
+        return finding.hint("the members may hold different data, so resolve that first");
     }
     if survey.leader().is_none() || voters.is_empty() {
         return finding

@@ -37,6 +37,8 @@ pub(crate) struct Survey {
     pub(super) failed_endpoints: Vec<String>,
     /// The client's endpoints that belong to another cluster.
     pub(super) foreign_endpoints: Vec<String>,
+    /// The client's endpoints that have this cluster's ID, but belong to none of its members.
+    pub(super) unlisted_endpoints: Vec<String>,
     /// The client's own certificates: a description, and the expiry in Unix seconds.
     pub(super) local_certificates: Vec<(&'static str, i64)>,
     pub(super) comparison: Comparison,
@@ -149,7 +151,7 @@ impl Survey {
     }
 
     pub(super) fn data_is_in_doubt(&self) -> bool {
-        self.has_diverged() || self.has_alarm("CORRUPT")
+        self.has_diverged() || self.has_alarm("CORRUPT") || !self.unlisted_endpoints.is_empty()
     }
 }
 
@@ -195,10 +197,14 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
     let mut members =
         join_all(topology.members.iter().map(|member| locate(client, &topology, member))).await;
     let (mut failed_endpoints, mut foreign_endpoints) = (Vec::new(), Vec::new());
+    let mut unlisted_endpoints = Vec::new();
     for (seed, status) in &topology.seeds {
         match status {
             Ok(status) if header(status).cluster_id != topology.cluster_id => {
                 foreign_endpoints.push(seed.clone());
+            }
+            Ok(status) if members.iter().all(|member| member.id != header(status).member_id) => {
+                unlisted_endpoints.push(seed.clone());
             }
             Err(error) if !members.iter().any(|member| same_address(&member.endpoint, seed)) => {
                 failed_endpoints.push(format!("{seed}: {}", reason(error)));
@@ -219,6 +225,7 @@ pub(crate) async fn survey(client: &Client, options: SurveyOptions<'_>) -> Resul
         member_list_error: topology.list_error.map(|error| error.to_string()),
         failed_endpoints,
         foreign_endpoints,
+        unlisted_endpoints,
         local_certificates: local_certificates(client),
     })
 }

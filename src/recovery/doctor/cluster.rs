@@ -53,6 +53,8 @@ pub(crate) struct MemberReport {
     pub(crate) causes: Vec<String>,
     pub(crate) last_term: u64,
     pub(crate) last_index: u64,
+    #[serde(skip)]
+    committed: u64,
     pub(crate) applied_index: Option<u64>,
     pub(crate) revision: Option<i64>,
 }
@@ -63,6 +65,8 @@ pub(crate) enum State {
     Sound,
     /// The keys are intact, but something else needs attention before a start.
     Blocked,
+    /// Another copy of this member has a newer log. Starting this one can undo acknowledged writes.
+    Outdated,
     Removed,
     Damaged,
     Diverged,
@@ -74,6 +78,7 @@ impl From<State> for &'static str {
         match state {
             State::Sound => "sound",
             State::Blocked => "blocked",
+            State::Outdated => "outdated",
             State::Removed => "removed",
             State::Damaged => "damaged",
             State::Diverged => "diverged",
@@ -96,7 +101,8 @@ pub(crate) fn compare_members(
     let is_one_cluster =
         writers.map(|writer| writer.cluster_id).collect::<BTreeSet<_>>().len() <= 1;
     let mut warnings = Vec::new();
-    if is_one_cluster {
+    let split = find_split(&subjects);
+    if is_one_cluster && split.is_none() {
         share_membership(&mut subjects);
         warnings.extend(identify_by_elimination(&mut subjects));
     }
@@ -111,6 +117,11 @@ pub(crate) fn compare_members(
         result.summary = "Cannot tell which to keep: the directories belong to different \
             clusters. A restore creates a new cluster. Compare their keys with `ekutl diff`."
             .to_owned();
+    } else if let Some(split) = split {
+        result.differences.push(split);
+        result.summary = "Cannot tell which to keep: the cluster was split, for example by \
+            --force-new-cluster. Compare the keys with `ekutl diff`, and run doctor on one side."
+            .to_owned();
     } else if result.members.iter().any(|member| member.state == State::Unreadable) {
         result.is_incomplete = true;
         result.summary = "Cannot tell which to keep: some files could not be read. Run as etcd's \
@@ -120,6 +131,39 @@ pub(crate) fn compare_members(
         decide(&mut result, &subjects, quorum_lost);
     }
     Ok(result)
+}
+
+/// Describes a member whose log has passed the point of its removal without recording it.
+///
+/// One raft history cannot produce that. `--force-new-cluster` does, and keeps the cluster ID.
+fn find_split(subjects: &[Subject<'_>]) -> Option<String> {
+    let mut pairs = subjects.iter().flat_map(|a| subjects.iter().map(move |b| (a, b)));
+    pairs.find_map(|(a, b)| {
+        let (one, other) = (&a.evidence, &b.evidence);
+        let id = other.wal.writer?.node_id;
+        let is_split = one.removed.contains(&id)
+            && !one.members.contains_key(&id)
+            && other.removal().is_none()
+            && [one, other].iter().all(|side| side.report.verdict() != Severity::Damaged)
+            && other.wal.committed >= one.wal.last_index;
+        let [a, b] = [a, b].map(|subject| subject.path().display());
+        is_split.then(|| format!("{a} records the removal of {b}, whose log continues without it"))
+    })
+}
+
+fn mark_outdated_copies(members: &mut [MemberReport]) {
+    let position = |member: &MemberReport| (member.last_term, member.last_index);
+    let copies: Vec<_> =
+        members.iter().map(|member| (member.id.clone(), position(member))).collect();
+    for member in members {
+        if matches!(member.state, State::Sound | State::Blocked)
+            && copies
+                .iter()
+                .any(|(id, other)| id.is_some() && *id == member.id && *other > position(member))
+        {
+            member.state = State::Outdated;
+        }
+    }
 }
 
 /// Gives every member the newest membership. One that was down does not know of its own removal.
@@ -181,6 +225,7 @@ fn report(subject: &Subject<'_>, diagnosis: Diagnosis) -> MemberReport {
         causes: diagnosis.causes,
         last_term: evidence.wal.last_term.max(facts.and_then(|facts| facts.term).unwrap_or(0)),
         last_index: evidence.wal.last_index,
+        committed: evidence.wal.committed,
         applied_index: facts.and_then(|facts| facts.consistent_index),
         revision: facts
             .filter(|facts| facts.exact)
@@ -203,12 +248,16 @@ fn decide(result: &mut ClusterDiagnosis, subjects: &[Subject<'_>], quorum_lost: 
     for at in &data.wrong {
         result.members[*at as usize].state = State::Diverged;
     }
+    mark_outdated_copies(&mut result.members);
 
     // Raft's rule for the most complete log, among those that hold all committed entries.
     let committed =
         subjects.iter().map(|subject| subject.evidence.wal.committed).max().unwrap_or(0);
     let recency = |member: &MemberReport| {
-        (member.last_index.min(committed), member.last_term, member.last_index)
+        // A log that ends in a later term has replaced this one's uncommitted entries from there on.
+        let later = result.members.iter().filter(|other| other.last_term > member.last_term);
+        let limit = later.map(|other| other.last_index).fold(committed, u64::min);
+        (member.last_index.min(limit.max(member.committed)), member.last_term, member.last_index)
     };
     let mut ranked: Vec<_> = subjects.iter().zip(&result.members).collect();
     ranked.sort_by_key(|(_, member)| {

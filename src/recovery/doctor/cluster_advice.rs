@@ -56,9 +56,10 @@ impl<'a> Planner<'a> {
         steps
     }
 
-    /// Returns the best input of a member.
+    /// Returns the best input of a member, outdated copies aside.
     fn input_of(&self, id: u64) -> Option<(&'a Subject<'a>, State)> {
-        self.ranked.iter().find(|(subject, _)| subject.evidence.own_id == Some(id)).copied()
+        let mut current = self.ranked.iter().filter(|(_, state)| *state != State::Outdated);
+        current.find(|(subject, _)| subject.evidence.own_id == Some(id)).copied()
     }
 
     fn names(&self, ids: &[u64]) -> String {
@@ -82,6 +83,9 @@ impl<'a> Planner<'a> {
         for &(subject, state) in &self.ranked {
             let path = subject.path().display();
             match state {
+                State::Outdated => {
+                    description += &format!(" Never start {path}, which is an outdated copy.");
+                }
                 _ if subject.evidence.own_id.is_some_and(|id| !seen.insert(id)) => {
                     description += &format!(
                         " {path} is a second copy of a member. Never start an outdated copy."
@@ -163,7 +167,7 @@ impl<'a> Planner<'a> {
         // etcd allows one learner by default, so a lasting one goes last.
         others.sort_by_key(|(_, member)| (member.is_learner, &member.name));
         for (id, member) in others {
-            let identity = Identity::of(member);
+            let identity = Identity::of(*id, member, evidence);
             let description = format!(
                 "Give {} an empty data directory, and add it with your TLS flags. Change the URL \
                  if it has a new host.",

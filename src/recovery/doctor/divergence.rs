@@ -32,12 +32,21 @@ impl DataComparison {
             intact.clone().filter(|b| b.0 > a.0).for_each(|b| this.compare(a, b));
         }
         // A voter has one vote however many copies of it there are, and none without a copy.
-        let position = |id: &u64| inputs().find(|(_, one)| one.evidence.own_id == Some(*id));
+        let position = |id: &u64| {
+            let copies = inputs().filter(|(_, one)| one.evidence.own_id == Some(*id));
+            copies.max_by_key(|(at, one)| {
+                (intact.clone().any(|other| other.0 == *at), one.evidence.wal.committed)
+            })
+        };
         let votes: Vec<_> =
             voters.iter().map(|id| position(id).map_or(u64::MAX, |at| at.0)).collect();
         this.wrong = this.agreement.outvoted(&votes);
         // Writes that the majority lacks may have been acknowledged, so the operator must decide.
-        if this.shortfalls.iter().any(|[_, ahead]| this.wrong.contains(ahead)) {
+        // The same holds for a member that --force-new-cluster removed, leaving a majority of one.
+        let is_removed = |at: &u64| subjects[*at as usize].evidence.removal().is_some();
+        if this.shortfalls.iter().any(|[_, ahead]| this.wrong.contains(ahead))
+            || (voters.len() == 1 && this.wrong.iter().any(is_removed))
+        {
             this.wrong.clear();
             return this;
         }

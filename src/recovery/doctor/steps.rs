@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use serde::Serialize;
 
 use super::evidence::Evidence;
-use crate::client::doctor::Fix;
+use crate::client::doctor::{Fix, unique_name};
 use crate::disk::{beside, parent_of};
 use crate::inspect::MemberFacts;
 use crate::recovery::{Error, Input};
@@ -49,8 +49,12 @@ pub(super) struct Identity {
 }
 
 impl Identity {
-    pub(super) fn of(member: &MemberFacts) -> Self {
+    pub(super) fn of(id: u64, member: &MemberFacts, evidence: &Evidence) -> Self {
+        let is_shared = evidence.members.iter().any(|(other_id, other)| {
+            *other_id != id && other.name == member.name && other.peer_urls != member.peer_urls
+        });
         let name = member.name.clone().filter(|name| !name.is_empty());
+        let name = name.map(|name| if is_shared { unique_name(&name, id) } else { name });
         let urls = member.peer_urls.as_ref().filter(|urls| !urls.is_empty());
         Self {
             is_known: name.is_some() && urls.is_some(),
@@ -96,7 +100,8 @@ impl<'a> Subject<'a> {
     }
 
     pub(super) fn identity(&self) -> Identity {
-        Identity::of(&self.evidence.own_facts)
+        let evidence = &self.evidence;
+        Identity::of(evidence.own_id.unwrap_or_default(), &evidence.own_facts, evidence)
     }
 
     /// Returns the start of an `ekctl` command that connects to `members`.

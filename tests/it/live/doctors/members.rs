@@ -30,3 +30,25 @@ fn names_select_members_through_one_follower() {
         );
     });
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn replacement_does_not_reuse_a_shared_name() {
+    each_version(|site| {
+        site.launch(&[]);
+        let name = format!("m1-{:x}", site.id(2));
+        site.stop(&[2]);
+        site.start_with(2, "ETCD_NAME=m1");
+        site.settle();
+        site.write();
+        site.stop(&[2]);
+        let add = format!("member add {name} --peer-urls {}", site.peer_url(2));
+        assert_has(&site.expect(0, "ekutl doctor --quorum-lost m0"), &add);
+        let report = site.doctor(1, 0);
+        assert_has(&report, &add);
+        // `follow` knows a member by its data directory.
+        let report = report.replace(&format!("stop m1 at {}", site.peer_url(2)), "stop m2");
+        site.follow(&report.replace(&format!("start {name}"), "start m2"));
+        site.assert_recovered();
+    });
+}

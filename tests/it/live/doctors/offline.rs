@@ -1,6 +1,12 @@
 //! The advice of `ekutl doctor`, for one member and for several.
 
-use super::site::{assert_has, each_version};
+use std::time::Duration;
+
+use etcdkit::pb::etcdserverpb::PutRequest;
+use futures_util::future::join_all;
+
+use super::site::{assert_has, each_version, eventually};
+use crate::support::process::free_ports;
 
 const ZERO_METAS: &str = "dd if=/dev/zero bs=4096 count=2 conv=notrunc";
 
@@ -123,5 +129,88 @@ fn full_cluster_is_compacted() {
         site.settle();
         site.follow(report.split_once("To keep the quota").unwrap().1);
         site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn outdated_copy_does_not_count_toward_a_quorum() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.stop(&[2]);
+        site.copy(1, "m1.copy");
+        site.write();
+        site.stop(&[0, 1]);
+        site.shell("rm m0/member/snap/db m1/member/snap/db");
+        let report = site.expect(1, "ekutl doctor m2 m1.copy m1 m0");
+        assert_has(&report, "m1.copy │ m1 │ outdated");
+        site.follow(&report);
+        site.assert_recovered();
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn newest_copy_of_a_member_casts_its_vote() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.copy(1, "m1.copy");
+        site.write();
+        site.stop(&[0, 1, 2]);
+        site.shell("LC_ALL=C sed -i s/value-7-end/Value-7-end/g m2/member/snap/db");
+        for copies in ["m1.copy m1", "m1 m1.copy"] {
+            assert_has(&site.expect(1, &format!("ekutl doctor {copies} m0 m2")), "m2 │ diverged");
+        }
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn old_leader_with_a_longer_uncommitted_log_is_not_kept() {
+    each_version(|site| {
+        site.launch(&["--election-timeout=3000"]);
+        site.stop(&[1, 2]);
+        let client = site.client(0).within(Duration::from_secs(2));
+        let put = PutRequest { key: "unacknowledged".into(), ..Default::default() };
+        site.runtime.block_on(join_all((0..40).map(|_| client.put(put.clone()))));
+        site.kill(0);
+        (1..3).for_each(|at| site.start(at));
+        site.settle();
+        site.write();
+        site.copy(1, "lagging");
+        site.write();
+        site.stop(&[1, 2]);
+        site.shell("rm m2/member/snap/db");
+        assert_has(&site.expect(0, "ekutl doctor m0 lagging"), "Keep lagging");
+        assert_has(&site.expect(1, "ekutl doctor m0 lagging m2"), "Keep lagging");
+    });
+}
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn both_doctors_report_a_split_by_force_new_cluster() {
+    each_version(|site| {
+        site.launch(&[]);
+        site.stop(&[2]);
+        site.write();
+        site.stop(&[0, 1]);
+        for at in [1, 2] {
+            // The sides must not reach each other, or one learns of its removal and exits.
+            site.flags[at]
+                .push(format!("--listen-peer-urls=http://127.0.0.1:{}", free_ports(1)[0]));
+            site.flags[at].push("--force-new-cluster".to_owned());
+            site.start(at);
+            eventually("it leads", || site.status(at).leader == site.id(at));
+        }
+        for _ in 0..10 {
+            let put = PutRequest { key: "split".into(), ..Default::default() };
+            site.runtime.block_on(site.client(2).put(put)).unwrap();
+        }
+        let both = format!("ekctl doctor --endpoints {},{}", site.url(1), site.url(2));
+        assert_has(&site.expect(1, &both), "is not one of its members");
+        site.stop(&[1, 2]);
+        assert_has(&site.expect(1, "ekutl doctor m1 m2"), "the cluster was split");
+        // Each of these two has acknowledged writes that the other lacks.
+        assert_has(&site.expect(1, "ekutl doctor m0 m2"), "Cannot tell which to keep");
     });
 }

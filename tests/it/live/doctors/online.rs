@@ -91,7 +91,9 @@ fn interrupted_replacement_is_finished() {
         site.settle();
         site.start_with(2, &settings);
         site.settle();
-        site.follow(&site.doctor(0, 0));
+        let report = site.doctor(0, 0);
+        assert_has(&report, "2 members agree at revision 11 (not checked: ");
+        site.follow(&report);
         site.assert_recovered();
     });
 }

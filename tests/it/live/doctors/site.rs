@@ -144,6 +144,12 @@ impl Site {
         members.iter().for_each(|at| self.kill(*at));
     }
 
+    /// Copies the data directory of an idle member.
+    pub(super) fn copy(&self, at: usize, to: &str) {
+        self.runtime.block_on(self.client(at).hash()).unwrap();
+        self.shell(&format!("cp -r m{at} {to}"));
+    }
+
     pub(super) fn wait_for_exit(&mut self, at: usize) {
         let child = self.children[at].as_mut().unwrap();
         eventually("the member exits", || child.try_wait().unwrap().is_some());
