@@ -51,6 +51,10 @@ def is_ready(port: int) -> bool:
         connection.close()
 
 
+def anonymous_mib(pid: int) -> float:
+    return int(Path(f"/proc/{pid}/status").read_text().split("RssAnon:")[1].split()[0]) / 1024
+
+
 @dataclass
 class Server:
     pid: int
@@ -63,7 +67,7 @@ class Server:
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
     def anonymous_mib(self) -> float:
-        return int(Path(f"/proc/{self.pid}/status").read_text().split("RssAnon:")[1].split()[0]) / 1024
+        return anonymous_mib(self.pid)
 
 
 @contextmanager
