@@ -71,7 +71,8 @@ impl Error {
                 "use a backup of this cluster, or salvage each source separately"
             }
             Self::RevisionUnavailable { wanted, oldest, .. } if wanted < oldest => {
-                "older revisions were compacted; add an older backup with --base. The WAL must reach back to that backup"
+                "that revision was compacted; add the last backup from before it with --base, which \
+                 helps if the WAL reaches back to that backup"
             }
             Self::RevisionUnavailable { .. } => "omit --to-rev to recover the newest revision",
             Self::Incomplete(_) => "run `ekutl salvage` first, then use its output as the input",

@@ -67,6 +67,8 @@ pub(super) struct Summary {
     newest_snap_file: u64,
     snapshots: Vec<SnapshotRecord>,
     changes: Vec<LoggedChange>,
+    /// The entries that `--force-new-cluster` overwrote.
+    discarded: Vec<Run>,
     /// A segment that another member wrote.
     foreign_segment: Option<usize>,
 }
@@ -224,6 +226,26 @@ impl Log {
         Ok(())
     }
 
+    /// Returns the entries that `--force-new-cluster` overwrote from `index` on, each with its
+    /// request. Older etcd releases also overwrite entries that the database has already applied.
+    pub(super) fn discarded_at(
+        &self,
+        index: u64,
+    ) -> Result<Vec<Option<InternalRaftRequest>>, Error> {
+        let (runs, mut found) = (self.summary.discarded.iter(), Vec::new());
+        for &at in runs.filter(|run| run.first == index).flat_map(|run| &run.positions) {
+            read_on(&mut Cursor::unchecked(&self.wal, at), at, &mut |entry| {
+                found.push(requests::decode(entry));
+                Ok(())
+            })?;
+        }
+        Ok(found)
+    }
+
+    pub(super) fn changes(&self) -> &[LoggedChange] {
+        &self.summary.changes
+    }
+
     /// Visits the v3 requests with an index in `range`, in order.
     pub(super) fn each_request(
         &self,
@@ -343,6 +365,14 @@ impl Summary {
         if (after_damage || entry.index > self.last_index() + 1) && entry.term != self.term {
             // The missing records may have replaced the uncommitted entries before them.
             self.truncate(self.commit);
+        }
+        // A new leader's first entry is empty, so only a forced start overwrites with this kind.
+        if let Some(run) =
+            self.runs.last().filter(|run| (run.first..=run.last()).contains(&entry.index))
+            && entry.kind == EntryKind::ConfChange
+        {
+            let positions = run.positions[(entry.index - run.first) as usize..].to_vec();
+            self.discarded.push(Run { first: entry.index, positions });
         }
         self.truncate(entry.index - 1);
         match self.runs.last_mut() {

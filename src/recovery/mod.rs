@@ -14,6 +14,7 @@ mod database;
 mod doctor;
 mod error;
 mod input;
+mod links;
 mod log;
 mod requests;
 mod rows;

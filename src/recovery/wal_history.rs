@@ -24,6 +24,8 @@ pub(crate) struct Change {
     pub(crate) index: Option<u64>,
     /// The request is known to have made this change. Otherwise it may have been rejected.
     pub(crate) is_proven: bool,
+    /// The request is proven, or something suggests that it succeeded.
+    pub(crate) is_likely: bool,
 }
 
 /// The stored history of a data directory, extended by its committed WAL entries.
@@ -45,13 +47,16 @@ pub(crate) fn with_wal_history<T>(
     Sources::open(input, &[], |sources| {
         let journal = Journal::read(&sources, &input.opening.temporary)?;
         let timeline = solve(&journal)?;
+        let disagrees = timeline.disputed_entries.is_some()
+            || !timeline.misplaced_trees.is_empty()
+            || !timeline.replay.findings.overruled.is_empty();
         let mut warnings = sources.problems.clone();
         warnings.extend(sources.end_problem.clone());
         for (applies, warning) in [
             (sources.damaged, "the database is damaged"),
             (sources.uncommitted.is_some(), "the last WAL entries are not known to be committed"),
             (sources.logs.all.iter().any(|log| log.summary.damaged), "the WAL is damaged"),
-            (timeline.disputed_entries.is_some(), "the database disagrees with the WAL"),
+            (disagrees, "the database disagrees with the WAL"),
         ] {
             warnings.extend(applies.then(|| format!("{warning}, so changes may be missing")));
         }
@@ -92,9 +97,7 @@ impl WalHistory<'_> {
             if state.exists {
                 continue;
             }
-            let is_likely = |change: &Change| !matches!(change.origin, Origin::Write(write) if replay.writes[write].outcome == Outcome::Possible);
-            let last_put =
-                changes.iter().rposition(|change| !change.is_delete && is_likely(change));
+            let last_put = changes.iter().rposition(|change| !change.is_delete && change.is_likely);
             let Some(at) = last_put.or(changes.iter().rposition(|change| !change.is_delete)) else {
                 compacted += u64::from(changes.iter().any(|change| change.is_proven));
                 continue;
@@ -189,6 +192,7 @@ impl WalHistory<'_> {
                     revision: replay.span_of(write).exact().filter(|_| is_proven),
                     index: Some(replay.journal.index_of(write.step)),
                     is_proven,
+                    is_likely: write.outcome != Outcome::Possible,
                 });
             }
         }
@@ -205,6 +209,7 @@ impl WalHistory<'_> {
                         revision,
                         index: None,
                         is_proven: true,
+                        is_likely: true,
                     });
                 }
             })?;

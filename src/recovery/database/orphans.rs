@@ -5,6 +5,7 @@ use super::pages::Pages;
 use super::tree::leaf_rows;
 use crate::bolt::{Metas, Pgid};
 use crate::recovery::rows::{Row, START, Source};
+use crate::recovery::span::{Span, union};
 
 /// The number of consecutive pages that are searched for rows at once.
 const MAX_CARVED_PAGES: u64 = 16_384;
@@ -17,6 +18,8 @@ pub(super) struct Orphans {
     pub(super) rows: Vec<Row>,
     /// Rows that a later copy of their leaf lacks.
     pub(super) compacted: Vec<Row>,
+    /// The revisions between the first and the last row of each leaf.
+    pub(super) spanned: Vec<Span>,
     /// The file is truncated, or has a large unreadable area.
     pub(super) has_large_damage: bool,
 }
@@ -59,6 +62,9 @@ impl Orphans {
             end = id.0 + count;
         }
         rows.sort_unstable_by_key(|row| (row.main, row.sub, row.source));
+        found.spanned = union(
+            firsts.iter().zip(&lasts).map(|(first, last)| Span::new(first.main + 1, last.main - 1)),
+        );
         firsts.sort_unstable();
         lasts.sort_unstable();
         // etcd only appends rows. A leaf that spans a row and lacks it therefore shows that

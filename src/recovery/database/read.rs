@@ -9,6 +9,7 @@ use super::tree::{Loss, Tree, Walk};
 use crate::disk::Image;
 use crate::recovery::buckets::Buckets;
 use crate::recovery::rows::{END, Holes, Row, START, Source, merge};
+use crate::recovery::span::Span;
 use crate::schema::Bucket;
 
 /// The most trees that one file contributes.
@@ -26,6 +27,8 @@ pub(in crate::recovery) struct Database {
     pub(in crate::recovery) losses: Vec<Loss>,
     /// Compacted rows that free pages still hold. They show how old the free pages are.
     pub(in crate::recovery) free_rows: Vec<Row>,
+    /// The revisions that orphaned leaves span. Compaction has removed the rows that they lack.
+    pub(in crate::recovery) spanned: Vec<Span>,
     /// The newest tree is from the last commit, so the file holds nothing newer.
     pub(in crate::recovery) is_current: bool,
     pub(in crate::recovery) damaged: bool,
@@ -36,8 +39,8 @@ impl Database {
     pub(in crate::recovery) fn lost() -> Self {
         let mut buckets = Buckets::default();
         buckets.damaged.extend(Bucket::ALL);
-        let (rows, trees, losses, free_rows) = Default::default();
-        Self { rows, trees, buckets, losses, free_rows, is_current: false, damaged: true }
+        let (rows, trees, losses, free_rows, spanned) = Default::default();
+        Self { rows, trees, buckets, losses, free_rows, spanned, is_current: false, damaged: true }
     }
 
     pub(in crate::recovery) fn read(image: &dyn Image) -> Self {
@@ -94,6 +97,7 @@ impl Database {
                 loss.leaves = Some(0);
             }
         }
+        self.spanned = orphans.spanned;
         merge(&mut self.rows, orphans.rows);
     }
 }

@@ -25,8 +25,12 @@ pub(in crate::recovery) struct Tree {
     pub(in crate::recovery) compacted: i64,
     /// The tree holds no row that was superseded by this revision.
     pub(in crate::recovery) finished: i64,
-    /// The commit is undamaged, and a valid SHA-256 covers it.
+    /// This is the last commit of its file, and it shows no damage.
+    pub(in crate::recovery) is_intact: bool,
+    /// The commit is intact, and a valid SHA-256 covers it.
     pub(in crate::recovery) checksummed: bool,
+    /// The number of its file, where 0 is the input.
+    pub(in crate::recovery) file: u8,
 }
 
 impl Tree {
@@ -72,17 +76,26 @@ impl Walk {
     ) -> Option<Self> {
         let root = commit.buckets.get(&Bucket::Key)?;
         let mut used = vec![false; pages.count() as usize];
-        let (rows, losses) = read_rows(pages, root, &mut used);
+        let (mut rows, mut losses) = read_rows(pages, root, &mut used);
         let buckets = commit.read_buckets(pages, fallback);
         let (meta, mut compacted) = (buckets.meta(), buckets.compacted());
         let meta_is_intact = buckets.are_intact(&[Bucket::Meta]);
 
+        let is_short =
+            rows.last().is_some_and(|row| row.main < compacted) && has_later_rows(pages, &buckets);
+        let is_one_leaf = matches!(root, Root::Page(id) if used.get(id.0 as usize) == Some(&true));
+        if is_short && is_one_leaf {
+            // The root page holds an old leaf. Its rows are no better than those of a free page.
+            (rows, losses) = (Vec::new(), vec![Loss { rows: START..END, leaves: None }]);
+            used.fill(false);
+        }
         let mut holes = Holes::default();
+        holes.add(rows.last().filter(|_| is_short).map(|row| row.successor()..END));
         holes.add(losses.iter().map(|loss| loss.rows.clone()));
         let gaps = gaps(&rows, compacted);
         // The row after a gap is suspect too, because its own revision may be corrupt.
         holes.add(gaps.iter().map(|gap| gap.start..Revision::new(gap.end.main, gap.end.sub + 1)));
-        if (may_be_stale || !gaps.is_empty()) && is_subtree(pages, root, &used) {
+        if (may_be_stale || is_short || !gaps.is_empty()) && is_subtree(pages, root, &used) {
             let first = rows.first().map_or(END, Row::revision);
             holes.add([START..first, rows.last().map_or(END, Row::successor)..END]);
         }
@@ -100,8 +113,13 @@ impl Walk {
             revision: if holes.is_open_ended() { Span::at_least(last) } else { Span::one(last) },
             lost: union(holes.0.iter().map(Span::overlapping).chain([Span::at_least(last + 1)])),
             compacted,
-            finished: meta.finished_compact.map_or(0, |mark| mark.revision.main.min(compacted)),
+            finished: meta
+                .finished_compact
+                .filter(|_| !is_short)
+                .map_or(0, |mark| mark.revision.main.min(compacted)),
+            is_intact: commit.is_last && !damaged,
             checksummed: false,
+            file: 0,
         };
         Some(Self { tree, rows, holes, losses, is_last: commit.is_last, damaged, used })
     }
@@ -138,6 +156,22 @@ fn read_rows<'i>(pages: &Pages<'i>, root: &Root<'i>, used: &mut [bool]) -> (Vec<
         Loss { rows, leaves: only_leaves.then_some(depths.len() as u64) }
     });
     (rows, losses.collect())
+}
+
+/// Returns whether any leaf in the file has a row that the last compaction must have kept.
+fn has_later_rows(pages: &Pages<'_>, buckets: &Buckets) -> bool {
+    // Before 3.6, etcd may remove the tombstones of the compacted revision itself.
+    let (compacted, keeps_tombstones) =
+        (buckets.compacted(), buckets.meta().storage_version.is_some());
+    let is_kept = |row: &Row| {
+        row.main > compacted || row.main == compacted && (keeps_tombstones || !row.tombstone)
+    };
+    let mut rows = Vec::new();
+    pages.ids().filter_map(|id| pages.get(id)).any(|page| {
+        page.is_leaf()
+            && leaf_rows(&page, Source::OrphanPage, START, &mut rows).is_some()
+            && rows.iter().any(is_kept)
+    })
 }
 
 /// Returns whether the page at `root` was probably reused for a small part of a later tree.

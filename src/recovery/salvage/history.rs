@@ -1,4 +1,4 @@
-//! Links the rows of each key, and removes the history that damage has made inconsistent.
+//! Removes the history that damage has made inconsistent.
 //!
 //! A read or a watch below a lost revision would silently return wrong results. The snapshot is
 //! therefore compacted up to the last loss, and such requests fail instead.
@@ -6,53 +6,11 @@
 use std::collections::BTreeSet;
 
 use super::SalvageReport;
-use crate::inspect::verify::LatestRows;
 use crate::recovery::Error;
 use crate::recovery::database::has_zeroed_sectors;
-use crate::recovery::rows::{Row, Status, Table, gaps};
+use crate::recovery::links::{NEVER, link};
+use crate::recovery::rows::{Status, Table, gaps};
 use crate::recovery::span::Span;
-
-/// Marks a row that no later row of its key replaces.
-pub(super) const NEVER: i64 = i64::MAX;
-
-pub(super) struct Links {
-    /// For each row, the revision of the next row of the same key.
-    pub(super) replaced_at: Vec<i64>,
-    /// The highest revision of a row that does not follow from the previous row of its key.
-    last_break: i64,
-}
-
-pub(super) fn link(table: &Table<'_>, rows: &[Row]) -> Result<Links, Error> {
-    let mut latest = LatestRows::new(rows.len() as u64);
-    let mut links = Links { replaced_at: vec![NEVER; rows.len()], last_break: 0 };
-    for (number, row) in rows.iter().enumerate() {
-        table.read(row, |kv| {
-            let previous = latest.replace(kv.key, number as u64, |other| {
-                let other = other as usize;
-                table.read(&rows[other], |old| {
-                    (old.key == kv.key).then_some((other, old.create, old.version))
-                })
-            })?;
-            if let Some((other, ..)) = previous {
-                links.replaced_at[other] = row.main;
-            }
-            // A tombstone has version 0.
-            let follows = match previous {
-                Some((other, create, version @ 1..))
-                    if rows[other].status != Status::Superseded =>
-                {
-                    row.tombstone || (kv.create, kv.version) == (create, version + 1)
-                }
-                _ => kv.version == 1,
-            };
-            if !follows {
-                links.last_break = row.main;
-            }
-            Ok::<_, Error>(())
-        })??;
-    }
-    Ok(links)
-}
 
 /// Compacts the table at `report.compacted` or later, and counts what remains. Returns the leases
 /// that live keys use.
@@ -78,9 +36,9 @@ pub(super) fn settle(
         ));
     }
     let (mut kept, mut leases, mut zeroed) = (0, BTreeSet::new(), 0);
-    for (number, replaced_at) in links.replaced_at.into_iter().enumerate() {
+    for (number, next) in links.next.into_iter().enumerate() {
         let row = table.rows[number];
-        if replaced_at <= compacted
+        if next != NEVER && table.rows[next as usize].main <= compacted
             || row.status == Status::Superseded
             || row.tombstone && row.main < compacted
         {
@@ -89,7 +47,7 @@ pub(super) fn settle(
         table.rows[kept] = row;
         kept += 1;
         report.rows.add(row.source, row.status == Status::Confirmed);
-        if replaced_at != NEVER || row.tombstone || row.length == 0 {
+        if next != NEVER || row.tombstone || row.length == 0 {
             continue;
         }
         report.keys += 1;

@@ -13,9 +13,13 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     let replay = &timeline.replay;
     let (sources, findings) = (replay.journal.sources, &replay.findings);
     for tree in timeline.misplaced_trees.iter().map(|tree| &sources.trees[*tree]) {
-        report.problems.push(format!(
-            "a database claims revision {} at WAL entry {}, which contradicts the other sources, \
-             so that index was ignored",
+        // The root of an old commit can name pages that were reused since.
+        let is_expected = replay.checksummed && !tree.is_intact;
+        let list = if is_expected { &mut report.notes } else { &mut report.problems };
+        list.push(format!(
+            "{} claims revision {} at WAL entry {}, which contradicts the other sources, so that \
+             index was ignored",
+            sources.table.files[usize::from(tree.file)].path().display(),
             tree.revision.low,
             tree.index.unwrap_or(0)
         ));
@@ -30,7 +34,7 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     report.problems.extend(replay.ambiguous_permissions());
     if findings.rewritten > 0 {
         report.problems.push(
-            "the WAL and the database differ by more than corrupt bytes; the WAL was preferred"
+            "the database has other writes than the WAL at some revisions; the WAL was preferred"
                 .into(),
         );
     }
@@ -48,8 +52,8 @@ pub(super) fn of_timeline(timeline: &Timeline<'_>, report: &mut SalvageReport) {
     report.unverified_revisions = lost.into_iter().map(Revisions::from).collect();
     if !report.unverified_revisions.is_empty() {
         report.problems.push(
-            "writes in the unverified revisions may be lost, so keys may be missing, outdated or \
-             back after a delete"
+            "writes in the unverified revisions may be lost, so keys may be missing or outdated, \
+             and deleted keys may be present"
                 .into(),
         );
     }
@@ -76,6 +80,7 @@ pub(super) fn of_bases(
 ) {
     let is_unused = !sources.damaged
         && options.to_revision.is_none()
+        && sources.table.files.len() == 1
         && sources.newest_tree() == Some(0)
         && sources.logs.all.len() <= 1
         && report.rows.base + report.corrected_keys.count == 0;
@@ -90,11 +95,12 @@ pub(super) fn of_unconfirmed(
     report: &mut SalvageReport,
 ) -> Result<(), Error> {
     if sources.damaged || report.corrected_keys.count > 0 {
-        report.problems.push(
-            "the database is damaged, and no checksum covers all of the result; a backup that the \
-             WAL reaches back to can confirm it (--base)"
-                .into(),
-        );
+        let cause =
+            if sources.damaged { "the database is damaged" } else { "the sources disagree" };
+        report.problems.push(format!(
+            "{cause}, and no checksum covers all of the result; a backup that the WAL reaches back \
+             to can confirm it (--base)"
+        ));
     }
     if !report.is_complete() {
         return Ok(());

@@ -166,17 +166,20 @@ fn recover(
     Ok(Recovered { assembly, buckets, checksummed })
 }
 
-/// Rejects a base if the WAL contradicts several of its rows, including its last one.
+/// Rejects a base that the WAL contradicts in more than one place.
 fn check_bases(timeline: &Timeline<'_>, bases: &[PathBuf]) -> Result<(), Error> {
-    let (findings, rows) = (&timeline.replay.findings, &timeline.replay.journal.sources.table.rows);
+    let (findings, sources) = (&timeline.replay.findings, timeline.replay.journal.sources);
+    let index_of = |file: u8| {
+        sources.trees.iter().filter(|tree| tree.file == file).filter_map(|tree| tree.index).max()
+    };
     for (base, file) in bases.iter().zip(1..) {
-        let differing = findings.disputed_rows.union(&findings.overruled);
-        let own: Vec<_> =
-            differing.filter(|row| rows[**row].file == file && rows[**row].is_evidence()).collect();
-        if own.len() > 1
-            && own.last().copied() == rows.iter().rposition(|row| row.file == file).as_ref()
-        {
-            let reason = format!("the WAL contradicts {} of its key revisions", own.len());
+        // The table takes a row from a base only if the input has no equal copy.
+        let is_own = |row: &&usize| sources.table.rows[**row].file == file;
+        let only_source = timeline.disputed_entries.is_some_and(|(first, last)| {
+            first < last && index_of(0) < Some(first) && Some(first) <= index_of(file)
+        });
+        if only_source || findings.disputed_rows.iter().filter(is_own).count() > 1 {
+            let reason = "it does not hold the writes that the WAL has".into();
             return Err(Error::OtherHistory { base: base.clone(), reason });
         }
     }
@@ -207,7 +210,7 @@ fn missing_revisions(replay: &Replay<'_>, compacted: i64) -> Vec<Revisions> {
     let rows = &replay.journal.sources.table.rows;
     let after_last = Span::at_least(rows.last().map_or(1, |row| row.main).max(compacted) + 1);
     let unlogged = union(replay.proven_unlogged_revisions());
-    // The revision before a gap may be whole.
+    // A gap starts just after a row, whose revision need not have had more rows.
     let lacking = gaps(rows, compacted).into_iter().map(|gap| Span {
         low: (gap.start.main + i64::from(gap.start.sub > 0)).min(gap.end.main),
         ..Span::overlapping(&gap)

@@ -3,15 +3,19 @@
 use std::collections::{BTreeMap, HashSet};
 
 use super::SalvageReport;
-use super::history::{NEVER, link};
 use crate::recovery::Error;
 use crate::recovery::database::has_zeroed_sectors;
+use crate::recovery::links::{NEVER, link};
 use crate::recovery::rows::{Source, gaps};
 use crate::recovery::span::{Span, UNBOUNDED};
 use crate::recovery::timeline::{KeyId, KeyState, Origin, Replay, Timeline};
+use crate::schema::Bucket;
 
-/// A leaf of 4 KiB holds at most this many rows.
-const MAX_ROWS_PER_LEAF: u64 = 100;
+/// bbolt splits a leaf that exceeds both of these.
+const LEAF_BYTES: u64 = 4096;
+const LEAF_ROWS: u64 = 4;
+/// The space that a row takes in a leaf besides its `KeyValue`: an element and a revision.
+const ROW_OVERHEAD: u64 = 33;
 /// Fewer free rows than this say nothing about the age of the free pages.
 const MIN_FREE_ROWS: usize = 8;
 
@@ -41,21 +45,22 @@ pub(super) fn decide(replay: &Replay<'_>) -> Result<Vec<Verdict>, Error> {
     };
     if (0..rows.len()).any(needs_verdict) {
         let links = link(&sources.table, rows)?;
-        let last =
-            (0..rows.len()).filter(|row| links.replaced_at[*row] == NEVER && needs_verdict(*row));
+        let last = (0..rows.len()).filter(|row| links.next[*row] == NEVER && needs_verdict(*row));
         verdicts.extend(last.map(|row| Verdict { key: None, state: replay.state_of_row(row) }));
     }
-    drop_implausible(replay, &mut verdicts);
+    drop_implausible(replay, &mut verdicts)?;
     Ok(verdicts)
 }
 
-/// Leaves out the unproven puts that the input's database more likely compacted than lost.
+/// Leaves out the keys that another source suggests, but that were probably deleted.
 ///
-/// Without this, an old backup or an old part of the WAL would bring deleted keys back.
-fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) {
+/// An old backup, or an old part of the WAL, can have a put from a range that the input has lost.
+/// That put was either in a lost page, or it was deleted and compacted long before.
+fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) -> Result<(), Error> {
+    let buckets = replay.buckets();
     let sources = replay.journal.sources;
     let last = sources.table.rows.iter().rfind(|row| row.file == 0).map_or(0, |row| row.main);
-    let (mut dropped, mut by_loss) = (Vec::new(), BTreeMap::<usize, Vec<usize>>::new());
+    let (mut dropped, mut by_loss) = (Vec::new(), BTreeMap::<usize, (Vec<usize>, u64)>::new());
     for (number, Verdict { state, .. }) in verdicts.iter().enumerate() {
         let span = match state.origin {
             _ if state.is_proven || !state.exists => continue,
@@ -74,17 +79,31 @@ fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) {
         let pieces = replay.journal.coverage.pieces(span).filter(|piece| piece.1 > replay.now.low);
         let loss =
             sources.losses.partition_point(|loss| Span::overlapping(&loss.rows).high < span.low);
-        if size(span) > 2 * pieces.map(|piece| size(piece.0)).sum::<i64>() + 1 {
+        let (lease, length) = match state.origin {
+            Origin::Row(row) => {
+                let row = &sources.table.rows[row];
+                (sources.table.read(row, |kv| kv.lease)?, row.length)
+            }
+            _ => (0, 0),
+        };
+        let has_expired =
+            lease != 0 && !buckets.has_lease(lease) && buckets.are_intact(&[Bucket::Lease]);
+        if has_expired
+            || span.parts_of(&sources.spanned).next() == Some(span)
+            || size(span) > 2 * pieces.map(|piece| size(piece.0)).sum::<i64>() + 1
+        {
             dropped.push(number);
         } else if sources.losses.get(loss).is_some_and(|loss| loss.rows.start.main <= span.high) {
-            by_loss.entry(loss).or_default().push(number);
+            let (puts, bytes) = by_loss.entry(loss).or_default();
+            puts.push(number);
+            *bytes += ROW_OVERHEAD + u64::from(length);
         }
     }
-    for (loss, puts) in by_loss {
-        if sources.losses[loss]
-            .leaves
-            .is_some_and(|leaves| puts.len() as u64 > leaves * MAX_ROWS_PER_LEAF)
-        {
+    for (loss, (puts, bytes)) in by_loss {
+        // If the lost leaves cannot have held half of the puts, most of these keys were deleted.
+        let is_overfull =
+            |leaves| puts.len() as u64 > 2 * leaves * LEAF_ROWS && bytes > 2 * leaves * LEAF_BYTES;
+        if sources.losses[loss].leaves.is_some_and(is_overfull) {
             dropped.extend(puts);
         }
     }
@@ -98,6 +117,7 @@ fn drop_implausible(replay: &Replay<'_>, verdicts: &mut [Verdict]) {
             ..earlier.unwrap_or(KeyState { exists: false, ..*state })
         };
     }
+    Ok(())
 }
 
 /// Fills the key lists of the report.
@@ -157,6 +177,9 @@ pub(super) fn name_keys(
 fn name_differing_rows(replay: &Replay<'_>, report: &mut SalvageReport) -> Result<(), Error> {
     let (sources, findings) = (replay.journal.sources, &replay.findings);
     let table = &sources.table;
+    for write in findings.omitted.iter().map(|write| &replay.writes[*write]) {
+        report.corrected_keys.add(replay.journal.keys.name(write.key), replay.revision_of(write));
+    }
     for (write, row) in &findings.replaced {
         let key = replay.journal.keys.name(replay.writes[*write].key);
         report.corrected_keys.add(key, table.rows[*row].main);

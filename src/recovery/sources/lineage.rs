@@ -47,7 +47,11 @@ impl Fit {
     }
 
     pub(super) fn confirms_history(&self) -> bool {
-        self.wrote_last_put || self.matching > self.mismatching
+        self.wrote_last_put || self.has_expected_revisions()
+    }
+
+    pub(super) fn has_expected_revisions(&self) -> bool {
+        self.matching > self.mismatching
     }
 
     pub(super) fn contradicts_history(&self) -> bool {
@@ -133,9 +137,12 @@ impl Fit {
 
 /// Returns the IDs of the current and the removed members.
 pub(super) fn member_ids(buckets: &Buckets) -> BTreeSet<u64> {
-    let removed = buckets.decoded(Bucket::MembersRemoved).filter_map(|row| match row {
+    buckets.members().map(|member| member.id).chain(removed_ids(buckets)).collect()
+}
+
+pub(super) fn removed_ids(buckets: &Buckets) -> impl Iterator<Item = u64> {
+    buckets.decoded(Bucket::MembersRemoved).filter_map(|row| match row {
         Row::RemovedMember(id) => Some(id),
         _ => None,
-    });
-    buckets.members().map(|member| member.id).chain(removed).collect()
+    })
 }

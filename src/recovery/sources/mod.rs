@@ -3,6 +3,7 @@
 //! A row and a committed entry never change, so the sources of one cluster can only differ in what
 //! they still have. Any other difference is corruption, or a base from another history.
 
+mod base;
 mod combine;
 mod coverage;
 mod lineage;

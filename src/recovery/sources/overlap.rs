@@ -3,13 +3,19 @@
 use super::Coverage;
 use crate::recovery::Error;
 use crate::recovery::database::has_zeroed_sectors;
+use crate::recovery::links::{NEVER, link};
 use crate::recovery::rows::{Row, Table, merge};
 
 #[derive(Default)]
 pub(super) struct Overlap {
     pub(super) equal: u64,
     /// Rows that differ, or that one side lacks although it must have them.
-    different: u64,
+    pub(super) different: u64,
+    /// Those of them that differ in length.
+    resized: u64,
+    last_equal: i64,
+    /// The first revision after all equal rows at which only one side changed a shared key.
+    split: Option<i64>,
     /// The revisions of the differences after the last equal row.
     trailing: Vec<i64>,
     /// The last difference changes the length of a row, which overwritten bytes cannot do.
@@ -51,30 +57,71 @@ impl Overlap {
         }
         rows.truncate(added);
         merge(&mut table.rows, rows);
+        overlap.check_successors(table, coverage, base)?;
         Ok(overlap)
+    }
+
+    /// Finds the keys that one side changed while the other side shows them unchanged.
+    fn check_successors(
+        &mut self,
+        table: &Table<'_>,
+        coverage: &Coverage<'_>,
+        base: u32,
+    ) -> Result<(), Error> {
+        // The trees of the side that lacks a row.
+        let lacking = |row: &Row| match (row.trees & base, row.trees & !base) {
+            (0, 1..) => base,
+            (1.., 0) => !base,
+            _ => 0,
+        };
+        let is_denied = |row: &Row, trees: u32| {
+            coverage.select(lacking(row) & trees).any(|tree| tree.covers(row.main))
+        };
+        if !table.rows.iter().any(|row| is_denied(row, u32::MAX)) {
+            return Ok(());
+        }
+        let links = link(table, &table.rows)?;
+        for (row, next) in table.rows.iter().zip(links.next).filter(|(_, next)| *next != NEVER) {
+            let next = &table.rows[next as usize];
+            if row.is_evidence() && !row.tombstone && is_denied(next, row.trees) {
+                self.conflicts.push((*next, *row));
+                if next.main > self.last_equal {
+                    self.split = Some(self.split.map_or(next.main, |first| first.min(next.main)));
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Returns whether the differences are those of two histories. Damage is local, but two
     /// histories differ everywhere after the point where they split.
     pub(super) fn diverges(&self) -> bool {
         self.different > self.equal
+            || self.resized > 1
+            || self.split.is_some()
             || self.trailing.len() > 1
             || self.trailing.len() == 1 && self.last_is_resized
     }
 
     pub(super) fn describe(&self) -> String {
-        let (different, total) = (self.different, self.different + self.equal);
-        let from = self.trailing.first().map(|first| format!(", and all from revision {first} on"));
-        format!("{different} of {total} shared key revisions differ{}", from.unwrap_or_default())
+        match self.trailing.first().copied().into_iter().chain(self.split).min() {
+            Some(revision) => format!("their writes differ from revision {revision} on"),
+            None => format!(
+                "{} of {} shared key revisions differ",
+                self.different,
+                self.different + self.equal
+            ),
+        }
     }
 
     fn add_difference(&mut self, row: &Row, is_resized: bool) {
         self.different += 1;
+        self.resized += u64::from(is_resized);
         self.trailing.push(row.main);
         self.last_is_resized = is_resized;
     }
 
-    /// Counts `row` if one of the `other` trees lacks it and cannot have compacted it.
+    /// Counts `row` if an intact tree among `other` lacks it and cannot have compacted it.
     fn check_absence(&mut self, coverage: &Coverage<'_>, row: &Row, other: u32) {
         let Some(current_at) = coverage.select(row.trees).map(|tree| tree.finished).max() else {
             return;
@@ -82,7 +129,9 @@ impl Overlap {
         // etcd versions differ in whether they keep a tombstone at the compacted revision.
         let kept_at = if row.tombstone { row.main - 1 } else { current_at.max(row.main) };
         if row.is_evidence()
-            && coverage.select(other).any(|tree| tree.compacted <= kept_at && tree.covers(row.main))
+            && coverage
+                .select(other)
+                .any(|tree| tree.is_intact && tree.compacted <= kept_at && tree.covers(row.main))
         {
             self.add_difference(row, false);
         }
@@ -98,6 +147,7 @@ impl Overlap {
     ) -> Result<Row, Error> {
         if table.bytes(&old)? == table.bytes(&new)? {
             self.equal += 1;
+            self.last_equal = old.main;
             self.trailing.clear();
             return Ok(if old.is_evidence() { old } else { new });
         }

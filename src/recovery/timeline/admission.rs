@@ -186,7 +186,12 @@ impl Walker<'_, '_> {
                     (self.auth.known, self.checksummed) = (false, false);
                 }
             }
-            (_, Some(entry)) => gate = self.gate(entry)?,
+            (_, Some(entry)) => {
+                gate = self.gate(entry)?;
+                if self.journal.discarded.iter().any(|old| old.indexes.contains(&entry.index)) {
+                    gate = gate.doubted(Doubt::Rules);
+                }
+            }
         }
         self.result.gates.push(gate);
         Ok(())

@@ -7,6 +7,13 @@ use super::journal::Journal;
 use super::request::{Action, Op};
 use crate::recovery::span::Span;
 
+/// The ends of the WAL beyond which any number of revisions is allowed, even if it looks whole.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Open {
+    pub(super) start: bool,
+    pub(super) end: bool,
+}
+
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Bounds {
     pub(super) at: Vec<Span>,
@@ -14,8 +21,7 @@ pub(super) struct Bounds {
 }
 
 impl Bounds {
-    /// With `open_end`, any number of revisions may follow the last entry.
-    pub(super) fn new(journal: &Journal<'_>, open_end: bool) -> Self {
+    pub(super) fn new(journal: &Journal<'_>, open: Open) -> Self {
         let adds = journal.steps.iter().map(|step| match &step.action {
             Action::Gap(revisions) => Span::at_most(*revisions),
             Action::Write(op) => {
@@ -27,7 +33,10 @@ impl Bounds {
         });
         let mut bounds = Self { at: vec![Span::at_least(1); adds.len() + 1], adds: adds.collect() };
         bounds.at[0] = Span::one(1);
-        if let Some(last) = bounds.adds.last_mut().filter(|_| open_end) {
+        if open.start {
+            bounds.adds[0] = Span::at_least(0);
+        }
+        if let Some(last) = bounds.adds.last_mut().filter(|_| open.end) {
             *last = Span::at_least(0);
         }
         bounds.propagate();

@@ -4,10 +4,11 @@
 //! came before and after the WAL. They are empty if the WAL is known to be whole at that end.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::path::Path;
 
 use super::admission::{self, Admission};
-use super::keys::Keys;
+use super::keys::{KeyId, Keys};
 use super::request::{Action, Converter, Op, Target};
 use crate::recovery::Error;
 use crate::recovery::database::Tree;
@@ -19,6 +20,15 @@ pub(super) struct Step {
     /// The index of the entry, or of the last entry of a gap.
     pub(super) index: u64,
     pub(super) action: Action,
+}
+
+/// Entries that `--force-new-cluster` overwrote, and that the database may have applied.
+pub(super) struct Discarded {
+    /// The gap that stands for them.
+    pub(super) step: usize,
+    /// If the database applied them, it skipped the new entries with these indexes.
+    pub(super) indexes: Range<u64>,
+    pub(super) keys: Vec<KeyId>,
 }
 
 /// A position at which a tree recorded the state.
@@ -43,6 +53,7 @@ pub(in crate::recovery) struct Journal<'s> {
     /// The steps that grant or revoke each lease.
     pub(super) lease_steps: HashMap<i64, Vec<usize>>,
     pub(super) admission: Admission,
+    pub(super) discarded: Vec<Discarded>,
 }
 
 impl<'s> Journal<'s> {
@@ -52,7 +63,7 @@ impl<'s> Journal<'s> {
         scratch: &Path,
     ) -> Result<Self, Error> {
         let mut converter = Converter::default();
-        let steps = read_steps(sources, &mut converter)?;
+        let (steps, discarded) = read_steps(sources, &mut converter)?;
         converter.keys.index_rows(&sources.table, &converter.leases)?;
         let (mut gaps, mut lease_steps) = (Vec::new(), HashMap::<_, Vec<_>>::new());
         for (number, step) in steps.iter().enumerate() {
@@ -73,6 +84,7 @@ impl<'s> Journal<'s> {
             checkpoints: Vec::new(),
             lease_steps,
             admission: Admission::default(),
+            discarded,
         };
         for (number, tree) in sources.trees.iter().enumerate() {
             let Some(index) = tree.index else { continue };
@@ -110,7 +122,10 @@ impl<'s> Journal<'s> {
     }
 }
 
-fn read_steps(sources: &Sources<'_>, converter: &mut Converter) -> Result<Vec<Step>, Error> {
+fn read_steps(
+    sources: &Sources<'_>,
+    converter: &mut Converter,
+) -> Result<(Vec<Step>, Vec<Discarded>), Error> {
     let gap = |index, revisions| Step { index, action: Action::Gap(revisions) };
     let mut steps = vec![gap(0, if sources.logs.starts_empty() { 0 } else { UNBOUNDED })];
     let mut indexes: Vec<_> = sources.trees.iter().filter_map(|tree| tree.index).collect();
@@ -124,7 +139,7 @@ fn read_steps(sources: &Sources<'_>, converter: &mut Converter) -> Result<Vec<St
             }
         }
     };
-    let mut last = 0;
+    let (mut last, mut discarded) = (0, Vec::new());
     sources.logs.each_entry(0..=u64::MAX, |entry| {
         // An entry that cannot be decoded becomes part of a gap.
         let Ok(payload) = Payload::decode(entry) else { return Ok(()) };
@@ -135,6 +150,23 @@ fn read_steps(sources: &Sources<'_>, converter: &mut Converter) -> Result<Vec<St
         let action = match &payload {
             _ if payload.cluster_version().is_some() => Some(Action::Version),
             Payload::V3(request) => converter.action(request),
+            Payload::ConfChange => {
+                let mut requests = Vec::new();
+                for log in &sources.logs.all {
+                    requests.append(&mut log.discarded_at(entry.index)?);
+                }
+                let actions: Vec<_> = requests
+                    .iter()
+                    .flatten()
+                    .filter_map(|request| converter.action(request))
+                    .collect();
+                (!actions.is_empty()).then(|| {
+                    let keys = actions.iter().flat_map(Action::written_keys).collect();
+                    let indexes = entry.index..entry.index + requests.len() as u64;
+                    discarded.push(Discarded { step: steps.len(), indexes, keys });
+                    Action::Gap(actions.len() as i64)
+                })
+            }
             _ => None,
         };
         steps.extend(action.map(|action| Step { index: entry.index, action }));
@@ -142,5 +174,5 @@ fn read_steps(sources: &Sources<'_>, converter: &mut Converter) -> Result<Vec<St
     })?;
     skip(&mut steps, last, sources.last_index);
     steps.push(gap(u64::MAX, if sources.end_problem.is_some() { UNBOUNDED } else { 0 }));
-    Ok(steps)
+    Ok((steps, discarded))
 }

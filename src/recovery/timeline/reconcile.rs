@@ -22,6 +22,8 @@ pub(in crate::recovery) struct Findings {
     pub(in crate::recovery) replaced: BTreeMap<usize, usize>,
     /// The number of overruled rows that differ by more than overwritten bytes.
     pub(in crate::recovery) rewritten: u64,
+    /// The writes whose row a tree lacks, although it seems to hold that whole revision.
+    pub(in crate::recovery) omitted: Vec<usize>,
     /// The rows that contradict the WAL and were kept.
     pub(in crate::recovery) disputed_rows: BTreeSet<usize>,
     /// The steps that contradict the stored rows.
@@ -66,7 +68,7 @@ impl Replay<'_> {
             match row {
                 Some(row) => self.check_row(number, row, aligner)?,
                 None if is_complete && write.has_row && self.checksummed => {
-                    self.findings.rewritten += 1
+                    self.findings.omitted.push(number)
                 }
                 None if is_complete && write.has_row => {
                     self.findings.disputed_steps.push(write.step as usize)
@@ -77,6 +79,7 @@ impl Replay<'_> {
         let count = (self.writes.len() - first) as u32;
         for row in stored.filter(|row| is_whole && table.rows[*row].sub >= count) {
             if self.checksummed || !table.rows[row].is_evidence() {
+                self.findings.rewritten += u64::from(table.rows[row].is_evidence());
                 self.findings.overruled.insert(row);
             } else {
                 self.findings.disputed_rows.insert(row);
@@ -107,7 +110,8 @@ impl Replay<'_> {
             self.findings.disputed_rows.extend((!same_counters).then_some(row));
             return Ok(());
         }
-        let is_overwritten = self.is_overwritten(&write, row, aligner)?;
+        let is_overwritten =
+            !self.settings.prefer_trees && self.is_overwritten(&write, row, aligner)?;
         if !is_overwritten && !must_yield {
             self.findings.disputed_steps.push(write.step as usize);
             self.findings.disputed_rows.insert(row);

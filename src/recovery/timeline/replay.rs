@@ -1,6 +1,6 @@
 //! One pass over all steps, which records every write that happened or may have happened.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use super::KeyId;
 use super::align::Aligner;
@@ -13,7 +13,7 @@ use super::reconcile::Findings;
 use super::request::Action;
 use super::state::{Record, Slot};
 use crate::recovery::Error;
-use crate::recovery::buckets::Buckets;
+use crate::recovery::buckets::{AUTH, Buckets};
 use crate::recovery::span::{Span, UNBOUNDED};
 use crate::schema::Bucket;
 use crate::store::auth::Ambiguity;
@@ -56,6 +56,8 @@ pub(super) struct Settings {
     pub(super) ignored_tree: Option<usize>,
     /// The steps whose evaluation contradicted the stored rows, and therefore proves nothing.
     pub(super) disputed: HashSet<usize>,
+    /// No reading of the WAL agrees with the trees, so its checksums do not make it right.
+    pub(super) prefer_trees: bool,
     /// The estimated revisions are too far off to decide comparisons.
     pub(super) distrust_estimates: bool,
     /// The revision at which the pass stops.
@@ -204,7 +206,8 @@ impl<'j> Replay<'j> {
     pub(in crate::recovery) fn ambiguous_permissions(&self) -> impl Iterator<Item = String> {
         let first = self.journal.checkpoints.last().map_or(0, |point| point.position);
         let open = self.ambiguous.iter().filter(move |(step, _)| *step >= first);
-        open.map(|(step, ambiguity)| {
+        let open: BTreeMap<_, _> = open.map(|(step, ambiguity)| (step, ambiguity)).collect();
+        open.into_iter().map(|(step, ambiguity)| {
             format!("WAL entry {}: {ambiguity}", self.journal.steps[*step].index)
         })
     }
@@ -212,6 +215,9 @@ impl<'j> Replay<'j> {
     /// Returns all buckets except `key`, as of the last step.
     pub(in crate::recovery) fn buckets(&self) -> Buckets {
         let mut buckets = self.journal.admission.buckets.clone();
+        if self.settings.prefer_trees && !self.journal.admission.differences.is_empty() {
+            buckets.copy_from(&self.journal.sources.buckets, &AUTH);
+        }
         buckets.set_compacted(self.compacted);
         self.leases.store(&mut buckets);
         buckets
@@ -253,6 +259,9 @@ impl<'j> Replay<'j> {
             self.leases.forget();
         }
         self.unproven.push(step);
+        for old in self.journal.discarded.iter().filter(|old| old.step == step) {
+            old.keys.iter().for_each(|key| self.doubt(*key, step as u32));
+        }
         let span = self.bounds.written(step, step).intersect(Span::at_most(self.limit()));
         let horizon = self.journal.coverage.horizon(span);
         if horizon > 0 {
@@ -287,23 +296,26 @@ impl<'j> Replay<'j> {
             if self.settings.ignored_tree == Some(point.number) {
                 continue;
             }
-            let (stored, may_be_ahead) = (&point.tree.buckets, point.tree.index_may_lag());
+            let stored = &point.tree.buckets;
             let keep_own = self.checksummed && !point.tree.checksummed;
             if !self.leases.take(self.journal, point, keep_own) {
                 self.findings.buckets.insert("leases");
             }
             if stored.are_intact(&[Bucket::Meta]) {
-                let is_ahead = may_be_ahead && stored.compacted() > self.compacted;
-                let differs =
-                    self.compacted_is_known && !is_ahead && stored.compacted() != self.compacted;
+                let later = &self.journal.steps[position..point.reach];
+                let may_be_ahead =
+                    later.iter().any(|step| matches!(step.action, Action::Compact(_)));
+                let differs = self.compacted_is_known
+                    && !may_be_ahead
+                    && stored.compacted() != self.compacted;
                 if differs {
                     self.findings.buckets.insert("the compacted revision");
                 }
-                if !(differs && keep_own) {
+                if !(differs && keep_own || may_be_ahead && self.compacted_is_known) {
                     (self.compacted, self.compacted_is_known) = (stored.compacted(), true);
                 }
             }
-            self.checksummed |= point.tree.checksummed;
+            self.checksummed |= point.tree.checksummed && !self.settings.prefer_trees;
         }
     }
 

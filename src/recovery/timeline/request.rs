@@ -89,6 +89,21 @@ pub(super) fn compares_digest(compare: &pb::Compare) -> bool {
         && matches!(compare.result(), CompareResult::Equal | CompareResult::NotEqual)
 }
 
+impl Action {
+    /// Returns the single keys that any branch puts or deletes.
+    pub(super) fn written_keys(&self) -> Vec<KeyId> {
+        let mut keys = Vec::new();
+        if let Self::Write(op) = self {
+            op.each_leaf(&mut |leaf| {
+                if let Op::Put(Put { key, .. }) | Op::Delete(Target::Key(key)) = leaf {
+                    keys.push(*key);
+                }
+            });
+        }
+        keys
+    }
+}
+
 impl Op {
     /// Visits the operations of all branches. The request decoder bounds the recursion.
     pub(super) fn each_leaf<'o>(&'o self, visit: &mut impl FnMut(&'o Self)) {

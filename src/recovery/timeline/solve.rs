@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 
 use super::align::{Aligner, Anchors};
-use super::bounds::Bounds;
+use super::bounds::{Bounds, Open};
 use super::deduce::use_final_states;
 use super::replay::Settings;
-use super::request::{Action, Op, Target};
+use super::request::Action;
 use super::{Journal, KeyId, Replay};
 use crate::recovery::Error;
 use crate::recovery::span::Span;
@@ -18,6 +18,8 @@ use crate::recovery::span::Span;
 const MAX_PASSES: usize = 8;
 /// After this many rounds of disputes, no step that a tree reflects is trusted.
 const MAX_DISPUTE_ROUNDS: usize = 4;
+/// The number of rows that may differ from the WAL in a way that does not look like corruption.
+const MAX_REWRITTEN_ROWS: u64 = 2;
 /// Shorter rows resemble each other too easily to tell corruption from a repeated request.
 const MIN_DISTINCT_BYTES: u32 = 96;
 
@@ -64,21 +66,23 @@ impl<'j> Solver<'j> {
     fn search(&self) -> Result<Timeline<'j>, Error> {
         let rows = &self.journal.sources.table.rows;
         for anchors in [Anchors::Any, Anchors::Strong] {
-            let (bounds, misplaced) = self.initial_bounds(None, false);
+            let (bounds, misplaced) = self.initial_bounds(None, Open::default());
             let replay = self.converge(bounds, Settings::default(), anchors)?;
-            // Weak anchors can mistake repeated requests that failed for the original ones.
+            // `Anchors::Any` can mistake a failed repetition of a request for the original.
             let is_trusted = anchors == Anchors::Strong
                 || replay
                     .findings
                     .overruled
                     .iter()
                     .all(|row| rows[*row].length >= MIN_DISTINCT_BYTES);
-            if is_trusted && agrees(&replay) {
+            let is_shifted = !misplaced.is_empty() && replay.findings.rewritten > 0;
+            if is_trusted && !is_shifted && agrees(&replay) {
                 return Ok(self.finish(replay, misplaced, []));
             }
         }
         for point in self.journal.checkpoints.iter().rev() {
-            let (mut bounds, mut misplaced) = self.initial_bounds(Some(point.number), false);
+            let (mut bounds, mut misplaced) =
+                self.initial_bounds(Some(point.number), Open::default());
             self.aligner.align(&mut bounds, Anchors::Any);
             let settings = Settings { ignored_tree: Some(point.number), ..Settings::default() };
             let replay = self.converge(bounds, settings, Anchors::Any)?;
@@ -90,12 +94,14 @@ impl<'j> Solver<'j> {
                 // The tree claims to reflect these steps, but lacks their rows.
                 let skipped =
                     at[1..].partition_point(|after| after.high <= revision.low)..point.position;
+                let is_in_doubt = point.tree.is_intact || !replay.checksummed;
+                let skipped = skipped.filter(|_| is_in_doubt);
                 misplaced.push(point.number);
                 return Ok(self.finish(replay, misplaced, skipped));
             }
         }
         // The rows may go on after the WAL has ended.
-        let (bounds, misplaced) = self.initial_bounds(None, true);
+        let (bounds, misplaced) = self.initial_bounds(None, Open { start: false, end: true });
         if self.journal.sources.damaged {
             let replay = self.converge(bounds, Settings::default(), Anchors::Strong)?;
             if agrees(&replay) {
@@ -107,9 +113,10 @@ impl<'j> Solver<'j> {
 
     /// Aligns the rows first, and distrusts every step that contradicts them.
     fn prefer_rows(&self) -> Result<Timeline<'j>, Error> {
-        let (mut bounds, misplaced) = self.initial_bounds(None, false);
+        let (mut bounds, misplaced) = self.initial_bounds(None, Open { start: true, end: false });
         self.aligner.align(&mut bounds, Anchors::Any);
-        let (mut settings, mut reported, mut round) = (Settings::default(), BTreeSet::new(), 0);
+        let mut settings = Settings { prefer_trees: true, ..Settings::default() };
+        let (mut reported, mut round) = (BTreeSet::new(), 0);
         loop {
             round += 1;
             let replay = self.converge(bounds.clone(), settings.clone(), Anchors::Any)?;
@@ -140,23 +147,23 @@ impl<'j> Solver<'j> {
     }
 
     /// Returns the bounds that the trees give, and the trees that contradict the others.
-    fn initial_bounds(&self, ignored: Option<usize>, open_end: bool) -> (Bounds, Vec<usize>) {
+    fn initial_bounds(&self, ignored: Option<usize>, open: Open) -> (Bounds, Vec<usize>) {
         let (journal, sources) = (self.journal, self.journal.sources);
-        let (mut bounds, mut misplaced) = (Bounds::new(journal, open_end), Vec::new());
+        let (mut bounds, mut misplaced) = (Bounds::new(journal, open), Vec::new());
         let last_row = sources.table.rows.iter().rfind(|row| row.is_evidence() || row.length == 0);
         if !bounds.restrict(journal.steps.len(), Span::at_least(last_row.map_or(1, |row| row.main)))
         {
-            return self.initial_bounds(ignored, true);
+            return self.initial_bounds(ignored, Open { end: true, ..open });
         }
         let mut points: Vec<_> =
             journal.checkpoints.iter().filter(|point| Some(point.number) != ignored).collect();
         points.sort_by_key(|point| (!point.tree.checksummed, point.number));
         for point in points {
             if !bounds.restrict(point.position, point.tree.revision) {
-                if !open_end && sources.damaged {
-                    let (open, none) = self.initial_bounds(ignored, true);
+                if !open.end && sources.damaged {
+                    let (wider, none) = self.initial_bounds(ignored, Open { end: true, ..open });
                     if none.is_empty() {
-                        return (open, none);
+                        return (wider, none);
                     }
                 }
                 misplaced.push(point.number);
@@ -225,13 +232,9 @@ impl<'j> Solver<'j> {
         let (mut disputed_keys, mut disputed_entries) = (BTreeSet::new(), None);
         for number in disputed {
             let step = &self.journal.steps[number];
-            let Action::Write(op) = &step.action else { continue };
+            let Action::Write(_) = &step.action else { continue };
             disputed_entries.get_or_insert((step.index, step.index)).1 = step.index;
-            op.each_leaf(&mut |leaf| match leaf {
-                Op::Put(put) => drop(disputed_keys.insert(put.key)),
-                Op::Delete(Target::Key(key)) => drop(disputed_keys.insert(*key)),
-                _ => {}
-            });
+            disputed_keys.extend(step.action.written_keys());
             let rest = &replay.writes
                 [replay.writes.partition_point(|write| (write.step as usize) < number)..];
             disputed_keys.extend(
@@ -248,7 +251,12 @@ impl<'j> Solver<'j> {
 fn agrees(replay: &Replay<'_>) -> bool {
     let findings = &replay.findings;
     let is_repaired = |key| matches!(replay.state(key).origin, super::Origin::Write(write) if findings.replaced.contains_key(&write));
-    findings.disputed_steps.is_empty()
+    let rows = &replay.journal.sources.table.rows;
+    let overruled = findings.overruled.iter().filter(|row| rows[**row].is_evidence()).count();
+    // Damage is local. Many differences mean that the WAL describes another history.
+    findings.rewritten <= MAX_REWRITTEN_ROWS
+        && overruled <= 1 + findings.confirmed.iter().filter(|is| **is).count()
+        && findings.disputed_steps.is_empty()
         && findings.disputed_rows.is_empty()
         && (replay.checksummed
             || replay

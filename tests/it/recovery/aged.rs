@@ -4,13 +4,12 @@ use std::fs;
 
 use etcdkit::pb::etcdserverpb::PutRequest;
 use etcdkit::server::Checked;
-use serde_json::json;
 
-use super::workspace::{DB, PAGE, Workspace, compact, delete, guarded, listed, pairs};
+use super::workspace::{DB, PAGE, WAL, Workspace, compact, delete, guarded, listed};
 use crate::server::node::put;
 use crate::server::recover::set;
 
-fn puts(prefix: &str, count: usize, value: &str) -> Vec<Checked> {
+pub(super) fn puts(prefix: &str, count: usize, value: &str) -> Vec<Checked> {
     (0..count).map(|n| put(&format!("{prefix}/{n}"), &format!("{value}-{n}-{:900}", ""))).collect()
 }
 
@@ -137,119 +136,27 @@ fn zeroed_page_in_a_value_is_named_and_a_backup_repairs_it() {
     assert_eq!(work.keys("out.db"), full.keys("data"));
 }
 
-/// Returns a member and its purged copy. `a` had the value 2 at revision 5, which is compacted.
-/// The copy has `backup.db` from revision 4.
-fn with_backup() -> (Workspace, Workspace) {
-    let full = Workspace::serving([put("old", "purged")]);
-    let start = full.serve([]);
-    full.serve([put("old", "kept"), put("a", "1")]);
-    full.expect(0, "ekutl salvage data --out backup.db");
-    full.serve([
-        guarded(4, put("a", "2")),
-        guarded(4, put("a", "rejected")),
-        guarded(5, delete("a", "")),
-        put("b", "1"),
-        compact(7),
-    ]);
-    let work = full.purged(start);
-    fs::copy(full.path("backup.db"), work.path("backup.db")).unwrap();
-    (full, work)
+#[test]
+fn wal_that_started_over_does_not_replace_the_rows() {
+    let work = Workspace::serving(puts("old", 10, "x").into_iter().chain(puts("new", 20, "x")));
+    let other =
+        Workspace::serving(puts("skipped", 10, "x").into_iter().chain(puts("new", 20, "x")));
+    let keys = work.keys("data");
+    fs::copy(other.path(WAL), work.path(WAL)).unwrap();
+    assert_eq!(work.salvage(1, "data")["missingKeys"]["count"], 10);
+    assert_eq!(work.keys("out.db"), keys);
 }
 
 #[test]
-fn compressed_backup_replaces_a_lost_database() {
-    let (full, work) = with_backup();
-    work.expect(0, &format!("gzip backup.db; rm {DB}"));
-    assert_eq!(work.salvage(0, "data --base backup.db.gz")["rows"]["base"], 1);
-    assert_eq!(work.keys("out.db"), full.keys("data"));
-}
-
-#[test]
-fn backup_reaches_a_compacted_revision() {
-    let (_, work) = with_backup();
-    assert!(work.expect(2, "ekutl salvage data --to-rev 5 --out out.db").stderr.contains("--base"));
-    work.salvage(0, "data --to-rev 5 --base backup.db");
-    assert_eq!(work.expect(0, "ekutl get '' --prefix out.db").stdout, "a\n2\nold\nkept\n");
-}
-
-#[test]
-fn every_base_is_used() {
-    let (full, work) = with_backup();
-    full.serve([put("newer", "1")]);
-    let other = full.purged(full.serve([]));
-    let bases = format!("--base backup.db --base '{}'", other.path("data").display());
-    work.salvage(0, &format!("data {bases}"));
-    assert_eq!(pairs(&work.keys("out.db")), pairs(&full.keys("data")));
-    assert_eq!(
-        work.json(0, &format!("ekutl salvage data {bases} --to-rev 5 --out old.db"))["keys"],
-        2
-    );
-}
-
-#[test]
-fn base_from_another_history_is_rejected() {
-    let (_, work) = with_backup();
-    let fork = Workspace::serving([put("old", "kept")]);
-    fork.serve(puts("other", 20, "x"));
-    let fixture = Workspace::fixture("data-3.6");
-    fs::write(work.path("notes.txt"), "not a database").unwrap();
-    for (base, message) in [
-        (fork.path(DB), "another history"),
-        (fork.path("data"), "another history"),
-        (fixture.path(DB), "another history"),
-        (work.path("notes.txt"), "notes.txt"),
-        (work.path("absent.db"), "absent.db"),
-    ] {
-        let ran =
-            work.expect(2, &format!("ekutl salvage data --base '{}' --out out.db", base.display()));
-        assert!(ran.stderr.contains(message), "{ran:?}");
-    }
-    assert!(!work.path("out.db").exists());
-}
-
-#[test]
-fn compacted_value_is_found_in_the_wal() {
-    let (_, work) = with_backup();
-    for command in ["get a --deleted", "history a", "export --deleted"] {
-        let ran = work.expect(0, &format!("ekutl {command} data"));
-        assert!(ran.stderr.contains("--from-wal"), "{ran:?}");
-        let ran = work.expect(1, &format!("ekutl {command} --from-wal backup.db"));
-        assert!(ran.stderr.contains("has no WAL"), "{ran:?}");
-    }
-    let ran = work.expect(0, "ekutl get a --deleted --from-wal data");
-    assert_eq!(
-        [ran.stdout, ran.stderr],
-        ["# deleted at revision 6, last written at revision 5\na\n2\n", ""]
-    );
-    let history = work.json(0, "ekutl history a --from-wal data");
-    let events = history["events"].as_array().unwrap().iter();
-    let events: Vec<_> =
-        events.map(|event| json!([event["revision"], event["kv"]["value"]])).collect();
-    assert_eq!(events, [json!([4, "MQ=="]), json!([5, "Mg=="]), json!([6, null])]);
-    work.expect(128, "ekutl get a --from-wal data");
-    work.expect(128, "ekutl export --deleted --from-wal --rev 4 data");
-}
-
-#[test]
-fn request_with_an_unknown_outcome_is_marked() {
-    let full = Workspace::serving([put("a", "1"), put("a", "2"), put("a", "3")]);
-    let start = full.serve([]);
-    full.serve([guarded(3, put("a", "rejected")), delete("a", ""), put("b", "1"), compact(6)]);
-    let work = full.purged(start);
-    assert_eq!(
-        work.json(0, "ekutl get a --deleted --from-wal data")["kvs"][0]["outcome_unknown"],
-        true
-    );
-    assert!(
-        work.expect(0, "ekutl history a --from-wal data")
-            .stdout
-            .contains("outcome unknown)\nrejected\n")
-    );
-    let ran = work.expect(0, "ekutl export --deleted --from-wal data | tee a.ndjson");
-    assert!(
-        ran.stdout.contains(r#""outcome_unknown":true"#) && ran.stderr.contains("on a is unknown"),
-        "{ran:?}"
-    );
-    let imported = work.expect(0, "ekd run -- sh -c 'ekctl import a.ndjson >&2 && ekctl get a'");
-    assert_eq!(imported.stdout, "a\nrejected\n");
+fn old_leaf_in_place_of_the_root_is_damage() {
+    let work = Workspace::serving(puts("pods", 30, "x").into_iter().chain([compact(31)]));
+    work.expect(0, "ekutl defrag --data-dir data");
+    let keys = work.keys("data");
+    work.edit(DB, |db| {
+        let root = db.chunks(PAGE).position(|page| page[8..10] == [1, 0]).unwrap() * PAGE;
+        let leaf = db.windows(7).position(|bytes| bytes == b"pods/10").unwrap() / PAGE * PAGE;
+        db.copy_within(leaf + 8..leaf + PAGE, root + 8);
+    });
+    work.salvage(1, DB);
+    assert_eq!(work.keys("out.db"), keys);
 }

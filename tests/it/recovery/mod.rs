@@ -2,8 +2,10 @@
 
 mod aged;
 mod auth;
+mod bases;
 mod doctor;
 mod doctor_members;
+mod from_wal;
 mod random_damage;
 mod salvage;
 mod workspace;

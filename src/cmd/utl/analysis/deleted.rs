@@ -35,7 +35,7 @@ pub(super) fn warn_unknown<R>(
     for key in keys.iter().filter(|key| key.outcome_unknown) {
         let _ = writeln!(
             io::stderr(),
-            "warning: the outcome of a request on {} is unknown, so this may not be its last value",
+            "warning: the outcome of a request on {} is unknown, so it may never have had this value",
             load(&key.last_value)?.key.escape_ascii()
         );
     }

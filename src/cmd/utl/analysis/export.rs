@@ -5,6 +5,7 @@ use std::io;
 
 use super::deleted::{FROM_WAL_HINT, check_from_wal, warn_unknown};
 use super::source::{SourceArgs, one_input, resolve};
+use crate::analysis::Scope;
 use crate::cmd::Exit;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::utl::source::Purpose;
@@ -33,7 +34,16 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Fail
     let exported = if args.from_wal {
         check_from_wal(selection.deleted, selection.revision)?;
         args.source.at(&path).read_wal_history(context, |history, context| {
-            let found = history.deleted(|key| selection.scope.contains(key))?;
+            let mut found = history.deleted(|key| selection.scope.contains(key))?;
+            // An import would create these keys, although etcd may have rejected every put.
+            let is_bulk = !matches!(selection.scope, Scope::Key(_));
+            for key in found.keys.extract_if(.., |key| is_bulk && !key.last_value.is_likely) {
+                context.note(format_args!(
+                    "warning: left out {}, whose puts may all have been rejected; use --exact-key \
+                     to export it",
+                    history.pair(&key.last_value)?.key.escape_ascii()
+                ));
+            }
             warn_unknown(&found.keys, &|change| history.pair(change).map_err(io::Error::other))?;
             history.export(&found, target.writer(&mut context.out))
         })

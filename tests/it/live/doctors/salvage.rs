@@ -123,3 +123,30 @@ fn write_without_a_recorded_commit_is_listed_and_can_be_included() {
         assert_eq!(site.shell("ekutl get /orders/last with.db"), "/orders/last\npaid\n");
     });
 }
+
+#[test]
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn forced_member_is_unchanged_and_rejects_the_old_cluster() {
+    each_version(|site| {
+        site.launch(&[]);
+        // The last write is in the database, but its commit is not in the WAL.
+        site.stop(&[2]);
+        site.write();
+        site.write();
+        site.shell(&format!("ekctl snapshot save late.db --endpoints {}", site.url(0)));
+        site.stop(&[0, 1]);
+        site.flags[2].push("--force-new-cluster".into());
+        site.start(2);
+        site.settle();
+        let ctl = format!("ekctl --command-timeout 1m --endpoints {}", site.url(2));
+        let keys = "get / --prefix -w json";
+        let truth = site.shell(&format!("{ctl} put /forced 1 >/dev/null; {ctl} {keys} | jq .kvs"));
+        site.stop(&[2]);
+        site.expect(0, "ekutl salvage m2 --out out.db");
+        assert_eq!(site.shell(&format!("ekutl {keys} out.db | jq .kvs")), truth);
+        let with_base = "ekutl salvage m2 --base late.db --out no.db";
+        assert_has(&site.expect(2, with_base), "another history");
+        site.shell("rm m2/member/snap/db");
+        assert_has(&site.expect(2, with_base), "another history");
+    });
+}

@@ -1,0 +1,129 @@
+//! `ekutl salvage --base`.
+
+use std::fs;
+
+use super::aged::puts;
+use super::workspace::{DB, Workspace, compact, delete, guarded, listed, pairs};
+use crate::server::node::put;
+use crate::server::recover::set;
+
+/// Returns a member and its purged copy. `a` had the value 2 at revision 5, which is compacted.
+/// The copy has `backup.db` from revision 4.
+pub(super) fn with_backup() -> (Workspace, Workspace) {
+    let full = Workspace::serving([put("old", "purged")]);
+    let start = full.serve([]);
+    full.serve([put("old", "kept"), put("a", "1")]);
+    full.expect(0, "ekutl salvage data --out backup.db");
+    full.serve([
+        guarded(4, put("a", "2")),
+        guarded(4, put("a", "rejected")),
+        guarded(5, delete("a", "")),
+        put("b", "1"),
+        compact(7),
+    ]);
+    let work = full.purged(start);
+    fs::copy(full.path("backup.db"), work.path("backup.db")).unwrap();
+    (full, work)
+}
+
+#[test]
+fn compressed_backup_replaces_a_lost_database() {
+    let (full, work) = with_backup();
+    work.expect(0, &format!("gzip backup.db; rm {DB}"));
+    assert_eq!(work.salvage(0, "data --base backup.db.gz")["rows"]["base"], 1);
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}
+
+#[test]
+fn backup_reaches_a_compacted_revision() {
+    let (_, work) = with_backup();
+    assert!(work.expect(2, "ekutl salvage data --to-rev 5 --out out.db").stderr.contains("--base"));
+    work.salvage(0, "data --to-rev 5 --base backup.db");
+    assert_eq!(work.expect(0, "ekutl get '' --prefix out.db").stdout, "a\n2\nold\nkept\n");
+}
+
+#[test]
+fn every_base_is_used() {
+    let (full, work) = with_backup();
+    full.serve([put("newer", "1")]);
+    let other = full.purged(full.serve([]));
+    let bases = format!("--base backup.db --base '{}'", other.path("data").display());
+    work.salvage(0, &format!("data {bases}"));
+    assert_eq!(pairs(&work.keys("out.db")), pairs(&full.keys("data")));
+    assert_eq!(
+        work.json(0, &format!("ekutl salvage data {bases} --to-rev 5 --out old.db"))["keys"],
+        2
+    );
+}
+
+#[test]
+fn base_from_another_history_is_rejected() {
+    let (_, work) = with_backup();
+    let fork = Workspace::serving([put("old", "kept")]);
+    fork.serve(puts("other", 20, "x"));
+    let fixture = Workspace::fixture("data-3.6");
+    fs::write(work.path("notes.txt"), "not a database").unwrap();
+    for (base, message) in [
+        (fork.path(DB), "another history"),
+        (fork.path("data"), "another history"),
+        (fixture.path(DB), "another history"),
+        (work.path("notes.txt"), "notes.txt"),
+        (work.path("absent.db"), "absent.db"),
+    ] {
+        let ran =
+            work.expect(2, &format!("ekutl salvage data --base '{}' --out out.db", base.display()));
+        assert!(ran.stderr.contains(message), "{ran:?}");
+    }
+    assert!(!work.path("out.db").exists());
+}
+
+#[test]
+fn backup_of_writes_that_a_restore_abandoned_is_rejected() {
+    let work = Workspace::serving(puts("pods", 5, "x"));
+    work.expect(0, "ekutl salvage data --out good.db");
+    work.serve([delete("pods/1", "")]);
+    work.expect(0, "ekutl salvage data --out latest.db");
+    for flags in ["", "--bump-revision 1000 --mark-compacted"] {
+        work.expect(
+            0,
+            &format!("rm -r data; ekutl snapshot restore good.db --data-dir data {flags}"),
+        );
+        let ran = work.expect(2, "ekutl salvage data --base latest.db --out out.db");
+        assert!(ran.stderr.contains("another history"), "{ran:?}");
+        work.salvage(0, "data --base good.db");
+        assert_eq!(work.keys("out.db"), work.keys("good.db"));
+        fs::remove_file(work.path("out.db")).unwrap();
+    }
+}
+
+#[test]
+fn same_heartbeat_does_not_make_two_clusters_one() {
+    let [own, other] = ["prod", "test"].map(|name| Workspace::serving(puts(name, 3, "x")));
+    let start = own.serve([]);
+    other.serve([]);
+    for cluster in [&own, &other] {
+        cluster.serve((0..9).map(|_| put("health", "ok")));
+    }
+    let member = other.expect(0, &format!("ek-dump-db keys {DB} members")).stdout;
+    set(&other.path(DB), "members", member.trim().as_bytes(), None);
+    set(&other.path(DB), "members", b"7", Some(br#"{"id":7}"#));
+    let work = own.purged(start);
+    let salvage = format!("ekutl salvage data --base '{}' --out out.db", other.path(DB).display());
+    for line in [salvage.clone(), format!("rm {DB}; {salvage}")] {
+        assert!(work.expect(2, &line).stderr.contains("no member in common"));
+    }
+}
+
+#[test]
+fn old_backup_does_not_undo_a_mass_deletion() {
+    let full = Workspace::serving(
+        [puts("a", 6, "first"), puts("gone", 40, "x"), puts("z", 12, "x")].into_iter().flatten(),
+    );
+    full.expect(0, "ekutl salvage data --out backup.db");
+    let work = full.purged(full.serve([delete("gone", "gonf"), put("last", "x"), compact(61)]));
+    work.expect(0, "ekutl defrag --data-dir data");
+    work.zero_pages_with(b"first-5-");
+    let report = work.salvage(1, &format!("data --base '{}'", full.path("backup.db").display()));
+    assert!(listed(&report["missingKeys"]).contains(&"a/5".into()));
+    assert_eq!(work.expect(0, "ekutl get gone --prefix out.db").stdout, "");
+}

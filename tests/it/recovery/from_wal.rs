@@ -1,0 +1,69 @@
+//! `--from-wal` of `history`, `get --deleted` and `export --deleted`.
+
+use serde_json::json;
+
+use super::bases::with_backup;
+use super::workspace::{Workspace, compact, delete, guarded};
+use crate::server::node::put;
+
+#[test]
+fn compacted_value_is_found_in_the_wal() {
+    let (_, work) = with_backup();
+    for command in ["get a --deleted", "history a", "export --deleted"] {
+        let ran = work.expect(0, &format!("ekutl {command} data"));
+        assert!(ran.stderr.contains("--from-wal"), "{ran:?}");
+        let ran = work.expect(1, &format!("ekutl {command} --from-wal backup.db"));
+        assert!(ran.stderr.contains("has no WAL"), "{ran:?}");
+    }
+    let ran = work.expect(0, "ekutl get a --deleted --from-wal data");
+    assert_eq!(
+        [ran.stdout, ran.stderr],
+        ["# deleted at revision 6, last written at revision 5\na\n2\n", ""]
+    );
+    let history = work.json(0, "ekutl history a --from-wal data");
+    let events = history["events"].as_array().unwrap().iter();
+    let events: Vec<_> =
+        events.map(|event| json!([event["revision"], event["kv"]["value"]])).collect();
+    assert_eq!(events, [json!([4, "MQ=="]), json!([5, "Mg=="]), json!([6, null])]);
+    work.expect(128, "ekutl get a --from-wal data");
+    work.expect(128, "ekutl export --deleted --from-wal --rev 4 data");
+}
+
+#[test]
+fn request_with_an_unknown_outcome_is_marked() {
+    let full = Workspace::serving([put("a", "1"), put("a", "2"), put("a", "3")]);
+    let start = full.serve([]);
+    full.serve([guarded(3, put("a", "rejected")), delete("a", ""), put("b", "1"), compact(6)]);
+    let work = full.purged(start);
+    assert_eq!(
+        work.json(0, "ekutl get a --deleted --from-wal data")["kvs"][0]["outcome_unknown"],
+        true
+    );
+    assert!(
+        work.expect(0, "ekutl history a --from-wal data")
+            .stdout
+            .contains("outcome unknown)\nrejected\n")
+    );
+    let ran = work.expect(0, "ekutl export --deleted --from-wal data | tee a.ndjson");
+    assert!(
+        ran.stdout.contains(r#""outcome_unknown":true"#) && ran.stderr.contains("on a is unknown"),
+        "{ran:?}"
+    );
+    let imported = work.expect(0, "ekd run -- sh -c 'ekctl import a.ndjson >&2 && ekctl get a'");
+    assert_eq!(imported.stdout, "a\nrejected\n");
+}
+
+#[test]
+fn key_that_may_never_have_existed_is_exported_only_by_name() {
+    let full = Workspace::serving([put("x", "1"), put("x", "2"), put("x", "3")]);
+    let start = full.serve([]);
+    full.serve([guarded(1, put("a", "rejected")), delete("a", ""), put("b", "1"), compact(5)]);
+    let work = full.purged(start);
+    let ran = work.expect(0, "ekutl export --deleted --from-wal data");
+    assert!(!ran.stdout.contains("rejected") && ran.stderr.contains("left out a,"), "{ran:?}");
+    assert!(
+        work.expect(0, "ekutl export --deleted --exact-key a --from-wal data")
+            .stdout
+            .contains("rejected")
+    );
+}
