@@ -20,7 +20,8 @@ pub(crate) struct AlarmDoubts {
 }
 
 impl AlarmDoubts {
-    /// Examines a request before it is applied. An unknown cluster `version` counts as old.
+    /// Examines a request before it is applied, and returns whether its outcome is unknown.
+    /// An unknown cluster `version` counts as old.
     pub(crate) fn observe(
         &mut self,
         index: u64,
@@ -28,11 +29,11 @@ impl AlarmDoubts {
         version: Option<&Version>,
         alarms: &Alarms,
         verdict: &Verdict,
-    ) {
+    ) -> bool {
         let [full, corrupt] = [AlarmType::Nospace, AlarmType::Corrupt].map(|it| alarms.raised(it));
         self.overlapped = full && (self.overlapped || corrupt);
         if !(full || corrupt) || version.is_some_and(|it| it.minor >= 6) || is_from_ekd(request) {
-            return;
+            return false;
         }
         let is_doubtful = match alarms.allow(Op::of(request), false) {
             Ok(()) => *verdict == Verdict::Denied,
@@ -43,6 +44,7 @@ impl AlarmDoubts {
             self.span.get_or_insert((index, index)).1 = index;
             self.count += 1;
         }
+        is_doubtful
     }
 
     pub(crate) fn warning(&self) -> Option<String> {

@@ -40,7 +40,9 @@ impl Tree {
 
     /// etcd 3.4 stores the index only with a new revision, so its other buckets can be ahead.
     pub(in crate::recovery) fn index_may_lag(&self) -> bool {
+        // etcd 3.4 keeps the term that a newer restore tool wrote.
         self.buckets.meta().term.is_none()
+            || self.buckets.cluster_version().is_some_and(|version| version.minor < 5)
     }
 }
 

@@ -80,7 +80,6 @@ pub(super) fn of_bases(
 ) {
     let is_unused = !sources.damaged
         && options.to_revision.is_none()
-        && sources.table.files.len() == 1
         && sources.newest_tree() == Some(0)
         && sources.logs.all.len() <= 1
         && report.rows.base + report.corrected_keys.count == 0;
@@ -113,6 +112,7 @@ pub(super) fn of_unconfirmed(
              the result ({file}: {what})"
         ));
     } else if trailer(sources.table.files[0])?.is_none()
+        && sources.table.files.len() == 1
         && report.rows.confirmed_by_wal < report.rows.total
     {
         let (count, total) = (report.rows.total - report.rows.confirmed_by_wal, report.rows.total);

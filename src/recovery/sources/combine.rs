@@ -194,7 +194,7 @@ impl<'i> Sources<'i> {
         let term = self
             .trees
             .iter()
-            .filter(|tree| tree.index.is_some())
+            .filter(|tree| tree.index.is_some() && !tree.index_may_lag())
             .filter_map(|tree| tree.buckets.meta().term)
             .max();
         if let Some((number, log)) = logs.max_by_key(|(_, log)| (log.summary.term, log.last_index()))

@@ -17,7 +17,7 @@ use crate::recovery::scratch::ScratchStore;
 use crate::recovery::{Error, requests};
 use crate::schema::{Bucket, Version};
 use crate::store::auth::{Access, Ambiguity, AuthState, Identity, ROOT, Verdict};
-use crate::store::{KeyRange, Op};
+use crate::store::{AlarmDoubts, KeyRange, Op};
 use crate::wal::{Entry, Payload};
 
 const ALARMS: [Bucket; 1] = [Bucket::Alarm];
@@ -83,6 +83,7 @@ pub(super) fn evaluate(journal: &Journal<'_>, scratch: &Path) -> Result<Admissio
         alarms: Tracker { known: true, changes: find(|action| matches!(action, Action::Alarm)) },
         toggles: find(|action| matches!(action, Action::Auth { toggles: true })),
         checksummed: true,
+        alarm_doubts: AlarmDoubts::default(),
     };
     sources.logs.each_entry(0..=u64::MAX, |entry| {
         while steps[walker.position()].index < entry.index {
@@ -132,6 +133,7 @@ struct Walker<'j, 's> {
     version: Option<Version>,
     auth: Tracker,
     alarms: Tracker,
+    alarm_doubts: AlarmDoubts,
     /// The steps that enable or disable auth.
     toggles: Vec<usize>,
     /// The auth data derives only from checksummed input.
@@ -179,6 +181,9 @@ impl Walker<'_, '_> {
             }
             (Action::Auth { .. } | Action::Alarm, Some(entry)) => {
                 self.shared_auth = None;
+                if let Some(request) = requests::decode(entry) {
+                    self.may_evade_checks(&request, &Verdict::Allowed)?;
+                }
                 let store = self.store()?;
                 store.apply(entry)?;
                 if let Some((_, ambiguity)) = store.replayer.ambiguous.pop() {
@@ -268,7 +273,26 @@ impl Walker<'_, '_> {
             Belief::guess(true, Doubt::Rules)
         };
         let is_checked = matches!(self.journal.steps[position].action, Action::Write(_));
-        Ok(if is_checked { alarms.and(self.permission(&request)?) } else { alarms })
+        let permission = if is_checked { self.permission(&request)? } else { Belief::TRUE };
+        let may_be_denied =
+            permission != Belief::TRUE || self.result.restricted.contains_key(&position);
+        let verdict = if may_be_denied { Verdict::Denied } else { Verdict::Allowed };
+        if self.may_evade_checks(&request, &verdict)? || alarms.doubt == Doubt::Unknown {
+            self.result.restricted.remove(&position);
+            return Ok(alarms.and(permission).doubted(Doubt::Unknown));
+        }
+        Ok(alarms.and(permission))
+    }
+
+    /// Returns whether an old etcd may have applied a request that the rules reject.
+    fn may_evade_checks(
+        &mut self,
+        request: &InternalRaftRequest,
+        verdict: &Verdict,
+    ) -> Result<bool, Error> {
+        let (index, alarms) =
+            (self.journal.steps[self.position()].index, self.store()?.replayer.alarms().clone());
+        Ok(self.alarm_doubts.observe(index, request, self.version.as_ref(), &alarms, verdict))
     }
 
     fn permission(&mut self, request: &InternalRaftRequest) -> Result<Belief, Error> {

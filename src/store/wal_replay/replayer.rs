@@ -64,6 +64,10 @@ impl Replayer {
         &self.auth
     }
 
+    pub(crate) fn alarms(&self) -> &Alarms {
+        &self.alarms
+    }
+
     pub(crate) fn has_alarms(&self) -> bool {
         self.alarms.iter().next().is_some()
     }

@@ -135,6 +135,10 @@ fn writes_during_an_alarm_are_replayed_or_reported() {
         assert_eq!([nested, unpermitted, lifted].map(|reply| reply.is_ok()), [is_old; 3]);
         server.stop(Signal::KILL);
         std::fs::write(data.join("member/snap/db"), empty).unwrap();
+        let report = bash(directory.path(), "ekutl salvage data --out out.db || true");
+        for text in ["partial or unverified", "first (revision 2)", "lifted"] {
+            assert_eq!(report.contains(text), is_old, "{version}: {report}");
+        }
         for command in [
             "ekutl get nested --replay data",
             "ekd run --data-dir data -- ekctl --dial-timeout=60s --user=root:root-secret get nested",
