@@ -1,9 +1,12 @@
-//! Delays small HTTP/2 control frames so that they share a write with the next reply.
+//! Delays HTTP/2 frames so that several share one write.
 //!
 //! A Go client sends a PING with nearly every request, and h2 flushes the acknowledgement before
 //! the handler runs. That costs an extra system call and packet per request. This stream holds a
 //! small write until the thread's other tasks have run once, and a lone PING acknowledgement for
 //! [`PING_ACK_DELAY`]. Counting flushes would not work, because h2 flushes several times per poll.
+//!
+//! h2 also writes and flushes each DATA frame of 256 bytes or more by itself. This stream collects
+//! such frames until another write follows, or until the other tasks have run once.
 
 use std::cell::{Cell, RefCell};
 use std::io;
@@ -17,6 +20,9 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 /// Frames that answer a connection's own questions: acknowledgements and window updates.
 const MAX_HELD_BYTES: usize = 64;
+
+/// The limit for collected DATA frames.
+const MAX_COLLECTED_BYTES: usize = 64 << 10;
 
 /// How an answer to a PING begins, and how long it is.
 const PING_ACK_HEADER: [u8; 5] = [0, 0, 8, 6, 1];
@@ -89,6 +95,10 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
 
     fn hold(&mut self, bufs: &[io::IoSlice<'_>]) {
         let begun = self.held.len();
+        if begun > MAX_HELD_BYTES {
+            // Several frames are being collected, so grow only once.
+            self.held.reserve(MAX_COLLECTED_BYTES - begun);
+        }
         bufs.iter().for_each(|buf| self.held.extend_from_slice(buf));
         let added = &self.held[begun..];
         let answers = added.len() == PING_ACK_BYTES && added.starts_with(&PING_ACK_HEADER);
@@ -122,6 +132,10 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
         self.held.advance(own);
         if self.held.is_empty() {
             self.urgent = false;
+            if self.held.try_reclaim(16 * MAX_HELD_BYTES) {
+                // An idle connection must not keep a large buffer.
+                self.held = BytesMut::new();
+            }
             self.cancel_wait();
         }
         Ok(count - own)
@@ -154,7 +168,9 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Coalescing<T> {
     ) -> Poll<io::Result<usize>> {
         let this = &mut *self;
         let size: usize = bufs.iter().map(|buf| buf.len()).sum();
-        if this.held.len() + size <= MAX_HELD_BYTES {
+        // h2 passes the payload of a large DATA frame as a separate slice.
+        let limit = if bufs.len() > 1 { MAX_COLLECTED_BYTES } else { MAX_HELD_BYTES };
+        if this.held.len() + size <= limit {
             this.hold(bufs);
             return Poll::Ready(Ok(size));
         }
@@ -182,7 +198,9 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Coalescing<T> {
             let wait = this.wait.get_or_insert_with(begin);
             if !wait.over.get() {
                 wait.waker.replace(Some(cx.waker().clone()));
-                return Poll::Pending;
+                // h2 encodes the next frame only after a flush. The wakeup makes it flush again.
+                let is_collecting = this.held.len() > MAX_HELD_BYTES;
+                return if is_collecting { Poll::Ready(Ok(())) } else { Poll::Pending };
             }
         }
         ready!(self.poll_release(cx))?;
@@ -308,6 +326,27 @@ mod tests {
                 assert_eq!(writes.borrow().last().unwrap().len(), size);
             }
         });
+    }
+
+    #[test]
+    fn data_frames_share_writes_and_leave_after_one_turn() {
+        let writes = Rc::default();
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), Answers::default());
+        let mut wanted = Vec::new();
+        run(async {
+            for number in 0..100 {
+                let frame = [number; 1000];
+                let slices = [&frame[..9], &frame[9..]].map(io::IoSlice::new);
+                assert_eq!(held.write_vectored(&slices).await.unwrap(), frame.len());
+                assert!(flushed(&mut held).await);
+                wanted.extend(frame);
+            }
+            assert_eq!(*writes.borrow(), [&wanted[..66_000]]);
+            tokio::task::yield_now().await;
+            assert!(flushed(&mut held).await);
+        });
+        assert_eq!(*writes.borrow(), [&wanted[..66_000], &wanted[66_000..]]);
+        assert_eq!(held.held.capacity(), 0);
     }
 
     /// However little is taken at a time, every byte goes out once and in order.
