@@ -1,13 +1,10 @@
 //! Looks up several keys of a bucket together, so that their cache misses overlap.
 //!
-//! ```text
-//!  level    page of each key       estimated position in that page
-//!  root     3   3   3   3          0    0    0    0
-//!  branch   8   5   8   6          1/2  1/8  2/3  1/4    interpolated from the parent's keys
-//!  leaf     31  7   12  9          ..
-//! ```
+//! The keys are sorted, and descend the tree in groups that share a page. The position within a
+//! page is estimated from the keys of its parent.
+//!
 //! A single lookup waits for memory about ten times in a row. Here each level prefetches the page
-//! headers of all keys, then their elements, before any of them is searched.
+//! headers of all groups, then their elements, before any of them is searched.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -21,6 +18,17 @@ use super::reader::Error;
 /// The number of bytes of each value that are prefetched.
 const PREFETCH_BYTES: usize = 1024;
 const CACHE_LINE: usize = 64;
+
+/// Keys in order, each with its position in the request.
+type Sorted<'k> = &'k [(&'k [u8], usize)];
+
+/// Adjacent sorted keys that lead to the same page.
+struct Group<'k> {
+    page: Pgid,
+    keys: Sorted<'k>,
+    /// The estimated position of the first key in the page.
+    fraction: Fraction,
+}
 
 impl<'i> Bucket<'i> {
     /// Borrows the values of several keys from a mapped file.
@@ -38,40 +46,41 @@ impl<'i> Bucket<'i> {
         let Root::Page(root) = *self.root() else { return Ok(Vec::new()) };
         let tx = self.tx();
         let (reader, image) = (tx.reader(), tx.reader().image());
-        let mut places = vec![(root, Fraction::default()); keys.len()];
-        let mut pages: Vec<(Page<'i>, usize)> = Vec::with_capacity(keys.len());
+        let mut sorted: Vec<(&[u8], usize)> = keys.iter().map(K::as_ref).zip(0..).collect();
+        sorted.sort_by(|a, b| compare(a.0, b.0));
+        let mut values = vec![None; keys.len()];
+        let mut groups = vec![Group { page: root, keys: &sorted, fraction: Fraction::default() }];
+        let mut pages = Vec::with_capacity(keys.len());
         for _level in 0..DEPTH {
-            for (id, _) in &places {
-                black_box(image.warm(reader.offset(*id)));
+            if groups.is_empty() {
+                break;
             }
-            pages.clear();
-            for (id, fraction) in &places {
-                let page = match pages.last() {
-                    Some((page, _)) if page.id() == *id => page.clone(),
-                    _ => tx.tree_page(*id)?,
-                };
+            for group in &groups {
+                black_box(image.warm(reader.offset(group.page)));
+            }
+            for group in groups.drain(..) {
+                let page = tx.tree_page(group.page)?;
                 if matches!(page.cow(), Cow::Owned(_)) {
                     return Ok(Vec::new());
                 }
-                let guess = fraction.of(page.count());
-                pages.push((page, guess));
+                pages.push((group.fraction.of(page.count()), page, group.keys));
             }
-            for (page, guess) in &pages {
+            for (guess, page, _) in &pages {
                 black_box(key_at(page, *guess).ok().and_then(<[u8]>::first));
             }
-            if pages.iter().all(|(page, _)| page.is_leaf()) {
-                break;
-            }
-            for ((key, (page, guess)), place) in keys.iter().zip(&pages).zip(&mut places) {
-                if !page.is_leaf() {
-                    let child = child_near(page, *guess, key.as_ref());
-                    *place = child.map_err(|fault| tx.fault(page, &fault))?;
+            for (mut guess, page, keys) in pages.drain(..) {
+                if page.is_leaf() {
+                    for (key, position) in keys {
+                        if let Some(value) = values.get_mut(*position) {
+                            *value = value_near(&page, &mut guess, key);
+                        }
+                    }
+                } else {
+                    split(&page, guess, keys, &mut groups)
+                        .map_err(|fault| tx.fault(&page, &fault))?;
                 }
             }
         }
-        let near = keys.iter().zip(&pages);
-        let values = near.map(|(key, (page, guess))| value_near(page, *guess, key.as_ref()));
-        let values: Vec<_> = values.collect();
         for value in values.iter().flatten() {
             let lines = value.iter().take(PREFETCH_BYTES).step_by(CACHE_LINE);
             black_box(lines.fold(0, |all, byte| all ^ byte));
@@ -96,18 +105,35 @@ fn key_at<'p>(page: &'p Page<'_>, at: usize) -> Result<&'p [u8], Fault> {
     if page.is_leaf() { Ok(page.leaf(at)?.key) } else { Ok(page.branch(at)?.key) }
 }
 
-/// The child of a branch that may hold `key`, and about where in it.
-fn child_near(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<(Pgid, Fraction), Fault> {
-    let at = gallop(page, guess, key)?.unwrap_or_else(|behind| behind.saturating_sub(1));
-    let element = page.branch(at)?;
-    let fraction = page.branch(at + 1).map(|next| Fraction::between(element.key, key, next.key));
-    Ok((element.child, fraction.unwrap_or_default()))
+/// Divides keys among the children of a branch.
+fn split<'k>(
+    page: &Page<'_>,
+    mut guess: usize,
+    mut keys: Sorted<'k>,
+    groups: &mut Vec<Group<'k>>,
+) -> Result<(), Fault> {
+    while let [(key, _), rest @ ..] = keys {
+        let at = gallop(page, guess, key)?.unwrap_or_else(|next| next.saturating_sub(1));
+        let element = page.branch(at)?;
+        let (others, fraction) = match page.branch(at + 1) {
+            Ok(next) => (
+                rest.iter().take_while(|(other, _)| compare(other, next.key).is_lt()).count(),
+                Fraction::between(element.key, key, next.key),
+            ),
+            Err(_) => (rest.len(), Fraction::default()),
+        };
+        let (own, later) = keys.split_at(1 + others);
+        groups.push(Group { page: element.child, keys: own, fraction });
+        (keys, guess) = (later, at + 1);
+    }
+    Ok(())
 }
 
-/// The value of a plain key of a leaf.
-fn value_near<'i>(page: &Page<'i>, guess: usize, key: &[u8]) -> Option<&'i [u8]> {
+/// Returns the value of a key in a leaf, and moves `guess` past that key.
+fn value_near<'i>(page: &Page<'i>, guess: &mut usize, key: &[u8]) -> Option<&'i [u8]> {
     let Cow::Borrowed(bytes) = *page.cow() else { return None };
-    let at = gallop(page, guess, key).ok()?.ok()?;
+    let at = gallop(page, *guess, key).ok()?.ok()?;
+    *guess = at + 1;
     let (flags, _, start, end) = page.leaf_range(at).ok()?;
     if page.is_leaf() && flags & 1 == 0 { bytes.get(start..end) } else { None }
 }
