@@ -332,7 +332,7 @@ fn values(flags: &Inherited, flag: &str) -> Vec<String> {
 ///   endpoints of its own.
 /// - The current one, or one named by a variable, does not count when flag or variable says where.
 ///
-/// What is passed over, the flag or the context, comes back as a note. Afterwards, `--context`
+/// Returns a note if a flag or the context is ignored. Afterwards, `--context`
 /// names the context that was applied, if any.
 pub(crate) fn apply(
     inherited: &mut Inherited,

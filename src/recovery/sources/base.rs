@@ -103,7 +103,7 @@ impl<'i> Sources<'i> {
         let is_stranger =
             members.is_disjoint(&self.members) && !members.is_empty() && !self.members.is_empty();
         let is_older = earlier.iter().all(|other| tree.revision.low <= other.revision.high);
-        let shares_rows = overlap.equal > 0 && !(is_stranger && overlap.different > 0);
+        let shares_rows = overlap.equal > 0 && (!is_stranger || overlap.is_nearly_equal());
         let precedes_wal = self.logs.starts_restored()
             && (!is_stranger || shares_rows || fit.has_expected_revisions());
         let reason = if overlap.equal == 0 && fit.contradicts_history() {
@@ -183,7 +183,7 @@ fn index_applies(base: &Tree, others: &[Tree], fit: &Fit, logs: &Logs) -> bool {
         })
     };
     // Only a restored database has more revisions than entries.
-    let is_fresh_restore = !fit.has_earlier_writes
+    let is_fresh_restore = !fit.has_earlier_puts
         && index <= logs.last_index()
         && base.revision.low > index.cast_signed();
     others.iter().all(is_reachable)

@@ -25,8 +25,8 @@ pub(super) struct Fit {
     pub(super) wrote_last_put: bool,
     /// The base holds the key and the value of some logged put.
     pub(super) shares_a_put: bool,
-    /// Some entry up to the base's index writes keys.
-    pub(super) has_earlier_writes: bool,
+    /// Some entry up to the base's index puts a key.
+    pub(super) has_earlier_puts: bool,
     /// Entries up to the base's index must have written rows that the base lacks.
     pub(super) contradicts_index: bool,
     /// Comparisons that name a revision of the base, for the key that it has there.
@@ -96,18 +96,17 @@ impl Fit {
             let mut expected = Vec::new();
             each_access(request, &mut |access| match access {
                 Access::Put(put) if at <= index => {
-                    fit.has_earlier_writes = true;
+                    fit.has_earlier_puts = true;
                     puts.insert(digest(&put.key, &put.value));
                     fit.wrote_last_put |= run.contains(&at)
                         && last_put.as_ref().is_some_and(|(key, value)| {
                             put.key == key && (put.ignore_value || put.value == value)
                         });
                 }
-                Access::Delete(_) | Access::Revoke { .. } => fit.has_earlier_writes |= at <= index,
                 Access::Compare(compare) => {
                     expected.extend(expected_revision(compare).map(|main| (&compare.key, main)));
                 }
-                Access::Put(_) | Access::Grant { .. } => {}
+                _ => {}
             });
             for (key, main) in expected {
                 if at <= index {

@@ -10,7 +10,7 @@ use crate::recovery::rows::{Row, Table, merge};
 pub(super) struct Overlap {
     pub(super) equal: u64,
     /// Rows that differ, or that one side lacks although it must have them.
-    pub(super) different: u64,
+    different: u64,
     /// Those of them that differ in length.
     resized: u64,
     last_equal: i64,
@@ -85,7 +85,9 @@ impl Overlap {
             let next = &table.rows[next as usize];
             if row.is_evidence() && !row.tombstone && is_denied(next, row.trees) {
                 self.conflicts.push((*next, *row));
-                if next.main > self.last_equal {
+                // A put with another create revision may just have a corrupt key.
+                let [old, new] = [row, next].map(|row| table.read(row, |kv| kv.create));
+                if next.main > self.last_equal && (next.tombstone || old? == new?) {
                     self.split = Some(self.split.map_or(next.main, |first| first.min(next.main)));
                 }
             }
@@ -101,6 +103,11 @@ impl Overlap {
             || self.split.is_some()
             || self.trailing.len() > 1
             || self.trailing.len() == 1 && self.last_is_resized
+    }
+
+    /// Returns whether the differences are few enough to be flipped bits.
+    pub(super) fn is_nearly_equal(&self) -> bool {
+        self.different <= (self.equal / 10).min(2)
     }
 
     pub(super) fn describe(&self) -> String {

@@ -1,6 +1,6 @@
 //! Searches for a reading of the WAL that agrees with the stored rows.
 //!
-//! If there is none, the rows win. The steps that contradict them then prove nothing, and their
+//! Otherwise, the rows win. The steps that contradict them then prove nothing, and their
 //! keys are reported.
 
 use std::collections::BTreeSet;

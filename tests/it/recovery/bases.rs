@@ -127,3 +127,27 @@ fn old_backup_does_not_undo_a_mass_deletion() {
     assert!(listed(&report["missingKeys"]).contains(&"a/5".into()));
     assert_eq!(work.expect(0, "ekutl get gone --prefix out.db").stdout, "");
 }
+
+#[test]
+fn backup_from_before_a_move_repairs_a_flipped_bit() {
+    let work = Workspace::serving(puts("pods", 20, "value"));
+    work.expect(0, "ekutl salvage data --out backup.db; rm -r data");
+    work.expect(
+        0,
+        "ekutl snapshot restore backup.db --data-dir data --initial-cluster-token moved",
+    );
+    work.edit_at(DB, b"value-7-", |db, at| db[at] ^= 1);
+    assert_eq!(listed(&work.salvage(1, "data --base backup.db")["uncertainKeys"]), ["pods/7"]);
+    assert_eq!(work.keys("out.db"), work.keys("backup.db"));
+}
+
+#[test]
+fn flipped_key_does_not_reject_a_newer_backup() {
+    let full = Workspace::serving([put("k1", "a"), put("k3", "a"), put("k1", "flipped")]);
+    let work = Workspace::copy_of(&full.path("data"));
+    full.serve([put("k1", "b"), compact(5)]);
+    work.edit_at(DB, b"k1\x10\x02\x18\x04", |db, at| db[at + 1] ^= 2);
+    let report = work.salvage(0, &format!("data --base '{}'", full.path("data").display()));
+    assert_eq!(listed(&report["correctedKeys"]), ["k1", "k3"]);
+    assert_eq!(work.keys("out.db"), full.keys("data"));
+}
