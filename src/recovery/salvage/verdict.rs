@@ -222,7 +222,9 @@ fn free_pages_are_recent(replay: &Replay<'_>) -> Result<bool, Error> {
         // The WAL does not name the keys that a lease took with it.
         sources.table.read(row, |kv| older.extend((kv.lease == 0).then(|| kv.key.to_vec())))?;
     }
-    if older.len() < MIN_FREE_ROWS {
+    // A free row that is newer than the start of the WAL was freed after that start too.
+    let newer = sources.free_rows.iter().filter(|row| row.main > start).count();
+    if older.len() + newer < MIN_FREE_ROWS {
         return Ok(false);
     }
     for write in replay.writes.iter().filter(|write| replay.span_of(write).high > start) {
