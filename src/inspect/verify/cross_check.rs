@@ -382,7 +382,7 @@ impl DirectoryCheck<'_> {
                 "consistent_index {applied} is beyond the last WAL entry, {last}: etcd would skip \
                  new writes up to that index{hidden}"
             );
-            self.findings.damaged(Cause::IndexBeyondWal, &db, what);
+            self.findings.damaged(Cause::IndexBeyondWal(applied - last), &db, what);
         }
         if live {
             // The database was read first: since then the server has gone on.

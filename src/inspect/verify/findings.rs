@@ -35,7 +35,8 @@ pub(crate) enum Cause {
     SnapStore(u64),
     /// A `.snap.db` file that a leader sent is invalid.
     ReceivedDatabase,
-    IndexBeyondWal,
+    /// The number of applied entries that the WAL lacks.
+    IndexBeyondWal(u64),
     IndexBelowSnapshot,
     IndexMissing,
     OtherCluster,

@@ -92,7 +92,10 @@ impl<'e> Boot<'e> {
             Cause::Membership(minors) => minors.contains(&minor),
             Cause::MemberRemoved => true,
             _ if !damaged => false,
-            Cause::IndexBeyondWal | Cause::WalMissing => return Start::Hangs,
+            // The election and each attempt to publish the member add one entry. etcd makes three
+            // attempts within 15 seconds, and serves once one of them is past the index.
+            Cause::IndexBeyondWal(..=3) => false,
+            Cause::IndexBeyondWal(_) | Cause::WalMissing => return Start::Hangs,
             Cause::NoHardState if minor <= 6 => return Start::Hangs,
             Cause::SnapshotHash | Cause::NoWalMetadata | Cause::ReceivedDatabase => true,
             Cause::DatabaseMissing => minor <= 5 || self.database_is_behind(),

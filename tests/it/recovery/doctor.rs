@@ -144,3 +144,15 @@ fn truncated_snapshot_names_the_flags_that_help() {
     let warnings = work.json(1, "ekutl doctor out.db")["warnings"].to_string();
     assert!(warnings.contains("3.7 is assumed; set yours with --etcd-version"), "{warnings}");
 }
+
+#[test]
+fn index_just_beyond_the_wal_only_delays_the_start() {
+    for (excess, start) in [(3, "starts"), (6, "hangs")] {
+        let work = Workspace::serving([]);
+        let index = (work.serve([]) + excess).to_be_bytes();
+        crate::server::recover::set(&work.path(DB), "meta", b"consistent_index", Some(&index));
+        let report = work.json(1, "ekutl doctor data");
+        assert_eq!([&report["verdict"], &report["start"]], ["damaged", start]);
+        assert!(report["steps"][0].to_string().contains("ekutl salvage"), "{report}");
+    }
+}
