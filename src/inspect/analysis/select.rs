@@ -114,8 +114,9 @@ pub(crate) fn arrange<R: Copy, E>(
     let mut sorted = Vec::new();
     for (key, position) in all.keys.iter().zip(0..) {
         let pair = load(&key.last_value)?;
-        if request.created.contains(pair.create_revision)
-            && request.modified.contains(pair.mod_revision)
+        // A revision of 0 is unknown, so no filter can exclude it.
+        if (pair.create_revision == 0 || request.created.contains(pair.create_revision))
+            && (pair.mod_revision == 0 || request.modified.contains(pair.mod_revision))
         {
             let rank = match request.sort_by {
                 SortBy::Key => (position, None),

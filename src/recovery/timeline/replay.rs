@@ -194,7 +194,9 @@ impl<'j> Replay<'j> {
     pub(in crate::recovery) fn may_be_unstored(&self, number: usize) -> bool {
         let (write, rows) = (&self.writes[number], &self.journal.sources.table.rows);
         let span = self.span_of(write);
-        let trees = self.last_row(write.key, span.low).map_or(0, |row| rows[row].trees);
+        // A stored row in the revision of an exact write is a later write of that transaction.
+        let before = span.low - i64::from(write.is_exact);
+        let trees = self.last_row(write.key, before).map_or(0, |row| rows[row].trees);
         self.findings.replaced.contains_key(&number)
             || !write.is_stored
                 && self.bounds.adds[write.step as usize].high > 0

@@ -1,5 +1,6 @@
 //! `--from-wal` of `history`, `get --deleted` and `export --deleted`.
 
+use etcdkit::server::Checked;
 use serde_json::json;
 
 use super::bases::with_backup;
@@ -44,6 +45,8 @@ fn request_with_an_unknown_outcome_is_marked() {
             .stdout
             .contains("outcome unknown)\nrejected\n")
     );
+    let filtered = "ekutl get a --deleted --from-wal --min-mod-rev 2 --min-create-rev 2 data";
+    assert_eq!(work.json(0, filtered)["kvs"][0]["key"], "YQ==");
     let ran = work.expect(0, "ekutl export --deleted --from-wal data | tee a.ndjson");
     assert!(
         ran.stdout.contains(r#""outcome_unknown":true"#) && ran.stderr.contains("on a is unknown"),
@@ -66,4 +69,19 @@ fn key_that_may_never_have_existed_is_exported_only_by_name() {
             .stdout
             .contains("rejected")
     );
+}
+
+#[test]
+fn delete_before_a_put_in_one_transaction_is_listed() {
+    let [Checked::Txn(mut txn), Checked::Txn(then)] =
+        [delete("y", "\0"), put("y", "2")].map(|write| guarded(2, write))
+    else {
+        unreachable!()
+    };
+    txn.success.extend(then.success);
+    let work = Workspace::serving([put("y", "1"), Checked::Txn(txn), put("a", "1"), compact(4)]);
+    let history = work.json(0, "ekutl history y --from-wal data");
+    let values: Vec<_> =
+        history["events"].as_array().unwrap().iter().map(|event| &event["kv"]["value"]).collect();
+    assert_eq!(json!(values), json!(["MQ==", null, "Mg=="]));
 }
