@@ -78,6 +78,8 @@ complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "downgrade" -d 'Prepare 
 complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "bench" -d 'Measure throughput and latency under load'
 complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "tree" -d 'Show keys as a directory tree'
 complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "history" -d 'Show every retained revision of a key'
+complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "grep" -d 'Search keys and decoded values'
+complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "diff" -d 'Compare the cluster with a backup or an earlier revision'
 complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "doctor" -d 'Check the health of a cluster and suggest fixes'
 complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "top" -d 'Show which keys use the most space or change most often'
 complete -c ekctl -n "__fish_ekctl_needs_command" -f -a "export" -d 'Write keys and their leases to a portable file'
@@ -2353,6 +2355,11 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand bench; and __fish_seen_subco
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l depth -d 'Number of levels to show; 0 means all' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l delimiter -d 'Separator between the levels of a key' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l rev -d 'Read as of this revision' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -s w -l write-out -d 'Output format (json, simple, ndjson, yaml)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l endpoints -d 'Comma-separated client addresses' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l dial-timeout -d 'Time limit for connecting and logging in' -r
@@ -2381,6 +2388,11 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l hex -d 'Print keys,
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
 complete -c ekctl -n "__fish_ekctl_using_subcommand tree" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -s w -l write-out -d 'Output format (json, simple, ndjson, yaml, k8s-json, k8s-yaml)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l endpoints -d 'Comma-separated client addresses' -r
@@ -2405,12 +2417,102 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l discovery-srv-na
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l context -d 'Use the connection settings saved under this name' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l diff -d 'Show what changed from each revision to the next'
+complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l decode -d 'Decode Kubernetes objects and escape binary values, even when ekctl writes to a pipe'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
 complete -c ekctl -n "__fish_ekctl_using_subcommand history" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s e -l regexp -d 'Search for this pattern instead of the first argument (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l in -d 'Search only the keys or only the values' -r -f -a "keys\t''
+values\t''"
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s m -l max-count -d 'Stop after this many keys' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l rev -d 'Search the keys as they were at this revision' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s w -l write-out -d 'Output format (json, simple, ndjson, yaml)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l endpoints -d 'Comma-separated client addresses' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l dial-timeout -d 'Time limit for connecting and logging in' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l command-timeout -d 'Time limit for a request' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l keepalive-time -d 'Idle time before the client pings the server' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l keepalive-timeout -d 'Time to wait for a ping reply before reconnecting' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l max-request-bytes -d 'Largest request to send; 0 means 2 MiB' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l max-recv-bytes -d 'Largest response to accept; 0 means 2 GiB' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l insecure-transport -d 'Allow plaintext for endpoints without a scheme' -r -f -a "true\t''
+false\t''"
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l insecure-discovery -d 'Allow plaintext endpoints from SRV records' -r -f -a "true\t''
+false\t''"
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l cert -d 'Client certificate file (PEM)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l key -d 'Private key file for --cert (PEM)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l cacert -d 'File of CA certificates to trust (PEM)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l auth-jwt-token -d 'Authenticate with this JWT instead of a password' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l user -d 'Log in as NAME or NAME:PASSWORD; prompts for a missing password' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l password -d 'Password for --user; the user name may then contain colons' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s F -l fixed-strings -d 'Treat patterns as plain text'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s E -l extended-regexp -d 'Treat patterns as regular expressions, which is the default'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s i -l ignore-case -d 'Ignore case'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l word-regexp -d 'Match only whole words'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s x -l line-regexp -d 'Match only whole keys, lines or field values'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s v -l invert-match -d 'List the keys that have no match'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s l -l keys-only -d 'Print only the keys'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s o -l only-matching -d 'Print only the matching part of each line'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s c -l count -d 'Print only the number of keys'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s q -l quiet -d 'Print no results, and only set the exit code'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l strict -d 'Exit with 2 if a value is encrypted or damaged'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l debug -d 'Print the value of each global flag to stderr'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l hex -d 'Print keys, values and IDs in hexadecimal'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
+complete -c ekctl -n "__fish_ekctl_using_subcommand grep" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l rev-a -d 'Read A at this revision' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l rev-b -d 'Read B at this revision' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -s w -l write-out -d 'Output format (json, simple, ndjson, yaml)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l endpoints -d 'Comma-separated client addresses' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l dial-timeout -d 'Time limit for connecting and logging in' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l command-timeout -d 'Time limit for a request' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l keepalive-time -d 'Idle time before the client pings the server' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l keepalive-timeout -d 'Time to wait for a ping reply before reconnecting' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l max-request-bytes -d 'Largest request to send; 0 means 2 MiB' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l max-recv-bytes -d 'Largest response to accept; 0 means 2 GiB' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l insecure-transport -d 'Allow plaintext for endpoints without a scheme' -r -f -a "true\t''
+false\t''"
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l insecure-discovery -d 'Allow plaintext endpoints from SRV records' -r -f -a "true\t''
+false\t''"
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l cert -d 'Client certificate file (PEM)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l key -d 'Private key file for --cert (PEM)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l cacert -d 'File of CA certificates to trust (PEM)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l auth-jwt-token -d 'Authenticate with this JWT instead of a password' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l user -d 'Log in as NAME or NAME:PASSWORD; prompts for a missing password' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l password -d 'Password for --user; the user name may then contain colons' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -s d -l discovery-srv -d 'Find the endpoints in the SRV records of this domain' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l context -d 'Use the connection settings saved under this name' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l strict -d 'Also require equal revisions and versions, and the same history in two files'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l values -d 'Show how each value changed, with Kubernetes objects decoded'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l summary -d 'Print the totals without listing the keys'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l debug -d 'Print the value of each global flag to stderr'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l hex -d 'Print keys, values and IDs in hexadecimal'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
+complete -c ekctl -n "__fish_ekctl_using_subcommand diff" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l metrics-urls -d 'Read metrics from these URLs, for members whose client port does not serve them' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -s w -l write-out -d 'Output format (json, simple, table, ndjson, yaml)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l endpoints -d 'Comma-separated client addresses' -r
@@ -2441,7 +2543,11 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l insecure-skip-tls
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
 complete -c ekctl -n "__fish_ekctl_using_subcommand doctor" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l by -d 'Group keys by prefix, or by Kubernetes resource or namespace' -r
-complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l prefix -d 'Count only the keys with this prefix' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l depth -d 'Number of key segments in a group (default: 2, or 1 after --prefix)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l delimiter -d 'Character that separates key segments' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l limit -d 'Maximum rows in each table, or 0 for all' -r
@@ -2473,9 +2579,13 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l hex -d 'Print keys, 
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
 complete -c ekctl -n "__fish_ekctl_using_subcommand top" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l prefix -d 'Export only the keys with this prefix' -r
-complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l exact-key -d 'Export only this key' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l rev -d 'Export the keys as they were at this revision' -r
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l encryption-config -d 'With --deleted, check encrypted Kubernetes objects with this EncryptionConfiguration' -r -F
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l out -d 'Write to this file instead of stdout' -r -F
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -s w -l write-out -d 'Output format (json, simple, ndjson, yaml)' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l endpoints -d 'Comma-separated client addresses' -r
@@ -2499,7 +2609,8 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand export" -s d -l discovery-sr
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l discovery-srv-name -d 'SRV service suffix that selects one cluster in the domain' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l context -d 'Use the connection settings saved under this name' -r
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l member -d 'Send the command to these members of the cluster, by name or ID' -r
-complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l deleted -d 'Export the last value of each deleted key instead of the live keys'
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l deleted -d 'Export each deleted key as it was before its deletion began, instead of the live keys'
+complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l strict -d 'Fail if no key matches, or if an --exact-key is missing'
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l debug -d 'Print the value of each global flag to stderr'
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l hex -d 'Print keys, values and IDs in hexadecimal'
 complete -c ekctl -n "__fish_ekctl_using_subcommand export" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
@@ -2775,39 +2886,41 @@ complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l hex -d 'Print ke
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l insecure-skip-tls-verify -d 'Trust any server certificate (unsafe)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -l wait-for-ready -d 'Retry unreachable endpoints until --command-timeout'
 complete -c ekctl -n "__fish_ekctl_using_subcommand options" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "get" -d 'Read a key or a range of keys'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "put" -d 'Write a key'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "del" -d 'Delete a key or a range of keys'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "txn" -d 'Compare keys, then run requests atomically'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "compaction" -d 'Discard the history before a revision'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "alarm" -d 'List or clear alarms'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "defrag" -d 'Release free space in members\' database files'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "endpoint" -d 'Show the health, status or hash of each endpoint'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "move-leader" -d 'Make another member the leader'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "watch" -d 'Print changes to keys as they happen'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "version" -d 'Show the client and API versions'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "lease" -d 'Manage leases, which make keys expire'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "member" -d 'List or change the members of the cluster'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "snapshot" -d 'Back up a member\'s database'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "make-mirror" -d 'Copy keys to another cluster and keep them in sync'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "lock" -d 'Hold a lock until interrupted, or while a command runs'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "elect" -d 'Campaign in an election, or follow its leader'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "auth" -d 'Turn authentication on or off'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "user" -d 'Manage users and their roles'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "role" -d 'Manage roles and their permissions'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "check" -d 'Test whether a cluster can handle a workload'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "completion" -d 'Print a shell completion script'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "downgrade" -d 'Prepare the cluster for the previous minor version'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "bench" -d 'Measure throughput and latency under load'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "tree" -d 'Show keys as a directory tree'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "history" -d 'Show every retained revision of a key'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "doctor" -d 'Check the health of a cluster and suggest fixes'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "top" -d 'Show which keys use the most space or change most often'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "export" -d 'Write keys and their leases to a portable file'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "import" -d 'Load keys from an export file'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "context" -d 'Save connection settings and switch between clusters'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "options" -d 'List the flags that every command accepts'
-complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history doctor top export import context options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "get" -d 'Read a key or a range of keys'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "put" -d 'Write a key'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "del" -d 'Delete a key or a range of keys'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "txn" -d 'Compare keys, then run requests atomically'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "compaction" -d 'Discard the history before a revision'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "alarm" -d 'List or clear alarms'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "defrag" -d 'Release free space in members\' database files'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "endpoint" -d 'Show the health, status or hash of each endpoint'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "move-leader" -d 'Make another member the leader'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "watch" -d 'Print changes to keys as they happen'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "version" -d 'Show the client and API versions'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "lease" -d 'Manage leases, which make keys expire'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "member" -d 'List or change the members of the cluster'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "snapshot" -d 'Back up a member\'s database'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "make-mirror" -d 'Copy keys to another cluster and keep them in sync'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "lock" -d 'Hold a lock until interrupted, or while a command runs'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "elect" -d 'Campaign in an election, or follow its leader'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "auth" -d 'Turn authentication on or off'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "user" -d 'Manage users and their roles'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "role" -d 'Manage roles and their permissions'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "check" -d 'Test whether a cluster can handle a workload'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "completion" -d 'Print a shell completion script'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "downgrade" -d 'Prepare the cluster for the previous minor version'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "bench" -d 'Measure throughput and latency under load'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "tree" -d 'Show keys as a directory tree'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "history" -d 'Show every retained revision of a key'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "grep" -d 'Search keys and decoded values'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "diff" -d 'Compare the cluster with a backup or an earlier revision'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "doctor" -d 'Check the health of a cluster and suggest fixes'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "top" -d 'Show which keys use the most space or change most often'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "export" -d 'Write keys and their leases to a portable file'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "import" -d 'Load keys from an export file'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "context" -d 'Save connection settings and switch between clusters'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "options" -d 'List the flags that every command accepts'
+complete -c ekctl -n "__fish_ekctl_using_subcommand help; and not __fish_seen_subcommand_from get put del txn compaction alarm defrag endpoint move-leader watch version lease member snapshot make-mirror lock elect auth user role check completion downgrade bench tree history grep diff doctor top export import context options help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c ekctl -n "__fish_ekctl_using_subcommand help; and __fish_seen_subcommand_from alarm" -f -a "disarm" -d 'Clear every active alarm'
 complete -c ekctl -n "__fish_ekctl_using_subcommand help; and __fish_seen_subcommand_from alarm" -f -a "list" -d 'Show the active alarms'
 complete -c ekctl -n "__fish_ekctl_using_subcommand help; and __fish_seen_subcommand_from endpoint" -f -a "health" -d 'Test that each endpoint can reach a quorum and has no alarms'

@@ -40,6 +40,9 @@ _ekutl() {
             ekutl,get)
                 cmd="ekutl__subcmd__get"
                 ;;
+            ekutl,grep)
+                cmd="ekutl__subcmd__grep"
+                ;;
             ekutl,hashkv)
                 cmd="ekutl__subcmd__hashkv"
                 ;;
@@ -69,6 +72,9 @@ _ekutl() {
                 ;;
             ekutl,top)
                 cmd="ekutl__subcmd__top"
+                ;;
+            ekutl,tree)
+                cmd="ekutl__subcmd__tree"
                 ;;
             ekutl,verify)
                 cmd="ekutl__subcmd__verify"
@@ -118,6 +124,9 @@ _ekutl() {
             ekutl__subcmd__help,get)
                 cmd="ekutl__subcmd__help__subcmd__get"
                 ;;
+            ekutl__subcmd__help,grep)
+                cmd="ekutl__subcmd__help__subcmd__grep"
+                ;;
             ekutl__subcmd__help,hashkv)
                 cmd="ekutl__subcmd__help__subcmd__hashkv"
                 ;;
@@ -147,6 +156,9 @@ _ekutl() {
                 ;;
             ekutl__subcmd__help,top)
                 cmd="ekutl__subcmd__help__subcmd__top"
+                ;;
+            ekutl__subcmd__help,tree)
+                cmd="ekutl__subcmd__help__subcmd__tree"
                 ;;
             ekutl__subcmd__help,verify)
                 cmd="ekutl__subcmd__help__subcmd__verify"
@@ -191,7 +203,7 @@ _ekutl() {
 
     case "${cmd}" in
         ekutl)
-            opts="-w -h -V --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help --version snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help"
+            opts="-w -h -V --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help --version snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 1 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -411,7 +423,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__churn)
-            opts="-w -h --by --prefix --depth --delimiter --limit --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --by --prefix --exact-key --namespace --resource --k8s-root --depth --delimiter --limit --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -422,6 +434,22 @@ _ekutl() {
                     return 0
                     ;;
                 --prefix)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --exact-key)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --namespace)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --resource)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --k8s-root)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -552,7 +580,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__diff)
-            opts="-w -h --rev-a --rev-b --prefix --strict --values --summary --replay --encryption-config --show-secrets --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --rev-a --rev-b --prefix --exact-key --namespace --resource --k8s-root --strict --values --summary --encryption-config --show-secrets --replay --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -567,6 +595,22 @@ _ekutl() {
                     return 0
                     ;;
                 --prefix)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --exact-key)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --namespace)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --resource)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --k8s-root)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -652,7 +696,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__export)
-            opts="-w -h --prefix --exact-key --rev --deleted --out --from-wal --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --prefix --exact-key --namespace --resource --k8s-root --rev --deleted --encryption-config --strict --out --from-wal --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -666,7 +710,23 @@ _ekutl() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --namespace)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --resource)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --k8s-root)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 --rev)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --encryption-config)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -787,6 +847,96 @@ _ekutl() {
             COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
             return 0
             ;;
+        ekutl__subcmd__grep)
+            opts="-e -F -E -i -x -v -l -o -c -q -m -w -h --regexp --fixed-strings --extended-regexp --ignore-case --word-regexp --line-regexp --in --invert-match --keys-only --only-matching --count --quiet --max-count --strict --rev --prefix --exact-key --namespace --resource --k8s-root --encryption-config --show-secrets --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                --regexp)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                -e)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --in)
+                    COMPREPLY=($(compgen -W "keys values" -- "${cur}"))
+                    return 0
+                    ;;
+                --max-count)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                -m)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --rev)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --prefix)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --exact-key)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --namespace)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --resource)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --k8s-root)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --encryption-config)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --wal-dir)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --timeout)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --write-out)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
         ekutl__subcmd__hashkv)
             opts="-w -h --rev --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
@@ -830,7 +980,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__help)
-            opts="snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help"
+            opts="snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -970,6 +1120,20 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__help__subcmd__get)
+            opts=""
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
+        ekutl__subcmd__help__subcmd__grep)
             opts=""
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
@@ -1151,6 +1315,20 @@ _ekutl() {
             COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
             return 0
             ;;
+        ekutl__subcmd__help__subcmd__tree)
+            opts=""
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
         ekutl__subcmd__help__subcmd__verify)
             opts=""
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
@@ -1180,12 +1358,32 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__history)
-            opts="-w -h --diff --from-wal --encryption-config --show-secrets --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --diff --decode --prefix --exact-key --namespace --resource --k8s-root --encryption-config --show-secrets --from-wal --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
             case "${prev}" in
+                --prefix)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --exact-key)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --namespace)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --resource)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --k8s-root)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 --encryption-config)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
@@ -1693,7 +1891,7 @@ _ekutl() {
             return 0
             ;;
         ekutl__subcmd__top)
-            opts="-w -h --by --prefix --depth --delimiter --limit --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            opts="-w -h --by --prefix --exact-key --namespace --resource --k8s-root --depth --delimiter --limit --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -1707,6 +1905,22 @@ _ekutl() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --exact-key)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --namespace)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --resource)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --k8s-root)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
                 --depth)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
@@ -1716,6 +1930,80 @@ _ekutl() {
                     return 0
                     ;;
                 --limit)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --wal-dir)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --timeout)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --write-out)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                -w)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --archive-path)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-unpacked-size)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --max-archive-entries)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                *)
+                    COMPREPLY=()
+                    ;;
+            esac
+            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+            return 0
+            ;;
+        ekutl__subcmd__tree)
+            opts="-w -h --depth --count --delimiter --rev --prefix --exact-key --namespace --resource --k8s-root --replay --wal-dir --timeout --write-out --no-mmap --archive-path --max-unpacked-size --max-archive-entries --help"
+            if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
+                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
+                return 0
+            fi
+            case "${prev}" in
+                --depth)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --delimiter)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --rev)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --prefix)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --exact-key)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --namespace)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --resource)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --k8s-root)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;

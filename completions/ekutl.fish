@@ -40,6 +40,8 @@ complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "members" -d 'Compare th
 complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "snap" -d 'Print a raft .snap file, or list those of a data directory'
 complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "verify" -d 'Check a snapshot, data directory, .wal or .snap file for damage'
 complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "get" -d 'Read keys from a snapshot or data directory'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "tree" -d 'Show keys as a directory tree'
+complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "grep" -d 'Search keys and decoded values'
 complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "top" -d 'Show what fills a database, and what compaction and defragmentation would free'
 complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "churn" -d 'Count the writes in a WAL by prefix and by key'
 complete -c ekutl -n "__fish_ekutl_needs_command" -f -a "history" -d 'Show every stored revision of a key'
@@ -174,14 +176,68 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l from-wal -d 'With --
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand get" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l depth -d 'Number of levels to show; 0 means all' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l delimiter -d 'Separator between the levels of a key' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l rev -d 'Read as of this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -s w -l write-out -d 'Output format (json, ndjson, simple, yaml)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l count -d 'Show the number of keys under each entry'
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand tree" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s e -l regexp -d 'Search for this pattern instead of the first argument (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l in -d 'Search only the keys or only the values' -r -f -a "keys\t''
+values\t''"
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s m -l max-count -d 'Stop after this many keys' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l rev -d 'Search the keys as they were at this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s w -l write-out -d 'Output format (json, ndjson, simple, yaml)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l archive-path -d 'File or directory to read inside an archive' -r -F
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s F -l fixed-strings -d 'Treat patterns as plain text'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s E -l extended-regexp -d 'Treat patterns as regular expressions, which is the default'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s i -l ignore-case -d 'Ignore case'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l word-regexp -d 'Match only whole words'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s x -l line-regexp -d 'Match only whole keys, lines or field values'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s v -l invert-match -d 'List the keys that have no match'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s l -l keys-only -d 'Print only the keys'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s o -l only-matching -d 'Print only the matching part of each line'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s c -l count -d 'Print only the number of keys'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s q -l quiet -d 'Print no results, and only set the exit code'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l strict -d 'Exit with 2 if a value is encrypted or damaged'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -l no-mmap -d 'Read files with pread instead of mapping them'
+complete -c ekutl -n "__fish_ekutl_using_subcommand grep" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l by -d 'Group keys by prefix, or by Kubernetes resource or namespace' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l prefix -d 'Count only the keys with this prefix' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l depth -d 'Number of key segments in a group (default: 2, or 1 after --prefix)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l delimiter -d 'Character that separates key segments' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l limit -d 'Maximum rows in each table, or 0 for all' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand top" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand top" -s w -l write-out -d 'Output format (json, ndjson, simple, yaml)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l archive-path -d 'File or directory to read inside an archive' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
@@ -189,17 +245,26 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l replay -d 'Apply the
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand top" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l by -d 'Group keys by prefix, or by Kubernetes resource or namespace' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l prefix -d 'Count only the keys with this prefix' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l depth -d 'Number of key segments in a group (default: 2, or 1 after --prefix)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l delimiter -d 'Character that separates key segments' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l limit -d 'Maximum rows in each table, or 0 for all' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -s w -l write-out -d 'Output format (json, ndjson, simple, yaml)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l archive-path -d 'File or directory to read inside an archive' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand churn" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
@@ -208,38 +273,48 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l archive-path -d 
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l diff -d 'Show what changed from each revision to the next'
-complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l from-wal -d 'Also search the WAL for changes that were compacted'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l decode -d 'Decode Kubernetes objects and escape binary values, even when ekctl writes to a pipe'
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l from-wal -d 'Also search the WAL for changes that were compacted'
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand history" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l rev-a -d 'Read A at this revision' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l rev-b -d 'Read B at this revision; B defaults to the same file as A' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l prefix -d 'Compare only the keys with this prefix' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l rev-b -d 'Read B at this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l encryption-config -d 'Decrypt Kubernetes objects with the keys in this EncryptionConfiguration' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -s w -l write-out -d 'Output format (json, ndjson, simple, yaml)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l archive-path -d 'File or directory to read inside an archive' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l strict -d 'Also require equal revisions, versions and history, as members of one cluster have'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l strict -d 'Also require equal revisions and versions, and the same history in two files'
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l values -d 'Show how each value changed, with Kubernetes objects decoded'
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l summary -d 'Print the totals without listing the keys'
-complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l replay -d 'Apply the WAL of each data directory in memory first'
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l show-secrets -d 'Show the data of decoded Kubernetes Secrets instead of masking it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l replay -d 'Apply the WAL of each data directory in memory first'
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand diff" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l prefix -d 'Export only the keys with this prefix' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l exact-key -d 'Export only this key' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l prefix -d 'Select the keys with this prefix (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l exact-key -d 'Select this key (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l namespace -d 'Select a Kubernetes namespace and its objects (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l resource -d 'Select a Kubernetes resource, such as pods or widgets.example.com (repeatable)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l k8s-root -d 'The API server\'s --etcd-prefix, if it is not /registry (repeatable)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l rev -d 'Export the keys as they were at this revision' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l encryption-config -d 'With --deleted, check encrypted Kubernetes objects with this EncryptionConfiguration' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l out -d 'Write to this file instead of stdout' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l wal-dir -d 'WAL directory, if it is outside the data directory' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l timeout -d 'Wait this long for the lock instead of reading a database in use' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand export" -s w -l write-out -d 'Output format (json, simple)' -r
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -s w -l write-out -d 'Output format (json, ndjson, simple, yaml)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l archive-path -d 'File or directory to read inside an archive' -r -F
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l max-unpacked-size -d 'Largest unpacked size to accept (default 128GiB)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
-complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l deleted -d 'Export the last value of each deleted key instead of the live keys'
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l deleted -d 'Export each deleted key as it was before its deletion began, instead of the live keys'
+complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l strict -d 'Fail if no key matches, or if an --exact-key is missing'
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l from-wal -d 'With --deleted, also search the WAL for values that were compacted'
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l replay -d 'Apply the data directory\'s WAL in memory first, to include the latest writes'
 complete -c ekutl -n "__fish_ekutl_using_subcommand export" -l no-mmap -d 'Read files with pread instead of mapping them'
@@ -320,26 +395,28 @@ complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l max-unpacked-
 complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l max-archive-entries -d 'Most archive entries to accept (default 100000)' -r
 complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -l no-mmap -d 'Read files with pread instead of mapping them'
 complete -c ekutl -n "__fish_ekutl_using_subcommand completion" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "snapshot" -d 'Show the status of a snapshot, or restore it'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "defrag" -d 'Shrink the database of a stopped member by removing free pages'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "hashkv" -d 'Compute the key history hash that members use to compare their data'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "migrate" -d 'Change the storage version of a stopped member'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "members" -d 'Compare the membership in the database, the .snap file and the WAL'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "snap" -d 'Print a raft .snap file, or list those of a data directory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "verify" -d 'Check a snapshot, data directory, .wal or .snap file for damage'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "get" -d 'Read keys from a snapshot or data directory'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "top" -d 'Show what fills a database, and what compaction and defragmentation would free'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "churn" -d 'Count the writes in a WAL by prefix and by key'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "history" -d 'Show every stored revision of a key'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "diff" -d 'Compare two snapshots, members or revisions'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "export" -d 'Write keys and their leases as NDJSON for `ekctl import`'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "report" -d 'Write a self-contained HTML report about a database'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "doctor" -d 'Explain why etcd does not start, and what to do about it'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "salvage" -d 'Recover the keys of a damaged directory or file into a new snapshot'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "auth" -d 'List users and roles, or reset the root password, without a server'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "version" -d 'Show the tool and API versions'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "completion" -d 'Print a tab completion script for a shell'
-complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get top churn history diff export report doctor salvage auth version completion help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "snapshot" -d 'Show the status of a snapshot, or restore it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "defrag" -d 'Shrink the database of a stopped member by removing free pages'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "hashkv" -d 'Compute the key history hash that members use to compare their data'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "migrate" -d 'Change the storage version of a stopped member'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "members" -d 'Compare the membership in the database, the .snap file and the WAL'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "snap" -d 'Print a raft .snap file, or list those of a data directory'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "verify" -d 'Check a snapshot, data directory, .wal or .snap file for damage'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "get" -d 'Read keys from a snapshot or data directory'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "tree" -d 'Show keys as a directory tree'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "grep" -d 'Search keys and decoded values'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "top" -d 'Show what fills a database, and what compaction and defragmentation would free'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "churn" -d 'Count the writes in a WAL by prefix and by key'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "history" -d 'Show every stored revision of a key'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "diff" -d 'Compare two snapshots, members or revisions'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "export" -d 'Write keys and their leases as NDJSON for `ekctl import`'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "report" -d 'Write a self-contained HTML report about a database'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "doctor" -d 'Explain why etcd does not start, and what to do about it'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "salvage" -d 'Recover the keys of a damaged directory or file into a new snapshot'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "auth" -d 'List users and roles, or reset the root password, without a server'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "version" -d 'Show the tool and API versions'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "completion" -d 'Print a tab completion script for a shell'
+complete -c ekutl -n "__fish_ekutl_using_subcommand help; and not __fish_seen_subcommand_from snapshot defrag hashkv migrate members snap verify get tree grep top churn history diff export report doctor salvage auth version completion help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "restore" -d 'Create the data directory of a new cluster from a backup'
 complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from snapshot" -f -a "status" -d 'Show the hash, revision, key count and size of a snapshot'
 complete -c ekutl -n "__fish_ekutl_using_subcommand help; and __fish_seen_subcommand_from auth" -f -a "show" -d 'List users, roles and permissions'

@@ -46,7 +46,7 @@ pub(crate) struct Churn {
     pub(crate) keys: Vec<KeyWrites>,
 }
 
-/// Counts the writes within a query's scope and ignores the others.
+/// Counts the writes to the selected keys and ignores the others.
 #[derive(Debug)]
 pub(crate) struct ChurnCounter<'q> {
     query: &'q Query,
@@ -67,7 +67,7 @@ impl<'q> ChurnCounter<'q> {
     }
 
     fn add(&mut self, key: &[u8], writes: Writes) {
-        if self.query.scope.contains(key) {
+        if self.query.selector.contains(key) {
             *self.keys.entry(key) += writes;
         }
     }
@@ -78,7 +78,7 @@ impl<'q> ChurnCounter<'q> {
         let (mut total, mut groups) = (Writes::default(), KeyMap::<Writes>::default());
         for (key, writes) in keys.iter() {
             total += *writes;
-            *groups.entry(&grouping.group_of(key)) += *writes;
+            *groups.entry(&grouping.group_of(key, &self.query.selector)) += *writes;
         }
         let groups = groups.into_list();
         let group_count = groups.iter().len();

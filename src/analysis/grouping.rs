@@ -4,17 +4,15 @@ use std::borrow::Cow;
 
 use serde::Serialize;
 
-use super::{KeyList, Ranking, json};
-use crate::kubernetes::ObjectKey;
+use super::{KeyList, Ranking, Selector, json};
 
 const NOT_KUBERNETES: &[u8] = b"(not Kubernetes)";
 const CLUSTER_SCOPED: &[u8] = b"(cluster-scoped)";
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Grouping {
-    /// The first `skip` bytes, and up to `depth` further segments that end in `delimiter`.
+    /// The selected prefix, and up to `depth` further segments that end in `delimiter`.
     Prefix {
-        skip: usize,
         depth: usize,
         delimiter: u8,
     },
@@ -32,13 +30,14 @@ impl Grouping {
     }
 
     /// Returns the name of the key's group.
-    pub(crate) fn group_of(self, key: &[u8]) -> Cow<'_, [u8]> {
-        if let Self::Prefix { skip, depth, delimiter } = self {
-            let (head, tail) = key.split_at(skip.min(key.len()));
+    pub(crate) fn group_of<'k>(self, key: &'k [u8], selector: &Selector) -> Cow<'k, [u8]> {
+        if let Self::Prefix { depth, delimiter } = self {
+            let skip = selector.scope_of(key).map_or(0, |scope| scope.start().len());
+            let (head, tail) = key.split_at(skip);
             let length = prefixes(tail, delimiter).take(depth).last().map_or(0, <[u8]>::len);
             return key[..head.len() + length].into();
         }
-        let Some(object) = ObjectKey::parse(key) else { return NOT_KUBERNETES.into() };
+        let Some(object) = selector.root().parse(key) else { return NOT_KUBERNETES.into() };
         match (self, object.group) {
             (Self::Namespace, _) => object.namespace.unwrap_or(CLUSTER_SCOPED).into(),
             (_, Some(group)) => [object.resource, group].join(&b'.').into(),
@@ -78,18 +77,19 @@ mod tests {
 
     #[test]
     fn keys_map_to_groups() {
-        let prefix = |skip, depth| Grouping::Prefix { skip, depth, delimiter: b'/' };
-        for (grouping, key, group) in [
+        let prefix = |skip, depth| (skip, Grouping::Prefix { depth, delimiter: b'/' });
+        for ((skip, grouping), key, group) in [
             (prefix(0, 2), "/registry/pods/shop/web", "/registry/pods/"),
             (prefix(0, 2), "app/name", "app/"),
             (prefix(0, 2), "flat", ""),
             (prefix(14, 1), "/registry/pods/shop/web", "/registry/pods/shop/"),
             (prefix(15, 1), "/registry/pods/shop/web", "/registry/pods/shop/"),
-            (Grouping::Resource, "/registry/example.test/widgets/a/b", "widgets.example.test"),
-            (Grouping::Namespace, "/registry/minions/a", "(cluster-scoped)"),
-            (Grouping::Namespace, "flat", "(not Kubernetes)"),
+            ((0, Grouping::Resource), "/registry/example.test/widgets/a/b", "widgets.example.test"),
+            ((0, Grouping::Namespace), "/registry/minions/a", "(cluster-scoped)"),
+            ((0, Grouping::Namespace), "flat", "(not Kubernetes)"),
         ] {
-            assert_eq!(grouping.group_of(key.as_bytes()), group.as_bytes(), "{key}");
+            let selector = Selector::prefix(&key.as_bytes()[..skip]);
+            assert_eq!(grouping.group_of(key.as_bytes(), &selector), group.as_bytes(), "{key}");
         }
     }
 }

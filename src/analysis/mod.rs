@@ -1,26 +1,42 @@
 //! The analyses that `ekutl` runs on files and `ekctl` runs on a cluster.
 //!
-//! Nothing here opens a database or a connection. `inspect::analysis` and `client::analysis` read
-//! the data and pass it to these types, so both tools count and export in the same way.
+//! Nothing here opens a database or a connection. `inspect::analysis` and `client::analysis` each
+//! implement [`Source`], and a [`Selector`] says which keys to read.
 
 mod churn;
+mod diff;
 pub(crate) mod export;
+mod grep;
 mod grouping;
+mod hash_index;
 pub(crate) mod json;
 mod key_map;
 mod ranking;
 pub(crate) mod seed;
 mod selection;
+mod source;
+mod tree;
 mod treemap;
+mod undelete;
 mod usage;
 
 pub(crate) use churn::{Churn, ChurnCounter, Writes};
+pub(crate) use diff::{DiffTotals, differences, is_unchanged, join};
+pub(crate) use grep::{Found, MatchOptions, Matcher};
 pub(crate) use grouping::{Group, Grouping};
-pub(crate) use key_map::{HashIndex, KeyList, KeyMap};
+pub(crate) use hash_index::HashIndex;
+pub(crate) use key_map::{KeyList, KeyMap};
 pub(crate) use ranking::Ranking;
-pub(crate) use selection::{Query, Scope, Selection};
+pub(crate) use selection::{ObjectFilter, Query, Scope, Selector};
+pub(crate) use source::{
+    Deletion, Deletions, Fetch, KeyHistory, PastValue, Predicate, Source, SourceError, Stream,
+};
+pub(crate) use tree::KeyTree;
 pub(crate) use treemap::{TreeNode, prefix_tree};
-pub(crate) use usage::{LargeKey, Usage, UsageCounter, UsageSummary};
+pub(crate) use undelete::{Choice, undelete};
+pub(crate) use usage::{LargeKey, Usage, UsageCounter, UsageSummary, live_usage};
 
 /// Receives the amount of work that is done and the total amount.
 pub(crate) type OnProgress<'a> = &'a (dyn Fn(u64, u64) + Sync);
+
+pub(crate) const NO_PROGRESS: OnProgress<'static> = &|_, _| {};

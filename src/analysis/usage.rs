@@ -4,7 +4,7 @@ use std::ops::AddAssign;
 
 use serde::Serialize;
 
-use super::{Group, Grouping, KeyList, KeyMap, Query, Ranking, json};
+use super::{Fetch, Group, KeyList, KeyMap, OnProgress, Query, Ranking, Source, SourceError, json};
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub(crate) struct Usage {
@@ -59,16 +59,15 @@ pub(crate) struct UsageSummary {
 
 /// Adds up revisions in any order. Its memory grows with the number of groups only.
 #[derive(Debug)]
-pub(crate) struct UsageCounter {
-    grouping: Grouping,
-    limit: usize,
+pub(crate) struct UsageCounter<'q> {
+    query: &'q Query,
     groups: KeyMap<Usage>,
     largest: Ranking<LargeKey>,
 }
 
-impl UsageCounter {
-    pub(crate) fn new(&Query { grouping, limit, .. }: &Query) -> Self {
-        Self { grouping, limit, groups: KeyMap::default(), largest: Ranking::new(limit) }
+impl<'q> UsageCounter<'q> {
+    pub(crate) fn new(query: &'q Query) -> Self {
+        Self { query, groups: KeyMap::default(), largest: Ranking::new(query.limit) }
     }
 
     /// Counts the newest revision of a key that exists.
@@ -84,7 +83,7 @@ impl UsageCounter {
     }
 
     fn add(&mut self, key: &[u8], usage: Usage) {
-        *self.groups.entry(&self.grouping.group_of(key)) += usage;
+        *self.groups.entry(&self.query.grouping.group_of(key, &self.query.selector)) += usage;
     }
 
     pub(crate) fn finish(self) -> UsageSummary {
@@ -94,11 +93,30 @@ impl UsageCounter {
         all_groups.iter().for_each(|(_, usage)| total += *usage);
         UsageSummary {
             total,
-            by: self.grouping.name(),
+            by: self.query.grouping.name(),
             group_count,
-            groups: Group::rank(&all_groups, self.limit, Usage::bytes),
+            groups: Group::rank(&all_groups, self.query.limit, Usage::bytes),
             largest: self.largest.finish().collect(),
             all_groups,
         }
     }
+}
+
+/// Measures the keys that exist, without their history. Also returns those with the highest versions.
+pub(crate) fn live_usage(
+    source: &dyn Source,
+    query: &Query,
+    progress: OnProgress<'_>,
+) -> Result<(UsageSummary, Vec<LargeKey>), SourceError> {
+    let (mut counter, mut rewritten) = (UsageCounter::new(query), Ranking::new(query.limit));
+    for pair in source.scan(&query.selector, Fetch::Values, progress)? {
+        let pair = pair?;
+        let (live_bytes, version) = ((pair.key.len() + pair.value.len()) as u64, pair.version);
+        counter.add_live(&pair.key, live_bytes, version);
+        if version > 1 {
+            let key = || LargeKey { key: pair.key.to_vec(), live_bytes, version };
+            rewritten.offer(version.unsigned_abs(), key);
+        }
+    }
+    Ok((counter.finish(), rewritten.finish().collect()))
 }

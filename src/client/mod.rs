@@ -65,6 +65,7 @@ pub(crate) mod members;
 mod metrics;
 pub(crate) mod mirror;
 mod pages;
+mod range_cursor;
 pub(crate) mod reconfigure;
 mod rpc;
 mod rpc_errors;

@@ -1,7 +1,6 @@
 //! Reads a large range in pages at one revision.
 //!
-//! A server counts the remaining keys for every page, so a few large pages cost less than many small
-//! ones. The page length therefore adapts to a size in bytes.
+//! A page can take several requests, because [`RangeCursor`] ends each one at a prefix boundary.
 
 use bytes::Bytes;
 use tokio::sync::oneshot;
@@ -9,6 +8,7 @@ use tokio::sync::oneshot;
 use super::error::Error;
 use super::keys::next_key;
 use super::layers::call::TokenChoice;
+use super::range_cursor::RangeCursor;
 use super::rpc::Client;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
@@ -31,7 +31,7 @@ pub struct Pages {
     size: i64,
     /// Keys that may still come; none for all there are.
     left: Option<i64>,
-    ahead: Option<oneshot::Receiver<Result<RangeResponse, Error>>>,
+    ahead: Option<oneshot::Receiver<Result<(RangeResponse, Rest), Error>>>,
     over: bool,
 }
 
@@ -98,15 +98,18 @@ impl Pages {
         let page = match self.ahead.take() {
             Some(ahead) => ahead.await.unwrap_or(Err(Error::Closed)),
             None => self.client.range_and_there(&self.page()).await.map(|(page, there)| {
-                // It was answered out of what one member has, and another may not have it yet.
+                // Another member may not have this revision yet.
                 if self.request.serializable {
                     self.client = there;
                 }
-                page
+                let mut cursor = RangeCursor::new(self.request.clone());
+                cursor.advance(&page);
+                let count = page.count - page.kvs.len() as i64;
+                (page, Rest { cursor, read: RangeResponse { count, ..RangeResponse::default() } })
             }),
         };
         self.over = true;
-        let page = page?;
+        let (page, rest) = page?;
         if let Some(header) = &page.header
             && self.request.revision == 0
         {
@@ -120,7 +123,7 @@ impl Pages {
             self.size = fit.clamp(1, LARGEST_PAGE);
             self.request.key = next_key(&last.key);
             self.over = false;
-            self.fetch_ahead();
+            self.fetch_ahead(rest);
         }
         Ok(Some(page))
     }
@@ -136,17 +139,46 @@ impl Pages {
         RangeRequest { limit, ..self.request.clone() }
     }
 
-    fn fetch_ahead(&mut self) {
+    fn fetch_ahead(&mut self, rest: Rest) {
         let (mut sender, receiver) = oneshot::channel();
-        let (client, page) = (self.client.clone(), self.page());
+        let (client, limit) = (self.client.clone(), self.page().limit);
         self.client.core.balancer.shared.tasks.spawn(async move {
             let page = tokio::select! {
-                page = client.range(page) => page,
-                // Nobody wants it any more, and the client is not to live for it.
+                page = rest.take(&client, limit) => page,
+                // The pages were dropped, so the request must not keep the client alive.
                 () = sender.closed() => return,
             };
             let _ = sender.send(page);
         });
         self.ahead = Some(receiver);
+    }
+}
+
+/// The part of a range that follows the pages returned so far.
+#[derive(Debug)]
+struct Rest {
+    cursor: RangeCursor,
+    /// The keys that are already read. `count` covers the whole rest, and `more` is the last reply's.
+    read: RangeResponse,
+}
+
+impl Rest {
+    /// Returns the reply that one request for the whole rest would get.
+    async fn take(mut self, client: &Client, limit: i64) -> Result<(RangeResponse, Self), Error> {
+        let (length, read) = (usize::try_from(limit).unwrap_or(usize::MAX), &mut self.read);
+        // A full page also has to say whether another key follows.
+        while read.kvs.len() + usize::from(read.more) <= length
+            && let Some(request) = self.cursor.request(limit)
+        {
+            let mut reply = client.range(request).await?;
+            self.cursor.advance(&reply);
+            read.kvs.append(&mut reply.kvs);
+            (read.header, read.more) = (reply.header, reply.more);
+        }
+        let kvs: Vec<_> = read.kvs.drain(..length.min(read.kvs.len())).collect();
+        let more = read.more || !read.kvs.is_empty();
+        let page = RangeResponse { header: read.header, kvs, more, count: read.count };
+        read.count -= page.kvs.len() as i64;
+        Ok((page, self))
     }
 }

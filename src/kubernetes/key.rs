@@ -5,8 +5,88 @@
 //! /registry/GROUP/PLURAL/[NAMESPACE/]NAME    custom resources; a group contains a dot
 //! ```
 
+use super::resource::is_built_in;
+
 /// The storage prefixes of Kubernetes and OpenShift.
 const ROOTS: [&[u8]; 3] = [b"/registry/", b"/kubernetes.io/", b"/openshift.io/"];
+
+/// The prefixes under which API servers store objects: their `--etcd-prefix`.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Root {
+    /// Replaces the default roots unless it is empty. Longest first.
+    custom: Vec<Vec<u8>>,
+}
+
+impl Root {
+    /// Adds missing slashes at both ends of each root, as the API server does.
+    pub(crate) fn new(mut custom: Vec<Vec<u8>>) -> Self {
+        for root in &mut custom {
+            if !root.starts_with(b"/") {
+                root.insert(0, b'/');
+            }
+            if !root.ends_with(b"/") {
+                root.push(b'/');
+            }
+        }
+        custom.sort_by_key(|root| std::cmp::Reverse(root.len()));
+        Self { custom }
+    }
+
+    /// Guesses the root of a key prefix: the part before a resource or a group, or all of it.
+    ///
+    /// Returns `None` if the prefix overlaps a default root.
+    pub(crate) fn guess(prefix: &[u8]) -> Option<&[u8]> {
+        if ROOTS.iter().any(|root| root.starts_with(prefix) || prefix.starts_with(root)) {
+            return None;
+        }
+        let mut segments = prefix.strip_prefix(b"/")?.split(|byte| *byte == b'/');
+        let first = segments.next()?;
+        let rest = segments.take_while(|name| !name.contains(&b'.') && !is_built_in(plural(name)));
+        Some(&prefix[..rest.chain([first]).map(|name| name.len() + 1).sum()])
+    }
+
+    pub(crate) fn prefixes(&self) -> impl Iterator<Item = &[u8]> {
+        let defaults: &[&[u8]] = if self.custom.is_empty() { &ROOTS } else { &[] };
+        self.custom.iter().map(Vec::as_slice).chain(defaults.iter().copied())
+    }
+
+    /// Returns whether `prefix` is one of OpenShift's roots, and is in use only by default.
+    pub(crate) fn is_fallback(&self, prefix: &[u8]) -> bool {
+        self.custom.is_empty() && ROOTS[1..].contains(&prefix)
+    }
+
+    /// Returns `None` if the key does not belong to Kubernetes.
+    pub(crate) fn parse<'k>(&self, key: &'k [u8]) -> Option<ObjectKey<'k>> {
+        let mut rest = self.prefixes().find_map(|root| key.strip_prefix(root))?;
+        let (resource, group): (&[u8], _) = match take_segment(&mut rest)? {
+            b"services" | b"oauth" => match take_segment(&mut rest)? {
+                b"specs" => (b"services", None),
+                resource => (resource, None),
+            },
+            group if group.contains(&b'.') => (take_segment(&mut rest)?, Some(group)),
+            resource => (plural(resource), None),
+        };
+        let collection = &key[..key.len() - rest.len()];
+        let namespace = take_segment(&mut rest);
+        Some(ObjectKey { resource, group, namespace, name: rest, collection })
+    }
+}
+
+/// Removes the first segment of a path. Returns `None` if it is the only one.
+fn take_segment<'k>(path: &mut &'k [u8]) -> Option<&'k [u8]> {
+    let (segment, rest) = path.split_at(path.iter().position(|byte| *byte == b'/')?);
+    *path = &rest[1..];
+    Some(segment)
+}
+
+fn plural(stored: &[u8]) -> &[u8] {
+    match stored {
+        b"minions" => b"nodes",
+        b"controllers" => b"replicationcontrollers",
+        b"ingress" => b"ingresses",
+        other => other,
+    }
+}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct ObjectKey<'k> {
@@ -15,26 +95,20 @@ pub(crate) struct ObjectKey<'k> {
     /// The API group, which the keys of built-in resources omit.
     pub(crate) group: Option<&'k [u8]>,
     pub(crate) namespace: Option<&'k [u8]>,
+    pub(crate) name: &'k [u8],
+    /// The prefix that all keys of the resource share.
+    pub(crate) collection: &'k [u8],
 }
 
 impl<'k> ObjectKey<'k> {
-    /// Returns `None` if the key does not belong to Kubernetes.
+    /// Parses a key under the default roots.
     pub(crate) fn parse(key: &'k [u8]) -> Option<Self> {
-        let path = ROOTS.iter().find_map(|root| key.strip_prefix(*root))?;
-        let mut segments = path.split(|byte| *byte == b'/');
-        let (resource, group): (&[u8], _) = match segments.next()? {
-            b"minions" => (b"nodes", None),
-            b"controllers" => (b"replicationcontrollers", None),
-            b"ingress" => (b"ingresses", None),
-            b"services" | b"oauth" => match segments.next()? {
-                b"specs" => (b"services", None),
-                resource => (resource, None),
-            },
-            group if group.contains(&b'.') => (segments.next()?, Some(group)),
-            resource => (resource, None),
-        };
-        let first = segments.next()?;
-        Some(Self { resource, group, namespace: segments.next().map(|_name| first) })
+        Root::default().parse(key)
+    }
+
+    /// Returns whether the object is itself a Namespace.
+    pub(crate) fn is_namespace(&self) -> bool {
+        self.resource == b"namespaces" && self.group.is_none()
     }
 }
 
@@ -52,8 +126,11 @@ mod tests {
             ("/registry/example.test/widgets/a", "widgets", Some("example.test"), None),
         ] {
             let (group, namespace) = (group.map(str::as_bytes), namespace.map(str::as_bytes));
-            let expected = ObjectKey { resource: resource.as_bytes(), group, namespace };
-            assert_eq!(ObjectKey::parse(key.as_bytes()), Some(expected));
+            let found = ObjectKey::parse(key.as_bytes()).unwrap();
+            assert_eq!(
+                (found.resource, found.group, found.namespace),
+                (resource.as_bytes(), group, namespace)
+            );
         }
         assert_eq!(ObjectKey::parse(b"compact_rev_key"), None);
         assert_eq!(ObjectKey::parse(b"/registry/health"), None);

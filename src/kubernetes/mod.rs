@@ -8,10 +8,12 @@ mod decoder;
 mod encryption;
 mod key;
 mod protobuf;
+mod resource;
 mod schema;
 mod secret;
 
 pub(crate) use decoder::{DecodeError, Decoder, fuzz};
 pub(crate) use encryption::{ConfigError, Keyring};
-pub(crate) use key::ObjectKey;
+pub(crate) use key::{ObjectKey, Root};
+pub(crate) use resource::ResourceName;
 pub(crate) use secret::mask_secret;

@@ -2,14 +2,13 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::io::{self, Write};
 
 use bytes::Bytes;
 
 use super::sources::Sources;
 use super::timeline::{Journal, KeyId, Origin, Outcome, Replay, ValueCache, solve};
 use super::{Error, Input};
-use crate::analysis::export::{ExportSummary, Writer};
+use crate::analysis::{Deletion, Deletions, PastValue, Selector, SourceError};
 use crate::inspect::analysis::{DeletedKey, DeletedKeys};
 use crate::pb::mvccpb::KeyValue;
 
@@ -77,15 +76,25 @@ impl WalHistory<'_> {
         lost.map(|(span, _)| span.high.min(self.revision())).max().unwrap_or(0)
     }
 
-    /// Returns the changes of a key, oldest first.
-    pub(crate) fn changes(&self, key: &[u8]) -> Result<Vec<Change>, Error> {
-        Ok(self.collect(|other| other == key)?.into_values().next().unwrap_or_default().1)
+    /// Returns the changes of the selected keys, ordered by key and then from oldest to newest.
+    pub(crate) fn changes(&self, selector: &Selector) -> Result<Vec<Change>, Error> {
+        let found = self.collect(|key| !key.is_empty() && selector.contains(key))?;
+        Ok(found.into_values().flat_map(|(_, changes)| changes).collect())
     }
 
     /// Returns the wanted keys that once existed or may have, and that are gone, in key order.
     pub(crate) fn deleted(
         &self,
         wanted: impl Fn(&[u8]) -> bool,
+    ) -> Result<DeletedKeys<Change>, Error> {
+        self.find_deleted(&wanted, &mut |_| {})
+    }
+
+    /// For each key that it returns, passes the changes before the last value to `earlier`.
+    fn find_deleted(
+        &self,
+        wanted: &dyn Fn(&[u8]) -> bool,
+        earlier: &mut dyn FnMut(&[Change]),
     ) -> Result<DeletedKeys<Change>, Error> {
         let (replay, mut keys, mut compacted) = (&self.replay, Vec::new(), 0);
         for (key, changes) in self.collect(wanted)?.into_values() {
@@ -105,6 +114,7 @@ impl WalHistory<'_> {
             let (put, later) = (changes[at], &changes[at + 1..]);
             let is_last = later.iter().all(|change| change.is_delete) && !self.has_gap_after(&put);
             let delete = later.first().filter(|delete| delete.is_proven && is_last);
+            earlier(&changes[..at]);
             keys.push(DeletedKey {
                 last_value: put,
                 deleted_revision: delete.and_then(|delete| delete.revision),
@@ -114,23 +124,46 @@ impl WalHistory<'_> {
         Ok(DeletedKeys { count: keys.len(), keys, more: false, compacted })
     }
 
-    /// Writes the last values of deleted keys as an export. An `io::Error` comes from `out`.
-    pub(crate) fn export<E: From<Error> + From<io::Error>>(
+    /// Returns the selected deleted keys, for restoring them.
+    ///
+    /// If etcd may have rejected every put of a key, restoring it could create a key that never
+    /// existed. Such a key goes to `left_out`, unless the selector names it exactly.
+    pub(crate) fn deletions(
         &self,
-        found: &DeletedKeys<Change>,
-        out: &mut dyn Write,
-    ) -> Result<ExportSummary, E> {
-        let leases = self.replay.buckets().leases();
-        let ttls: BTreeMap<_, _> = leases.iter().map(|lease| (lease.id, lease.ttl)).collect();
-        let mut writer = Writer::begin(out, self.revision())?;
-        for key in &found.keys {
-            let pair = self.pair(&key.last_value)?;
-            if let Some(ttl) = ttls.get(&pair.lease).filter(|_| writer.needs_lease(pair.lease)) {
-                writer.lease(pair.lease, *ttl)?;
+        selector: &Selector,
+        left_out: &dyn Fn(&[u8]),
+    ) -> Result<Deletions<'_>, Error> {
+        let mut earlier = Vec::new();
+        let found = self.find_deleted(&|key| selector.contains(key), &mut |before| {
+            let likely = before.iter().rev().filter(|change| change.is_likely);
+            earlier
+                .push(likely.take_while(|change| !change.is_delete).copied().collect::<Vec<_>>());
+        })?;
+        let mut keys = Vec::new();
+        for (key, earlier) in found.keys.into_iter().zip(earlier) {
+            let doubtful = (!key.last_value.is_likely).then(|| self.pair(&key.last_value));
+            match doubtful.transpose()? {
+                Some(pair) if !selector.names(&pair.key) => left_out(&pair.key),
+                _ => keys.push((key, earlier)),
             }
-            writer.logged_key(&pair, key.deleted_revision, key.outcome_unknown)?;
         }
-        Ok(ExportSummary { compacted_keys: found.compacted, ..writer.finish()? })
+        let keys = keys.into_iter().map(move |(key, earlier)| {
+            let load = move |change: Change| {
+                let outcome_unknown = key.outcome_unknown || !change.is_proven;
+                Ok::<_, SourceError>(PastValue { pair: self.pair(&change)?, outcome_unknown })
+            };
+            Ok(Deletion {
+                last: load(key.last_value)?,
+                deleted_revision: key.deleted_revision,
+                earlier: Box::new(earlier.into_iter().map(load)),
+            })
+        });
+        Ok(Deletions { keys: Box::new(keys), compacted: found.compacted })
+    }
+
+    /// Returns the TTL of each lease that exists.
+    pub(crate) fn lease_ttls(&self) -> BTreeMap<i64, i64> {
+        self.replay.buckets().leases().iter().map(|lease| (lease.id, lease.ttl)).collect()
     }
 
     /// Reads the key and the value of a change. A revision or a version that is unknown is 0.
@@ -225,3 +258,9 @@ impl WalHistory<'_> {
 }
 
 type ChangesByKey = BTreeMap<Box<[u8]>, (Option<KeyId>, Vec<Change>)>;
+
+impl From<Error> for SourceError {
+    fn from(error: Error) -> Self {
+        Self::Read(Box::new(error))
+    }
+}

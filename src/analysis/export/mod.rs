@@ -15,4 +15,4 @@ mod writer;
 pub(crate) use line::SIGNATURE;
 pub(crate) use reader::{ReadError, fuzz};
 pub(crate) use validated::ValidatedExport;
-pub(crate) use writer::{ExportSummary, Writer};
+pub(crate) use writer::{ExportSummary, LeaseTtl, Writer};

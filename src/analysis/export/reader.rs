@@ -176,8 +176,8 @@ mod tests {
     fn export(put: &PutRequest) -> String {
         let PutRequest { key, value, lease, .. } = put.clone();
         let mut out = Vec::new();
-        let mut writer = Writer::begin(&mut out, 5).unwrap();
-        writer.key(&KeyValue { key, value, lease, ..KeyValue::default() }, None).unwrap();
+        let mut writer = Writer::begin(&mut out, 5, &|_| Ok(None)).unwrap();
+        writer.key(&KeyValue { key, value, lease, ..KeyValue::default() }, None, false).unwrap();
         writer.finish().unwrap();
         String::from_utf8(out).unwrap()
     }

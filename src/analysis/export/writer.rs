@@ -6,6 +6,7 @@ use std::io::{self, Write};
 use serde::Serialize;
 
 use super::line::{FORMAT, KeyLine, Line, VERSION};
+use crate::analysis::SourceError;
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default, Serialize)]
@@ -17,9 +18,13 @@ pub(crate) struct ExportSummary {
     pub(crate) compacted_keys: u64,
 }
 
+/// Returns the TTL of a lease that exists.
+pub(crate) type LeaseTtl<'a> = &'a dyn Fn(i64) -> Result<Option<i64>, SourceError>;
+
 /// An export in progress. Import rejects the output unless [`Writer::finish`] ran.
 pub(crate) struct Writer<'w> {
     out: &'w mut dyn Write,
+    lease_ttl: LeaseTtl<'w>,
     buffer: Vec<u8>,
     checksum: crc32fast::Hasher,
     seen_leases: HashSet<i64>,
@@ -27,9 +32,14 @@ pub(crate) struct Writer<'w> {
 }
 
 impl<'w> Writer<'w> {
-    pub(crate) fn begin(out: &'w mut dyn Write, revision: i64) -> io::Result<Self> {
+    pub(crate) fn begin(
+        out: &'w mut dyn Write,
+        revision: i64,
+        lease_ttl: LeaseTtl<'w>,
+    ) -> io::Result<Self> {
         let mut writer = Self {
             out,
+            lease_ttl,
             buffer: Vec::new(),
             checksum: crc32fast::Hasher::new(),
             seen_leases: HashSet::new(),
@@ -40,31 +50,24 @@ impl<'w> Writer<'w> {
         Ok(writer)
     }
 
-    /// Returns true once per lease. The caller then writes the lease, if it still exists.
-    pub(crate) fn needs_lease(&mut self, id: i64) -> bool {
-        id != 0 && self.seen_leases.insert(id)
-    }
-
-    pub(crate) fn lease(&mut self, id: i64, ttl: i64) -> io::Result<()> {
-        self.summary.leases += 1;
-        self.line(&Line::Lease { id: format!("{id:016x}"), ttl })
-    }
-
-    pub(crate) fn key(&mut self, pair: &KeyValue, deleted_revision: Option<i64>) -> io::Result<()> {
-        self.logged_key(pair, deleted_revision, false)
-    }
-
-    /// Writes a key whose value may come from a request that was rejected.
-    pub(crate) fn logged_key(
+    /// Writes a key. Its lease comes first, unless that is already written or no longer exists.
+    pub(crate) fn key(
         &mut self,
         pair: &KeyValue,
         deleted_revision: Option<i64>,
         outcome_unknown: bool,
-    ) -> io::Result<()> {
+    ) -> Result<(), SourceError> {
+        if pair.lease != 0
+            && self.seen_leases.insert(pair.lease)
+            && let Some(ttl) = (self.lease_ttl)(pair.lease)?
+        {
+            self.summary.leases += 1;
+            self.line(&Line::Lease { id: format!("{:016x}", pair.lease), ttl })?;
+        }
         let mut line = KeyLine::new(pair, deleted_revision);
         line.outcome_unknown = outcome_unknown;
         self.summary.keys += 1;
-        self.line(&Line::Key(line))
+        Ok(self.line(&Line::Key(line))?)
     }
 
     pub(crate) fn finish(mut self) -> io::Result<ExportSummary> {

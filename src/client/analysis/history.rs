@@ -1,12 +1,14 @@
 //! Reads the history that a cluster retains, by watching from its oldest revision.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use bytes::Bytes;
 use tokio::time::Instant;
 
 use super::AnalysisError;
-use super::scan::range_of;
-use crate::analysis::Scope;
+use super::scan::{Scan, range_of, readable_scopes};
+use crate::analysis::{NO_PROGRESS, Scope, Selector};
 use crate::client::{Client, WatchError};
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
@@ -15,33 +17,77 @@ use crate::schema::Version;
 /// How often the server is asked whether the watch has caught up.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
 
-#[derive(Debug)]
-pub(crate) struct KeyHistory {
-    /// 0 if the cluster was never compacted.
-    pub(crate) compact_revision: i64,
-    /// Oldest first. Starts with the key's value at the compaction, if it had one.
-    pub(crate) events: Vec<Event>,
-}
-
-pub(crate) async fn key_history(client: &Client, key: &[u8]) -> Result<KeyHistory, AnalysisError> {
-    let scope = Scope::Key(key.to_vec());
-    let now = client.range(range_of(&scope)).await?;
-    let end = match now.kvs.first() {
-        Some(pair) => End::Event(pair.mod_revision),
-        None => End::Revision(now.header.unwrap_or_default().revision),
-    };
-    let event =
-        |kind: EventType, pair| Event { r#type: kind.into(), kv: Some(pair), prev_kv: None };
+/// Returns the compact revision, and the events up to `revision` by key and then by revision.
+///
+/// A key's events start with its value at the compaction, if it had one.
+pub(super) async fn changes(
+    client: &Client,
+    selector: &Selector,
+    revision: i64,
+) -> Result<(i64, Vec<Event>), AnalysisError> {
     let mut events = Vec::new();
-    let compact_revision =
-        replay(client, &scope, end, |kind, pair| events.push(event(kind, pair))).await?;
-    if compact_revision > 0 {
-        let base = RangeRequest { revision: compact_revision, ..range_of(&scope) };
-        if let Some(pair) = client.range(base).await?.kvs.pop() {
-            events.insert(0, event(EventType::Put, pair));
+    let compacted =
+        replay_selected(client, selector, revision, &mut |kind, pair| events.push((kind, pair)))
+            .await?;
+    if compacted > 0 {
+        // A compaction may have run between the watches of two scopes.
+        events.retain(|(_, pair)| pair.mod_revision > compacted);
+        let mut scan =
+            Scan::begin(client, selector, compacted.min(revision), false, NO_PROGRESS).await?;
+        while let Some(page) = scan.next_page().await? {
+            events.extend(page.into_iter().map(|pair| (EventType::Put, pair)));
         }
     }
-    Ok(KeyHistory { compact_revision, events })
+    events.sort_by(|(_, a), (_, b)| (&a.key, a.mod_revision).cmp(&(&b.key, b.mod_revision)));
+    let event =
+        |(kind, pair): (EventType, _)| Event { r#type: kind.into(), kv: Some(pair), prev_kv: None };
+    Ok((compacted, events.into_iter().map(event).collect()))
+}
+
+/// Returns the keys that are deleted at `revision` in key order, each with its deletion's revision.
+pub(super) async fn deletions(
+    client: &Client,
+    selector: &Selector,
+    revision: i64,
+) -> Result<Vec<(Bytes, i64)>, AnalysisError> {
+    let mut deleted = BTreeMap::new();
+    let mut record = |kind, pair: KeyValue| {
+        match kind {
+            // The copy lets the response's buffer be freed.
+            EventType::Delete => {
+                deleted.insert(Bytes::copy_from_slice(&pair.key), pair.mod_revision)
+            }
+            EventType::Put => deleted.remove(&pair.key),
+        };
+    };
+    replay_selected(client, selector, revision, &mut record).await?;
+    Ok(deleted.into_iter().collect())
+}
+
+/// Visits the retained events of the selected keys up to `revision`. Returns the compact revision.
+async fn replay_selected(
+    client: &Client,
+    selector: &Selector,
+    revision: i64,
+    visit: &mut dyn FnMut(EventType, KeyValue),
+) -> Result<i64, AnalysisError> {
+    let mut compacted = 0;
+    for scope in readable_scopes(client, selector).await? {
+        let newest = match scope {
+            Scope::Key(_) => {
+                client.range(RangeRequest { revision, ..range_of(&scope) }).await?.kvs.pop()
+            }
+            Scope::Prefix(_) => None,
+        };
+        let end = newest.map_or(End::Revision(revision), |pair| End::Event(pair.mod_revision));
+        let selected = |kind, pair: KeyValue| {
+            if selector.contains(&pair.key) {
+                visit(kind, pair);
+            }
+        };
+        compacted = replay(client, &scope, end, selected).await?.max(compacted);
+    }
+    Ok(compacted)
 }
 
 /// The last revision to replay.

@@ -2,15 +2,14 @@
 //!
 //! The client handle's time limit applies to each request, not to a whole analysis.
 
+mod churn;
 mod error;
-mod export;
 mod history;
 mod import;
 mod scan;
-mod top;
+mod source;
 
+pub(crate) use churn::watch_writes;
 pub(crate) use error::AnalysisError;
-pub(crate) use export::export;
-pub(crate) use history::key_history;
 pub(crate) use import::{ImportOptions, ImportSummary, import};
-pub(crate) use top::{LiveTop, top, watch_writes};
+pub(crate) use source::ClusterSource;

@@ -1,22 +1,21 @@
-//! Reads all keys of a scope at one revision, in time linear in their number.
-//!
-//! etcd counts the keys up to `range_end` on every request, whatever the limit. Paging toward a
-//! fixed end is therefore quadratic. This scan ends each request at a nearby prefix boundary, and
-//! widens that window when it runs out of keys.
+//! Reads the selected keys of a cluster at one revision.
 
-use bytes::Bytes;
 use prost::Message;
 
-use crate::analysis::{OnProgress, Scope};
+use crate::analysis::{OnProgress, Scope, Selector};
 use crate::client::keys::range_of_prefix;
-use crate::client::{Client, Error, next_key, prefix_end};
+use crate::client::range_cursor::RangeCursor;
+use crate::client::{Client, Code, Error};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::KeyValue;
 
 const PAGE_BYTES: usize = 4 << 20;
 const FIRST_PAGE_KEYS: i64 = 100;
 /// Bounds the response when small values are followed by large ones.
-const MAX_PAGE_KEYS: usize = 1000;
+const MAX_PAGE_VALUES: usize = 1000;
+const MAX_PAGE_KEYS: usize = 10_000;
+/// The page length while listing resources. One page covers many small resources.
+const DISCOVERY_KEYS: i64 = 250;
 
 pub(super) fn range_of(scope: &Scope) -> RangeRequest {
     match scope {
@@ -25,73 +24,109 @@ pub(super) fn range_of(scope: &Scope) -> RangeRequest {
     }
 }
 
+/// Returns the cheapest request that a user who can read `scope` may make.
+pub(super) fn probe(scope: &Scope) -> RangeRequest {
+    RangeRequest { key: range_of(scope).key, keys_only: true, ..RangeRequest::default() }
+}
+
+/// Returns the selector's scopes, without the speculative ones that the user may not read.
+pub(super) async fn readable_scopes(
+    client: &Client,
+    selector: &Selector,
+) -> Result<Vec<Scope>, Error> {
+    let mut scopes = Vec::new();
+    for scope in selector.scopes() {
+        if selector.is_speculative(scope) {
+            match client.range(probe(scope)).await {
+                Err(error) if error.code() == Code::PermissionDenied => continue,
+                reply => _ = reply?,
+            }
+        }
+        scopes.push(scope.clone());
+    }
+    Ok(scopes)
+}
+
+/// Returns scopes that hold only selected keys. It lists the resources without reading any value.
+async fn exact_scopes(
+    client: &Client,
+    selector: &Selector,
+    revision: i64,
+) -> Result<Vec<Scope>, Error> {
+    if !selector.objects().is_set() {
+        return Ok(selector.scopes().to_vec());
+    }
+    let mut found: Vec<_> = selector.exact_keys().iter().cloned().map(Scope::Key).collect();
+    for scope in readable_scopes(client, selector).await? {
+        let Scope::Prefix(prefix) = &scope else { continue };
+        let mut cursor =
+            RangeCursor::new(RangeRequest { revision, keys_only: true, ..range_of(&scope) });
+        while let Some(request) = cursor.request(DISCOVERY_KEYS) {
+            let page = client.range(request).await?;
+            cursor.advance(&page);
+            let mut objects: Vec<_> =
+                page.kvs.iter().map(|pair| selector.root().parse(&pair.key)).collect();
+            objects.dedup_by_key(|object| object.map(|object| object.collection));
+            for object in objects.iter().flatten() {
+                let scopes = selector.objects().scopes_of_resource(object);
+                found.extend(scopes.iter().filter_map(|scope| scope.within(prefix)));
+            }
+            if let Some(Some(last)) = objects.last() {
+                cursor.skip_prefix(last.collection);
+            }
+        }
+    }
+    Ok(Scope::disjoint(found))
+}
+
+/// A read in progress. No request is pending between pages, so a slow caller causes no timeout.
 pub(super) struct Scan<'a> {
     client: &'a Client,
     progress: OnProgress<'a>,
-    /// The next request. `None` after the last page.
-    request: Option<RangeRequest>,
-    end: Bytes,
-    /// The length of the scope's prefix, which is the widest window.
-    scope_length: usize,
-    /// The prefix whose end is the end of the next request.
-    window: Bytes,
-    /// How many bytes to drop from the window when it runs out.
-    step: usize,
+    /// The unfinished ranges, last first.
+    cursors: Vec<RangeCursor>,
+    /// The length of the next page, or `None` at the start of a range.
+    limit: Option<i64>,
     done: u64,
+    /// The number of keys in the ranges that were started.
     total: u64,
-    pub(super) revision: i64,
 }
 
 impl<'a> Scan<'a> {
-    /// Counts the keys and fixes the revision. 0 means the current revision.
     pub(super) async fn begin(
         client: &'a Client,
-        scope: &Scope,
+        selector: &Selector,
         revision: i64,
+        keys_only: bool,
         progress: OnProgress<'a>,
     ) -> Result<Self, Error> {
-        let range = range_of(scope);
-        let count = RangeRequest { revision, count_only: true, ..range.clone() };
-        let count = client.range(count).await?;
-        let revision =
-            if revision > 0 { revision } else { count.header.unwrap_or_default().revision };
-        let (Scope::Key(prefix) | Scope::Prefix(prefix)) = scope;
-        Ok(Self {
-            client,
-            progress,
-            end: range.range_end.clone(),
-            request: Some(RangeRequest { revision, limit: FIRST_PAGE_KEYS, ..range }),
-            scope_length: prefix.len(),
-            window: Bytes::new(),
-            step: 1,
-            done: 0,
-            total: count.count.unsigned_abs(),
-            revision,
-        })
+        let scopes = exact_scopes(client, selector, revision).await?;
+        let cursor =
+            |scope| RangeCursor::new(RangeRequest { revision, keys_only, ..range_of(scope) });
+        let cursors = scopes.iter().rev().map(cursor).collect();
+        Ok(Self { client, progress, cursors, limit: None, done: 0, total: 0 })
     }
 
     /// Returns the next page in key order. A page can be empty.
     pub(super) async fn next_page(&mut self) -> Result<Option<Vec<KeyValue>>, Error> {
-        let Some(mut request) = self.request.take() else { return Ok(None) };
-        let page = self.client.range(request.clone()).await?;
+        let Some(cursor) = self.cursors.last_mut() else { return Ok(None) };
+        let Some(request) = cursor.request(self.limit.unwrap_or(FIRST_PAGE_KEYS)) else {
+            self.cursors.pop();
+            self.limit = None;
+            return Ok(Some(Vec::new()));
+        };
+        let max_limit = if request.keys_only { MAX_PAGE_KEYS } else { MAX_PAGE_VALUES };
+        let page = self.client.range(request).await?;
+        cursor.advance(&page);
+        if self.limit.is_none() {
+            self.total += page.count.unsigned_abs();
+        }
+        if page.more {
+            let fitting = PAGE_BYTES / page.encoded_len().div_ceil(page.kvs.len().max(1));
+            self.limit = Some(fitting.clamp(2, max_limit) as i64);
+        }
         self.done += page.kvs.len() as u64;
         (self.progress)(self.done, self.total);
-        if let (true, Some(first), Some(last)) = (page.more, page.kvs.first(), page.kvs.last()) {
-            let fitting = page.kvs.len() * PAGE_BYTES / page.encoded_len();
-            request.limit = fitting.clamp(2, MAX_PAGE_KEYS) as i64;
-            request.key = next_key(&last.key);
-            let shared = first.key.iter().zip(&last.key).take_while(|(a, b)| a == b).count();
-            (self.window, self.step) = (last.key.slice(..shared), 1);
-        } else if request.range_end == self.end {
-            return Ok(Some(page.kvs));
-        } else {
-            request.key = request.range_end;
-            self.window = request.key.slice(..request.key.len().saturating_sub(self.step));
-            self.step = self.step.saturating_mul(2);
-        }
-        let within_scope = self.window.len() > self.scope_length;
-        request.range_end = if within_scope { prefix_end(&self.window) } else { self.end.clone() };
-        self.request = Some(request);
         Ok(Some(page.kvs))
     }
 }

@@ -1,18 +1,20 @@
-//! The flags of `top` and `churn`.
+//! The flags of `top` and `churn`, and checks of flags that several commands have.
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
+use std::path::Path;
 
-use crate::analysis::{Grouping, Query, Scope};
+use super::SelectorArgs;
+use crate::analysis::{Grouping, Query};
+use crate::kubernetes::{Decoder, Keyring};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct QueryArgs {
     /// Group keys by prefix, or by Kubernetes resource or namespace
     #[arg(long, value_name = "group", default_value = "prefix")]
     by: String,
-    /// Count only the keys with this prefix
-    #[arg(long, value_name = "string")]
-    prefix: Option<OsString>,
+    #[command(flatten)]
+    keys: SelectorArgs,
     /// Number of key segments in a group (default: 2, or 1 after --prefix)
     #[arg(long, value_name = "uint")]
     depth: Option<usize>,
@@ -25,12 +27,17 @@ pub(crate) struct QueryArgs {
 }
 
 impl QueryArgs {
-    pub(crate) fn query(&self) -> Result<Query, String> {
-        let prefix = self.prefix.as_deref().unwrap_or_default().as_bytes();
+    /// Also returns up to `inputs` files from the positional arguments.
+    pub(crate) fn query(
+        &self,
+        args: &[OsString],
+        inputs: usize,
+    ) -> Result<(Query, Vec<OsString>), String> {
+        let (selector, files) =
+            self.keys.needing_root(self.by != "prefix").with_inputs(args, inputs)?;
         let grouping = match self.by.as_str() {
             "prefix" => Grouping::Prefix {
-                skip: prefix.len(),
-                depth: self.depth.unwrap_or(if prefix.is_empty() { 2 } else { 1 }),
+                depth: self.depth.unwrap_or(if selector.is_all() { 2 } else { 1 }),
                 delimiter: parse_delimiter(&self.delimiter)?,
             },
             "resource" | "namespace" if self.depth.is_some() || self.delimiter != "/" => {
@@ -43,7 +50,7 @@ impl QueryArgs {
             }
         };
         let limit = if self.limit == 0 { usize::MAX } else { self.limit };
-        Ok(Query { scope: Scope::Prefix(prefix.to_vec()), grouping, limit })
+        Ok((Query { selector, grouping, limit }, files))
     }
 }
 
@@ -52,4 +59,18 @@ pub(crate) fn parse_delimiter(text: &OsStr) -> Result<u8, String> {
         [byte] => Ok(*byte),
         _ => Err(format!("--delimiter must be one ASCII character, found {text:?}")),
     }
+}
+
+/// Returns the value of `--rev`, or 0 for the current revision.
+pub(crate) fn check_revision(flag: Option<i64>) -> Result<i64, String> {
+    match flag.unwrap_or(0) {
+        ..0 => Err("--rev must not be negative".into()),
+        revision => Ok(revision),
+    }
+}
+
+/// Returns a decoder with the keys of `--encryption-config`.
+pub(crate) fn load_decoder(config: Option<&Path>) -> Result<Decoder, String> {
+    let keyring = config.map(Keyring::load).transpose().map_err(|error| error.to_string())?;
+    Ok(Decoder::new(keyring.unwrap_or_default()))
 }

@@ -1,10 +1,81 @@
-//! Prints the revisions of one key for both `history` commands.
+//! The flags and the output of both `history` commands.
 
+use std::ffi::OsString;
 use std::io::{self, Write};
 
-use super::{KubernetesPrinter, escape};
+use super::{
+    KubernetesArgs, KubernetesFormat, KubernetesPrinter, Positional, SelectorArgs, escape,
+};
+use crate::analysis::{KeyHistory, Scope, Selector, SourceError};
 use crate::cmd::output::{Format, Look, Show, diff, json, kv};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct HistoryFlags {
+    /// Show what changed from each revision to the next
+    #[arg(long)]
+    diff: bool,
+    /// Decode Kubernetes objects and escape binary values, even when ekctl writes to a pipe
+    #[arg(long)]
+    decode: bool,
+    #[command(flatten)]
+    keys: SelectorArgs,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+impl HistoryFlags {
+    /// Also returns the `inputs` files from the arguments.
+    pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), String> {
+        if self.keys.is_set() || self.args.len() == inputs + 1 {
+            return self.keys.parse(&self.args, inputs, Positional::Key);
+        }
+        let input = if inputs > 0 { ", and a file or data directory" } else { "" };
+        Err(format!("history takes one key or a flag such as --prefix{input}"))
+    }
+
+    /// Chooses how to print. `decodes` is the default for values.
+    pub(crate) fn style(
+        &self,
+        selector: &Selector,
+        write_out: &str,
+        look: &Look,
+        decodes: bool,
+    ) -> Result<HistoryStyle, String> {
+        if self.kubernetes.is_set() && look.format != Format::Simple {
+            return Err(KubernetesArgs::UNUSED.into());
+        }
+        if self.decode && look.format != Format::Simple {
+            return Err(
+                "--decode applies to the default format; use -w k8s-json for decoded JSON".into()
+            );
+        }
+        let named = KubernetesFormat::named(write_out);
+        let decodes =
+            (decodes && (self.diff || !look.hex)) || self.decode || self.kubernetes.is_set();
+        let format = named.or(decodes.then_some(KubernetesFormat::Yaml));
+        let printer = format.map(|format| self.kubernetes.printer(format)).transpose();
+        Ok(HistoryStyle {
+            diff: self.diff,
+            printer: printer.map_err(|error| error.to_string())?,
+            as_events: named.is_some(),
+            names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
+        })
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct HistoryStyle {
+    diff: bool,
+    /// Decodes the values. Without it, they are printed as stored.
+    printer: Option<KubernetesPrinter>,
+    /// Whether `-w` names a Kubernetes format.
+    as_events: bool,
+    /// Whether several keys can be selected.
+    names_keys: bool,
+}
 
 /// A change that only the WAL has.
 pub(crate) struct Logged {
@@ -12,37 +83,36 @@ pub(crate) struct Logged {
     pub(crate) outcome_unknown: bool,
 }
 
-type FindLogged<'a, T> = &'a dyn Fn(&T) -> Option<Logged>;
-
-/// A key's history. Each item is loaded as it is printed, so the values need not fit in memory.
-pub(crate) struct HistoryView<'a, T> {
-    /// 0 if nothing was compacted.
-    pub(crate) compact_revision: i64,
-    /// Oldest first.
-    pub(crate) items: &'a [T],
-    pub(crate) load: &'a dyn Fn(&T) -> io::Result<Event>,
-    /// `None` if the WAL was not searched.
-    pub(crate) logged: Option<FindLogged<'a, T>>,
-    pub(crate) diff: bool,
-    /// Decodes the values. Without it, they are printed as stored.
-    pub(crate) printer: Option<&'a KubernetesPrinter>,
-    /// Whether `-w` names a Kubernetes format.
-    pub(crate) as_events: bool,
+/// Each event is loaded as it is printed, so the values need not fit in memory.
+pub(crate) struct HistoryView<'a> {
+    pub(crate) history: KeyHistory<'a>,
+    /// Looks up an event by its index. `None` if the WAL was not searched.
+    pub(crate) logged: Option<&'a dyn Fn(usize) -> Option<Logged>>,
+    pub(crate) style: &'a HistoryStyle,
 }
 
-impl<T> HistoryView<'_, T> {
+impl HistoryView<'_> {
+    fn load(&self, index: usize) -> io::Result<Event> {
+        (self.history.event)(index).map_err(|error| match error {
+            SourceError::Read(error) => io::Error::other(error),
+            SourceError::Output(error) => error,
+        })
+    }
+
     fn write_events(&self, printer: &KubernetesPrinter, out: &mut dyn Write) -> io::Result<()> {
-        let mut prev_kv = None;
-        for item in self.items {
-            let event = Event { prev_kv, ..(self.load)(item)? };
+        let mut previous: Option<KeyValue> = None;
+        for item in 0..self.history.len {
+            let mut event = self.load(item)?;
+            event.prev_kv =
+                previous.filter(|old| event.kv.as_ref().is_some_and(|new| new.key == old.key));
             printer.write_event(&event, out)?;
-            prev_kv = event.kv;
+            previous = event.kv;
         }
         Ok(())
     }
 
     fn write_value(&self, pair: &KeyValue, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        match self.printer {
+        match self.style.printer.as_ref() {
             Some(printer) => printer.write_value(pair, out),
             None if look.hex => writeln!(out, "{}", escape(&pair.value)),
             None => {
@@ -53,29 +123,32 @@ impl<T> HistoryView<'_, T> {
     }
 }
 
-impl<T> Show for HistoryView<'_, T> {
+impl Show for HistoryView<'_> {
     const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
 
     fn simple(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
-        if let Some(printer) = self.printer.filter(|_| self.as_events && !self.diff) {
+        if let Some(printer) =
+            self.style.printer.as_ref().filter(|_| self.style.as_events && !self.style.diff)
+        {
             return self.write_events(printer, out);
         }
-        let compacted = self.compact_revision;
+        let compacted = self.history.compact_revision;
         if compacted > 0 && self.logged.is_some() {
             writeln!(out, "changes up to revision {compacted} may be missing from the WAL")?;
         } else if compacted > 0 {
             writeln!(out, "compacted at revision {compacted}: earlier changes are not available")?;
         }
-        match (self.items, compacted) {
-            ([], 0) => writeln!(out, "the key was never put")?,
-            ([], _) => {
+        match (self.history.len, compacted) {
+            (0, _) if self.style.names_keys => writeln!(out, "no keys match")?,
+            (0, 0) => writeln!(out, "the key was never put")?,
+            (0, _) => {
                 writeln!(out, "key not found: it never existed, or its deletion was compacted")?
             }
             _ => {}
         }
         let mut previous: Option<KeyValue> = None;
-        for item in self.items {
-            let event = (self.load)(item)?;
+        for item in 0..self.history.len {
+            let event = self.load(item)?;
             let (kind, pair) = (event.r#type(), event.kv.unwrap_or_default());
             if previous.is_some() || compacted > 0 {
                 writeln!(out)?;
@@ -83,6 +156,9 @@ impl<T> Show for HistoryView<'_, T> {
             match pair.mod_revision {
                 0 => write!(out, "revision unknown: {}", kind.as_str_name())?,
                 revision => write!(out, "revision {revision}: {}", kind.as_str_name())?,
+            }
+            if self.style.names_keys {
+                write!(out, " {}", escape(&pair.key))?;
             }
             if kind == EventType::Put && pair.version > 0 {
                 write!(out, ", version {}", pair.version)?;
@@ -96,7 +172,10 @@ impl<T> Show for HistoryView<'_, T> {
                 write!(out, " (WAL entry {index}{mark})")?;
             }
             writeln!(out)?;
-            match (previous.filter(|_| self.diff), self.printer) {
+            match (
+                previous.filter(|old| self.style.diff && old.key == pair.key),
+                self.style.printer.as_ref(),
+            ) {
                 (Some(old), Some(printer)) => {
                     printer.write_diff(&pair.key, [&old.value, &pair.value], out)?
                 }
@@ -111,9 +190,9 @@ impl<T> Show for HistoryView<'_, T> {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            object.int("compactRevision", self.compact_revision)?;
-            object.list("events", self.items, |out, item| {
-                let event = (self.load)(item)?;
+            object.int("compactRevision", self.history.compact_revision)?;
+            object.list("events", &Vec::from_iter(0..self.history.len), |out, &item| {
+                let event = self.load(item)?;
                 let pair = event.kv.unwrap_or_default();
                 json::object(out, |object| {
                     object.always_int("revision", pair.mod_revision)?;

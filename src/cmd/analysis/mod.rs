@@ -1,16 +1,26 @@
 //! The flags and printers that the analysis commands of `ekctl` and `ekutl` share.
 
 mod args;
+mod diff;
 mod export;
 mod format;
+mod grep;
 mod history;
 mod kubernetes;
 mod out_file;
+mod selector;
 pub(crate) mod tables;
+mod tally;
+mod tree;
 
-pub(crate) use args::{QueryArgs, parse_delimiter};
-pub(crate) use export::ExportFlags;
+pub(crate) use args::{QueryArgs, check_revision, load_decoder, parse_delimiter};
+pub(crate) use diff::{Comparison, DiffFlags};
+pub(crate) use export::{ExportFlags, unknown_outcome};
 pub(crate) use format::{SummaryFormat, count, escape};
-pub(crate) use history::{HistoryView, Logged};
+pub(crate) use grep::{GREP_HELP, GrepFlags};
+pub(crate) use history::{HistoryFlags, HistoryView, Logged};
 pub(crate) use kubernetes::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 pub(crate) use out_file::OutFile;
+pub(crate) use selector::{Positional, SelectorArgs};
+pub(crate) use tally::note;
+pub(crate) use tree::{Tree, TreeFlags};

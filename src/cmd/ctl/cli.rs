@@ -5,9 +5,9 @@ use std::ffi::OsString;
 use clap::Args as _;
 
 use super::commands::{
-    alarm, auth, bench, check, compaction, context, defrag, del, doctor, downgrade, elect,
-    endpoint, export, get, history, import, lease, lock, make_mirror, member, move_leader, put,
-    role, snapshot, top, tree, txn, user, watch,
+    alarm, auth, bench, check, compaction, context, defrag, del, diff, doctor, downgrade, elect,
+    endpoint, export, get, grep, history, import, lease, lock, make_mirror, member, move_leader,
+    put, role, snapshot, top, tree, txn, user, watch,
 };
 use super::globals::Globals;
 use super::parse::txn_file;
@@ -174,13 +174,19 @@ commands! {
         /// Show keys as a directory tree
         "tree" Tree(tree::TreeArgs)
             .next_help_heading(BEYOND)
-            .override_usage("tree [options] [prefix]")
+            .override_usage("tree [options] [prefix...]")
             .after_long_help("  ekctl tree /registry/ --depth 2 --count");
         /// Show every retained revision of a key
         "history" History(history::HistoryArgs)
             .next_help_heading(BEYOND)
-            .override_usage("history [options] <key>")
+            .override_usage("history [options] <key | prefix... --prefix>")
             .after_long_help("  ekctl history /app/config --diff");
+        /// Search keys and decoded values
+        "grep" Grep(grep::GrepArgs)
+            .next_help_heading(BEYOND);
+        /// Compare the cluster with a backup or an earlier revision
+        "diff" Diff(diff::DiffArgs)
+            .next_help_heading(BEYOND);
         /// Check the health of a cluster and suggest fixes
         "doctor" Doctor(doctor::DoctorArgs)
             .next_help_heading(BEYOND);
@@ -247,6 +253,8 @@ pub const STYLE: Style = Style {
                 "compaction",
                 "tree",
                 "history",
+                "grep",
+                "diff",
                 "top",
                 "export",
                 "import",
@@ -324,6 +332,8 @@ pub const STYLE: Style = Style {
         ("role get", "write-out", Here::Formats(AUTH_FORMATS)),
         ("bench watch", "write-out", Here::Formats(REPORT_FORMATS)),
         ("doctor", "write-out", Here::Formats(&["json", "simple", "table", "ndjson", "yaml"])),
+        ("grep", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("diff", "write-out", Here::Formats(REPORT_FORMATS)),
         ("top", "write-out", Here::Formats(REPORT_FORMATS)),
         ("export", "write-out", Here::Formats(REPORT_FORMATS)),
         ("import", "write-out", Here::Formats(REPORT_FORMATS)),

@@ -6,9 +6,9 @@ use std::process::ExitCode;
 
 use super::cli::{Command, Ctl, STYLE};
 use super::commands::{
-    alarm, auth, bench, check, compaction, completion, context, defrag, del, doctor, downgrade,
-    elect, endpoint, export, get, history, import, lease, lock, make_mirror, member, move_leader,
-    put, role, snapshot, top, tree, txn, user, watch,
+    alarm, auth, bench, check, compaction, completion, context, defrag, del, diff, doctor,
+    downgrade, elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror,
+    member, move_leader, put, role, snapshot, top, tree, txn, user, watch,
 };
 use super::failure::Failure;
 use super::log;
@@ -79,6 +79,8 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
         Command::MakeMirror(args) => make_mirror::run(args, context),
         Command::Tree(args) => tree::run(args, context),
         Command::History(args) => history::run(args, context),
+        Command::Grep(args) => grep::run(args, context),
+        Command::Diff(args) => diff::run(args, context),
         Command::Doctor(args) => doctor::run(args, context),
         Command::Top(args) => top::run(args, context),
         Command::Export(args) => export::run(args, context),

@@ -148,7 +148,7 @@ pub const STYLE: Style = Style {
     our_name: "ekutl",
     groups: &[
         ("Inspect", &["get", "hashkv", "members", "snap", "verify"]),
-        ("Analyze", &["top", "churn", "history", "diff", "export", "report"]),
+        ("Analyze", &["tree", "grep", "top", "churn", "history", "diff", "export", "report"]),
         ("Restore and maintain", &["snapshot", "defrag", "migrate"]),
         ("Recover", &["doctor", "salvage", "auth"]),
     ],
@@ -175,10 +175,14 @@ pub const STYLE: Style = Style {
         ("snap", "timeout", Here::Says(READER_TIMEOUT)),
         ("members", "write-out", Here::Formats(&["json", "simple", "table"])),
         ("verify", "write-out", Here::Formats(&["json", "simple"])),
-        ("top", "write-out", Here::Formats(&["json", "simple"])),
-        ("churn", "write-out", Here::Formats(&["json", "simple"])),
-        ("diff", "write-out", Here::Formats(&["json", "simple"])),
-        ("export", "write-out", Here::Formats(&["json", "simple"])),
+        ("tree", "write-out", Here::Formats(ANALYSIS_FORMATS)),
+        ("tree", "timeout", Here::Says(READER_TIMEOUT)),
+        ("grep", "write-out", Here::Formats(ANALYSIS_FORMATS)),
+        ("grep", "timeout", Here::Says(READER_TIMEOUT)),
+        ("top", "write-out", Here::Formats(ANALYSIS_FORMATS)),
+        ("churn", "write-out", Here::Formats(ANALYSIS_FORMATS)),
+        ("diff", "write-out", Here::Formats(ANALYSIS_FORMATS)),
+        ("export", "write-out", Here::Formats(ANALYSIS_FORMATS)),
         ("report", "write-out", Here::Formats(&["json", "simple"])),
         ("doctor", "write-out", Here::Formats(&["json", "simple"])),
         ("salvage", "write-out", Here::Formats(&["json", "simple"])),
@@ -211,6 +215,7 @@ const GET_FORMATS: &[&str] = &[
     "fields", "json", "k8s-json", "k8s-yaml", "ndjson", "protobuf", "raw", "simple", "table",
     "yaml",
 ];
+const ANALYSIS_FORMATS: &[&str] = &["json", "ndjson", "simple", "yaml"];
 const HISTORY_FORMATS: &[&str] = &["json", "k8s-json", "k8s-yaml", "ndjson", "simple", "yaml"];
 const NO_EFFECT: &str = "No effect on this command";
 const READER_TIMEOUT: &str = "Wait this long for the lock instead of reading a database in use";

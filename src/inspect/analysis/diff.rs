@@ -1,15 +1,16 @@
 //! Compares the keys of two databases, or of one database at two revisions.
+//!
+//! A file is ordered by revision. A hash join avoids holding and sorting the keys that are equal.
 
 use std::thread;
 
 use super::divergence::{Divergence, divergence};
 use super::key_table::KeyTable;
 use super::rows::is_put;
-use super::select::scan_live;
 use super::{RowId, Rows};
-use crate::analysis::{KeyList, OnProgress, Scope};
+use crate::analysis::{DiffTotals, KeyList, OnProgress, Selector, is_unchanged};
 use crate::inspect::HistoryError;
-use crate::mvcc::KeyValue;
+use crate::inspect::keyspace::history::Row;
 
 /// A database at a revision that it can answer for.
 #[derive(Debug, Clone, Copy)]
@@ -27,9 +28,7 @@ pub(crate) struct Change {
 
 #[derive(Debug, Default)]
 pub(crate) struct Diff {
-    pub(crate) added: u64,
-    pub(crate) removed: u64,
-    pub(crate) changed: u64,
+    pub(crate) totals: DiffTotals,
     /// In key order. Empty unless the caller asked for the list.
     pub(crate) changes: KeyList<Change>,
     /// `None` if both sides are the same database.
@@ -39,21 +38,17 @@ pub(crate) struct Diff {
 /// Compares values and leases. With `strict`, it also compares revisions and versions.
 pub(crate) fn diff(
     [a, b]: [Side<'_>; 2],
-    scope: &Scope,
+    selector: &Selector,
     strict: bool,
     list: bool,
     progress: OnProgress<'_>,
 ) -> Result<Diff, HistoryError> {
-    let histories = || (!std::ptr::eq(a.rows, b.rows)).then(|| divergence([a, b], scope));
+    let histories = || (!std::ptr::eq(a.rows, b.rows)).then(|| divergence([a, b], selector));
     thread::scope(|threads| {
         let worker = thread::Builder::new().spawn_scoped(threads, histories);
         let mut diff = Diff::default();
-        scan_changes([a, b], scope, strict, progress, |key, change| {
-            match change {
-                Change { a: None, .. } => diff.added += 1,
-                Change { b: None, .. } => diff.removed += 1,
-                _ => diff.changed += 1,
-            }
+        scan_changes([a, b], selector, strict, progress, |key, change| {
+            diff.totals.count(&[change.a, change.b]);
             if list {
                 diff.changes.push(key, change);
             }
@@ -71,43 +66,63 @@ pub(crate) fn diff(
 /// Visits each key that differs, in no particular order.
 pub(super) fn scan_changes(
     [a, b]: [Side<'_>; 2],
-    scope: &Scope,
+    selector: &Selector,
     strict: bool,
     progress: OnProgress<'_>,
     mut visit: impl FnMut(&[u8], Change) -> Result<(), HistoryError>,
 ) -> Result<(), HistoryError> {
-    // Whether the key exists in A and has not been found in B yet.
-    let mut unmatched = KeyTable::<bool>::new(a.rows);
-    a.rows.scan(&|done, total| progress(done, 2 * total), |row| {
-        if row.row.revision.main <= a.revision
-            && scope.contains(row.kv.key)
-            && let (exists, true) = unmatched.entry(row)?
-        {
-            *exists = is_put(row);
-        }
-        Ok(())
-    })?;
-    let second_half = |done, total| progress(total + done, 2 * total);
-    scan_live(
-        b.rows,
-        |key| scope.contains(key),
-        b.revision,
-        &second_half,
-        |row| {
-            let entry = unmatched.get_mut(row.kv.key)?;
-            let old = entry.and_then(|(id, exists)| std::mem::take(exists).then_some(*id));
-            match old {
-                Some(old) if a.rows.read(old, |old| equal(&old.kv, &row.kv, strict))? => Ok(()),
-                _ => visit(row.kv.key, Change { a: old, b: Some(RowId::of(row)) }),
+    let selected = |row: &Row<'_>, side: Side<'_>| {
+        row.row.revision.main <= side.revision && selector.contains(row.kv.key)
+    };
+    let mut in_a = KeyTable::<Presence>::new(a.rows);
+    let first_half = |done, total| progress(done, 2 * total);
+    in_a.scan(
+        a.rows,
+        |row| selected(row, a),
+        &first_half,
+        |in_a, row, hash| {
+            if let (presence, true) = in_a.hashed_entry(row, hash)? {
+                presence.exists_in_a = is_put(row);
             }
+            Ok(())
         },
     )?;
-    for (id, _) in unmatched.into_entries().into_iter().filter(|(_, exists)| *exists) {
-        a.rows.read(id, |row| visit(row.kv.key, Change { a: Some(id), b: None }))??;
+    let mut only_in_b = KeyTable::<()>::new(b.rows);
+    let second_half = |done, total| progress(total + done, 2 * total);
+    in_a.scan(
+        b.rows,
+        |row| selected(row, b),
+        &second_half,
+        |in_a, row, hash| {
+            let (old, newest) = match in_a.get_mut(row.kv.key, hash)? {
+                Some((id, presence)) => (
+                    presence.exists_in_a.then_some(*id),
+                    !std::mem::replace(&mut presence.seen_in_b, true),
+                ),
+                None => (None, only_in_b.entry(row)?.1),
+            };
+            let new = is_put(row).then(|| RowId::of(row));
+            let differs = newest
+                && match (old, new) {
+                    (Some(old), Some(_)) => {
+                        !a.rows.read(old, |old| is_unchanged(&old.kv, &row.kv, strict))?
+                    }
+                    _ => old.or(new).is_some(),
+                };
+            if differs { visit(row.kv.key, Change { a: old, b: new }) } else { Ok(()) }
+        },
+    )?;
+    for (id, presence) in in_a.into_entries() {
+        if presence.exists_in_a && !presence.seen_in_b {
+            a.rows.read(id, |row| visit(row.kv.key, Change { a: Some(id), b: None }))??;
+        }
     }
     Ok(())
 }
 
-fn equal(a: &KeyValue<'_>, b: &KeyValue<'_>, strict: bool) -> bool {
-    if strict { a == b } else { a.lease == b.lease && a.value == b.value }
+/// The state of a key that has a row in A.
+#[derive(Debug, Default)]
+struct Presence {
+    exists_in_a: bool,
+    seen_in_b: bool,
 }

@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use super::diff::scan_changes;
 use super::{Change, Rows, Side};
-use crate::analysis::{Scope, json};
+use crate::analysis::{Selector, json};
 use crate::bolt::Page;
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
@@ -40,7 +40,10 @@ pub(crate) enum Divergence {
 /// A revision at which the sides differ, and a key that shows it.
 type Difference = Option<(i64, Vec<u8>)>;
 
-pub(crate) fn divergence(sides: [Side<'_>; 2], scope: &Scope) -> Result<Divergence, HistoryError> {
+pub(crate) fn divergence(
+    sides: [Side<'_>; 2],
+    selector: &Selector,
+) -> Result<Divergence, HistoryError> {
     let [a, b] = sides;
     let compacted = a.rows.compact_revision().max(b.rows.compact_revision());
     let last = a.revision.min(b.revision);
@@ -49,12 +52,12 @@ pub(crate) fn divergence(sides: [Side<'_>; 2], scope: &Scope) -> Result<Divergen
     }
     let mut cursors = sides.map(|side| Cursor::new(side.rows));
     // Equal rows imply equal keys, and comparing rows needs no index.
-    if first_unequal_row(&mut cursors, scope, 0..=compacted)?.is_some()
-        && let Some((revision, key)) = first_unequal_key(sides, scope, compacted)?
+    if first_unequal_row(&mut cursors, selector, 0..=compacted)?.is_some()
+        && let Some((revision, key)) = first_unequal_key(sides, selector, compacted)?
     {
         return Ok(Divergence::Diverged { revision, exact: false, key });
     }
-    Ok(match first_unequal_row(&mut cursors, scope, compacted.saturating_add(1)..=last)? {
+    Ok(match first_unequal_row(&mut cursors, selector, compacted.saturating_add(1)..=last)? {
         Some((revision, key)) => Divergence::Diverged { revision, exact: true, key },
         None => Divergence::Consistent { revision: last },
     })
@@ -62,13 +65,13 @@ pub(crate) fn divergence(sides: [Side<'_>; 2], scope: &Scope) -> Result<Divergen
 
 fn first_unequal_row(
     [a, b]: &mut [Cursor<'_>; 2],
-    scope: &Scope,
+    selector: &Selector,
     revisions: RangeInclusive<i64>,
 ) -> Result<Difference, HistoryError> {
     let in_range = |row: &Row<'_>| row.row.revision.main <= *revisions.end();
     let skipped = |row: &Row<'_>| {
         let key = row.kv.key;
-        row.row.revision.main < *revisions.start() || key.is_empty() || !scope.contains(key)
+        row.row.revision.main < *revisions.start() || key.is_empty() || !selector.contains(key)
     };
     loop {
         match [a.peek()?.filter(in_range), b.peek()?.filter(in_range)] {
@@ -89,13 +92,13 @@ fn first_unequal_row(
 /// Compares the keys at `revision`, and returns the earliest revision known to differ.
 fn first_unequal_key(
     sides: [Side<'_>; 2],
-    scope: &Scope,
+    selector: &Selector,
     revision: i64,
 ) -> Result<Difference, HistoryError> {
     let sides = sides.map(|side| Side { revision, ..side });
     let written = |side: usize, id| sides[side].rows.read(id, |row| row.row.revision.main);
     let mut first: Difference = None;
-    scan_changes(sides, scope, true, &|_, _| {}, |key, change| {
+    scan_changes(sides, selector, true, &|_, _| {}, |key, change| {
         let differs_at = match change {
             Change { a: Some(a), b: Some(b) } => written(0, a)?.max(written(1, b)?),
             // One side may have deleted the key at any compacted revision.

@@ -1,7 +1,7 @@
 //! Keeps state for each key of a database without copying the keys.
 
 use super::{RowId, Rows};
-use crate::analysis::HashIndex;
+use crate::analysis::{HashIndex, OnProgress};
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
 
@@ -17,9 +17,36 @@ impl<'r, V: Default> KeyTable<'r, V> {
         Self { rows, index: HashIndex::default(), entries: Vec::new() }
     }
 
+    /// Visits the wanted rows of any database, newest first, each with the hash of its key.
+    ///
+    /// The slots for a whole page are prefetched, so lookups stay fast in a table of any size.
+    pub(super) fn scan(
+        &mut self,
+        rows: &Rows<'_>,
+        wanted: impl Fn(&Row<'_>) -> bool,
+        progress: OnProgress<'_>,
+        mut visit: impl FnMut(&mut Self, &Row<'_>, u32) -> Result<(), HistoryError>,
+    ) -> Result<(), HistoryError> {
+        let mut hashes = Vec::new();
+        rows.scan_pages(progress, |page| {
+            let selected = page.iter().enumerate().filter(|(_, row)| wanted(row));
+            hashes.extend(selected.map(|(at, row)| (at, self.index.hash(row.kv.key))));
+            self.index.prefetch(hashes.iter().map(|(_, hash)| *hash));
+            hashes.drain(..).try_for_each(|(at, hash)| visit(self, &page[at], hash))
+        })
+    }
+
     /// Returns the value for a row's key, and whether this is the first row of that key.
     pub(super) fn entry(&mut self, row: &Row<'_>) -> Result<(&mut V, bool), HistoryError> {
-        let hash = self.index.hash(row.kv.key);
+        self.hashed_entry(row, self.index.hash(row.kv.key))
+    }
+
+    /// Like `entry`, with the hash from this table's `scan`.
+    pub(super) fn hashed_entry(
+        &mut self,
+        row: &Row<'_>,
+        hash: u32,
+    ) -> Result<(&mut V, bool), HistoryError> {
         let found = self.find(hash, row.kv.key)?;
         let number = found.unwrap_or_else(|| {
             self.entries.push((RowId::of(row), V::default()));
@@ -29,8 +56,12 @@ impl<'r, V: Default> KeyTable<'r, V> {
     }
 
     /// Returns the first row and the value of a key.
-    pub(super) fn get_mut(&mut self, key: &[u8]) -> Result<Option<&mut (RowId, V)>, HistoryError> {
-        Ok(self.find(self.index.hash(key), key)?.map(|number| &mut self.entries[number]))
+    pub(super) fn get_mut(
+        &mut self,
+        key: &[u8],
+        hash: u32,
+    ) -> Result<Option<&mut (RowId, V)>, HistoryError> {
+        Ok(self.find(hash, key)?.map(|number| &mut self.entries[number]))
     }
 
     /// Returns the first row and the value of each key, in insertion order.

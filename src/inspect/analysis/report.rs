@@ -2,7 +2,7 @@
 
 use super::{Rows, Top, top};
 use crate::analysis::{
-    Group, Grouping, KeyMap, OnProgress, Query, Ranking, Scope, TreeNode, Usage, prefix_tree,
+    Group, Grouping, KeyMap, OnProgress, Query, Ranking, Selector, TreeNode, Usage, prefix_tree,
 };
 use crate::inspect::HistoryError;
 use crate::kubernetes::ObjectKey;
@@ -38,8 +38,8 @@ pub(crate) struct Overview {
 }
 
 pub(crate) fn overview(rows: &Rows<'_>, delimiter: u8, progress: OnProgress<'_>) -> Overview {
-    let grouping = Grouping::Prefix { skip: 0, depth: TREE_DEPTH, delimiter };
-    let query = Query { scope: Scope::Prefix(Vec::new()), grouping, limit: TREE_KEYS };
+    let grouping = Grouping::Prefix { depth: TREE_DEPTH, delimiter };
+    let query = Query { selector: Selector::all(), grouping, limit: TREE_KEYS };
     let mut overview = match top(rows, &query, progress) {
         Ok(top) => summarize(top, delimiter),
         Err(error) => Overview { errors: vec![error], ..Overview::default() },
@@ -64,12 +64,13 @@ pub(crate) fn overview(rows: &Rows<'_>, delimiter: u8, progress: OnProgress<'_>)
 
 fn summarize(mut top: Top, delimiter: u8) -> Overview {
     let prefixes = std::mem::take(&mut top.usage.all_groups);
+    let all = Selector::all();
     // A prefix that ends before the object's name still has its resource and namespace.
     let [resources, namespaces] = [Grouping::Resource, Grouping::Namespace].map(|grouping| {
         let mut groups = KeyMap::<Usage>::default();
         for (prefix, usage) in prefixes.iter() {
             if delimiter == b'/' && ObjectKey::parse(prefix).is_some() {
-                *groups.entry(&grouping.group_of(prefix)) += *usage;
+                *groups.entry(&grouping.group_of(prefix, &all)) += *usage;
             }
         }
         Group::rank(&groups.into_list(), TABLE_ROWS, Usage::bytes)

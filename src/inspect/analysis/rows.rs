@@ -8,12 +8,12 @@ use crate::analysis::OnProgress;
 use crate::bolt::Page;
 use crate::inspect::keyspace::history::{History, Place, Row};
 use crate::inspect::{Database, HistoryError};
-use crate::mvcc::Bounds;
+use crate::mvcc::{self, Bounds};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 use crate::schema::{self, Bucket};
 
 /// The location of a row in its database.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct RowId(NonZeroU64);
 
 impl RowId {
@@ -53,6 +53,10 @@ impl<'i> Rows<'i> {
         self.read(id, to_pair)
     }
 
+    pub(super) fn pair_without_value(&self, id: RowId) -> Result<KeyValue, HistoryError> {
+        self.read(id, |row| to_pair(&Row { kv: mvcc::KeyValue { value: &[], ..row.kv }, ..*row }))
+    }
+
     /// Returns a row as the event that a watch would deliver.
     pub(crate) fn event(&self, id: RowId) -> Result<Event, HistoryError> {
         self.read(id, |row| {
@@ -75,20 +79,30 @@ impl<'i> Rows<'i> {
         progress: OnProgress<'_>,
         mut visit: impl FnMut(&Row<'_>) -> Result<(), HistoryError>,
     ) -> Result<(), HistoryError> {
+        self.scan_pages(progress, |rows| rows.iter().try_for_each(&mut visit))
+    }
+
+    /// Visits the rows of each page, newest first.
+    pub(super) fn scan_pages(
+        &self,
+        progress: OnProgress<'_>,
+        mut visit: impl FnMut(&[Row<'_>]) -> Result<(), HistoryError>,
+    ) -> Result<(), HistoryError> {
         let mut newer = None;
         let mut visit_page = |page: &Page<'_>| {
             // Touching each row first lets the CPU overlap their cache misses.
             let first_byte = |element| page.leaf(element).ok()?.value.first().copied();
             std::hint::black_box((0..page.count()).filter_map(first_byte).fold(0, |a, b| a ^ b));
+            let mut rows = Vec::with_capacity(page.count());
             for element in (0..page.count()).rev() {
                 let row = self.history.row(page, element)?;
                 if newer.replace(row.row).is_some_and(|newer| newer <= row.row) {
                     // The forward walk fails with the location of the misplaced row.
                     self.history.each(|_| Ok(()))?;
                 }
-                visit(&row)?;
+                rows.push(row);
             }
-            Ok::<_, HistoryError>(())
+            visit(&rows)
         };
         let Some(leaves) = &self.history.leaves else { return Ok(()) };
         for (part, done) in (0..leaves.len()).rev().zip(1..) {

@@ -1,4 +1,4 @@
-//! Finds live keys, deleted keys, and the revisions of one key.
+//! Finds live keys and deleted keys.
 
 use super::key_table::KeyTable;
 use super::rows::is_put;
@@ -8,23 +8,6 @@ use crate::inspect::keyspace::history::Row;
 use crate::inspect::{GetRequest, HistoryError, Order, SortBy};
 use crate::pb::mvccpb::KeyValue;
 
-/// Returns the rows of a key, oldest first.
-pub(crate) fn key_history(
-    rows: &Rows<'_>,
-    key: &[u8],
-    progress: OnProgress<'_>,
-) -> Result<Vec<RowId>, HistoryError> {
-    let mut found = Vec::new();
-    rows.scan(progress, |row| {
-        if row.kv.key == key {
-            found.push(RowId::of(row));
-        }
-        Ok(())
-    })?;
-    found.reverse();
-    Ok(found)
-}
-
 /// Visits the newest row of each wanted key that exists at `revision`.
 pub(super) fn scan_live<'r>(
     rows: &'r Rows<'r>,
@@ -33,10 +16,9 @@ pub(super) fn scan_live<'r>(
     progress: OnProgress<'_>,
     mut visit: impl FnMut(&Row<'_>) -> Result<(), HistoryError>,
 ) -> Result<(), HistoryError> {
-    let mut seen = KeyTable::<()>::new(rows);
-    rows.scan(progress, |row| {
-        let selected = row.row.revision.main <= revision && wanted(row.kv.key);
-        if selected && seen.entry(row)?.1 && is_put(row) { visit(row) } else { Ok(()) }
+    let selected = |row: &Row<'_>| row.row.revision.main <= revision && wanted(row.kv.key);
+    KeyTable::<()>::new(rows).scan(rows, selected, progress, |seen, row, hash| {
+        if seen.hashed_entry(row, hash)?.1 && is_put(row) { visit(row) } else { Ok(()) }
     })
 }
 
@@ -60,36 +42,52 @@ pub(crate) struct DeletedKeys<R = RowId> {
     pub(crate) compacted: u64,
 }
 
+/// What the newer rows of a key have shown.
+#[derive(Debug, Clone, Copy, Default)]
+enum Trail {
+    /// The key exists, or the older rows belong to an earlier life of it.
+    #[default]
+    Closed,
+    DeletedAt(i64),
+    LastValue(RowId),
+}
+
 /// Returns the wanted keys whose newest row at `revision` is a tombstone, in key order.
+///
+/// `earlier` receives a key's last value with each value before it, newest first.
 pub(super) fn find_deleted(
     rows: &Rows<'_>,
     wanted: impl Fn(&[u8]) -> bool,
     revision: i64,
     progress: OnProgress<'_>,
+    mut earlier: impl FnMut(RowId, RowId),
 ) -> Result<DeletedKeys, HistoryError> {
-    // The revision of a tombstone whose last value has not been found yet, or 0.
-    let mut pending = KeyTable::<i64>::new(rows);
     let (mut found, mut tombstones) = (KeyList::default(), 0);
-    rows.scan(progress, |row| {
-        if row.row.revision.main > revision || row.kv.key.is_empty() || !wanted(row.kv.key) {
-            return Ok(());
-        }
-        let (tombstone, newest) = pending.entry(row)?;
-        if newest && row.row.tombstone {
-            *tombstone = row.row.revision.main;
-            tombstones += 1;
-        } else if *tombstone != 0 && is_put(row) {
-            let deleted_revision = Some(std::mem::take(tombstone));
-            found.push(
-                row.kv.key,
-                DeletedKey { last_value: RowId::of(row), deleted_revision, outcome_unknown: false },
-            );
+    let selected = |row: &Row<'_>| {
+        row.row.revision.main <= revision && !row.kv.key.is_empty() && wanted(row.kv.key)
+    };
+    KeyTable::<Trail>::new(rows).scan(rows, selected, progress, |table, row, hash| {
+        let (trail, newest) = table.hashed_entry(row, hash)?;
+        match (*trail, row.row.tombstone) {
+            (_, true) if newest => {
+                *trail = Trail::DeletedAt(row.row.revision.main);
+                tombstones += 1;
+            }
+            (Trail::DeletedAt(revision), false) => {
+                let (last_value, deleted_revision) = (RowId::of(row), Some(revision));
+                found.push(
+                    row.kv.key,
+                    DeletedKey { last_value, deleted_revision, outcome_unknown: false },
+                );
+                *trail = Trail::LastValue(last_value);
+            }
+            (Trail::LastValue(last), false) => earlier(last, RowId::of(row)),
+            (Trail::LastValue(_), true) => *trail = Trail::Closed,
+            _ => {}
         }
         Ok(())
     })?;
-    drop(pending);
-    found.sort();
-    let keys: Vec<_> = found.iter().map(|(_, key)| *key).collect();
+    let keys = found.into_sorted_values();
     let count = keys.len();
     Ok(DeletedKeys { keys, count, more: false, compacted: tombstones - count as u64 })
 }
@@ -101,7 +99,7 @@ pub(crate) fn deleted(
     progress: OnProgress<'_>,
 ) -> Result<DeletedKeys, HistoryError> {
     let revision = rows.resolve(request.revision)?;
-    let all = find_deleted(rows, |key| request.keys.contain(key), revision, progress)?;
+    let all = find_deleted(rows, |key| request.keys.contain(key), revision, progress, |_, _| {})?;
     arrange(all, request, |row| rows.pair(*row))
 }
 

@@ -12,7 +12,7 @@ use crate::analysis::{OnProgress, Query, Ranking, Usage, UsageCounter, UsageSumm
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
 
-/// The sizes cover the whole database. The other figures cover the query's scope.
+/// The sizes cover the whole database. The other figures cover the selected keys.
 #[derive(Debug, Serialize)]
 pub(crate) struct Top {
     pub(crate) revision: i64,
@@ -60,29 +60,34 @@ pub(crate) fn top(
     let mut counter = UsageCounter::new(query);
     let mut keys_by_lease = HashMap::new();
     let (mut all_rows, mut live_rows) = (Packer::new(tx), Packer::new(tx));
-    rows.scan(progress, |row| {
-        let (tally, newest) = table.entry(row)?;
-        let (live, stored) = (newest && is_put(row), stored_size(row));
-        all_rows.add(stored);
-        if live {
-            live_rows.add(stored);
-        }
-        if !query.scope.contains(row.kv.key) {
-            return Ok(());
-        }
-        tally.bytes += size(row);
-        tally.revisions = tally.revisions.saturating_add(1);
-        tally.tombstones = tally.tombstones.saturating_add(row.row.tombstone.into());
-        if live {
-            counter.add_live(row.kv.key, size(row), row.kv.version);
-        } else {
-            counter.add_history(row.kv.key, size(row), row.row.tombstone);
-        }
-        if live && row.kv.lease != 0 {
-            *keys_by_lease.entry(row.kv.lease).or_default() += 1;
-        }
-        Ok(())
-    })?;
+    table.scan(
+        rows,
+        |_| true,
+        progress,
+        |table, row, hash| {
+            let (tally, newest) = table.hashed_entry(row, hash)?;
+            let (live, stored) = (newest && is_put(row), stored_size(row));
+            all_rows.add(stored);
+            if live {
+                live_rows.add(stored);
+            }
+            if !query.selector.contains(row.kv.key) {
+                return Ok(());
+            }
+            tally.bytes += size(row);
+            tally.revisions = tally.revisions.saturating_add(1);
+            tally.tombstones = tally.tombstones.saturating_add(row.row.tombstone.into());
+            if live {
+                counter.add_live(row.kv.key, size(row), row.kv.version);
+            } else {
+                counter.add_history(row.kv.key, size(row), row.row.tombstone);
+            }
+            if live && row.kv.lease != 0 {
+                *keys_by_lease.entry(row.kv.lease).or_default() += 1;
+            }
+            Ok(())
+        },
+    )?;
 
     let tallies = table.into_entries();
     let rewrites = |tally: &Tally| u64::from(tally.revisions.saturating_sub(1));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::steps::Subject;
-use crate::analysis::Scope;
+use crate::analysis::Selector;
 use crate::client::doctor::{Agreement, Progress, Relation};
 use crate::inspect::analysis::{Divergence, Rows, Side, divergence};
 use crate::inspect::verify::Severity;
@@ -107,7 +107,7 @@ fn read(a: &Subject<'_>, b: &Subject<'_>) -> Result<(Divergence, [Progress; 2]),
             let (one, other) = (Rows::open(a)?, Rows::open(b)?);
             let progress = [(applied(a), one.revision()), (applied(b), other.revision())];
             let sides = [&one, &other].map(|rows| Side { rows, revision: rows.revision() });
-            let found = divergence(sides, &Scope::Prefix(Vec::new()))?;
+            let found = divergence(sides, &Selector::all())?;
             Ok((found, progress.map(|(index, revision)| Progress { index, revision })))
         })
     })

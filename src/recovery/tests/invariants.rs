@@ -9,6 +9,7 @@ use fastrand::Rng;
 
 use super::case::{Case, DB, Salvaged, read};
 use super::model::{Keys, Model, keys_of};
+use crate::analysis::Selector;
 use crate::recovery::buckets::AUTH;
 use crate::recovery::{Error, SalvageOptions, WalHistory, with_wal_history};
 use crate::schema::Bucket;
@@ -235,7 +236,7 @@ fn wal_history_has_every_logged_put_and_proves_only_real_changes(case: &mut Case
         {
             let (real, changes) = (
                 events.iter().filter(|event| event.pair.key == key),
-                history.changes(key).unwrap(),
+                history.changes(&Selector::key(key)).unwrap(),
             );
             let pairs: Vec<_> =
                 changes.iter().map(|change| history.pair(change).unwrap()).collect();

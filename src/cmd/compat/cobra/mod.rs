@@ -9,6 +9,7 @@
 //!             \_ unknown command  \_ flag error, help
 //! ```
 
+mod bare_prefix;
 mod complete;
 mod deferred;
 mod find;
@@ -20,6 +21,7 @@ mod read;
 mod style;
 mod usage;
 
+pub(crate) use bare_prefix::BARE_PREFIX;
 pub use deferred::Tree;
 pub(in crate::cmd) use deferred::commands;
 pub(crate) use grammar::DASH_HINT;

@@ -349,6 +349,7 @@ impl<'c> Flags<'c> {
         let value = match value {
             Some(value) => value,
             None if flag.kind == Kind::Bool => b"true",
+            None if self.is_bare_prefix(flag, words.as_slice()) => super::BARE_PREFIX,
             None => {
                 words.next().ok_or_else(|| format!("flag needs an argument: --{shown}"))?.as_bytes()
             }

@@ -2,14 +2,14 @@
 
 use std::ffi::OsString;
 
-use crate::client::analysis::{AnalysisError, export};
+use crate::client::analysis::AnalysisError;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "export [options]",
+    override_usage = "export [options] [prefix... --prefix]",
     after_help = "All keys come from one revision. Values are exported as stored, including \
                   Secrets. `ekctl import` reads the result.",
     after_long_help = "  ekctl export --prefix /app/ --out app.ndjson\n  \
@@ -23,27 +23,16 @@ pub struct ExportArgs {
 }
 
 pub(in crate::cmd::ctl) fn run(args: &ExportArgs, context: &mut Context) -> Result<(), Failure> {
-    if !args.args.is_empty() {
-        return Err(Failure::args("export takes no arguments; use --prefix, --exact-key or --out"));
-    }
-    let selection = args.flags.selection().map_err(Failure::args)?;
+    let selector = args.flags.keys.selector(&args.args).map_err(Failure::args)?;
+    let export = args.flags.prepare(selector).map_err(Failure::args)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.look.format)?;
-    let mut target = args.flags.target().map_err(Failure::error)?;
-    let (client, progress) = (session.patient(), target.progress(context.voice));
-    let out = target.writer(&mut context.out);
-    let exported = session
-        .block_on(export(&client, &selection, out, &|done, total| progress.update(done, total)));
-    drop(progress);
-    let summary = exported.map_err(|error| match (error, &target.file) {
-        (AnalysisError::Output(error), Some(file)) => Failure::error(file.describe(&error)),
-        (error, _) => explain(error, &session),
-    })?;
-    target.finish(&summary, format, &mut context.out, Failure::error)
+    let source = session.source(&export.selector, export.revision)?;
+    export.run(&source, format, &mut context.out).map(drop).map_err(|error| session.explain(error))
 }
 
 /// Converts the error of an online analysis to a message with a hint.
-pub(super) fn explain(error: AnalysisError, session: &Session) -> Failure {
+pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> Failure {
     let hint = match error {
         AnalysisError::Rpc(error) => {
             let call = session.call::<std::convert::Infallible>("KV/Range", async { Err(error) });

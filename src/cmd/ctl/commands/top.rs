@@ -1,27 +1,28 @@
 //! `top`: shows which keys use space in a cluster, or which keys are being written.
 
 use std::ffi::OsString;
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
 use super::export::explain;
 use crate::analysis::json::member;
-use crate::analysis::{Group, Query};
-use crate::client::analysis::{LiveTop, top, watch_writes};
+use crate::analysis::{Group, LargeKey, Query, Source, UsageSummary, live_usage};
+use crate::client::analysis::watch_writes;
 use crate::cmd::Progress;
 use crate::cmd::analysis::tables::{self, Cell, Table};
-use crate::cmd::analysis::{QueryArgs, SummaryFormat, count};
+use crate::cmd::analysis::{QueryArgs, SummaryFormat, count, note};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::args::Stop;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::cmd::output::humanize;
+use crate::pb::etcdserverpb::StatusResponse;
 
 #[derive(Debug, clap::Args)]
 #[command(
-    override_usage = "top [options]",
+    override_usage = "top [options] [prefix... --prefix]",
     after_help = "Reads all matching keys and values in pages, at one revision. To see the space \
                   that old revisions use, run `ekutl top` on a snapshot.",
     after_long_help = "  ekctl top --by resource\n  ekctl top --watch 30s --prefix /registry/"
@@ -36,11 +37,17 @@ pub struct TopArgs {
     args: Vec<OsString>,
 }
 
+struct LiveTop {
+    revision: i64,
+    /// `None` if the member does not give its status, for example to a user without permission.
+    status: Option<StatusResponse>,
+    /// Has no history, which range requests cannot see.
+    usage: UsageSummary,
+    most_rewritten: Vec<LargeKey>,
+}
+
 pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<(), Failure> {
-    if !args.args.is_empty() {
-        return Err(Failure::args("top takes no arguments; use --prefix to select keys"));
-    }
-    let query = args.query.query().map_err(Failure::args)?;
+    let (query, _) = args.query.query(&args.args, 0).map_err(Failure::args)?;
     if args.watch.is_some_and(|duration| duration.wait().is_zero()) {
         return Err(Failure::args("--watch must be a positive duration, such as 30s"));
     }
@@ -49,11 +56,13 @@ pub(in crate::cmd::ctl) fn run(args: &TopArgs, context: &mut Context) -> Result<
     if let Some(duration) = args.watch {
         return show_rates(&query, duration.wait(), format, &session, context);
     }
-    let (client, progress) =
-        (session.patient(), Progress::until_done(context.voice, "reading keys"));
-    let found = session.block_on(top(&client, &query, &|done, total| progress.update(done, total)));
+    let source = session.source(&query.selector, 0)?;
+    let progress = Progress::until_done(context.voice, "reading keys");
+    let (usage, most_rewritten) =
+        live_usage(&source, &query, &|done, total| progress.update(done, total))?;
+    let status = session.block_on(async { session.patient().status().await.ok() });
     drop(progress);
-    let found = found.map_err(|error| explain(error, &session))?;
+    let found = LiveTop { revision: source.revision(), status, usage, most_rewritten };
     Ok(format.write(&to_json(&found), &mut context.out, |_, out| write_text(&found, out))?)
 }
 
@@ -64,6 +73,12 @@ fn show_rates(
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Failure> {
+    if io::stderr().is_terminal() {
+        let duration = humantime::format_duration(duration);
+        note(format_args!(
+            "Counting writes for {duration}. Press Ctrl-C to see the result sooner."
+        ));
+    }
     let progress = Progress::until_done(context.voice, "counting writes");
     let wait = async {
         let (start, mut stop) = (Instant::now(), Stop::listen()?);

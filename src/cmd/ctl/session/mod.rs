@@ -15,6 +15,7 @@ mod leader;
 mod member;
 mod runtime;
 mod setup;
+mod source;
 
 pub(crate) use call::Session;
 pub(crate) use context::Context;
@@ -22,5 +23,6 @@ pub(crate) use leader::diagnose_no_leader;
 pub(crate) use member::MemberRef;
 pub(crate) use runtime::{CommandRuntime, runtime};
 pub(crate) use setup::Setup;
+pub(crate) use source::{verdict, with_file};
 
 pub(crate) use super::log::complain;

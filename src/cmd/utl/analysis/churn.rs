@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 use std::io::Write;
 
+use super::source::native_look;
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, tables};
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
@@ -18,9 +19,9 @@ pub(in crate::cmd::utl) struct ChurnArgs {
 
 pub(super) fn run(args: &ChurnArgs, context: &mut Context) -> Result<Exit, Failure> {
     const USAGE: &str = "churn takes one data directory, WAL directory or WAL segment";
-    let [input] = &args.args[..] else { return Err(Failure::Args(USAGE.into())) };
-    let query = args.query.query().map_err(Failure::Args)?;
-    let format = SummaryFormat::of(context.look()?.format)?;
+    let (query, files) = args.query.query(&args.args, 1).map_err(Failure::Args)?;
+    let [input] = &files[..] else { return Err(Failure::Args(USAGE.into())) };
+    let format = SummaryFormat::of(native_look(context)?.format)?;
     let log = open_wal(&context.input(input)?, context.opening.no_mmap).map_err(|error| {
         Failure::new(error).with_hint(format_args!("{USAGE}; for a snapshot, use `ekutl top`"))
     })?;

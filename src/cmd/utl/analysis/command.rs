@@ -1,12 +1,29 @@
 //! The list of analysis commands and their help.
 
-use super::{churn, diff, export, history, report, top};
+use super::{churn, diff, export, grep, history, report, top, tree};
 use crate::cmd::Exit;
+use crate::cmd::analysis::GREP_HELP;
 use crate::cmd::compat::cobra;
 use crate::cmd::utl::{Context, Failure};
 
 #[derive(Debug, clap::Subcommand)]
 pub(in crate::cmd::utl) enum Command {
+    /// Show keys as a directory tree
+    #[command(
+        override_usage = "tree [options] [prefix] <file|data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl tree /registry/ --depth 2 --count backup.db"
+    )]
+    Tree(tree::TreeArgs),
+    /// Search keys and decoded values
+    #[command(
+        override_usage = "grep [options] <pattern> <file|data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_help = GREP_HELP,
+        after_long_help = "  ekutl grep -F db.internal backup.db\n  \
+                           ekutl grep 'image: nginx' --namespace shop backup.db"
+    )]
+    Grep(grep::GrepArgs),
     /// Show what fills a database, and what compaction and defragmentation would free
     ///
     /// Sizes are the lengths of keys and values. "Live" is the newest revision of each key that
@@ -41,7 +58,8 @@ pub(in crate::cmd::utl) enum Command {
     /// Compare two snapshots, members or revisions
     ///
     /// Lists the keys that were added (+), removed (-) or changed (~) from A to B. For two
-    /// databases, it also reports the first revision at which their histories diverge.
+    /// databases, it also reports the first revision at which their histories diverge. With one
+    /// file, both sides come from that file.
     ///
     /// Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.
     #[command(
@@ -76,6 +94,8 @@ pub(in crate::cmd::utl) enum Command {
 
 pub(in crate::cmd::utl) fn run(command: &Command, context: &mut Context) -> Result<Exit, Failure> {
     match command {
+        Command::Tree(args) => tree::run(args, context),
+        Command::Grep(args) => grep::run(args, context),
         Command::Top(args) => top::run(args, context),
         Command::Churn(args) => churn::run(args, context),
         Command::History(args) => history::run(args, context),

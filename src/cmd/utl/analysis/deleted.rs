@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use bytes::Bytes;
 
-use crate::cmd::analysis::{KubernetesPrinter, count};
+use crate::cmd::analysis::{KubernetesPrinter, count, note, unknown_outcome};
 use crate::cmd::output::{Format, Look, Show, json, kv};
 use crate::cmd::utl::Failure;
 use crate::cmd::{Progress, Voice};
@@ -28,16 +28,12 @@ pub(in crate::cmd::utl) fn check_from_wal(deleted: bool, revision: i64) -> Resul
 }
 
 /// Names the keys whose value is not proven, because not every output format can mark them.
-pub(super) fn warn_unknown<R>(
+fn warn_unknown<R>(
     keys: &[DeletedKey<R>],
     load: &dyn Fn(&R) -> io::Result<KeyValue>,
 ) -> io::Result<()> {
     for key in keys.iter().filter(|key| key.outcome_unknown) {
-        let _ = writeln!(
-            io::stderr(),
-            "warning: the outcome of a request on {} is unknown, so it may never have had this value",
-            load(&key.last_value)?.key.escape_ascii()
-        );
+        note(unknown_outcome(&load(&key.last_value)?.key));
     }
     Ok(())
 }

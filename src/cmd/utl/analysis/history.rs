@@ -1,94 +1,67 @@
-//! `history`: shows every stored revision of a key.
-
-use std::ffi::OsString;
-use std::io;
-use std::os::unix::ffi::OsStrExt;
+//! `history`: shows every stored revision of the selected keys.
 
 use super::deleted::FROM_WAL_HINT;
-use super::source::SourceArgs;
-use crate::cmd::analysis::{HistoryView, KubernetesArgs, KubernetesFormat, Logged};
+use super::source::{SourceArgs, file_source, native_look, one_input};
+use crate::analysis::{KeyHistory, Source};
+use crate::cmd::analysis::{HistoryFlags, HistoryView, KubernetesFormat, Logged};
 use crate::cmd::output::{Format, Look};
 use crate::cmd::utl::source::Purpose;
 use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
-use crate::inspect::analysis::{RowId, key_history};
 use crate::pb::mvccpb::Event;
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct HistoryArgs {
-    /// Show what changed from each revision to the next
-    #[arg(long)]
-    diff: bool,
+    #[command(flatten)]
+    flags: HistoryFlags,
     /// Also search the WAL for changes that were compacted
     #[arg(long)]
     from_wal: bool,
     #[command(flatten)]
-    kubernetes: KubernetesArgs,
-    #[command(flatten)]
     source: SourceArgs,
-    #[arg(hide = true)]
-    args: Vec<OsString>,
 }
 
 pub(super) fn run(args: &HistoryArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let (key, input) = match &args.args[..] {
-        [key, input] if !key.is_empty() => (key.as_bytes(), input),
-        _ => return Err(Failure::Args("history takes a key and a file or data directory".into())),
-    };
-    let kubernetes = KubernetesFormat::named(&context.write_out);
-    let format = kubernetes.map(|_| Format::Simple).or(Format::named_by_us(&context.write_out));
-    let look = Look::of(format.ok_or(Failure::UnknownFormat)?);
-    look.allows::<HistoryView<'_, RowId>>()?;
-    if args.kubernetes.is_set() && look.format != Format::Simple {
-        return Err(Failure::Args(KubernetesArgs::UNUSED.into()));
-    }
-    let printer = args.kubernetes.printer(kubernetes.unwrap_or(KubernetesFormat::Yaml));
-    let printer = printer.map_err(|error| Failure::Args(error.to_string()))?;
-    let path = context.database(input)?;
+    let (selector, files) = args.flags.selector(1).map_err(Failure::Args)?;
+    let as_events = KubernetesFormat::named(&context.write_out).is_some();
+    let look = if as_events { Look::of(Format::Simple) } else { native_look(context)? };
+    look.allows::<HistoryView<'_>>()?;
+    let style =
+        &args.flags.style(&selector, &context.write_out, &look, true).map_err(Failure::Args)?;
+    let path = context.database(one_input("history", &files)?)?;
     if args.from_wal {
-        return args.source.at(&path).read_wal_history(context, |history, context| {
-            let changes = history.changes(key)?;
-            for (change, number) in changes.iter().zip(1..).filter(|_| kubernetes.is_some()) {
-                if !change.is_proven {
+        return args.source.at(&path).read_wal_history(context, |wal, context| {
+            let changes = wal.changes(&selector)?;
+            for (change, number) in changes.iter().zip(1..) {
+                if as_events && !change.is_proven {
                     context.note(format_args!("warning: the outcome of event {number} is unknown"));
                 }
             }
-            let view = HistoryView {
-                compact_revision: history.incomplete_through(),
-                items: &changes,
-                load: &|change| {
-                    let kv = Some(history.pair(change).map_err(io::Error::other)?);
-                    Ok(Event { r#type: change.is_delete.into(), kv, prev_kv: None })
-                },
-                logged: Some(&|change| {
-                    Some(Logged { index: change.index?, outcome_unknown: !change.is_proven })
+            let history = KeyHistory {
+                compact_revision: wal.incomplete_through(),
+                len: changes.len(),
+                event: Box::new(|at: usize| {
+                    let kv = Some(wal.pair(&changes[at])?);
+                    Ok(Event { r#type: changes[at].is_delete.into(), kv, prev_kv: None })
                 }),
-                diff: args.diff,
-                printer: Some(&printer),
-                as_events: kubernetes.is_some(),
             };
-            look.show(&view, &mut context.out)?;
+            let logged = |at: usize| {
+                Some(Logged { index: changes[at].index?, outcome_unknown: !changes[at].is_proven })
+            };
+            look.show(&HistoryView { history, logged: Some(&logged), style }, &mut context.out)?;
             Ok(Exit::Success)
         });
     }
     args.source.open(&path, Purpose::Inspect, context, |rows, context| {
+        let source = file_source(rows, 0)?;
         let progress = Progress::until_done(context.voice, "scanning");
-        let ids = key_history(rows, key, &|done, total| progress.update(done, total))?;
+        let history = source.changes(&selector, &|done, total| progress.update(done, total))?;
         drop(progress);
-        let first = ids.first().map(|id| rows.pair(*id)).transpose()?;
-        if rows.compact_revision() > 0 && first.is_none_or(|pair| pair.version != 1) {
+        let first = if history.len > 0 { (history.event)(0)?.kv } else { None };
+        if history.compact_revision > 0 && first.is_none_or(|pair| pair.version != 1) {
             context.note(FROM_WAL_HINT);
         }
-        let view = HistoryView {
-            compact_revision: rows.compact_revision(),
-            items: &ids,
-            load: &|id: &RowId| rows.event(*id).map_err(io::Error::other),
-            logged: None,
-            diff: args.diff,
-            printer: Some(&printer),
-            as_events: kubernetes.is_some(),
-        };
-        look.show(&view, &mut context.out)?;
+        look.show(&HistoryView { history, logged: None, style }, &mut context.out)?;
         Ok(Exit::Success)
     })
 }

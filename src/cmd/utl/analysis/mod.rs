@@ -5,10 +5,13 @@ mod command;
 mod deleted;
 mod diff;
 mod export;
+mod grep;
 mod history;
 mod report;
 mod source;
 mod top;
+mod tree;
 
 pub(super) use command::{Command, run};
 pub(super) use deleted::{check_from_wal, show_deleted, show_deleted_in_wal};
+pub(in crate::cmd) use source::read_backup;

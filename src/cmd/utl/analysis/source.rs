@@ -2,13 +2,18 @@
 
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
+use crate::analysis::SourceError;
+use crate::cmd::output::{Format, Look, legible};
 use crate::cmd::utl::source::{Purpose, Source};
-use crate::cmd::utl::{Context, Failure};
-use crate::inspect::analysis::Rows;
+use crate::cmd::utl::{Context, Failure, hints};
+use crate::cmd::{Exit, Output, Voice};
+use crate::inspect::analysis::{FileSource, Rows};
+use crate::inspect::{self, Opening};
 
 #[derive(Debug, clap::Args)]
-pub(super) struct SourceArgs {
+pub(in crate::cmd::utl) struct SourceArgs {
     /// Apply the data directory's WAL in memory first, to include the latest writes
     #[arg(long)]
     replay: bool,
@@ -18,16 +23,16 @@ pub(super) struct SourceArgs {
 }
 
 impl SourceArgs {
-    pub(super) fn new(replay: bool) -> Self {
+    pub(in crate::cmd::utl) fn new(replay: bool) -> Self {
         Self { replay, wal_dir: None }
     }
 
-    pub(super) fn at<'a>(&'a self, path: &'a Path) -> Source<'a> {
+    pub(in crate::cmd::utl) fn at<'a>(&'a self, path: &'a Path) -> Source<'a> {
         Source { path, wal_dir: self.wal_dir.as_deref() }
     }
 
     /// Calls `read` on a view of the database that does not change.
-    pub(super) fn open<T>(
+    pub(in crate::cmd::utl) fn open<T>(
         &self,
         path: &Path,
         purpose: Purpose,
@@ -41,7 +46,10 @@ impl SourceArgs {
 }
 
 /// Returns the only positional argument.
-pub(super) fn one_input<'a>(command: &str, args: &'a [OsString]) -> Result<&'a OsStr, Failure> {
+pub(in crate::cmd::utl) fn one_input<'a>(
+    command: &str,
+    args: &'a [OsString],
+) -> Result<&'a OsStr, Failure> {
     match args {
         [input] => Ok(input),
         _ => {
@@ -51,10 +59,63 @@ pub(super) fn one_input<'a>(command: &str, args: &'a [OsString]) -> Result<&'a O
 }
 
 /// Resolves a revision flag. The error names the revisions that the database has.
-pub(super) fn resolve(rows: &Rows<'_>, revision: i64) -> Result<i64, Failure> {
+pub(in crate::cmd::utl) fn resolve(rows: &Rows<'_>, revision: i64) -> Result<i64, Failure> {
     rows.resolve(revision).map_err(|error| {
         let (first, last) = (rows.compact_revision().max(1), rows.revision());
         Failure::new(format_args!("cannot read revision {revision}: {error}"))
             .with_hint(format_args!("the database has revisions {first} to {last}"))
     })
+}
+
+/// Opens the database at the value of a revision flag.
+pub(in crate::cmd::utl) fn file_source<'r>(
+    rows: &'r Rows<'r>,
+    revision: i64,
+) -> Result<FileSource<'r>, Failure> {
+    Ok(FileSource::new(rows, resolve(rows, revision)?)?)
+}
+
+/// Returns the format that `--write-out` names, including those that etcdutl lacks.
+pub(super) fn native_look(context: &Context) -> Result<Look, Failure> {
+    Format::named_by_us(&context.write_out).map(Look::of).ok_or(Failure::UnknownFormat)
+}
+
+/// Opens an input for another tool, as `ekutl` does with `--replay`. The error includes its hint.
+pub(in crate::cmd) fn read_backup<T>(
+    input: &OsStr,
+    revision: i64,
+    read: impl FnOnce(&FileSource<'_>) -> T,
+) -> Result<T, String> {
+    inspect::tell_of_lost_bytes(Exit::CannotTell.code());
+    let mut context = Context {
+        voice: Voice::Ours,
+        write_out: String::new(),
+        opening: Opening { temporary: std::env::temp_dir(), ..Opening::default() },
+        wait: Duration::ZERO,
+        given: Vec::new(),
+        out: Output::stdout(),
+        input_args: Default::default(),
+        inputs: Default::default(),
+    };
+    let result = context.database(input).and_then(|path| {
+        SourceArgs::new(path.is_dir()).open(&path, Purpose::Complete, &mut context, |rows, _| {
+            Ok(read(&file_source(rows, revision)?))
+        })
+    });
+    result.map_err(|failure| {
+        let hint = hints::hint(&failure, &context).map(|hint| format!("\nhint: {hint}"));
+        let text = failure.text(Voice::Ours) + &hint.unwrap_or_default();
+        legible(&context.display(&text)).into_owned()
+    })
+}
+
+impl From<SourceError> for Failure {
+    fn from(error: SourceError) -> Self {
+        match error {
+            SourceError::Output(error) => Self::Stdout(error),
+            SourceError::Read(error) => {
+                error.downcast().map_or_else(Self::new, |error| Self::History(*error))
+            }
+        }
+    }
 }

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::io::{self, Write};
 
-use super::source::{SourceArgs, one_input};
+use super::source::{SourceArgs, native_look, one_input};
 use crate::cmd::analysis::{QueryArgs, SummaryFormat, count, tables};
 use crate::cmd::output::humanize;
 use crate::cmd::utl::source::Purpose;
@@ -22,9 +22,9 @@ pub(in crate::cmd::utl) struct TopArgs {
 }
 
 pub(super) fn run(args: &TopArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let query = args.query.query().map_err(Failure::Args)?;
-    let format = SummaryFormat::of(context.look()?.format)?;
-    let path = context.database(one_input("top", &args.args)?)?;
+    let (query, files) = args.query.query(&args.args, 1).map_err(Failure::Args)?;
+    let format = SummaryFormat::of(native_look(context)?.format)?;
+    let path = context.database(one_input("top", &files)?)?;
     let found = args.source.open(&path, Purpose::Inspect, context, |rows, context| {
         let progress = Progress::until_done(context.voice, "scanning");
         Ok(top(rows, &query, &|done, total| progress.update(done, total))?)

@@ -1,0 +1,74 @@
+//! Compares the keys of two sources.
+
+use std::cmp::Ordering;
+
+use super::Stream;
+use crate::mvcc;
+use crate::pb::mvccpb::KeyValue;
+
+/// Pairs up two scans by key. `None` means that a side lacks the key.
+pub(crate) fn join<'a>(
+    a: Stream<'a, KeyValue>,
+    b: Stream<'a, KeyValue>,
+) -> Stream<'a, [Option<KeyValue>; 2]> {
+    let (mut a, mut b) = (a.fuse().peekable(), b.fuse().peekable());
+    Box::new(std::iter::from_fn(move || {
+        let order = match (a.peek(), b.peek()) {
+            (None, None) => return None,
+            (Some(Ok(a)), Some(Ok(b))) => a.key.cmp(&b.key),
+            (Some(Err(_)), _) | (_, None) => Ordering::Less,
+            (_, Some(Err(_))) | (None, _) => Ordering::Greater,
+        };
+        let (a, b) = (a.next_if(|_| order.is_le()), b.next_if(|_| order.is_ge()));
+        Some(a.transpose().and_then(|a| Ok([a, b.transpose()?])))
+    }))
+}
+
+/// Compares values and leases. With `strict`, it also compares revisions and versions.
+pub(crate) fn is_unchanged(a: &mvcc::KeyValue<'_>, b: &mvcc::KeyValue<'_>, strict: bool) -> bool {
+    if strict { a == b } else { a.lease == b.lease && a.value == b.value }
+}
+
+/// Returns the keys that differ between two scans.
+pub(crate) fn differences<'a>(
+    a: Stream<'a, KeyValue>,
+    b: Stream<'a, KeyValue>,
+    strict: bool,
+) -> Stream<'a, [Option<KeyValue>; 2]> {
+    Box::new(join(a, b).filter(move |sides| {
+        !matches!(sides, Ok([Some(a), Some(b)]) if is_unchanged(&borrow(a), &borrow(b), strict))
+    }))
+}
+
+fn borrow(pair: &KeyValue) -> mvcc::KeyValue<'_> {
+    mvcc::KeyValue {
+        key: &pair.key,
+        create: pair.create_revision,
+        modified: pair.mod_revision,
+        version: pair.version,
+        value: &pair.value,
+        lease: pair.lease,
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct DiffTotals {
+    pub(crate) added: u64,
+    pub(crate) removed: u64,
+    pub(crate) changed: u64,
+}
+
+impl DiffTotals {
+    /// Counts a key that differs.
+    pub(crate) fn count<T>(&mut self, sides: &[Option<T>; 2]) {
+        match sides {
+            [None, _] => self.added += 1,
+            [_, None] => self.removed += 1,
+            _ => self.changed += 1,
+        }
+    }
+
+    pub(crate) fn any(&self) -> bool {
+        self.added + self.removed + self.changed > 0
+    }
+}

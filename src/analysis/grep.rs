@@ -1,0 +1,225 @@
+//! Searches keys and decoded values.
+//!
+//! A plain value is searched line by line. A Kubernetes object becomes one line per field, such as
+//! `spec.containers[0].image: nginx`, which matches if the whole line or the field's value does.
+
+use std::io::Write;
+use std::ops::ControlFlow;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use regex::bytes::{Regex, RegexBuilder};
+use serde_json::Value;
+
+use crate::kubernetes::{DecodeError, Decoder, Root, mask_secret};
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct MatchOptions {
+    pub(crate) ignore_case: bool,
+    /// The patterns are plain text.
+    pub(crate) fixed: bool,
+    /// A match must be a whole word.
+    pub(crate) word: bool,
+    /// A match must be a whole key, line or field value.
+    pub(crate) line: bool,
+    pub(crate) keys_only: bool,
+    pub(crate) values_only: bool,
+    /// Reports each match instead of its line.
+    pub(crate) only_matching: bool,
+    pub(crate) show_secrets: bool,
+    pub(crate) root: Root,
+}
+
+/// The matches in one key and its value.
+#[derive(Debug, Default)]
+pub(crate) struct Found {
+    pub(crate) key: bool,
+    pub(crate) lines: Vec<Vec<u8>>,
+    /// The value is a Secret whose data was left out.
+    pub(crate) masked: bool,
+    /// Why the value could not be searched.
+    pub(crate) error: Option<DecodeError>,
+}
+
+impl Found {
+    pub(crate) fn is_match(&self) -> bool {
+        self.key || !self.lines.is_empty()
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct Matcher {
+    regex: Regex,
+    options: MatchOptions,
+}
+
+impl Matcher {
+    /// Creates a matcher for text that matches any of the patterns.
+    pub(crate) fn new(patterns: &[String], options: MatchOptions) -> Result<Self, regex::Error> {
+        let mut alternatives = Vec::new();
+        // As in grep, a line break separates patterns.
+        for pattern in patterns.iter().flat_map(|pattern| pattern.split('\n')) {
+            let pattern = if options.fixed { regex::escape(pattern) } else { pattern.to_owned() };
+            // An error then quotes the pattern as it was typed.
+            Regex::new(&pattern)?;
+            alternatives.push(format!("(?:{pattern})"));
+        }
+        let any = alternatives.join("|");
+        let pattern = match (options.line, options.word) {
+            (true, _) => format!("^(?:{any})$"),
+            (_, true) => format!(r"\b{{start-half}}(?:{any})\b{{end-half}}"),
+            _ => any,
+        };
+        let regex = RegexBuilder::new(&pattern).case_insensitive(options.ignore_case).build()?;
+        Ok(Self { regex, options })
+    }
+
+    /// Fails if the key does not match and the value cannot be searched.
+    pub(crate) fn test(
+        &self,
+        decoder: &Decoder,
+        key: &[u8],
+        value: &[u8],
+    ) -> Result<bool, DecodeError> {
+        let found = self.find_first(decoder, key, value);
+        if found.is_match() { Ok(true) } else { found.error.map_or(Ok(false), Err) }
+    }
+
+    pub(crate) fn find(&self, decoder: &Decoder, key: &[u8], value: &[u8]) -> Found {
+        self.search(decoder, key, value, usize::MAX)
+    }
+
+    /// Like `find`, but stops at the first line that matches.
+    pub(crate) fn find_first(&self, decoder: &Decoder, key: &[u8], value: &[u8]) -> Found {
+        self.search(decoder, key, value, 1)
+    }
+
+    fn search(&self, decoder: &Decoder, key: &[u8], value: &[u8], limit: usize) -> Found {
+        let found = Found {
+            key: !self.options.values_only && self.regex.is_match(key),
+            ..Found::default()
+        };
+        if self.options.keys_only {
+            return found;
+        }
+        let mut search = Search { matcher: self, found, limit, path: Vec::new(), is_secret: false };
+        match self.decode(decoder, key, value) {
+            Ok(Some(mut object)) => {
+                search.is_secret = object["kind"] == "Secret" && object["apiVersion"] == "v1";
+                if !self.options.show_secrets {
+                    mask_secret(&mut object, None);
+                    search.found.masked = search.is_secret;
+                }
+                let _ = search.field(&object);
+            }
+            Ok(None) => _ = search.text(value),
+            Err(error) => search.found.error = Some(error),
+        }
+        search.found
+    }
+
+    fn decode(
+        &self,
+        decoder: &Decoder,
+        key: &[u8],
+        value: &[u8],
+    ) -> Result<Option<Value>, DecodeError> {
+        let resource = self.options.root.parse(key).map(|key| key.resource);
+        // Parsing an application's own JSON would take most of the time.
+        if resource.is_none()
+            && value.starts_with(b"{")
+            && memchr::memmem::find(value, b"apiVersion").is_none()
+        {
+            return Ok(None);
+        }
+        match decoder.decode(key, value, 0)? {
+            // The decoder makes this check only under the default roots.
+            None if resource == Some(b"secrets") && !value.is_empty() => {
+                Err(DecodeError::UnrecognizedSecret)
+            }
+            decoded => Ok(decoded.map(|decoded| decoded.object)),
+        }
+    }
+}
+
+/// The search of one value. It breaks when it has `limit` lines.
+struct Search<'m> {
+    matcher: &'m Matcher,
+    found: Found,
+    limit: usize,
+    /// The path of the current field. Empty for a plain value.
+    path: Vec<u8>,
+    is_secret: bool,
+}
+
+impl Search<'_> {
+    /// The decoder limits the depth of this recursion.
+    fn field(&mut self, value: &Value) -> ControlFlow<()> {
+        let parent = self.path.len();
+        match value {
+            Value::Object(members) if !members.is_empty() => {
+                members.iter().try_for_each(|(name, member)| {
+                    self.path.truncate(parent);
+                    self.path.extend((parent > 0).then_some(b'.'));
+                    self.path.extend_from_slice(name.as_bytes());
+                    self.field(member)
+                })
+            }
+            Value::Array(items) if !items.is_empty() => {
+                items.iter().enumerate().try_for_each(|(index, item)| {
+                    self.path.truncate(parent);
+                    let _ = write!(self.path, "[{index}]");
+                    self.field(item)
+                })
+            }
+            // The name of a masked field can match. Its placeholder cannot.
+            Value::String(text) if self.found.masked && text == "<masked>" => {
+                let line = [&self.path[..], b": ", text.as_bytes()].concat();
+                self.matcher.record(&line, &[&self.path], &mut self.found.lines);
+                self.check_limit()
+            }
+            Value::String(text) if self.is_secret && self.path.starts_with(b"data.") => {
+                self.text(BASE64_STANDARD.decode(text).as_deref().unwrap_or(text.as_bytes()))
+            }
+            Value::String(text) => self.text(text.as_bytes()),
+            other => self.text(other.to_string().as_bytes()),
+        }
+    }
+
+    fn text(&mut self, text: &[u8]) -> ControlFlow<()> {
+        let text = text.strip_suffix(b"\n").unwrap_or(text);
+        let (mut start, path) = (0, self.path.len());
+        memchr::memchr_iter(b'\n', text).chain([text.len()]).try_for_each(|end| {
+            let line = &text[std::mem::replace(&mut start, end + 1)..end];
+            if path == 0 {
+                self.matcher.record(line, &[line], &mut self.found.lines);
+            } else {
+                self.path.truncate(path);
+                self.path.extend_from_slice(b": ");
+                self.path.extend_from_slice(line);
+                self.matcher.record(&self.path, &[&self.path, line], &mut self.found.lines);
+            }
+            self.check_limit()
+        })
+    }
+
+    fn check_limit(&self) -> ControlFlow<()> {
+        if self.found.lines.len() < self.limit {
+            ControlFlow::Continue(())
+        } else {
+            ControlFlow::Break(())
+        }
+    }
+}
+
+impl Matcher {
+    /// Adds `line` to `lines` if one of its searchable parts matches.
+    fn record(&self, line: &[u8], parts: &[&[u8]], lines: &mut Vec<Vec<u8>>) {
+        let Some(part) = parts.iter().find(|part| self.regex.is_match(part)) else { return };
+        if self.options.only_matching {
+            let matches = self.regex.find_iter(part).filter(|found| !found.is_empty());
+            lines.extend(matches.map(|found| found.as_bytes().to_vec()));
+        } else {
+            lines.push(line.to_vec());
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! The read interface that a cluster and a database file share.
+
+use std::error::Error;
+use std::io;
+
+use super::{OnProgress, Selector};
+use crate::pb::mvccpb::{Event, KeyValue};
+
+/// A failed analysis.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SourceError {
+    /// The error of the source's own layer. Commands downcast it to add a hint.
+    #[error(transparent)]
+    Read(Box<dyn Error + Send + Sync>),
+    /// Writing the result failed.
+    #[error(transparent)]
+    Output(#[from] io::Error),
+}
+
+impl SourceError {
+    pub(crate) fn other(message: impl Into<String>) -> Self {
+        Self::Read(message.into().into())
+    }
+}
+
+/// Items that are read on demand. Do not continue after an error.
+pub(crate) type Stream<'a, T> = Box<dyn Iterator<Item = Result<T, SourceError>> + 'a>;
+
+/// Decides from a key, its value and its mod revision whether a scan returns the pair.
+pub(crate) type Predicate<'a> = &'a (dyn Fn(&[u8], &[u8], i64) -> bool + Sync);
+
+/// What a scan returns.
+#[derive(Clone, Copy)]
+pub(crate) enum Fetch<'a> {
+    /// Pairs with empty values. A cluster may also omit their leases.
+    Keys,
+    Values,
+    /// Only the pairs that the predicate accepts. It sees each selected key once, in any order
+    /// and possibly on several threads.
+    Matching(Predicate<'a>),
+}
+
+/// The retained changes of some keys, ordered by key and then by revision.
+pub(crate) struct KeyHistory<'a> {
+    /// 0 if nothing was compacted.
+    pub(crate) compact_revision: i64,
+    pub(crate) len: usize,
+    /// Reads the event at an index below `len`.
+    pub(crate) event: Box<dyn Fn(usize) -> Result<Event, SourceError> + 'a>,
+}
+
+/// A value that a deleted key had.
+#[derive(Debug)]
+pub(crate) struct PastValue {
+    pub(crate) pair: KeyValue,
+    /// The value comes from a WAL request that may have been rejected.
+    pub(crate) outcome_unknown: bool,
+}
+
+impl PastValue {
+    pub(crate) fn stored(pair: KeyValue) -> Self {
+        Self { pair, outcome_unknown: false }
+    }
+}
+
+/// A deleted key.
+pub(crate) struct Deletion<'a> {
+    pub(crate) last: PastValue,
+    /// `None` if the revision cannot be determined.
+    pub(crate) deleted_revision: Option<i64>,
+    /// The retained values before `last`, newest first, back to the key's creation.
+    pub(crate) earlier: Stream<'a, PastValue>,
+}
+
+pub(crate) struct Deletions<'a> {
+    /// In key order.
+    pub(crate) keys: Stream<'a, Deletion<'a>>,
+    /// The number of other deleted keys, whose last value was compacted.
+    pub(crate) compacted: u64,
+}
+
+/// A key space at one revision. Every method blocks, so do not call it from async code.
+pub(crate) trait Source {
+    /// Returns the revision that all reads use.
+    fn revision(&self) -> i64;
+
+    /// Returns the selected keys in key order, each once.
+    fn scan<'a>(
+        &'a self,
+        selector: &'a Selector,
+        fetch: Fetch<'a>,
+        progress: OnProgress<'a>,
+    ) -> Result<Stream<'a, KeyValue>, SourceError>;
+
+    /// Returns the changes of the selected keys up to the source's revision.
+    fn changes(
+        &self,
+        selector: &Selector,
+        progress: OnProgress<'_>,
+    ) -> Result<KeyHistory<'_>, SourceError>;
+
+    /// Returns the changes of one key.
+    fn history(&self, key: &[u8], progress: OnProgress<'_>) -> Result<KeyHistory<'_>, SourceError> {
+        self.changes(&Selector::key(key), progress)
+    }
+
+    /// Returns the selected keys whose last retained change is a deletion.
+    fn deleted<'a>(
+        &'a self,
+        selector: &'a Selector,
+        progress: OnProgress<'a>,
+    ) -> Result<Deletions<'a>, SourceError>;
+
+    /// Returns the granted TTL in seconds, or `None` if the lease is gone. Leases have no history.
+    fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError>;
+}

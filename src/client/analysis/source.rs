@@ -1,0 +1,162 @@
+//! A cluster as a [`Source`].
+
+use bytes::Bytes;
+use futures_util::future::try_join_all;
+use tokio::runtime::Runtime;
+
+use super::AnalysisError;
+use super::history::{changes, deletions};
+use super::scan::{Scan, probe};
+use crate::analysis::{
+    Deletion, Deletions, Fetch, KeyHistory, OnProgress, PastValue, Scope, Selector, Source,
+    SourceError, Stream,
+};
+use crate::client::{Client, Error};
+use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
+use crate::pb::mvccpb::KeyValue;
+
+/// How many last values of deleted keys are requested at once.
+const CONCURRENT_READS: usize = 32;
+
+impl From<AnalysisError> for SourceError {
+    fn from(error: AnalysisError) -> Self {
+        Self::Read(Box::new(error))
+    }
+}
+
+impl From<Error> for SourceError {
+    fn from(error: Error) -> Self {
+        AnalysisError::Rpc(error).into()
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct ClusterSource<'r> {
+    client: Client,
+    runtime: &'r Runtime,
+    revision: i64,
+}
+
+impl<'r> ClusterSource<'r> {
+    /// Checks the revision with a read inside `selector`. 0 means the current revision.
+    pub(crate) fn open(
+        client: Client,
+        runtime: &'r Runtime,
+        selector: &Selector,
+        revision: i64,
+    ) -> Result<Self, SourceError> {
+        let scope = selector.scopes().iter().find(|scope| !selector.is_speculative(scope));
+        let request =
+            RangeRequest { revision, ..probe(scope.unwrap_or(&Scope::Prefix(Vec::new()))) };
+        let header = runtime.block_on(async { client.range(request).await })?.header;
+        let revision = if revision > 0 { revision } else { header.unwrap_or_default().revision };
+        Ok(Self { client, runtime, revision })
+    }
+
+    async fn value_before(&self, key: Bytes, revision: i64) -> Result<Option<PastValue>, Error> {
+        let request = RangeRequest { key, revision: revision - 1, ..RangeRequest::default() };
+        Ok(self.client.range(request).await?.kvs.pop().map(PastValue::stored))
+    }
+
+    fn values_before(&self, last: &KeyValue) -> Stream<'_, PastValue> {
+        let mut newer = Some(last.clone());
+        Box::new(std::iter::from_fn(move || {
+            let pair = newer.take().filter(|pair| pair.version > 1)?;
+            match self.runtime.block_on(self.value_before(pair.key, pair.mod_revision)) {
+                Ok(value) => value.inspect(|value| newer = Some(value.pair.clone())).map(Ok),
+                Err(error) if error.is_text("mvcc: required revision has been compacted") => None,
+                Err(error) => Some(Err(error.into())),
+            }
+        }))
+    }
+}
+
+/// Returns the items of each batch, until `next` returns `None`.
+fn batches<'a, T: 'a>(
+    mut next: impl FnMut() -> Result<Option<Vec<T>>, Error> + 'a,
+) -> Stream<'a, T> {
+    let mut batch = Vec::new().into_iter();
+    Box::new(std::iter::from_fn(move || {
+        while batch.len() == 0 {
+            match next() {
+                Ok(items) => batch = items?.into_iter(),
+                Err(error) => return Some(Err(error.into())),
+            }
+        }
+        batch.next().map(Ok)
+    }))
+}
+
+impl Source for ClusterSource<'_> {
+    fn revision(&self) -> i64 {
+        self.revision
+    }
+
+    fn scan<'a>(
+        &'a self,
+        selector: &'a Selector,
+        fetch: Fetch<'a>,
+        progress: OnProgress<'a>,
+    ) -> Result<Stream<'a, KeyValue>, SourceError> {
+        let keys_only = matches!(fetch, Fetch::Keys);
+        let scan = Scan::begin(&self.client, selector, self.revision, keys_only, progress);
+        let mut scan = self.runtime.block_on(scan)?;
+        let pairs = batches(move || self.runtime.block_on(scan.next_page()));
+        Ok(Box::new(pairs.filter(move |pair| match (pair, fetch) {
+            (Ok(pair), Fetch::Matching(accepts)) => {
+                accepts(&pair.key, &pair.value, pair.mod_revision)
+            }
+            _ => true,
+        })))
+    }
+
+    fn changes(
+        &self,
+        selector: &Selector,
+        _: OnProgress<'_>,
+    ) -> Result<KeyHistory<'_>, SourceError> {
+        let (compact_revision, events) =
+            self.runtime.block_on(changes(&self.client, selector, self.revision))?;
+        Ok(KeyHistory {
+            compact_revision,
+            len: events.len(),
+            event: Box::new(move |index| Ok(events[index].clone())),
+        })
+    }
+
+    fn deleted<'a>(
+        &'a self,
+        selector: &'a Selector,
+        progress: OnProgress<'a>,
+    ) -> Result<Deletions<'a>, SourceError> {
+        let deleted = self.runtime.block_on(deletions(&self.client, selector, self.revision))?;
+        let mut done = 0;
+        let keys = batches(move || {
+            let Some(batch) = deleted[done..].chunks(CONCURRENT_READS).next() else {
+                return Ok(None);
+            };
+            let reads =
+                batch.iter().map(|(key, revision)| self.value_before(key.clone(), *revision));
+            let values = self.runtime.block_on(try_join_all(reads))?;
+            done += batch.len();
+            progress(done as u64, deleted.len() as u64);
+            let found = values.into_iter().zip(batch).filter_map(|(last, (_, revision))| {
+                let last = last?;
+                Some(Deletion {
+                    earlier: self.values_before(&last.pair),
+                    last,
+                    deleted_revision: Some(*revision),
+                })
+            });
+            Ok(Some(found.collect()))
+        });
+        Ok(Deletions { keys, compacted: 0 })
+    }
+
+    fn lease_ttl(&self, id: i64) -> Result<Option<i64>, SourceError> {
+        let request = LeaseTimeToLiveRequest { id, keys: false };
+        let reply =
+            self.runtime.block_on(async { self.client.lease_time_to_live(request).await })?;
+        Ok(Some(reply.granted_ttl).filter(|ttl| *ttl > 0))
+    }
+}

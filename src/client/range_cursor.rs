@@ -1,0 +1,120 @@
+//! Reads a range in key order, in time linear in the number of keys.
+//!
+//! etcd counts the keys up to `range_end` on every request, whatever the limit. Paging toward a
+//! fixed end is therefore quadratic. A cursor ends each request at a nearby prefix boundary, and
+//! widens that window when it runs out of keys.
+
+use bytes::Bytes;
+
+use super::keys::{next_key, prefix_end};
+use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
+
+/// Plans the requests for one range. No request reaches outside that range.
+#[derive(Debug, Clone)]
+pub(super) struct RangeCursor {
+    /// The part of the range that is unread.
+    rest: RangeRequest,
+    /// The end of the next request.
+    window_end: Bytes,
+    /// How many bytes to drop from the window's prefix when it runs out.
+    step: usize,
+    is_done: bool,
+}
+
+impl RangeCursor {
+    pub(super) fn new(range: RangeRequest) -> Self {
+        Self { window_end: range.range_end.clone(), rest: range, step: 0, is_done: false }
+    }
+
+    /// Returns the next request, or `None` at the end. The first one covers the whole range.
+    pub(super) fn request(&self, limit: i64) -> Option<RangeRequest> {
+        let range_end = self.window_end.clone();
+        (!self.is_done).then(|| RangeRequest { limit, range_end, ..self.rest.clone() })
+    }
+
+    /// Moves past the reply to the last request. The first reply fixes the revision.
+    pub(super) fn advance(&mut self, reply: &RangeResponse) {
+        if self.rest.revision <= 0 {
+            self.rest.revision = reply.header.map_or(0, |header| header.revision);
+        }
+        if let (true, Some(first), Some(last)) = (reply.more, reply.kvs.first(), reply.kvs.last()) {
+            (self.rest.key, self.step) = (next_key(&last.key), 0);
+            // Counting a few thousand keys costs less than the requests that widen a window.
+            if reply.count > 4 * reply.kvs.len().max(1000) as i64 {
+                let shared = first.key.iter().zip(&last.key).take_while(|(a, b)| a == b).count();
+                self.set_window(shared);
+            }
+        } else if self.window_end == self.rest.range_end {
+            self.is_done = true;
+        } else {
+            self.rest.key = self.window_end.clone();
+            self.set_window(self.rest.key.len().saturating_sub(self.step));
+            self.step = self.step.saturating_mul(2).max(1);
+        }
+    }
+
+    /// Skips the remaining keys that start with `prefix`, which the last key read must have.
+    pub(super) fn skip_prefix(&mut self, prefix: &[u8]) {
+        let end = prefix_end(prefix);
+        if !self.is_inside(&end) {
+            self.is_done = true;
+        } else if end > self.rest.key {
+            (self.rest.key, self.window_end) = (end, self.rest.range_end.clone());
+        }
+    }
+
+    /// Limits requests to the keys that share `length` bytes with the next key.
+    fn set_window(&mut self, length: usize) {
+        let end = prefix_end(&self.rest.key[..length]);
+        self.window_end = if self.is_inside(&end) { end } else { self.rest.range_end.clone() };
+    }
+
+    /// Returns whether `end` comes before the end of the range. `\0` is the end of all keys.
+    fn is_inside(&self, end: &Bytes) -> bool {
+        end != "\0" && (self.rest.range_end == "\0" || *end < self.rest.range_end)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::pb::mvccpb::KeyValue;
+
+    #[test]
+    fn every_key_is_read_once_and_counted_a_few_times() {
+        const KEYS: u32 = 100_000;
+        let shapes: [fn(u32) -> Vec<u8>; 3] = [
+            |n| format!("/app/{n:08}").into(),
+            |n| format!("/registry/pods/team-{}/web-{n:x}", n % 37).into(),
+            |n| n.wrapping_mul(2_654_435_761).to_be_bytes().into(),
+        ];
+        for shape in shapes {
+            let mut keys: Vec<Bytes> = (0..KEYS).map(|n| shape(n).into()).collect();
+            keys.sort();
+            let (key, range_end) = (keys[5].clone(), keys.pop().unwrap());
+            let range = RangeRequest { key, range_end, ..RangeRequest::default() };
+            let (mut cursor, mut read, mut counted) =
+                (RangeCursor::new(range.clone()), Vec::new(), 0);
+            while let Some(request) = cursor.request(100) {
+                assert!(range.key <= request.key && request.range_end <= range.range_end);
+                let [start, end] = [request.key, request.range_end]
+                    .map(|at| keys.partition_point(|key| *key < at));
+                let page = &keys[start..end.min(start + 100)];
+                let kvs =
+                    page.iter().map(|key| KeyValue { key: key.clone(), ..KeyValue::default() });
+                let count = (end - start) as i64;
+                cursor.advance(&RangeResponse {
+                    header: None,
+                    kvs: kvs.collect(),
+                    more: count > 100,
+                    count,
+                });
+                read.extend_from_slice(page);
+                counted += count;
+            }
+            assert!(read == keys[5..]);
+            // Paging toward a fixed end counts each key 500 times on average.
+            assert!(counted < 50 * i64::from(KEYS), "{counted}");
+        }
+    }
+}

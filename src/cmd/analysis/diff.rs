@@ -1,0 +1,227 @@
+//! The flags and the output of both `diff` commands.
+
+use std::io::{self, Write};
+
+use serde_json::{Value, json};
+
+use super::{
+    KubernetesArgs, KubernetesFormat, KubernetesPrinter, SelectorArgs, SummaryFormat, escape,
+};
+use crate::analysis::json::member;
+use crate::analysis::{DiffTotals, SourceError, Stream};
+use crate::cmd::Exit;
+use crate::cmd::output::yaml;
+use crate::inspect::analysis::Divergence;
+use crate::pb::mvccpb::KeyValue;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct DiffFlags {
+    /// Read A at this revision
+    #[arg(long, value_name = "int")]
+    rev_a: Option<i64>,
+    /// Read B at this revision
+    #[arg(long, value_name = "int")]
+    rev_b: Option<i64>,
+    #[command(flatten)]
+    pub(crate) keys: SelectorArgs,
+    /// Also require equal revisions and versions, and the same history in two files
+    #[arg(long)]
+    pub(crate) strict: bool,
+    /// Show how each value changed, with Kubernetes objects decoded
+    #[arg(long)]
+    values: bool,
+    /// Print the totals without listing the keys
+    #[arg(long)]
+    pub(crate) summary: bool,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
+}
+
+impl DiffFlags {
+    pub(crate) fn has_revision(&self) -> bool {
+        self.rev_a.or(self.rev_b).is_some()
+    }
+
+    /// Returns the revisions of A and B. 0 means the current one.
+    pub(crate) fn revisions(&self) -> [i64; 2] {
+        [self.rev_a, self.rev_b].map(Option::unwrap_or_default)
+    }
+
+    /// Checks the flags.
+    pub(crate) fn printer(&self) -> Result<DiffPrinter<'_>, String> {
+        if self.revisions().iter().any(|revision| *revision < 0) {
+            return Err("--rev-a and --rev-b must not be negative".into());
+        }
+        if self.values && self.summary {
+            return Err("give either --values or --summary, not both".into());
+        }
+        if self.kubernetes.is_set() && !self.values {
+            return Err("--encryption-config and --show-secrets need --values".into());
+        }
+        let values = self.values.then(|| self.kubernetes.printer(KubernetesFormat::Yaml));
+        Ok(DiffPrinter {
+            flags: self,
+            values: values.transpose().map_err(|error| error.to_string())?,
+        })
+    }
+}
+
+/// A key that differs, as it is in A and in B.
+type Sides = [Option<KeyValue>; 2];
+
+pub(crate) struct Comparison<'a> {
+    pub(crate) revisions: [i64; 2],
+    /// In key order. There can be millions, so they are printed as they are read.
+    pub(crate) changes: Stream<'a, Sides>,
+    /// `None` if the changes have yet to be counted.
+    pub(crate) totals: Option<DiffTotals>,
+    /// `None` unless two files are compared.
+    pub(crate) divergence: Option<Divergence>,
+}
+
+#[derive(Debug)]
+pub(crate) struct DiffPrinter<'a> {
+    flags: &'a DiffFlags,
+    values: Option<KubernetesPrinter>,
+}
+
+/// Returns the marker, the name and the key of a change.
+fn label(sides: &Sides) -> (char, &'static str, &[u8]) {
+    match sides {
+        [None, b] => ('+', "added", b.as_ref().map_or(&[][..], |b| &b.key[..])),
+        [Some(a), None] => ('-', "removed", &a.key),
+        [Some(a), Some(_)] => ('~', "changed", &a.key),
+    }
+}
+
+impl DiffPrinter<'_> {
+    /// Prints the comparison, and returns the exit code for it.
+    pub(crate) fn write(
+        &self,
+        mut found: Comparison<'_>,
+        format: SummaryFormat,
+        out: &mut dyn Write,
+    ) -> Result<Exit, SourceError> {
+        let totals = match format {
+            SummaryFormat::Text => self.write_text(&mut found, out)?,
+            SummaryFormat::Json => self.write_json(&mut found, out)?,
+            SummaryFormat::Yaml => {
+                let mut json = Vec::new();
+                let totals = self.write_json(&mut found, &mut json)?;
+                let document: Value = serde_json::from_slice(&json).map_err(io::Error::from)?;
+                yaml::write_document(&document, out)?;
+                totals
+            }
+        };
+        out.flush()?;
+        let diverges = matches!(found.divergence, Some(Divergence::Diverged { .. }));
+        Ok(if totals.any() || (self.flags.strict && diverges) {
+            Exit::Error
+        } else {
+            Exit::Success
+        })
+    }
+
+    /// Calls `write` for each change that is listed, and returns the totals.
+    fn list(
+        &self,
+        found: &mut Comparison<'_>,
+        write: &mut dyn FnMut(&Sides) -> io::Result<()>,
+    ) -> Result<DiffTotals, SourceError> {
+        let mut totals = DiffTotals::default();
+        for sides in &mut found.changes {
+            let sides = sides?;
+            totals.count(&sides);
+            if !self.flags.summary {
+                write(&sides)?;
+            }
+        }
+        Ok(found.totals.unwrap_or(totals))
+    }
+
+    fn write_text(
+        &self,
+        found: &mut Comparison<'_>,
+        out: &mut dyn Write,
+    ) -> Result<DiffTotals, SourceError> {
+        let totals = self.list(found, &mut |sides| {
+            let (marker, name, key) = label(sides);
+            let Some(printer) = &self.values else {
+                return writeln!(out, "{marker} {}", escape(key));
+            };
+            let [a, b] = sides.clone().map(Option::unwrap_or_default);
+            writeln!(out, "{name} {}", escape(key))?;
+            if a.lease != b.lease {
+                writeln!(out, "@ lease {:x} -> {:x}", a.lease, b.lease)?;
+            }
+            printer.write_diff(key, [&a.value, &b.value], out)?;
+            writeln!(out)
+        })?;
+        let (DiffTotals { added, removed, changed }, [a, b]) = (totals, found.revisions);
+        writeln!(out, "{added} added, {removed} removed, {changed} changed (revision {a} to {b})")?;
+        match &found.divergence {
+            None => {}
+            Some(Divergence::Consistent { revision }) => {
+                writeln!(out, "The histories match through revision {revision}.")?;
+            }
+            Some(Divergence::Diverged { revision, exact, key }) => {
+                let at = if *exact { "at" } else { "at or before" };
+                writeln!(
+                    out,
+                    "The histories diverge {at} revision {revision}, on key {}",
+                    escape(key)
+                )?;
+            }
+            Some(Divergence::Unknown) => {
+                writeln!(
+                    out,
+                    "The histories cannot be compared: compaction left no common revision."
+                )?;
+            }
+        }
+        Ok(totals)
+    }
+
+    /// The totals come before the changes if they are known by then.
+    fn write_json(
+        &self,
+        found: &mut Comparison<'_>,
+        out: &mut dyn Write,
+    ) -> Result<DiffTotals, SourceError> {
+        let members = |DiffTotals { added, removed, changed }| {
+            format!(r#","added":{added},"removed":{removed},"changed":{changed}"#)
+        };
+        let ([a, b], early) = (found.revisions, found.totals.map(members).unwrap_or_default());
+        write!(out, r#"{{"revision_a":{a},"revision_b":{b}{early},"#)?;
+        write!(out, r#""history":{},"changes":["#, json!(found.divergence))?;
+        let mut separator = "";
+        let totals = self.list(found, &mut |sides| {
+            let (_, name, key) = label(sides);
+            let (field, key) = member("key", key);
+            let [a, b] = sides.each_ref().map(|pair| pair.as_ref().map(|pair| self.describe(pair)));
+            let change = json!({"change": name, field: key, "a": a, "b": b});
+            write!(out, "{}{change}", std::mem::replace(&mut separator, ","))
+        })?;
+        let late = if early.is_empty() { members(totals) } else { String::new() };
+        writeln!(out, "]{late}}}")?;
+        Ok(totals)
+    }
+
+    fn describe(&self, pair: &KeyValue) -> Value {
+        let mut side = json!({
+            "create_revision": pair.create_revision,
+            "mod_revision": pair.mod_revision,
+            "version": pair.version,
+            "lease": (pair.lease != 0).then(|| format!("{:016x}", pair.lease)),
+            "value_bytes": pair.value.len(),
+        });
+        if let Some(printer) = &self.values {
+            let (field, value) = match printer.object(&pair.key, &pair.value, pair.mod_revision) {
+                Some(object) => ("object".to_owned(), object),
+                None => member("value", &pair.value),
+            };
+            side[field] = value;
+        }
+        side
+    }
+}

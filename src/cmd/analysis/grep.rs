@@ -1,0 +1,223 @@
+//! The flags and the work of both `grep` commands.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Mutex, PoisonError};
+
+use serde_json::{Value, json};
+
+use super::tally::Tally;
+use super::{
+    KubernetesArgs, SelectorArgs, SummaryFormat, check_revision, count, escape, load_decoder, note,
+};
+use crate::analysis::json::member;
+use crate::analysis::{Fetch, Found, MatchOptions, Matcher, Selector, Source, SourceError};
+use crate::cmd::output::legible;
+use crate::cmd::{Exit, Progress, Voice};
+use crate::kubernetes::Decoder;
+use crate::pb::mvccpb::KeyValue;
+
+pub(crate) const GREP_HELP: &str = "Prints KEY:LINE for each matching line of a value, or KEY if only the key matches. A Kubernetes \
+     object has one line per field. The data of Secrets is searched only with --show-secrets.\n\n\
+     Exit codes: 0 if a key is found, 1 if none is, 2 on an error.";
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct GrepFlags {
+    /// Search for this pattern instead of the first argument (repeatable)
+    #[arg(short = 'e', long, value_name = "pattern")]
+    regexp: Vec<String>,
+    /// Treat patterns as plain text
+    #[arg(short = 'F', long)]
+    fixed_strings: bool,
+    /// Treat patterns as regular expressions, which is the default
+    #[arg(short = 'E', long, conflicts_with = "fixed_strings", hide_short_help = true)]
+    extended_regexp: bool,
+    /// Ignore case
+    #[arg(short, long)]
+    ignore_case: bool,
+    /// Match only whole words
+    #[arg(long)]
+    word_regexp: bool,
+    /// Match only whole keys, lines or field values
+    #[arg(short = 'x', long)]
+    line_regexp: bool,
+    /// Search only the keys or only the values
+    #[arg(long = "in", value_name = "part", value_parser = ["keys", "values"])]
+    part: Option<String>,
+    /// List the keys that have no match
+    #[arg(short = 'v', long)]
+    invert_match: bool,
+    /// Print only the keys
+    #[arg(short = 'l', long)]
+    keys_only: bool,
+    /// Print only the matching part of each line
+    #[arg(short, long)]
+    only_matching: bool,
+    /// Print only the number of keys
+    #[arg(short, long)]
+    count: bool,
+    /// Print no results, and only set the exit code
+    #[arg(short, long)]
+    quiet: bool,
+    /// Stop after this many keys
+    #[arg(short, long, value_name = "uint")]
+    max_count: Option<usize>,
+    /// Exit with 2 if a value is encrypted or damaged
+    #[arg(long)]
+    strict: bool,
+    /// Search the keys as they were at this revision
+    #[arg(long, value_name = "int")]
+    rev: Option<i64>,
+    #[command(flatten)]
+    keys: SelectorArgs,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+impl GrepFlags {
+    /// Checks the flags. Also returns up to `inputs` files from the arguments.
+    pub(crate) fn prepare(&self, inputs: usize) -> Result<(Grep<'_>, Vec<OsString>), String> {
+        let (patterns, rest) = match &self.args[..] {
+            rest if !self.regexp.is_empty() => (self.regexp.clone(), rest),
+            [pattern, rest @ ..] => {
+                let pattern = pattern
+                    .to_str()
+                    .ok_or(r"the pattern is not UTF-8; write a byte as (?-u:\xff)")?;
+                (vec![pattern.to_owned()], rest)
+            }
+            [] => return Err("grep takes a pattern".into()),
+        };
+        let (selector, files) = self.keys.with_inputs(rest, inputs)?;
+        let options = MatchOptions {
+            ignore_case: self.ignore_case,
+            fixed: self.fixed_strings,
+            word: self.word_regexp,
+            line: self.line_regexp,
+            keys_only: self.searches_only("keys"),
+            values_only: self.searches_only("values"),
+            only_matching: self.only_matching,
+            show_secrets: self.kubernetes.show_secrets,
+            root: selector.root().clone(),
+        };
+        let matcher = Matcher::new(&patterns, options)
+            .map_err(|error| format!("{error}\nhint: pass -F to search for plain text"))?;
+        let decoder = load_decoder(self.kubernetes.encryption_config.as_deref())?;
+        Ok((
+            Grep { flags: self, selector, revision: check_revision(self.rev)?, matcher, decoder },
+            files,
+        ))
+    }
+
+    fn searches_only(&self, part: &str) -> bool {
+        self.part.as_deref() == Some(part)
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct Grep<'a> {
+    flags: &'a GrepFlags,
+    pub(crate) selector: Selector,
+    pub(crate) revision: i64,
+    matcher: Matcher,
+    decoder: Decoder,
+}
+
+impl Grep<'_> {
+    pub(crate) fn run(
+        &self,
+        source: &dyn Source,
+        format: SummaryFormat,
+        out: &mut dyn Write,
+    ) -> Result<Exit, SourceError> {
+        let flags = self.flags;
+        let (unsearched, masked) = (Mutex::new(Tally::default()), AtomicU64::new(0));
+        let accepts = |key: &[u8], value: &[u8], _: i64| {
+            let found = self.matcher.find_first(&self.decoder, key, value);
+            if let Some(error) = &found.error {
+                unsearched.lock().unwrap_or_else(PoisonError::into_inner).add(error, key);
+            } else if found.masked {
+                masked.fetch_add(1, Relaxed);
+            }
+            // A value that was not searched is not known to lack a match.
+            if flags.invert_match {
+                !found.is_match() && found.error.is_none()
+            } else {
+                found.is_match()
+            }
+        };
+        let progress = Progress::while_printing(Voice::Ours, "searching");
+        let update = |done, total| progress.update(done, total);
+        let needs_values = !flags.searches_only("keys");
+        let fetch = if needs_values { Fetch::Matching(&accepts) } else { Fetch::Keys };
+        let pairs = source.scan(&self.selector, fetch, &update)?;
+        let pairs = pairs.filter(|pair| {
+            needs_values || pair.as_ref().map_or(true, |pair| accepts(&pair.key, b"", 0))
+        });
+        let limit =
+            flags.max_count.unwrap_or(if flags.quiet && !flags.strict { 1 } else { usize::MAX });
+        let mut keys = 0_u64;
+        for pair in pairs.take(limit) {
+            let pair = pair?;
+            keys += 1;
+            if !flags.quiet && !flags.count {
+                self.write_key(&pair, format, out)?;
+            }
+        }
+        drop(progress);
+        if flags.count && !flags.quiet {
+            format.write(&json!({"count": keys}), out, |_, out| writeln!(out, "{keys}"))?;
+        }
+        out.flush()?;
+        let unsearched = unsearched.into_inner().unwrap_or_else(PoisonError::into_inner);
+        unsearched.print("warning: could not search the value of");
+        if let (secrets @ 1.., false) = (masked.into_inner(), flags.quiet) {
+            note(format_args!(
+                "note: pass --show-secrets to search the data of {}",
+                count(secrets, "Secret")
+            ));
+        }
+        Ok(match keys {
+            _ if flags.strict && unsearched.total() > 0 => Exit::CannotTell,
+            0 => Exit::Error,
+            _ => Exit::Success,
+        })
+    }
+
+    fn write_key(
+        &self,
+        pair: &KeyValue,
+        format: SummaryFormat,
+        out: &mut dyn Write,
+    ) -> io::Result<()> {
+        let has_lines = !self.flags.keys_only && !self.flags.invert_match;
+        let found = if has_lines {
+            self.matcher.find(&self.decoder, &pair.key, &pair.value)
+        } else {
+            Found::default()
+        };
+        if format != SummaryFormat::Text {
+            let mut record = Value::from_iter([member("key", &pair.key)]);
+            record["mod_revision"] = pair.mod_revision.into();
+            if has_lines {
+                record["key_matches"] = found.key.into();
+                record["lines"] = found
+                    .lines
+                    .iter()
+                    .map(|line| Value::from_iter([member("text", line)]))
+                    .collect();
+            }
+            return format.write(&record, out, |_, _| Ok(()));
+        }
+        let key = escape(&pair.key);
+        if found.lines.is_empty() {
+            return writeln!(out, "{key}");
+        }
+        found.lines.iter().try_for_each(|line| match str::from_utf8(line) {
+            Ok(text) => writeln!(out, "{key}:{}", legible(text)),
+            Err(_) => writeln!(out, "{key}:{}", escape(line)),
+        })
+    }
+}

@@ -1,0 +1,189 @@
+//! The flags and the output of both `tree` commands.
+
+use std::ffi::OsString;
+use std::io::{self, Write};
+use std::os::unix::ffi::OsStrExt;
+
+use super::{Positional, SelectorArgs};
+use crate::analysis::{Fetch, KeyTree, Scope, Selector, Source, SourceError};
+use crate::cmd::output::{Format, Look, Show, json, printable_bytes};
+use crate::cmd::{Progress, Voice};
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct TreeFlags {
+    /// Number of levels to show; 0 means all
+    #[arg(long, value_name = "uint", default_value = "0")]
+    depth: usize,
+    /// Show the number of keys under each entry
+    #[arg(long)]
+    count: bool,
+    /// Separator between the levels of a key
+    #[arg(long, value_name = "string", default_value = "/")]
+    delimiter: OsString,
+    /// Read as of this revision
+    #[arg(long, value_name = "int", default_value = "0", hide_default_value = true)]
+    rev: i64,
+    #[command(flatten)]
+    keys: SelectorArgs,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Tree {
+    name: Vec<u8>,
+    root: KeyTree,
+    count: bool,
+}
+
+impl TreeFlags {
+    /// Checks the flags. Also returns up to `inputs` files from the arguments.
+    pub(crate) fn selector(&self, inputs: usize) -> Result<(Selector, Vec<OsString>), String> {
+        if self.delimiter.is_empty() {
+            return Err("--delimiter must not be empty".into());
+        }
+        self.keys.parse(&self.args, inputs, Positional::Prefix)
+    }
+
+    pub(crate) fn revision(&self) -> i64 {
+        self.rev.max(0)
+    }
+
+    pub(crate) fn read(
+        &self,
+        source: &dyn Source,
+        selector: &Selector,
+    ) -> Result<Tree, SourceError> {
+        let name = match selector.scopes() {
+            [Scope::Prefix(prefix)] => prefix.clone(),
+            _ => Vec::new(),
+        };
+        let depth = if self.depth == 0 { usize::MAX } else { self.depth };
+        let (mut root, progress) =
+            (KeyTree::default(), Progress::until_done(Voice::Ours, "reading keys"));
+        for pair in
+            source.scan(selector, Fetch::Keys, &|done, total| progress.update(done, total))?
+        {
+            root.add(
+                pair?.key.get(name.len()..).unwrap_or_default(),
+                self.delimiter.as_bytes(),
+                depth,
+            );
+        }
+        Ok(Tree { name, root, count: self.count })
+    }
+}
+
+impl KeyTree {
+    /// `before` has the lines that lead to the levels above.
+    fn draw(&self, before: &str, count: bool, out: &mut dyn Write) -> io::Result<()> {
+        let last = self.children.len();
+        for (at, (name, child)) in self.children.iter().enumerate() {
+            let (branch, below) =
+                if at + 1 == last { ("└── ", "    ") } else { ("├── ", "│   ") };
+            writeln!(out, "{before}{branch}{}", child.label(name, count))?;
+            child.draw(&format!("{before}{below}"), count, out)?;
+        }
+        Ok(())
+    }
+
+    fn label(&self, name: &[u8], count: bool) -> String {
+        let name = printable_bytes(name);
+        if count && (self.keys > 1 || !self.is_key) {
+            format!("{name} ({})", self.keys)
+        } else {
+            name
+        }
+    }
+
+    fn json(&self, name: &[u8], out: &mut dyn Write) -> io::Result<()> {
+        json::object(out, |object| {
+            match std::str::from_utf8(name) {
+                Ok(name) => object.always_text("name", name)?,
+                Err(_) => object.bytes("name_b64", name)?,
+            }
+            object.always_uint("keys", self.keys)?;
+            object.flag("key", self.is_key)?;
+            let children: Vec<_> = self.children.iter().collect();
+            object.list("children", &children, |out, (name, child)| child.json(name, out))
+        })
+    }
+}
+
+impl Show for Tree {
+    const FORMATS: &'static [Format] = &[Format::Simple, Format::Json];
+
+    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        let name = if self.name.is_empty() { &b"."[..] } else { &self.name };
+        writeln!(out, "{}", self.root.label(name, self.count))?;
+        self.root.draw("", self.count, out)
+    }
+
+    fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        self.root.json(&self.name, out)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn drawn(keys: &[&str], depth: usize, count: bool) -> String {
+        let mut root = KeyTree::default();
+        for key in keys {
+            root.add(key.as_bytes(), b"/", depth);
+        }
+        let tree = Tree { name: b"/r/".to_vec(), root, count };
+        let mut out = Vec::new();
+        tree.simple(&Look::of(Format::Simple), &mut out).unwrap();
+        String::from_utf8(out).unwrap()
+    }
+
+    const KEYS: [&str; 5] = ["a", "a-b", "a/c", "a/d/e", "z"];
+
+    #[test]
+    fn names_are_drawn_below_each_other() {
+        assert_eq!(
+            drawn(&KEYS, usize::MAX, false),
+            "/r/\n├── a\n├── a-b\n├── a/\n│   ├── c\n│   └── d/\n│       └── e\n└── z\n"
+        );
+    }
+
+    #[test]
+    fn what_is_deeper_is_counted() {
+        assert_eq!(drawn(&KEYS, 1, true), "/r/ (5)\n├── a\n├── a-b\n├── a/ (2)\n└── z\n");
+        assert_eq!(drawn(&[], 3, true), "/r/ (0)\n");
+    }
+
+    #[test]
+    fn different_names_are_shown_as_such() {
+        let keys: [&[u8]; 4] = [b"\xff", b"\\xff", b"\n", b"\\n"];
+        let mut root = KeyTree::default();
+        for key in keys {
+            root.add(key, b"/", usize::MAX);
+        }
+        let tree = Tree { name: b"/".to_vec(), root, count: false };
+        let (mut drawn, mut json) = (Vec::new(), Vec::new());
+        tree.simple(&Look::of(Format::Simple), &mut drawn).unwrap();
+        let drawn = String::from_utf8(drawn).unwrap();
+        assert_eq!(drawn, "/\n├── \\n\n├── \\\\n\n├── \\\\xff\n└── \\xff\n");
+        tree.json(&Look::of(Format::Json), &mut json).unwrap();
+        let json: serde_json::Value = serde_json::from_slice(&json).unwrap();
+        let names: Vec<_> = (0..4)
+            .map(|at| &json["children"][at])
+            .map(|child| child.get("name").or(child.get("name_b64")).unwrap().as_str().unwrap())
+            .collect();
+        assert_eq!(names, ["\n", "\\n", "\\xff", "/w=="]);
+    }
+
+    #[test]
+    fn a_deep_key_is_no_deep_recursion() {
+        let mut root = KeyTree::default();
+        root.add("a/".repeat(100_000).as_bytes(), b"/", usize::MAX);
+        assert_eq!(root.keys, 1);
+        let tree = Tree { name: b"/r/".to_vec(), root, count: false };
+        let look = Look::of(Format::Json);
+        tree.simple(&look, &mut io::sink()).unwrap();
+        tree.json(&look, &mut io::sink()).unwrap();
+    }
+}

@@ -1,0 +1,54 @@
+//! `diff`: compares the cluster with a backup or with an earlier revision.
+
+use std::ffi::OsString;
+
+use crate::analysis::{Fetch, NO_PROGRESS, Source, differences};
+use crate::cmd::analysis::{Comparison, DiffFlags, SummaryFormat};
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::{Context, verdict, with_file};
+use crate::cmd::{Exit, Progress};
+
+#[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "diff [options] [prefix... --prefix] [file|data-dir]",
+    after_help = "Lists the keys that were added (+), removed (-) or changed (~) from A to B. A is \
+                  the file, or the cluster at --rev-a. B is the cluster.\n\n\
+                  Exit codes: 0 if the keys are the same, 1 if they differ, 2 on an error.",
+    after_long_help = "  ekctl diff backup.db --namespace shop\n  \
+                       ekctl diff --rev-a 1200 --prefix /app/ --values"
+)]
+pub struct DiffArgs {
+    #[command(flatten)]
+    flags: DiffFlags,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(in crate::cmd::ctl) fn run(args: &DiffArgs, context: &mut Context) -> Result<(), Failure> {
+    verdict(compare(args, context))
+}
+
+fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let (selector, files) = flags.keys.with_inputs(args, 1).map_err(Failure::args)?;
+    if files.is_empty() && !flags.has_revision() {
+        return Err(Failure::args("diff takes a file or data directory, or --rev-a"));
+    }
+    let printer = flags.printer().map_err(Failure::args)?;
+    let session = context.connect()?;
+    let format = SummaryFormat::of(session.look.format)?;
+    let [rev_a, rev_b] = flags.revisions();
+    let mut show = |a: &dyn Source| {
+        let b = session.source(&selector, rev_b)?;
+        let progress = Progress::while_printing(context.voice, "comparing");
+        let update = |done, total| progress.update(done, total);
+        let old = a.scan(&selector, Fetch::Values, NO_PROGRESS)?;
+        let changes = differences(old, b.scan(&selector, Fetch::Values, &update)?, flags.strict);
+        let revisions = [a.revision(), b.revision()];
+        let found = Comparison { revisions, changes, totals: None, divergence: None };
+        Ok(printer.write(found, format, &mut context.out)?)
+    };
+    match files.first() {
+        Some(file) => with_file(file, rev_a, |file| show(file)),
+        None => show(&session.source(&selector, rev_a)?),
+    }
+}

@@ -1,0 +1,29 @@
+//! `grep`: searches the keys and values of a cluster.
+
+use crate::cmd::Exit;
+use crate::cmd::analysis::{GREP_HELP, GrepFlags, SummaryFormat};
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::{Context, verdict};
+
+#[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "grep [options] <pattern> [prefix... --prefix]",
+    after_help = GREP_HELP,
+    after_long_help = "  ekctl grep -F db.internal --prefix /app/\n  \
+                       ekctl grep 'image: nginx' --namespace shop"
+)]
+pub struct GrepArgs {
+    #[command(flatten)]
+    flags: GrepFlags,
+}
+
+pub(in crate::cmd::ctl) fn run(args: &GrepArgs, context: &mut Context) -> Result<(), Failure> {
+    verdict(search(&args.flags, context))
+}
+
+fn search(flags: &GrepFlags, context: &mut Context) -> Result<Exit, Failure> {
+    let (grep, _) = flags.prepare(0).map_err(Failure::args)?;
+    let session = context.connect()?;
+    let format = SummaryFormat::of(session.look.format)?;
+    Ok(grep.run(&session.source(&grep.selector, grep.revision)?, format, &mut context.out)?)
+}

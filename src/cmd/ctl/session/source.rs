@@ -1,0 +1,68 @@
+//! Opens the cluster or a backup as a [`Source`](crate::analysis::Source).
+
+use std::ffi::OsStr;
+use std::io;
+
+use super::Session;
+use crate::analysis::{Selector, SourceError};
+use crate::client::analysis::{AnalysisError, ClusterSource};
+use crate::cmd::ctl::commands::export::explain;
+use crate::cmd::ctl::failure::{Failure, words};
+use crate::cmd::{Exit, Voice, utl};
+use crate::inspect::analysis::FileSource;
+
+impl Session {
+    /// Opens the cluster at a revision. 0 means the current one.
+    pub(crate) fn source(
+        &self,
+        selector: &Selector,
+        revision: i64,
+    ) -> Result<ClusterSource<'_>, Failure> {
+        ClusterSource::open(self.patient(), &self.runtime, selector, revision)
+            .map_err(|error| self.explain(error))
+    }
+
+    /// Converts an error as `?` does, but with more hints. It may ask the member why it timed out.
+    pub(crate) fn explain(&self, error: SourceError) -> Failure {
+        match error {
+            SourceError::Read(error) => match error.downcast() {
+                Ok(error) => explain(*error, self),
+                Err(error) => SourceError::Read(error).into(),
+            },
+            other => other.into(),
+        }
+    }
+}
+
+impl From<SourceError> for Failure {
+    fn from(error: SourceError) -> Self {
+        match error {
+            SourceError::Output(error) => error.into(),
+            SourceError::Read(error) => Self::error(match error.downcast_ref() {
+                Some(AnalysisError::Rpc(error)) => words(error, Voice::Ours),
+                _ => error.to_string(),
+            }),
+        }
+    }
+}
+
+/// Calls `read` on a snapshot, an archive or a data directory, whose WAL is replayed in memory.
+pub(crate) fn with_file<T>(
+    path: &OsStr,
+    revision: i64,
+    read: impl FnOnce(&FileSource<'_>) -> Result<T, Failure>,
+) -> Result<T, Failure> {
+    utl::read_backup(path, revision, read).map_err(Failure::error)?
+}
+
+/// Ends a command whose exit code 1 is a result, so that every error must exit with 2.
+pub(crate) fn verdict(result: Result<Exit, Failure>) -> Result<(), Failure> {
+    match result {
+        Ok(Exit::Success) => Ok(()),
+        Ok(exit) => Err(Failure::Quiet(exit)),
+        Err(Failure::Stdout(error)) if error.kind() != io::ErrorKind::BrokenPipe => {
+            Err(Failure::with(Exit::CannotTell, format!("writing to stdout: {error}")))
+        }
+        Err(failure) => Err(failure.exiting(Exit::CannotTell)),
+    }
+}

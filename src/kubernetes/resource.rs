@@ -1,0 +1,92 @@
+//! Matches resources by the names that kubectl accepts.
+
+use std::fmt;
+
+use super::ObjectKey;
+
+/// Common built-in resources, each with its short name if it has one.
+const BUILT_IN: [(&str, Option<&str>); 33] = [
+    ("certificatesigningrequests", Some("csr")),
+    ("clusterrolebindings", None),
+    ("clusterroles", None),
+    ("configmaps", Some("cm")),
+    ("controllerrevisions", None),
+    ("cronjobs", Some("cj")),
+    ("customresourcedefinitions", Some("crd")),
+    ("daemonsets", Some("ds")),
+    ("deployments", Some("deploy")),
+    ("endpoints", Some("ep")),
+    ("endpointslices", None),
+    ("events", Some("ev")),
+    ("horizontalpodautoscalers", Some("hpa")),
+    ("ingresses", Some("ing")),
+    ("jobs", None),
+    ("leases", None),
+    ("namespaces", Some("ns")),
+    ("networkpolicies", Some("netpol")),
+    ("nodes", Some("no")),
+    ("persistentvolumeclaims", Some("pvc")),
+    ("persistentvolumes", Some("pv")),
+    ("poddisruptionbudgets", Some("pdb")),
+    ("pods", Some("po")),
+    ("replicasets", Some("rs")),
+    ("replicationcontrollers", Some("rc")),
+    ("resourcequotas", Some("quota")),
+    ("rolebindings", None),
+    ("roles", None),
+    ("secrets", None),
+    ("serviceaccounts", Some("sa")),
+    ("services", Some("svc")),
+    ("statefulsets", Some("sts")),
+    ("storageclasses", Some("sc")),
+];
+
+pub(super) fn is_built_in(resource: &[u8]) -> bool {
+    BUILT_IN.iter().any(|(plural, _)| plural.as_bytes() == resource)
+}
+
+/// A plural, singular or short name with an optional group, such as `deploy` or `widget.example.com`.
+#[derive(Debug, Clone)]
+pub(crate) struct ResourceName {
+    name: String,
+    group: Option<String>,
+}
+
+impl ResourceName {
+    pub(crate) fn new(text: &str) -> Self {
+        let text = text.to_ascii_lowercase();
+        let (name, group) = match text.split_once('.') {
+            Some((name, group)) => (name, Some(group.to_owned())),
+            None => (&text[..], None),
+        };
+        let known = BUILT_IN.iter().find(|(_, short)| *short == Some(name));
+        Self { name: known.map_or(name, |(plural, _)| plural).to_owned(), group }
+    }
+
+    /// A name without a group matches the resources of that name in every group.
+    pub(crate) fn matches(&self, key: &ObjectKey<'_>) -> bool {
+        let name = self.name.as_bytes();
+        let is_named = matches!(key.resource.strip_prefix(name), Some(b"" | b"s" | b"es"))
+            || name
+                .strip_suffix(b"y")
+                .is_some_and(|stem| key.resource.strip_suffix(b"ies") == Some(stem));
+        is_named
+            && match (&self.group, key.group) {
+                (None, _) => true,
+                (Some(group), Some(stored)) => group.as_bytes() == stored,
+                // The keys of built-in resources omit the group.
+                (Some(group), None) => {
+                    matches!(&group[..], "apps" | "autoscaling" | "batch" | "policy")
+                        || group.ends_with(".k8s.io")
+                        || (group.ends_with(".openshift.io") && !is_built_in(key.resource))
+                }
+            }
+    }
+}
+
+impl fmt::Display for ResourceName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)?;
+        self.group.iter().try_for_each(|group| write!(f, ".{group}"))
+    }
+}
