@@ -7,7 +7,7 @@ import socket
 import subprocess
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from http.client import HTTPConnection
 from pathlib import Path
@@ -53,6 +53,19 @@ def is_ready(port: int) -> bool:
 
 def anonymous_mib(pid: int) -> float:
     return int(Path(f"/proc/{pid}/status").read_text().split("RssAnon:")[1].split()[0]) / 1024
+
+
+def measure(*argv: object, cwd: Path) -> tuple[float, float]:
+    """Returns the wall time of a command and its peak of anonymous memory in MiB."""
+    start, peak = time.perf_counter(), 0.0
+    with subprocess.Popen(list(map(str, argv)), cwd=cwd, stdout=subprocess.DEVNULL, env=ENVIRONMENT) as process:
+        while process.poll() is None:
+            with suppress(IndexError):  # A process that has exited reports no memory.
+                peak = max(peak, anonymous_mib(process.pid))
+            time.sleep(0.005)
+    if process.returncode:
+        raise SystemExit(f"{' '.join(process.args)} exited with {process.returncode}")
+    return time.perf_counter() - start, peak
 
 
 @dataclass

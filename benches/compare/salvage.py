@@ -1,15 +1,12 @@
 """Compares `ekutl salvage --base` on a damaged member with `etcdutl defrag` on the healthy one."""
 
 import argparse
-import contextlib
 import json
 import shutil
-import subprocess
 import tempfile
-import time
 from pathlib import Path
 
-from processes import ENVIRONMENT, anonymous_mib, output, seconds, serve
+from processes import measure, output, seconds, serve
 
 TARGET = Path(__file__).resolve().parents[2] / "target"
 DB = "member/snap/db"
@@ -27,16 +24,7 @@ def write_member(etcd: Path, work: Path, keys: int) -> None:
 def salvage(ekutl: Path, work: Path) -> tuple[float, float]:
     """Returns the wall time and the peak of anonymous memory in MiB."""
     (work / "out.db").unlink(missing_ok=True)
-    command = [str(ekutl), "salvage", "data", "--base=backup.db", "--out=out.db"]
-    start, peak = time.perf_counter(), 0.0
-    with subprocess.Popen(command, cwd=work, stdout=subprocess.DEVNULL, env=ENVIRONMENT) as process:
-        while process.poll() is None:
-            with contextlib.suppress(IndexError):  # A process that has exited reports no memory.
-                peak = max(peak, anonymous_mib(process.pid))
-            time.sleep(0.01)
-    if process.returncode:
-        raise SystemExit(f"salvage exited with {process.returncode}")
-    return time.perf_counter() - start, peak
+    return measure(ekutl, "salvage", "data", "--base=backup.db", "--out=out.db", cwd=work)
 
 
 def main() -> None:

@@ -16,6 +16,8 @@ use crate::schema::Version;
 
 /// How often the server is asked whether the watch has caught up.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
+/// etcd sends past events every 100 ms, so a watch that is silent this long has caught up.
+const QUIET_PERIOD: Duration = Duration::from_secs(1);
 
 /// Returns the compact revision, and the events up to `revision` by key and then by revision.
 ///
@@ -97,6 +99,8 @@ pub(super) enum End {
     Event(i64),
     /// Only a progress notification or a later event shows that this revision has passed.
     Revision(i64),
+    /// Like `Revision`, on a server whose notifications can overtake events.
+    Quiet(i64),
 }
 
 pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest {
@@ -108,13 +112,16 @@ pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest
 pub(super) async fn replay(
     client: &Client,
     scope: &Scope,
-    end: End,
+    mut end: End,
     mut visit: impl FnMut(EventType, KeyValue),
 ) -> Result<i64, AnalysisError> {
     let everything = Scope::Prefix(Vec::new());
     // Every revision above 1 has an event, so a watch of all keys needs no notification.
     let mut widened = match end {
-        End::Revision(last @ 2..) if notifies_early(client).await => Some(End::Event(last)),
+        End::Revision(last @ 2..) if notifies_early(client).await => {
+            end = End::Quiet(last);
+            Some(End::Event(last))
+        }
         _ => None,
     };
     let mut compact_revision = 0;
@@ -156,14 +163,15 @@ async fn watch_until(
     end: End,
     mut visit: impl FnMut(EventType, KeyValue),
 ) -> Result<(), AnalysisError> {
-    let (End::Event(last) | End::Revision(last)) = end;
+    let (End::Event(last) | End::Revision(last) | End::Quiet(last)) = end;
     if request.start_revision > last {
         return Ok(());
     }
-    let needs_notification = matches!(end, End::Revision(_));
+    let needs_notification = !matches!(end, End::Event(_));
+    let silence = if matches!(end, End::Quiet(_)) { QUIET_PERIOD } else { Duration::ZERO };
     let mut watcher = client.watch(request).await?;
     let mut ticks = tokio::time::interval(PROGRESS_INTERVAL);
-    let mut deadline = client.limit();
+    let (mut deadline, mut last_response) = (client.limit(), Instant::now());
     loop {
         let response = tokio::select! {
             biased;
@@ -172,12 +180,13 @@ async fn watch_until(
                 if deadline.is_some_and(|deadline| deadline <= Instant::now()) {
                     return Err(AnalysisError::WatchTimeout);
                 }
-                if needs_notification {
+                if needs_notification && last_response.elapsed() >= silence {
                     watcher.request_progress();
                 }
                 continue;
             }
         };
+        last_response = Instant::now();
         let is_notification = needs_notification && response.events.is_empty() && !response.created;
         let mut reached =
             if is_notification { response.header.unwrap_or_default().revision } else { 0 };

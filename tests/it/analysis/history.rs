@@ -1,8 +1,12 @@
 //! Tests of `history` and of finding deleted keys, online and offline.
 
+use std::io::Read;
+use std::process::Command;
+
 use serde_json::json;
 
 use super::harness::{Sandbox, json_lines};
+use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd;
 
 fn check_history(sandbox: &Sandbox) {
@@ -62,4 +66,38 @@ fn deleted_keys_have_their_last_value() {
     assert_eq!(get("s.db --count-only").ok(), "2\n");
     assert_eq!(json_lines(&get("s.db -w ndjson").ok())[1]["deleted_revision"], json!(5));
     assert_eq!(get("c.db").warns("compacted").ok(), "");
+}
+
+#[test]
+fn a_terminal_gets_escaped_values_and_says_what_it_waits_for() {
+    let sandbox = Sandbox::with_ekd("");
+    let screen = |line: &str| {
+        let (mut person, program) = terminal();
+        let status = Command::new(env!("CARGO_BIN_EXE_ekctl"))
+            .args(line.split(' '))
+            .args([
+                "--command-timeout=60s",
+                "--dial-timeout=60s",
+                "--endpoints",
+                sandbox.read("ready").trim(),
+            ])
+            .env_clear()
+            .env("HOME", sandbox.path(""))
+            .stdout(program.try_clone().unwrap())
+            .stderr(program)
+            .status();
+        assert!(status.unwrap().success());
+        let mut bytes = Vec::new();
+        // Linux ends the output of a closed terminal with an error.
+        let _ = person.read_to_end(&mut bytes);
+        String::from_utf8(bytes).unwrap()
+    };
+    sandbox.script("put k a; put k \x1b[2J");
+    assert!(sandbox.ctl("history k").ok().ends_with("\n\x1b[2J\n"));
+    for text in
+        [screen("history k"), screen("history k --diff"), sandbox.ctl("history k --decode").ok()]
+    {
+        assert!(text.contains("\\u{1b}[2J") && !text.contains('\x1b'), "{text:?}");
+    }
+    assert!(screen("top --watch 10ms").starts_with("Counting writes for 10ms."));
 }

@@ -2,8 +2,11 @@
 
 mod diff;
 mod export;
+mod grep;
 mod harness;
 mod history;
 mod kubernetes;
 mod report;
+mod selector;
 mod top;
+mod undelete;

@@ -1,0 +1,89 @@
+//! Tests of `grep`.
+
+use std::collections::BTreeSet;
+
+use serde_json::json;
+
+use super::harness::{Sandbox, gunzip, json_lines};
+
+#[test]
+fn flags_and_exit_codes_follow_grep() {
+    let sandbox = Sandbox::with_ekd("");
+    let pairs = [
+        ("/a", "host=db.internal\nport=5432\n"),
+        ("/b", "DBxinternal"),
+        ("/c", "odbc\x1b[2J"),
+        ("/db", ""),
+    ];
+    sandbox.fill(pairs.map(|(key, value)| (key.into(), value.into())));
+    sandbox.script("put /old db; put /old 1; snapshot save s.db");
+    for (flags, expected, code) in [
+        ("db", "/a:host=db.internal\n/c:odbc\\u{1b}[2J\n/db\n", 0),
+        ("-il db.internal", "/a\n/b\n", 0),
+        ("-ilF db.internal", "/a\n", 0),
+        ("-l --word-regexp db", "/a\n/db\n", 0),
+        ("-x -e port=5432 -e odb -e 1", "/a:port=5432\n/old:1\n", 0),
+        ("-oE [0-9]{2}", "/a:54\n/a:32\n", 0),
+        ("-v db", "/b\n/old\n", 0),
+        ("db --in keys", "/db\n", 0),
+        ("db --in values -c --rev 3", "3\n", 0),
+        ("db -l -m 2", "/a\n/c\n", 0),
+        ("-q db", "", 0),
+        ("-c nothing", "0\n", 1),
+        ("(", "", 2),
+        ("db --rev 99", "", 2),
+    ] {
+        assert_eq!(sandbox.ctl(&format!("grep {flags}")).exits(code).stdout, expected, "{flags}");
+        assert_eq!(
+            sandbox.utl(&format!("grep {flags} s.db")).exits(code).stdout,
+            expected,
+            "{flags}"
+        );
+    }
+    assert_eq!(
+        sandbox.ctl("grep port -w json").json(),
+        json!({"key": "/a", "mod_revision": 2, "key_matches": false, "lines": [{"text": "port=5432"}]})
+    );
+    sandbox.utl("grep db missing.db").exits(2);
+    sandbox.ctl("diff missing.db").exits(2);
+}
+
+#[test]
+fn objects_match_as_the_api_server_returns_them() {
+    let sandbox = Sandbox::new();
+    let rows = json_lines(str::from_utf8(&gunzip("kubernetes/expected.jsonl.gz")).unwrap());
+    let live = rows.iter().filter(|row| row["state"] == "live");
+    let in_shop = live.filter(|row| row["object"]["metadata"]["namespace"] == "shop-gudido");
+    let expected: BTreeSet<_> = in_shop.map(|row| row["key"].as_str().unwrap()).collect();
+    let run = sandbox.utl(
+        r"grep -lx metadata.namespace:\sshop-gudido k8s.db --encryption-config keys.yaml --strict",
+    );
+    assert_eq!(Vec::from_iter(run.ok().lines()), Vec::from_iter(expected));
+    assert_eq!(
+        sandbox.utl("grep ^zagozu: --resource pods k8s.db").ok(),
+        "/registry/pods/shop-gudido/web:spec.containers[0].image: zagozu:1.18\n"
+    );
+}
+
+#[test]
+fn masked_data_neither_matches_nor_prints() {
+    const KEY: &str = "/registry/secrets/shop-gudido/kakazo";
+    let sandbox = Sandbox::new();
+    let grep = |flags| {
+        sandbox.utl(&format!("grep {flags} --exact-key {KEY} --encryption-config keys.yaml k8s.db"))
+    };
+    // The password, its base64 form and its placeholder.
+    grep("loduza|bG9kdXph|masked").exits(1).warns("--show-secrets to search the data of 1 Secret");
+    assert_eq!(grep("^data.password").ok(), format!("{KEY}:data.password: <masked>\n"));
+    assert_eq!(grep("loduza --show-secrets").ok(), format!("{KEY}:data.password: loduza\n"));
+}
+
+#[test]
+fn encrypted_values_are_reported() {
+    const KEY: &str = "/registry/secrets/shop-gudido/aesgcm-2";
+    let sandbox = Sandbox::new();
+    for (flags, code) in [("k8s:enc", 1), ("-v nothing", 1), ("shop", 0), ("shop --strict", 2)] {
+        let run = sandbox.utl(&format!("grep {flags} --exact-key {KEY} k8s.db")).exits(code);
+        run.warns("could not search the value of 1 key: the value is encrypted").warns(KEY);
+    }
+}
