@@ -65,6 +65,7 @@ Register-ArgumentCompleter -Native -CommandName 'ekctl' -ScriptBlock {
             [CompletionResult]::new('lease', 'lease', [CompletionResultType]::ParameterValue, 'Manage leases, which make keys expire')
             [CompletionResult]::new('member', 'member', [CompletionResultType]::ParameterValue, 'List or change the members of the cluster')
             [CompletionResult]::new('snapshot', 'snapshot', [CompletionResultType]::ParameterValue, 'Back up a member''s database')
+            [CompletionResult]::new('backup', 'backup', [CompletionResultType]::ParameterValue, 'Back up continuously, to a directory or S3')
             [CompletionResult]::new('make-mirror', 'make-mirror', [CompletionResultType]::ParameterValue, 'Copy keys to another cluster and keep them in sync')
             [CompletionResult]::new('lock', 'lock', [CompletionResultType]::ParameterValue, 'Hold a lock until interrupted, or while a command runs')
             [CompletionResult]::new('elect', 'elect', [CompletionResultType]::ParameterValue, 'Campaign in an election, or follow its leader')
@@ -1162,10 +1163,10 @@ Register-ArgumentCompleter -Native -CommandName 'ekctl' -ScriptBlock {
             break
         }
         'ekctl;snapshot;save' {
-            [CompletionResult]::new('--compress', '--compress', [CompletionResultType]::ParameterName, 'Compress the snapshot with gzip or zstd')
+            [CompletionResult]::new('--compress', '--compress', [CompletionResultType]::ParameterName, 'Compress the snapshot with gzip or zstd; auto follows the file extension')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'No effect on this command; see --json')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'No effect on this command; see --json')
             [CompletionResult]::new('--endpoints', '--endpoints', [CompletionResultType]::ParameterName, 'Comma-separated client addresses')
-            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (fields, json, protobuf, simple, table)')
-            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (fields, json, protobuf, simple, table)')
             [CompletionResult]::new('--dial-timeout', '--dial-timeout', [CompletionResultType]::ParameterName, 'Time limit for connecting and logging in')
             [CompletionResult]::new('--command-timeout', '--command-timeout', [CompletionResultType]::ParameterName, 'Time limit for a request')
             [CompletionResult]::new('--keepalive-time', '--keepalive-time', [CompletionResultType]::ParameterName, 'Idle time before the client pings the server')
@@ -1185,6 +1186,7 @@ Register-ArgumentCompleter -Native -CommandName 'ekctl' -ScriptBlock {
             [CompletionResult]::new('--discovery-srv-name', '--discovery-srv-name', [CompletionResultType]::ParameterName, 'SRV service suffix that selects one cluster in the domain')
             [CompletionResult]::new('--context', '--context', [CompletionResultType]::ParameterName, 'Use the connection settings saved under this name')
             [CompletionResult]::new('--member', '--member', [CompletionResultType]::ParameterName, 'Send the command to these members of the cluster, by name or ID')
+            [CompletionResult]::new('--json', '--json', [CompletionResultType]::ParameterName, 'Print the result as JSON')
             [CompletionResult]::new('--debug', '--debug', [CompletionResultType]::ParameterName, 'Print the value of each global flag to stderr')
             [CompletionResult]::new('--hex', '--hex', [CompletionResultType]::ParameterName, 'Print keys, values and IDs in hexadecimal')
             [CompletionResult]::new('--insecure-skip-tls-verify', '--insecure-skip-tls-verify', [CompletionResultType]::ParameterName, 'Trust any server certificate (unsafe)')
@@ -1286,6 +1288,87 @@ Register-ArgumentCompleter -Native -CommandName 'ekctl' -ScriptBlock {
             break
         }
         'ekctl;snapshot;help;help' {
+            break
+        }
+        'ekctl;backup' {
+            [CompletionResult]::new('--endpoints', '--endpoints', [CompletionResultType]::ParameterName, 'Comma-separated client addresses')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (fields, json, protobuf, simple, table)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (fields, json, protobuf, simple, table)')
+            [CompletionResult]::new('--dial-timeout', '--dial-timeout', [CompletionResultType]::ParameterName, 'Time limit for connecting and logging in')
+            [CompletionResult]::new('--command-timeout', '--command-timeout', [CompletionResultType]::ParameterName, 'Time limit for a request')
+            [CompletionResult]::new('--keepalive-time', '--keepalive-time', [CompletionResultType]::ParameterName, 'Idle time before the client pings the server')
+            [CompletionResult]::new('--keepalive-timeout', '--keepalive-timeout', [CompletionResultType]::ParameterName, 'Time to wait for a ping reply before reconnecting')
+            [CompletionResult]::new('--max-request-bytes', '--max-request-bytes', [CompletionResultType]::ParameterName, 'Largest request to send; 0 means 2 MiB')
+            [CompletionResult]::new('--max-recv-bytes', '--max-recv-bytes', [CompletionResultType]::ParameterName, 'Largest response to accept; 0 means 2 GiB')
+            [CompletionResult]::new('--insecure-transport', '--insecure-transport', [CompletionResultType]::ParameterName, 'Allow plaintext for endpoints without a scheme')
+            [CompletionResult]::new('--insecure-discovery', '--insecure-discovery', [CompletionResultType]::ParameterName, 'Allow plaintext endpoints from SRV records')
+            [CompletionResult]::new('--cert', '--cert', [CompletionResultType]::ParameterName, 'Client certificate file (PEM)')
+            [CompletionResult]::new('--key', '--key', [CompletionResultType]::ParameterName, 'Private key file for --cert (PEM)')
+            [CompletionResult]::new('--cacert', '--cacert', [CompletionResultType]::ParameterName, 'File of CA certificates to trust (PEM)')
+            [CompletionResult]::new('--auth-jwt-token', '--auth-jwt-token', [CompletionResultType]::ParameterName, 'Authenticate with this JWT instead of a password')
+            [CompletionResult]::new('--user', '--user', [CompletionResultType]::ParameterName, 'Log in as NAME or NAME:PASSWORD; prompts for a missing password')
+            [CompletionResult]::new('--password', '--password', [CompletionResultType]::ParameterName, 'Password for --user; the user name may then contain colons')
+            [CompletionResult]::new('-d', '-d', [CompletionResultType]::ParameterName, 'Find the endpoints in the SRV records of this domain')
+            [CompletionResult]::new('--discovery-srv', '--discovery-srv', [CompletionResultType]::ParameterName, 'Find the endpoints in the SRV records of this domain')
+            [CompletionResult]::new('--discovery-srv-name', '--discovery-srv-name', [CompletionResultType]::ParameterName, 'SRV service suffix that selects one cluster in the domain')
+            [CompletionResult]::new('--context', '--context', [CompletionResultType]::ParameterName, 'Use the connection settings saved under this name')
+            [CompletionResult]::new('--member', '--member', [CompletionResultType]::ParameterName, 'Send the command to these members of the cluster, by name or ID')
+            [CompletionResult]::new('--debug', '--debug', [CompletionResultType]::ParameterName, 'Print the value of each global flag to stderr')
+            [CompletionResult]::new('--hex', '--hex', [CompletionResultType]::ParameterName, 'Print keys, values and IDs in hexadecimal')
+            [CompletionResult]::new('--insecure-skip-tls-verify', '--insecure-skip-tls-verify', [CompletionResultType]::ParameterName, 'Trust any server certificate (unsafe)')
+            [CompletionResult]::new('--wait-for-ready', '--wait-for-ready', [CompletionResultType]::ParameterName, 'Retry unreachable endpoints until --command-timeout')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('run', 'run', [CompletionResultType]::ParameterValue, 'Save a snapshot, and then store every change')
+            [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
+            break
+        }
+        'ekctl;backup;run' {
+            [CompletionResult]::new('--interval', '--interval', [CompletionResultType]::ParameterName, 'Store the changes at least this often')
+            [CompletionResult]::new('--full-interval', '--full-interval', [CompletionResultType]::ParameterName, 'Take a new snapshot this often')
+            [CompletionResult]::new('--full-size', '--full-size', [CompletionResultType]::ParameterName, 'Take a new snapshot after this much changed data')
+            [CompletionResult]::new('--hash-interval', '--hash-interval', [CompletionResultType]::ParameterName, 'Record the server''s hash this often, for `ekutl backup verify`')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple, ndjson, yaml)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple, ndjson, yaml)')
+            [CompletionResult]::new('--endpoints', '--endpoints', [CompletionResultType]::ParameterName, 'Comma-separated client addresses')
+            [CompletionResult]::new('--dial-timeout', '--dial-timeout', [CompletionResultType]::ParameterName, 'Time limit for connecting and logging in')
+            [CompletionResult]::new('--command-timeout', '--command-timeout', [CompletionResultType]::ParameterName, 'Time limit for a request')
+            [CompletionResult]::new('--keepalive-time', '--keepalive-time', [CompletionResultType]::ParameterName, 'Idle time before the client pings the server')
+            [CompletionResult]::new('--keepalive-timeout', '--keepalive-timeout', [CompletionResultType]::ParameterName, 'Time to wait for a ping reply before reconnecting')
+            [CompletionResult]::new('--max-request-bytes', '--max-request-bytes', [CompletionResultType]::ParameterName, 'Largest request to send; 0 means 2 MiB')
+            [CompletionResult]::new('--max-recv-bytes', '--max-recv-bytes', [CompletionResultType]::ParameterName, 'Largest response to accept; 0 means 2 GiB')
+            [CompletionResult]::new('--insecure-transport', '--insecure-transport', [CompletionResultType]::ParameterName, 'Allow plaintext for endpoints without a scheme')
+            [CompletionResult]::new('--insecure-discovery', '--insecure-discovery', [CompletionResultType]::ParameterName, 'Allow plaintext endpoints from SRV records')
+            [CompletionResult]::new('--cert', '--cert', [CompletionResultType]::ParameterName, 'Client certificate file (PEM)')
+            [CompletionResult]::new('--key', '--key', [CompletionResultType]::ParameterName, 'Private key file for --cert (PEM)')
+            [CompletionResult]::new('--cacert', '--cacert', [CompletionResultType]::ParameterName, 'File of CA certificates to trust (PEM)')
+            [CompletionResult]::new('--auth-jwt-token', '--auth-jwt-token', [CompletionResultType]::ParameterName, 'Authenticate with this JWT instead of a password')
+            [CompletionResult]::new('--user', '--user', [CompletionResultType]::ParameterName, 'Log in as NAME or NAME:PASSWORD; prompts for a missing password')
+            [CompletionResult]::new('--password', '--password', [CompletionResultType]::ParameterName, 'Password for --user; the user name may then contain colons')
+            [CompletionResult]::new('-d', '-d', [CompletionResultType]::ParameterName, 'Find the endpoints in the SRV records of this domain')
+            [CompletionResult]::new('--discovery-srv', '--discovery-srv', [CompletionResultType]::ParameterName, 'Find the endpoints in the SRV records of this domain')
+            [CompletionResult]::new('--discovery-srv-name', '--discovery-srv-name', [CompletionResultType]::ParameterName, 'SRV service suffix that selects one cluster in the domain')
+            [CompletionResult]::new('--context', '--context', [CompletionResultType]::ParameterName, 'Use the connection settings saved under this name')
+            [CompletionResult]::new('--member', '--member', [CompletionResultType]::ParameterName, 'Send the command to these members of the cluster, by name or ID')
+            [CompletionResult]::new('--once', '--once', [CompletionResultType]::ParameterName, 'Bring the backup up to date, and exit')
+            [CompletionResult]::new('--full', '--full', [CompletionResultType]::ParameterName, 'Take a new snapshot now')
+            [CompletionResult]::new('--debug', '--debug', [CompletionResultType]::ParameterName, 'Print the value of each global flag to stderr')
+            [CompletionResult]::new('--hex', '--hex', [CompletionResultType]::ParameterName, 'Print keys, values and IDs in hexadecimal')
+            [CompletionResult]::new('--insecure-skip-tls-verify', '--insecure-skip-tls-verify', [CompletionResultType]::ParameterName, 'Trust any server certificate (unsafe)')
+            [CompletionResult]::new('--wait-for-ready', '--wait-for-ready', [CompletionResultType]::ParameterName, 'Retry unreachable endpoints until --command-timeout')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekctl;backup;help' {
+            [CompletionResult]::new('run', 'run', [CompletionResultType]::ParameterValue, 'Save a snapshot, and then store every change')
+            [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
+            break
+        }
+        'ekctl;backup;help;run' {
+            break
+        }
+        'ekctl;backup;help;help' {
             break
         }
         'ekctl;make-mirror' {
@@ -3499,6 +3582,7 @@ Register-ArgumentCompleter -Native -CommandName 'ekctl' -ScriptBlock {
             [CompletionResult]::new('lease', 'lease', [CompletionResultType]::ParameterValue, 'Manage leases, which make keys expire')
             [CompletionResult]::new('member', 'member', [CompletionResultType]::ParameterValue, 'List or change the members of the cluster')
             [CompletionResult]::new('snapshot', 'snapshot', [CompletionResultType]::ParameterValue, 'Back up a member''s database')
+            [CompletionResult]::new('backup', 'backup', [CompletionResultType]::ParameterValue, 'Back up continuously, to a directory or S3')
             [CompletionResult]::new('make-mirror', 'make-mirror', [CompletionResultType]::ParameterValue, 'Copy keys to another cluster and keep them in sync')
             [CompletionResult]::new('lock', 'lock', [CompletionResultType]::ParameterValue, 'Hold a lock until interrupted, or while a command runs')
             [CompletionResult]::new('elect', 'elect', [CompletionResultType]::ParameterValue, 'Campaign in an election, or follow its leader')
@@ -3634,6 +3718,13 @@ Register-ArgumentCompleter -Native -CommandName 'ekctl' -ScriptBlock {
             break
         }
         'ekctl;help;snapshot;restore' {
+            break
+        }
+        'ekctl;help;backup' {
+            [CompletionResult]::new('run', 'run', [CompletionResultType]::ParameterValue, 'Save a snapshot, and then store every change')
+            break
+        }
+        'ekctl;help;backup;run' {
             break
         }
         'ekctl;help;make-mirror' {

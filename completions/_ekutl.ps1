@@ -33,6 +33,7 @@ Register-ArgumentCompleter -Native -CommandName 'ekutl' -ScriptBlock {
             [CompletionResult]::new('-V', '-V ', [CompletionResultType]::ParameterName, 'Print version')
             [CompletionResult]::new('--version', '--version', [CompletionResultType]::ParameterName, 'Print version')
             [CompletionResult]::new('snapshot', 'snapshot', [CompletionResultType]::ParameterValue, 'Show the status of a snapshot, or restore it')
+            [CompletionResult]::new('backup', 'backup', [CompletionResultType]::ParameterValue, 'List, restore, verify or prune a continuous backup')
             [CompletionResult]::new('defrag', 'defrag', [CompletionResultType]::ParameterValue, 'Shrink the database of a stopped member by removing free pages')
             [CompletionResult]::new('hashkv', 'hashkv', [CompletionResultType]::ParameterValue, 'Compute the key history hash that members use to compare their data')
             [CompletionResult]::new('migrate', 'migrate', [CompletionResultType]::ParameterValue, 'Change the storage version of a stopped member')
@@ -121,6 +122,105 @@ Register-ArgumentCompleter -Native -CommandName 'ekutl' -ScriptBlock {
             break
         }
         'ekutl;snapshot;help;help' {
+            break
+        }
+        'ekutl;backup' {
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long to wait for the database lock; 0 waits forever')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format: fields, json, protobuf, simple or table')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('list', 'list', [CompletionResultType]::ParameterValue, 'Show the revisions and times that can be restored')
+            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Write a snapshot of any recorded revision or time')
+            [CompletionResult]::new('verify', 'verify', [CompletionResultType]::ParameterValue, 'Replay the backup, and compare it with hashes from the server')
+            [CompletionResult]::new('prune', 'prune', [CompletionResultType]::ParameterValue, 'Remove old snapshots and their changes')
+            [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
+            break
+        }
+        'ekutl;backup;list' {
+            [CompletionResult]::new('--max-age', '--max-age', [CompletionResultType]::ParameterName, 'Exit with code 1 unless the backup was up to date this recently')
+            [CompletionResult]::new('--chain', '--chain', [CompletionResultType]::ParameterName, 'Use only the chain with this name or number')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple, yaml)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple, yaml)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;backup;restore' {
+            [CompletionResult]::new('--out', '--out', [CompletionResultType]::ParameterName, 'Snapshot file to create')
+            [CompletionResult]::new('--to-rev', '--to-rev', [CompletionResultType]::ParameterName, 'Restore this revision')
+            [CompletionResult]::new('--to-time', '--to-time', [CompletionResultType]::ParameterName, 'Restore the last revision by this time: RFC 3339, or an age such as "2m ago"')
+            [CompletionResult]::new('--min-lease-ttl', '--min-lease-ttl', [CompletionResultType]::ParameterName, 'Raise shorter lease TTLs to this, so that their keys do not expire soon after the start')
+            [CompletionResult]::new('--chain', '--chain', [CompletionResultType]::ParameterName, 'Use only the chain with this name or number')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple, yaml)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple, yaml)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;backup;verify' {
+            [CompletionResult]::new('--chain', '--chain', [CompletionResultType]::ParameterName, 'Use only the chain with this name or number')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple, yaml)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple, yaml)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;backup;prune' {
+            [CompletionResult]::new('--keep', '--keep', [CompletionResultType]::ParameterName, 'Keep this many of the newest chains')
+            [CompletionResult]::new('--keep-for', '--keep-for', [CompletionResultType]::ParameterName, 'Keep what is needed to restore this far back, such as 7d')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'No effect on this command')
+            [CompletionResult]::new('-w', '-w', [CompletionResultType]::ParameterName, 'Output format (json, simple, yaml)')
+            [CompletionResult]::new('--write-out', '--write-out', [CompletionResultType]::ParameterName, 'Output format (json, simple, yaml)')
+            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'File or directory to read inside an archive')
+            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'Largest unpacked size to accept (default 128GiB)')
+            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'Most archive entries to accept (default 100000)')
+            [CompletionResult]::new('--dry-run', '--dry-run', [CompletionResultType]::ParameterName, 'Only show what would be removed')
+            [CompletionResult]::new('--no-mmap', '--no-mmap', [CompletionResultType]::ParameterName, 'Read files with pread instead of mapping them')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'ekutl;backup;help' {
+            [CompletionResult]::new('list', 'list', [CompletionResultType]::ParameterValue, 'Show the revisions and times that can be restored')
+            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Write a snapshot of any recorded revision or time')
+            [CompletionResult]::new('verify', 'verify', [CompletionResultType]::ParameterValue, 'Replay the backup, and compare it with hashes from the server')
+            [CompletionResult]::new('prune', 'prune', [CompletionResultType]::ParameterValue, 'Remove old snapshots and their changes')
+            [CompletionResult]::new('help', 'help', [CompletionResultType]::ParameterValue, 'Print this message or the help of the given subcommand(s)')
+            break
+        }
+        'ekutl;backup;help;list' {
+            break
+        }
+        'ekutl;backup;help;restore' {
+            break
+        }
+        'ekutl;backup;help;verify' {
+            break
+        }
+        'ekutl;backup;help;prune' {
+            break
+        }
+        'ekutl;backup;help;help' {
             break
         }
         'ekutl;defrag' {
@@ -558,6 +658,7 @@ Register-ArgumentCompleter -Native -CommandName 'ekutl' -ScriptBlock {
         }
         'ekutl;help' {
             [CompletionResult]::new('snapshot', 'snapshot', [CompletionResultType]::ParameterValue, 'Show the status of a snapshot, or restore it')
+            [CompletionResult]::new('backup', 'backup', [CompletionResultType]::ParameterValue, 'List, restore, verify or prune a continuous backup')
             [CompletionResult]::new('defrag', 'defrag', [CompletionResultType]::ParameterValue, 'Shrink the database of a stopped member by removing free pages')
             [CompletionResult]::new('hashkv', 'hashkv', [CompletionResultType]::ParameterValue, 'Compute the key history hash that members use to compare their data')
             [CompletionResult]::new('migrate', 'migrate', [CompletionResultType]::ParameterValue, 'Change the storage version of a stopped member')
@@ -590,6 +691,25 @@ Register-ArgumentCompleter -Native -CommandName 'ekutl' -ScriptBlock {
             break
         }
         'ekutl;help;snapshot;status' {
+            break
+        }
+        'ekutl;help;backup' {
+            [CompletionResult]::new('list', 'list', [CompletionResultType]::ParameterValue, 'Show the revisions and times that can be restored')
+            [CompletionResult]::new('restore', 'restore', [CompletionResultType]::ParameterValue, 'Write a snapshot of any recorded revision or time')
+            [CompletionResult]::new('verify', 'verify', [CompletionResultType]::ParameterValue, 'Replay the backup, and compare it with hashes from the server')
+            [CompletionResult]::new('prune', 'prune', [CompletionResultType]::ParameterValue, 'Remove old snapshots and their changes')
+            break
+        }
+        'ekutl;help;backup;list' {
+            break
+        }
+        'ekutl;help;backup;restore' {
+            break
+        }
+        'ekutl;help;backup;verify' {
+            break
+        }
+        'ekutl;help;backup;prune' {
             break
         }
         'ekutl;help;defrag' {

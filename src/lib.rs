@@ -35,6 +35,7 @@
 //! `test-util` is on by default. It adds a fault-injecting file system and the fuzzing entry points.
 
 mod analysis;
+mod backup;
 pub mod bolt;
 #[doc(hidden)]
 pub mod calendar;

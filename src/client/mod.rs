@@ -94,4 +94,5 @@ pub use transport::blocking::aside;
 pub use transport::dial::Peer;
 pub use transport::endpoint::Endpoint;
 pub use transport::proxy::Proxy;
+pub(crate) use watch::{ConnectionId, PinnedWatch};
 pub use watch::{WatchError, Watcher};

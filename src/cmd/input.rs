@@ -2,12 +2,13 @@
 
 use std::cell::OnceCell;
 use std::io::{self, Write};
-use std::ops::{ControlFlow, Deref};
+use std::ops::Deref;
 use std::path::{Path, PathBuf};
 
 use super::compat::cobra::BEYOND;
 use super::output::legible;
 use super::{Progress, Voice};
+use crate::backup::{self, Environment};
 use crate::input::{self, Input, Options};
 use crate::inspect::{self, TerminationHook};
 use crate::shell::quote_path;
@@ -73,22 +74,33 @@ impl Deref for Opened {
     }
 }
 
-/// Opens `path`, and shows a progress bar if it has to be unpacked.
+/// Returns the variables that may configure S3.
+pub(crate) fn environment() -> Environment {
+    super::config::whole_environment()
+        .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)))
+        .filter(|(_, value)| !value.is_empty())
+        .collect()
+}
+
+/// Opens a path, a URL or a continuous backup, and shows a progress bar if that takes work.
+///
+/// Call it outside the async runtime, because a download blocks.
 pub(crate) fn open(path: &Path, options: &Options, voice: Voice) -> Result<Opened, input::Error> {
     let unpacking = OnceCell::new();
-    let input = input::open(path, options, &|done, total| {
+    let (input, choice) = backup::open_input(path, options, &environment(), &|done, total| {
         let (_, progress) = unpacking.get_or_init(|| {
             let cleanup = TerminationHook::install(input::remove_all_before_exit);
             (cleanup, Progress::until_done(voice, "unpacking"))
         });
         progress.set_total_bytes(total.unwrap_or(0));
         progress.set_position(done);
-        ControlFlow::Continue(())
     })?;
     let cleanup = unpacking.into_inner().map(|(cleanup, _)| cleanup);
     let name = legible(input.name()).to_string();
-    // The user may have taken the directory for a member's current data.
-    if path.is_dir() && input.path() != path {
+    if let Some(choice) = choice {
+        let _ = writeln!(io::stderr(), "{name}: {choice}");
+    } else if path.is_dir() && input.path() != path {
+        // The user may have taken the directory for a member's current data.
         let _ = writeln!(io::stderr(), "reading the snapshot {name}");
     }
     for warning in input.warnings() {

@@ -1,7 +1,7 @@
 //! Errors of the input layer, and the next step for each.
 
-use std::io;
 use std::path::PathBuf;
+use std::{fmt, io};
 
 use super::format::Foreign;
 
@@ -10,10 +10,19 @@ const MAX_LISTED: usize = 50;
 
 /// An input could not be unpacked.
 #[derive(Debug, thiserror::Error)]
-#[error("{name} {kind}")]
 pub(crate) struct Error {
     pub(super) name: String,
     pub(super) kind: ErrorKind,
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.kind {
+            // The name is omitted, because a rejected URL may contain a secret.
+            ErrorKind::Fetch(message) => f.write_str(message),
+            kind => write!(f, "{} {kind}", self.name),
+        }
+    }
 }
 
 /// What is wrong. Each message continues a sentence that starts with the input's name.
@@ -55,6 +64,9 @@ pub(super) enum ErrorKind {
     SeveralSnapshots(Vec<PathBuf>),
     #[error("was not unpacked because the operation was cancelled")]
     Cancelled,
+    /// A complete message, with any hint.
+    #[error("{0}")]
+    Fetch(String),
 }
 
 impl Error {
@@ -91,7 +103,7 @@ impl Error {
             ErrorKind::NoSuchEntry(_) => "omit --archive-path to search the whole archive",
             ErrorKind::Ambiguous(_) => "choose one with --archive-path",
             ErrorKind::SeveralSnapshots(_) => "name one of them instead of the directory",
-            ErrorKind::Read(_) | ErrorKind::Cancelled => return None,
+            ErrorKind::Read(_) | ErrorKind::Fetch(_) | ErrorKind::Cancelled => return None,
         };
         Some(hint)
     }

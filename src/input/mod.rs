@@ -23,6 +23,6 @@ mod text;
 
 pub(crate) use compression::decompress;
 pub(crate) use error::Error;
-pub(crate) use open::{Input, Options, open};
-pub(crate) use scratch::remove_all_before_exit;
+pub(crate) use open::{Input, Options, open, open_fetched};
+pub(crate) use scratch::{Scratch, remove_all_before_exit};
 pub(crate) use text::decode_text;

@@ -109,6 +109,34 @@ pub(crate) fn open(
     }
 }
 
+/// Creates a file in the given directory. Returns its path and any warnings, or an error message.
+type Fetch<'a> = &'a mut dyn FnMut(&Path) -> Result<(PathBuf, Vec<String>), String>;
+
+/// Like [`open`], for an input that `fetch` has to download or build first.
+pub(crate) fn open_fetched(
+    name: &Path,
+    options: &Options,
+    progress: OnProgress<'_>,
+    fetch: Fetch<'_>,
+) -> Result<Input, Error> {
+    let name = name.display().to_string();
+    let mut open = || {
+        let fetched = new_scratch(options, progress)?;
+        let (file, mut warnings) = fetch(fetched.path()).map_err(ErrorKind::Fetch)?;
+        let (path, unpacked) = unpack(&file, options, progress, &mut warnings)?;
+        Ok(Input { name: name.clone(), path, scratch: unpacked.or(Some(fetched)), warnings })
+    };
+    open().map_err(|kind| Error { name, kind })
+}
+
+fn new_scratch(options: &Options, progress: OnProgress<'_>) -> Result<Scratch, ErrorKind> {
+    if progress(0, None).is_break() {
+        return Err(ErrorKind::Cancelled);
+    }
+    Scratch::new(&options.temporary)
+        .map_err(|source| ErrorKind::Write { directory: options.temporary.clone(), source })
+}
+
 fn unpack(
     path: &Path,
     options: &Options,
@@ -116,11 +144,7 @@ fn unpack(
     warnings: &mut Vec<String>,
 ) -> Result<(PathBuf, Option<Scratch>), ErrorKind> {
     let Some(mut source) = Source::open(path)? else { return Ok((path.to_owned(), None)) };
-    if progress(0, None).is_break() {
-        return Err(ErrorKind::Cancelled);
-    }
-    let scratch = Scratch::new(&options.temporary)
-        .map_err(|source| ErrorKind::Write { directory: options.temporary.clone(), source })?;
+    let scratch = new_scratch(options, progress)?;
     let normalize = |path: &Path| relative_path(path).ok_or(ErrorKind::NoSuchEntry(path.into()));
     let mut selection = options.select.as_deref().map(normalize).transpose()?;
     // The path of the current archive inside the outer ones.

@@ -14,10 +14,10 @@ fn directories() -> MutexGuard<'static, Vec<PathBuf>> {
 
 /// A directory of mode 0700 that is removed on drop.
 #[derive(Debug)]
-pub(super) struct Scratch(PathBuf);
+pub(crate) struct Scratch(PathBuf);
 
 impl Scratch {
-    pub(super) fn new(parent: &Path) -> io::Result<Self> {
+    pub(crate) fn new(parent: &Path) -> io::Result<Self> {
         let mut directories = directories();
         let path = tempfile::Builder::new()
             .prefix("etcdkit-")
@@ -29,7 +29,7 @@ impl Scratch {
         Ok(Self(path))
     }
 
-    pub(super) fn path(&self) -> &Path {
+    pub(crate) fn path(&self) -> &Path {
         &self.0
     }
 

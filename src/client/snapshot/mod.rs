@@ -6,3 +6,4 @@ mod verify;
 
 pub(crate) use compress::Compression;
 pub use save::{SaveError, Saved, Saving};
+pub(crate) use verify::Verifier;

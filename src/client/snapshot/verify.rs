@@ -7,14 +7,14 @@ use crate::bolt::trailer;
 
 /// Hashes all but the last 32 bytes of a stream.
 #[derive(Default)]
-pub(super) struct Verifier {
+pub(crate) struct Verifier {
     hash: Sha256,
     tail: Vec<u8>,
     pub(super) bytes: u64,
 }
 
 impl Verifier {
-    pub(super) fn update(&mut self, chunk: &[u8]) {
+    pub(crate) fn update(&mut self, chunk: &[u8]) {
         self.bytes += chunk.len() as u64;
         self.tail.extend_from_slice(chunk);
         let ready = self.tail.len().saturating_sub(trailer::LENGTH as usize);
@@ -22,8 +22,13 @@ impl Verifier {
         self.tail.drain(..ready);
     }
 
+    /// Returns the last 32 bytes so far.
+    pub(crate) fn trailer(&self) -> &[u8] {
+        &self.tail
+    }
+
     /// Returns the length of the stream if it ends with the right hash.
-    pub(super) fn finish(self) -> Result<u64, SaveError> {
+    pub(crate) fn finish(self) -> Result<u64, SaveError> {
         let Self { hash, tail, bytes } = self;
         if trailer::offset(bytes).is_none() {
             return Err(SaveError::NoDigest { bytes });

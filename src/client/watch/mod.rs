@@ -5,9 +5,11 @@
 //! before its first event.
 
 mod hub;
+mod pinned;
 mod track;
 mod watcher;
 
+pub(crate) use pinned::{ConnectionId, PinnedWatch};
 use watcher::Gauge;
 pub(super) use watcher::Hubs;
 pub use watcher::{WatchError, Watcher};

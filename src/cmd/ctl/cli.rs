@@ -5,9 +5,9 @@ use std::ffi::OsString;
 use clap::Args as _;
 
 use super::commands::{
-    alarm, auth, bench, check, compaction, context, defrag, del, diff, doctor, downgrade, elect,
-    endpoint, export, get, grep, history, import, lease, lock, make_mirror, member, move_leader,
-    put, role, snapshot, top, tree, txn, user, watch,
+    alarm, auth, backup, bench, check, compaction, context, defrag, del, diff, doctor, downgrade,
+    elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror, member,
+    move_leader, put, role, snapshot, top, tree, txn, user, watch,
 };
 use super::globals::Globals;
 use super::parse::txn_file;
@@ -120,6 +120,9 @@ commands! {
         /// Back up a member's database
         "snapshot" Snapshot(snapshot::Snapshot)
             .after_long_help(snapshot::EXAMPLES);
+        /// Back up continuously, to a directory or S3
+        "backup" Backup(backup::BackupArgs)
+            .next_help_heading(BEYOND);
         /// Copy keys to another cluster and keep them in sync
         "make-mirror" MakeMirror(make_mirror::MirrorArgs)
             .override_usage("make-mirror [options] <destination>")
@@ -268,6 +271,7 @@ pub const STYLE: Style = Style {
                 "member",
                 "alarm",
                 "snapshot",
+                "backup",
                 "defrag",
                 "move-leader",
                 "downgrade",
@@ -330,6 +334,8 @@ pub const STYLE: Style = Style {
         ),
         ("user get", "write-out", Here::Formats(AUTH_FORMATS)),
         ("role get", "write-out", Here::Formats(AUTH_FORMATS)),
+        ("backup run", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("snapshot save", "write-out", Here::Says("No effect on this command; see --json")),
         ("bench watch", "write-out", Here::Formats(REPORT_FORMATS)),
         ("doctor", "write-out", Here::Formats(&["json", "simple", "table", "ndjson", "yaml"])),
         ("grep", "write-out", Here::Formats(REPORT_FORMATS)),

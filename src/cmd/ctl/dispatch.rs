@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use super::cli::{Command, Ctl, STYLE};
 use super::commands::{
-    alarm, auth, bench, check, compaction, completion, context, defrag, del, diff, doctor,
+    alarm, auth, backup, bench, check, compaction, completion, context, defrag, del, diff, doctor,
     downgrade, elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror,
     member, move_leader, put, role, snapshot, top, tree, txn, user, watch,
 };
@@ -69,6 +69,7 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
         Command::Lease(args) => lease::run(args, context),
         Command::Member(args) => member::run(args, context),
         Command::Snapshot(args) => snapshot::run(args, context),
+        Command::Backup(args) => backup::run(args, context),
         Command::Watch(args) => watch::run(args, context),
         Command::Auth(args) => auth::run(&args.command, context),
         Command::User(args) => user::run(&args.command, context),

@@ -1,12 +1,12 @@
 //! `ekd --from`: unpacks a backup, and reports errors under the backup's own name.
 
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use super::data_dir::is_named_like_seed;
 use super::error::Error;
 use super::flags::Values;
-use crate::cmd::input::parse_size;
+use crate::backup::open_input;
+use crate::cmd::input::{environment, parse_size};
 use crate::cmd::{Progress, Voice};
 use crate::input::{self, Input};
 use crate::server;
@@ -41,7 +41,7 @@ impl Backup {
         Ok(Some(Self { path, default_quota: values.int("quota-backend-bytes") == 0, unpacking }))
     }
 
-    /// Unpacks the backup below `temporary`, if it is compressed or archived.
+    /// Downloads, rebuilds or unpacks the backup below `temporary`, if it needs that.
     pub(super) fn unpack(&self, temporary: &Path, voice: Voice) -> Result<Input, Error> {
         let options = input::Options { temporary: temporary.to_owned(), ..self.unpacking.clone() };
         let progress = Progress::until_done(voice, "unpacking the backup");
@@ -50,9 +50,9 @@ impl Backup {
                 progress.set_total_bytes(total);
             }
             progress.set_position(done);
-            ControlFlow::Continue(())
         };
-        let input = input::open(&self.path, &options, &report).map_err(|error| {
+        let opened = open_input(&self.path, &options, &environment(), &report);
+        let (input, choice) = opened.map_err(|error| {
             if is_named_like_seed(&self.path) {
                 return Error::Data {
                     message: error.to_string(),
@@ -61,6 +61,9 @@ impl Backup {
             }
             error.into()
         })?;
+        if let Some(choice) = choice {
+            tracing::info!(backup = input.name(), "{choice}");
+        }
         input.log_warnings();
         Ok(input)
     }

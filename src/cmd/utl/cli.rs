@@ -12,7 +12,8 @@ use crate::cmd::input::InputArgs;
 #[command(
     name = "etcdutl",
     about = "Inspect, restore and repair etcd snapshots and data directories",
-    after_help = "Inputs may be gzip, zstd, xz, zip or tar files. The file name - reads stdin.",
+    after_help = "Inputs may be gzip, zstd, xz, zip or tar files. The file name - reads stdin. \
+        An input may also be an s3:// URL, or a continuous backup as LOCATION@TIME.",
     after_long_help = "  ekutl verify backup.db.gz\n  ekutl get /app/ --prefix /var/lib/etcd"
 )]
 pub struct Utl {
@@ -58,6 +59,16 @@ pub(super) enum Command {
         after_long_help = "  ekutl snapshot status backup.db"
     )]
     Snapshot(snapshot::Snapshot),
+    /// List, restore, verify or prune a continuous backup
+    #[command(
+        override_usage = "backup <subcommand>",
+        next_help_heading = cobra::BEYOND,
+        after_help = "`ekctl backup run` writes the backup, to a directory or an s3:// URL. Other \
+            commands read it as LOCATION, LOCATION@REVISION or LOCATION@TIME.",
+        after_long_help = "  ekutl backup list /var/backups/etcd\n  \
+            ekutl get /app/color '/var/backups/etcd@2m ago'"
+    )]
+    Backup(super::backup::BackupArgs),
     /// Shrink the database of a stopped member by removing free pages
     #[command(
         override_usage = "defrag",
@@ -149,7 +160,7 @@ pub const STYLE: Style = Style {
     groups: &[
         ("Inspect", &["get", "hashkv", "members", "snap", "verify"]),
         ("Analyze", &["tree", "grep", "top", "churn", "history", "diff", "export", "report"]),
-        ("Restore and maintain", &["snapshot", "defrag", "migrate"]),
+        ("Restore and maintain", &["snapshot", "backup", "defrag", "migrate"]),
         ("Recover", &["doctor", "salvage", "auth"]),
     ],
     help_footer: "",
@@ -189,6 +200,14 @@ pub const STYLE: Style = Style {
         ("show", "write-out", Here::Formats(&["json", "simple"])),
         ("reset-root", "write-out", Here::Formats(&["json", "simple"])),
         ("history", "write-out", Here::Formats(HISTORY_FORMATS)),
+        ("backup list", "write-out", Here::Formats(&["json", "simple", "yaml"])),
+        ("backup list", "timeout", Here::Says(NO_EFFECT)),
+        ("backup restore", "write-out", Here::Formats(&["json", "simple", "yaml"])),
+        ("backup restore", "timeout", Here::Says(NO_EFFECT)),
+        ("backup verify", "write-out", Here::Formats(&["json", "simple", "yaml"])),
+        ("backup verify", "timeout", Here::Says(NO_EFFECT)),
+        ("backup prune", "write-out", Here::Formats(&["json", "simple", "yaml"])),
+        ("backup prune", "timeout", Here::Says(NO_EFFECT)),
         ("defrag", "write-out", Here::Says(NO_EFFECT)),
         ("migrate", "write-out", Here::Says(NO_EFFECT)),
         ("restore", "write-out", Here::Says(NO_EFFECT)),

@@ -3,6 +3,7 @@
 //! `cli` defines the command line, `run` dispatches it, and each command has its own file.
 
 mod analysis;
+mod backup;
 mod cli;
 mod context;
 mod defrag;

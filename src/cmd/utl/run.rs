@@ -84,6 +84,7 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
         Command::Snap(args) => snap::run(&args, &mut context),
         Command::Verify(args) => verify::run(&args, &mut context),
         Command::Analysis(command) => analysis::run(&command, &mut context),
+        Command::Backup(args) => super::backup::run(&args, &mut context),
         Command::Recovery(command) => recovery::run(&command, &mut context),
         Command::Version(_) => version(&mut context).map(|()| Exit::Success).map_err(Failure::from),
         Command::Completion(args) => {

@@ -32,6 +32,31 @@ pub fn hashkv(tx: Tx<'_>, revision: i64) -> Result<HashKvReport, HistoryError> {
     hash_history(&history, revision).map_err(|error| history.first_fault(error))
 }
 
+/// Returns the revision that a server would start with.
+pub(crate) fn current_revision(tx: Tx<'_>) -> Result<i64, HistoryError> {
+    Ok(History::open(tx)?.bounds()?.current)
+}
+
+/// Computes the hash at `revision` of a server that has since compacted this history to `compact`.
+///
+/// Returns `None` if this database is compacted further. It also does so if no key exists, because
+/// etcd then hashes whichever rows its compaction has left so far.
+pub(crate) fn hashkv_after_compaction(
+    tx: Tx<'_>,
+    revision: i64,
+    compact: i64,
+) -> Result<Option<u32>, HistoryError> {
+    let history = History::open(tx)?;
+    let bounds = history.bounds()?;
+    let hash = HashKv { compact, revision: bounds.hashed_at(revision)? };
+    let kept = (compact > 0).then(|| history.kept(hash.revision)).transpose()?;
+    if compact.max(0) < bounds.compact || kept.as_ref().is_some_and(|kept| !kept.any) {
+        return Ok(None);
+    }
+    let sum = history.sum(0..history.leaf_count(), hash, kept.as_ref())?;
+    Ok(sum.map(|sum| HashKv::start().then(sum).value()))
+}
+
 fn hash_history(history: &History<'_>, revision: i64) -> Result<HashKvReport, HistoryError> {
     let bounds = history.bounds()?;
     let compact = bounds.compact;

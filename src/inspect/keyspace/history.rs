@@ -484,7 +484,7 @@ pub(crate) struct Kept {
     length: u64,
     /// For each leaf, how many rows stand in it and behind it; behind the last one 0.
     starts: Vec<u64>,
-    any: bool,
+    pub(super) any: bool,
 }
 
 impl Kept {

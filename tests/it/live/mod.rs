@@ -4,7 +4,7 @@ pub(crate) mod client;
 pub(crate) mod client_cluster;
 pub(crate) mod client_security;
 pub(crate) mod differential;
-mod doctors;
+pub(crate) mod doctors;
 pub(crate) mod interchange;
 pub(crate) mod listing;
 pub(crate) mod offline_tools;

@@ -9,7 +9,7 @@ const LAYERS: [&[&str]; 6] = [
     &["bolt", "wal", "snap", "mvcc", "kubernetes", "tls"],
     &["schema", "data_dir", "input", "analysis"],
     &["store", "inspect", "maintain", "client"],
-    &["server", "recovery"],
+    &["server", "recovery", "backup"],
     &["cmd"],
 ];
 
@@ -29,6 +29,7 @@ const CMD_MAY_USE: &[&str] = &[
     "input",
     "analysis",
     "recovery",
+    "backup",
 ];
 
 fn layer(module: &str) -> Option<usize> {

@@ -2,6 +2,7 @@
 
 pub(crate) mod alarm;
 pub(crate) mod auth;
+pub(crate) mod backup;
 pub(crate) mod bench;
 pub(crate) mod check;
 pub(crate) mod compaction;

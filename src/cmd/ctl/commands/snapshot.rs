@@ -1,10 +1,11 @@
-//! `snapshot save`: writes a member's database to a file or to stdout.
+//! `snapshot save`: writes a member's database to a file, to S3 or to stdout.
 
 use std::ffi::OsString;
-use std::io::Write;
+use std::io::{Seek, Write};
 use std::path::Path;
 use std::time::Instant;
 
+use crate::backup::{RemoteFile, is_url};
 use crate::client::snapshot::Compression;
 use crate::client::{self, Client, SaveError, Saved, Saving};
 use crate::cmd::compat::cobra::BEYOND;
@@ -13,11 +14,13 @@ use crate::cmd::compat::go_flags::GoDuration;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, complain, runtime};
-use crate::cmd::output::humanize;
-use crate::cmd::{Exit, Voice};
+use crate::cmd::input::environment;
+use crate::cmd::output::{Format, humanize};
+use crate::cmd::{Exit, Progress, Voice};
 
 pub(crate) const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save backup.db.zst --compress zstd
+  ekctl snapshot save s3://backups/etcd.db.gz --compress auto
   # Stream to another program without a local file
   ekctl snapshot save - --compress gzip | ssh backups 'cat > etcd.db.gz'";
 
@@ -71,9 +74,12 @@ fn moved(name: &str) -> Failure {
 
 #[derive(Debug, clap::Args)]
 pub struct SaveArgs {
-    /// Compress the snapshot with gzip or zstd
+    /// Compress the snapshot with gzip or zstd; auto follows the file extension
     #[arg(long, value_name = "string", help_heading = BEYOND)]
     pub compress: Option<String>,
+    /// Print the result as JSON
+    #[arg(long, help_heading = BEYOND)]
+    pub json: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -90,16 +96,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
     let [path] = &args.args[..] else {
         return Err(Failure::args("snapshot save expects one argument <filename>"));
     };
-    let compression = args.compress.as_deref().map(parse_compression).transpose()?;
-    for (extension, format) in [("gz", "gzip"), ("zst", "zstd")] {
-        let misnamed =
-            compression.is_none() && Path::new(path).extension() == Some(extension.as_ref());
-        if misnamed && context.voice == Voice::Ours {
-            complain(&format!(
-                "warning: this .{extension} file is not compressed; add --compress {format}\n"
-            ));
-        }
-    }
+    let compression = choose_compression(args, Path::new(path), context.voice)?;
     // etcdctl creates a file named "-".
     let to_stdout = path == "-" && context.voice == Voice::Ours;
     if to_stdout && context.out.is_terminal() {
@@ -107,7 +104,13 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
             "cannot write a snapshot to a terminal\nhint: redirect stdout, or give a file name",
         ));
     }
+    if to_stdout && args.json {
+        return Err(Failure::args("--json cannot be used while the snapshot goes to stdout"));
+    }
     let setup = context.configure()?;
+    if setup.look.format == Format::Json && setup.voice == Voice::Ours && !args.json && !to_stdout {
+        complain("warning: snapshot save ignores --write-out; add --json\n");
+    }
     setup.check()?;
     let endpoints = &setup.globals.endpoints;
     let runtime = runtime()?;
@@ -135,17 +138,69 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
             "{path}: not a regular file\nhint: give a file name, or - to write to stdout"
         )));
     }
-    let saved = download(&session, path, timed, async |client, log| {
-        client.save_compressed_snapshot(path, compression, |step| log.step(step)).await
-    })?;
-    writeln!(context.out, "Snapshot saved at {}", path.display())?;
-    if !saved.version.is_empty() {
-        writeln!(context.out, "Server version {}", saved.version)?;
+    let saved = if is_url(path) {
+        save_to_url(&session, path, timed, compression)?
+    } else {
+        download(&session, path, timed, async |client, log| {
+            client.save_compressed_snapshot(path, compression, |step| log.step(step)).await
+        })?
+    };
+    if args.json {
+        let (path, size, version) = (path.to_string_lossy(), saved.bytes, &saved.version);
+        let result = serde_json::json!({ "path": path, "size_bytes": size, "version": version });
+        writeln!(context.out, "{result}")?;
+    } else {
+        writeln!(context.out, "Snapshot saved at {}", path.display())?;
+        if !saved.version.is_empty() {
+            writeln!(context.out, "Server version {}", saved.version)?;
+        }
     }
     if let (Some(error), Voice::Ours) = (saved.unsynced, session.voice) {
         complain(&format!("note: a power loss may remove the file; cannot sync {error}\n"));
     }
     Ok(())
+}
+
+/// Buffers the snapshot in an unnamed file, so that a slow upload does not hold up the member.
+fn save_to_url(
+    session: &Session,
+    url: &Path,
+    timed: bool,
+    compression: Option<Compression>,
+) -> Result<Saved, Failure> {
+    let remote = RemoteFile::new(url, &environment())?
+        .ok_or_else(|| Failure::args("the URL must name a file, as in s3://BUCKET/backup.db"))?;
+    let directory = std::env::temp_dir();
+    let failed = |error| Failure::error(format!("cannot buffer the snapshot in TMPDIR: {error}"));
+    let mut file = tempfile::tempfile_in(&directory).map_err(failed)?;
+    let saved = download(session, url, timed, async |client, log| {
+        client.stream_snapshot(&mut file, &directory, compression, |step| log.step(step)).await
+    })?;
+    file.rewind().map_err(failed)?;
+    let _progress = Progress::until_done(session.voice, "uploading");
+    remote.upload(&mut file)?;
+    Ok(saved)
+}
+
+fn choose_compression(
+    args: &SaveArgs,
+    path: &Path,
+    voice: Voice,
+) -> Result<Option<Compression>, Failure> {
+    let named = [("gz", "gzip"), ("zst", "zstd")]
+        .into_iter()
+        .find(|(extension, _)| path.extension() == Some(extension.as_ref()));
+    let format = match (args.compress.as_deref(), named) {
+        (Some("auto"), _) => named.map(|(_, format)| format),
+        (None, Some((extension, format))) if voice == Voice::Ours => {
+            complain(&format!(
+                "warning: this .{extension} file is not compressed; add --compress {format}\n"
+            ));
+            None
+        }
+        (given, _) => given,
+    };
+    format.map(parse_compression).transpose()
 }
 
 fn parse_compression(name: &str) -> Result<Compression, Failure> {
@@ -170,7 +225,8 @@ fn download(
         if timed {
             client = client.within(session.timeout());
         }
-        let log = Log { voice: session.voice, endpoint, path, began: Instant::now() };
+        let progress = Progress::until_done(session.voice, "downloading");
+        let log = Log { voice: session.voice, endpoint, path, began: Instant::now(), progress };
         match session.block_on(fetch(&client, &log)) {
             Ok(saved) => return Ok(saved),
             Err(SaveError::Refused(error)) => {
@@ -219,12 +275,13 @@ fn explain(error: SaveError, voice: Voice) -> String {
     }
 }
 
-/// The log lines that etcdctl prints during a download.
+/// The log lines that etcdctl prints during a download, or the progress bar of native mode.
 struct Log<'a> {
     voice: Voice,
     endpoint: &'a str,
     path: &'a Path,
     began: Instant,
+    progress: Progress,
 }
 
 impl Log<'_> {
@@ -294,7 +351,10 @@ impl Log<'_> {
                 let caller = "snapshot/v3_snapshot.go:121";
                 self.line("info", "", caller, "saved", &[("path", Field::Text(&path))]);
             }
-            Saving::Written { .. } => {}
+            Saving::Written { bytes, left } => {
+                self.progress.set_total_bytes(bytes + left);
+                self.progress.set_position(bytes);
+            }
         }
     }
 

@@ -4,4 +4,4 @@ mod members;
 mod offline;
 mod online;
 mod salvage;
-mod site;
+pub(crate) mod site;

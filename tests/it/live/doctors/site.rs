@@ -28,7 +28,7 @@ pub(super) fn each_version(test: impl Fn(&mut Site) + Sync) {
 }
 
 #[track_caller]
-pub(super) fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
+pub(crate) fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
     let started = Instant::now();
     while !condition() {
         assert!(started.elapsed().as_secs() < 90, "timed out waiting until {what}");
@@ -37,13 +37,13 @@ pub(super) fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
 }
 
 #[track_caller]
-pub(super) fn assert_has(text: &str, part: &str) {
+pub(crate) fn assert_has(text: &str, part: &str) {
     let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(unwrapped.contains(part), "{part:?} is missing from\n{text}");
 }
 
 /// The members m0, m1 and m2. Their data directories have the same names.
-pub(super) struct Site {
+pub(crate) struct Site {
     version: &'static str,
     binary: PathBuf,
     directory: tempfile::TempDir,
@@ -51,7 +51,7 @@ pub(super) struct Site {
     children: [Option<Child>; 3],
     /// Extra flags of each member.
     pub(super) flags: [Vec<String>; 3],
-    pub(super) runtime: Runtime,
+    pub(crate) runtime: Runtime,
     /// Every acknowledged key under `/kept/`.
     keys: BTreeMap<Vec<u8>, Vec<u8>>,
     revision: i64,
@@ -60,7 +60,7 @@ pub(super) struct Site {
 }
 
 impl Site {
-    fn new(version: &'static str, binary: PathBuf) -> Self {
+    pub(crate) fn new(version: &'static str, binary: PathBuf) -> Self {
         Self {
             version,
             binary,
@@ -76,7 +76,7 @@ impl Site {
     }
 
     /// Starts all members with `flags` added, makes m0 the leader and writes some keys.
-    pub(super) fn launch(&mut self, flags: &[&str]) {
+    pub(crate) fn launch(&mut self, flags: &[&str]) {
         for at in 0..3 {
             self.flags[at].extend(flags.iter().map(|flag| flag.to_string()));
             self.start(at);
@@ -93,11 +93,11 @@ impl Site {
         });
     }
 
-    pub(super) fn path(&self, name: &str) -> PathBuf {
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.directory.path().join(name)
     }
 
-    pub(super) fn url(&self, at: usize) -> String {
+    pub(crate) fn url(&self, at: usize) -> String {
         format!("http://127.0.0.1:{}", self.ports[at])
     }
 
@@ -129,7 +129,7 @@ impl Site {
         self.children[at] = Some(child.unwrap());
     }
 
-    pub(super) fn kill(&mut self, at: usize) {
+    pub(crate) fn kill(&mut self, at: usize) {
         if let Some(mut child) = self.children[at].take() {
             child.kill().unwrap();
             child.wait().unwrap();
@@ -160,18 +160,18 @@ impl Site {
         (0..3).filter(|at| self.children[*at].is_some())
     }
 
-    pub(super) fn client(&self, at: usize) -> Client {
+    pub(crate) fn client(&self, at: usize) -> Client {
         let _guard = self.runtime.enter();
         let client = Client::new(Config { endpoints: vec![self.url(at)], ..Config::default() });
         let client = self.root.as_ref().map_or(client.unwrap(), |root| root.at(&self.url(at)));
         client.wait_for_ready(true).within(Duration::from_secs(60))
     }
 
-    pub(super) fn status(&self, at: usize) -> StatusResponse {
+    pub(crate) fn status(&self, at: usize) -> StatusResponse {
         self.runtime.block_on(self.client(at).status()).unwrap()
     }
 
-    pub(super) fn id(&self, at: usize) -> u64 {
+    pub(crate) fn id(&self, at: usize) -> u64 {
         self.status(at).header.unwrap().member_id
     }
 
@@ -266,7 +266,7 @@ impl Site {
         });
     }
 
-    pub(super) fn shell(&self, line: &str) -> String {
+    pub(crate) fn shell(&self, line: &str) -> String {
         bash(self.directory.path(), line)
     }
 

@@ -1,0 +1,239 @@
+//! Reads and checks the files of one chain.
+
+use std::io::{self, Read, Write};
+use std::ops::ControlFlow;
+use std::sync::Arc;
+use std::sync::mpsc::sync_channel;
+
+use super::error::finding;
+use super::format::{self, HEAD, Header, SNAPSHOT, changes_name, changes_number, kind};
+use super::storage::Store;
+use super::{Error, OnProgress};
+use crate::client::snapshot::Verifier;
+
+/// The change files that are fetched at once. This hides the latency of S3.
+const READ_AHEAD: u64 = 16;
+
+#[derive(Clone)]
+pub(super) struct Chain {
+    pub(super) store: Arc<dyn Store>,
+    pub(super) name: String,
+    pub(super) number: u64,
+    /// Describes the last known file. `None` if no file is readable.
+    pub(super) head: Option<Header>,
+    /// Why the chain may have been longer than `head` says.
+    pub(super) end_problem: Option<String>,
+}
+
+/// A change file with a correct digest, found under its own name.
+pub(super) struct ChangeFile {
+    pub(super) header: Header,
+    pub(super) rows: Vec<u8>,
+    /// The head of a chain that ends here.
+    head: Header,
+}
+
+/// How much of a chain can be restored.
+pub(super) struct Extent {
+    /// The end of the intact part, if there is one.
+    pub(super) intact: Option<Header>,
+    pub(super) problem: Option<String>,
+}
+
+pub(super) fn missing(name: &str) -> Error {
+    Error::Damaged(format!("{name} is missing"))
+}
+
+pub(super) fn misplaced(name: &str) -> Error {
+    Error::Damaged(format!("{name} has the content of another file"))
+}
+
+impl Chain {
+    /// Finds the end of a chain. An intact chain takes two requests, whatever its length.
+    pub(super) fn load(store: Arc<dyn Store>, name: String, number: u64) -> Result<Self, Error> {
+        let mut chain = Self { store, name, number, head: None, end_problem: None };
+        match finding(chain.read_head())? {
+            Ok(head) => {
+                chain.head = Some(head);
+                chain.end_problem = finding(chain.advance_head())?.err();
+            }
+            Err(problem) => {
+                chain.end_problem = Some(problem);
+                let files = chain.store.list(&chain.name)?;
+                for sequence in files.keys().rev().filter_map(|name| changes_number(name)) {
+                    if let Ok(file) = finding(chain.file(sequence))? {
+                        chain.head = Some(file.head);
+                        break;
+                    }
+                }
+            }
+        }
+        Ok(chain)
+    }
+
+    fn read_head(&self) -> Result<Header, Error> {
+        let name = format!("{}/{HEAD}", self.name);
+        let content = self.store.read(&name)?.ok_or_else(|| missing(&name))?;
+        let (head, _) = format::decode(&name, &content)?;
+        let fits = matches!(head.kind, kind::HEAD | kind::PRUNED) && head.origin.name == self.name;
+        if fits { Ok(head) } else { Err(misplaced(&name)) }
+    }
+
+    /// Includes the files that were written after the stored head.
+    fn advance_head(&mut self) -> Result<(), Error> {
+        while !self.is_pruned()
+            && let Some(file) = self.find_file(self.head()?.sequence.saturating_add(1))?
+        {
+            self.head = Some(file.head);
+        }
+        Ok(())
+    }
+
+    pub(super) fn is_pruned(&self) -> bool {
+        self.head.as_ref().is_some_and(|head| head.kind == kind::PRUNED)
+    }
+
+    pub(super) fn head(&self) -> Result<&Header, Error> {
+        let problem = || Error::Damaged(self.end_problem.clone().unwrap_or_default());
+        self.head.as_ref().ok_or_else(problem)
+    }
+
+    /// Like [`Chain::head`], but fails unless that is certainly the end.
+    pub(super) fn end(&self) -> Result<&Header, Error> {
+        self.end_problem.clone().map_or_else(|| self.head(), |problem| Err(Error::Damaged(problem)))
+    }
+
+    pub(super) fn file(&self, sequence: u64) -> Result<ChangeFile, Error> {
+        self.find_file(sequence)?.ok_or_else(|| missing(&changes_name(&self.name, sequence)))
+    }
+
+    fn find_file(&self, sequence: u64) -> Result<Option<ChangeFile>, Error> {
+        let name = changes_name(&self.name, sequence);
+        let Some(content) = self.store.read(&name)? else { return Ok(None) };
+        let (header, rows) = format::decode(&name, &content)?;
+        if (header.kind, &header.origin.name, header.sequence)
+            != (kind::CHANGES, &self.name, sequence)
+        {
+            return Err(misplaced(&name));
+        }
+        Ok(Some(ChangeFile { head: header.to_head(&content), header, rows }))
+    }
+
+    /// Returns the stored size.
+    pub(super) fn bytes(&self) -> u64 {
+        let sum = |head: &Header| head.origin.snapshot_bytes.saturating_add(head.state.file_bytes);
+        self.head.as_ref().map_or(0, sum)
+    }
+
+    /// Visits the change files in order, and checks that each one follows the previous one.
+    pub(super) fn each_file(
+        &self,
+        progress: OnProgress<'_>,
+        visit: &mut dyn FnMut(&ChangeFile) -> Result<ControlFlow<()>, Error>,
+    ) -> Result<(), Error> {
+        let head = self.head()?;
+        std::thread::scope(|scope| {
+            let mut queues = Vec::new();
+            for first in 0..=head.sequence.min(READ_AHEAD - 1) {
+                let (sender, queue) = sync_channel(0);
+                let mut share = (first..=head.sequence).step_by(READ_AHEAD as usize);
+                let fetch = move || share.all(|sequence| sender.send(self.file(sequence)).is_ok());
+                let thread = std::thread::Builder::new().spawn_scoped(scope, fetch);
+                thread.map_err(Error::io("cannot start a thread"))?;
+                queues.push(queue);
+            }
+            let mut link = Vec::new();
+            for (sequence, queue) in (0..=head.sequence).zip(queues.iter().cycle()) {
+                let file = queue.recv().expect("each thread sends its whole share")?;
+                if file.header.link != link
+                    || sequence == head.sequence && file.head.link != head.link
+                {
+                    return Err(misplaced(&changes_name(&self.name, sequence)));
+                }
+                if visit(&file)?.is_break() {
+                    break;
+                }
+                let done = head.origin.snapshot_bytes.saturating_add(file.head.state.file_bytes);
+                progress(done, self.bytes());
+                link = file.head.link;
+            }
+            Ok(())
+        })
+    }
+
+    /// Decompresses the snapshot into `out`, and checks that it is the one that began this chain.
+    pub(super) fn copy_snapshot(
+        &self,
+        out: &mut dyn Write,
+        progress: OnProgress<'_>,
+    ) -> Result<(), Error> {
+        let (origin, name) = (&self.head()?.origin, format!("{}/{SNAPSHOT}", self.name));
+        let (stored, _) = self.store.open(&name)?.ok_or_else(|| missing(&name))?;
+        let damaged = || Error::Damaged(format!("{name} is truncated or corrupt"));
+        let source = Source { stored, bytes: 0, failed: false };
+        let mut decoder = zstd::Decoder::new(source).map_err(Error::io(&name))?;
+        let (mut verifier, mut buffer) = (Verifier::default(), vec![0; 256 << 10]);
+        loop {
+            let chunk = match decoder.read(&mut buffer) {
+                Ok(0) => break,
+                Ok(count) => &buffer[..count],
+                Err(error) if decoder.get_ref().get_ref().failed => {
+                    return Err(Error::io(name)(error));
+                }
+                Err(_) => return Err(damaged()),
+            };
+            verifier.update(chunk);
+            out.write_all(chunk).map_err(Error::io("cannot unpack the snapshot"))?;
+            progress(decoder.get_ref().get_ref().bytes, self.bytes());
+        }
+        let is_expected = verifier.trailer() == origin.snapshot_digest;
+        verifier.finish().map_err(|_| damaged())?;
+        if is_expected { Ok(()) } else { Err(misplaced(&name)) }
+    }
+
+    /// Reads every file, up to the first damaged one.
+    pub(super) fn scan(&self, progress: OnProgress<'_>) -> Result<Extent, Error> {
+        let mut intact = None;
+        let read = self.copy_snapshot(&mut io::sink(), progress).and_then(|()| {
+            self.each_file(progress, &mut |file| {
+                intact = Some(file.head.clone());
+                Ok(ControlFlow::Continue(()))
+            })
+        });
+        Ok(match finding(read)? {
+            Ok(()) => self.whole(),
+            Err(problem) => Extent { intact, problem: Some(problem) },
+        })
+    }
+
+    /// Like [`Chain::scan`], but trusts the files if their number and total size are right.
+    pub(super) fn survey(&self) -> Result<Extent, Error> {
+        let Some(head) = &self.head else { return Ok(self.whole()) };
+        let mut files = self.store.list(&self.name)?;
+        files.retain(|name, _| {
+            name == SNAPSHOT || changes_number(name).is_some_and(|number| number <= head.sequence)
+        });
+        let is_whole = files.len() as u64 == head.sequence.saturating_add(2)
+            && files.values().sum::<u64>() == self.bytes();
+        if is_whole { Ok(self.whole()) } else { self.scan(&|_, _| {}) }
+    }
+
+    fn whole(&self) -> Extent {
+        Extent { intact: self.head.clone(), problem: self.end_problem.clone() }
+    }
+}
+
+/// Counts bytes, and records whether an error came from the storage or from the decoder.
+struct Source {
+    stored: Box<dyn Read>,
+    bytes: u64,
+    failed: bool,
+}
+
+impl Read for Source {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.stored.read(buffer).inspect_err(|_| self.failed = true)?;
+        self.bytes += count as u64;
+        Ok(count)
+    }
+}

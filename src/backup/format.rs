@@ -1,0 +1,247 @@
+//! The names and bytes of stored files. docs/formats/backup.md explains each field.
+//!
+//! ```text
+//!  | "EKBACKUP" | version: u32 | header length: u32 | Header | zstd(rows) | SHA-256 |
+//! ```
+
+use std::io::Read;
+
+use prost::Message;
+use sha2::{Digest, Sha256};
+
+use super::Error;
+use crate::mvcc::KeyValue;
+
+const MAGIC: &[u8] = b"EKBACKUP";
+const VERSION: u32 = 1;
+pub(super) const DIGEST_LENGTH: usize = 32;
+
+pub(super) const LATEST: &str = "etcdkit-latest";
+pub(super) const HEAD: &str = "head";
+pub(super) const SNAPSHOT: &str = "snapshot.db.zst";
+
+/// The values of [`Header::kind`].
+pub(super) mod kind {
+    pub(crate) const CHANGES: u32 = 1;
+    pub(crate) const HEAD: u32 = 2;
+    pub(crate) const LATEST: u32 = 3;
+    pub(crate) const PRUNED: u32 = 4;
+}
+
+/// The values of [`Origin::reason`].
+pub(super) mod reason {
+    pub(crate) const FIRST: &str = "first";
+    pub(crate) const SCHEDULED: &str = "scheduled";
+    pub(crate) const AUTH_CHANGED: &str = "auth-changed";
+    pub(crate) const COMPACTED: &str = "compacted";
+    pub(crate) const HISTORY_CHANGED: &str = "history-changed";
+    pub(crate) const CLOCK_STEPPED: &str = "clock-stepped";
+    pub(crate) const DAMAGED: &str = "damaged";
+    pub(crate) const NO_CONDITIONAL_WRITES: &str = "no-conditional-writes";
+}
+
+/// The header of every file except the snapshot.
+#[derive(Clone, PartialEq, Message)]
+pub(super) struct Header {
+    #[prost(uint32, tag = "1")]
+    pub(super) kind: u32,
+    #[prost(message, required, tag = "2")]
+    pub(super) origin: Origin,
+    #[prost(uint64, tag = "3")]
+    pub(super) sequence: u64,
+    #[prost(bytes, tag = "4")]
+    pub(super) link: Vec<u8>,
+    #[prost(message, required, tag = "5")]
+    pub(super) state: State,
+    #[prost(message, repeated, tag = "6")]
+    pub(super) marks: Vec<Mark>,
+    #[prost(message, repeated, tag = "7")]
+    pub(super) leases: Vec<Lease>,
+    #[prost(int64, repeated, tag = "8")]
+    pub(super) ended_leases: Vec<i64>,
+    #[prost(bool, tag = "9")]
+    pub(super) leases_listed: bool,
+    #[prost(bool, tag = "10")]
+    pub(super) leases_complete: bool,
+    #[prost(uint64, tag = "11")]
+    pub(super) rows_length: u64,
+}
+
+/// How a chain began.
+#[derive(Clone, PartialEq, Message)]
+pub(super) struct Origin {
+    #[prost(string, tag = "1")]
+    pub(super) name: String,
+    #[prost(string, tag = "2")]
+    pub(super) history: String,
+    #[prost(string, tag = "3")]
+    pub(super) reason: String,
+    #[prost(uint64, tag = "4")]
+    pub(super) cluster_id: u64,
+    #[prost(int64, tag = "5")]
+    pub(super) revision: i64,
+    #[prost(int64, tag = "6")]
+    pub(super) time: i64,
+    #[prost(bytes, tag = "7")]
+    pub(super) snapshot_digest: Vec<u8>,
+    #[prost(uint64, tag = "8")]
+    pub(super) snapshot_bytes: u64,
+    #[prost(bytes, tag = "9")]
+    pub(super) auth: Vec<u8>,
+}
+
+/// A summary of a chain up to one file.
+#[derive(Clone, PartialEq, Message)]
+pub(super) struct State {
+    #[prost(int64, tag = "1")]
+    pub(super) revision: i64,
+    #[prost(int64, tag = "2")]
+    pub(super) time: i64,
+    #[prost(message, required, tag = "3")]
+    pub(super) confirmed: Mark,
+    #[prost(message, optional, tag = "4")]
+    pub(super) hash: Option<Hash>,
+    #[prost(uint32, tag = "5")]
+    pub(super) rows_crc: u32,
+    #[prost(uint64, tag = "6")]
+    pub(super) row_bytes: u64,
+    #[prost(uint64, tag = "7")]
+    pub(super) file_bytes: u64,
+    #[prost(message, repeated, tag = "8")]
+    pub(super) catch_ups: Vec<Period>,
+}
+
+/// The cluster had reached `revision` by `time`.
+#[derive(Clone, Copy, PartialEq, Message)]
+pub(super) struct Mark {
+    #[prost(int64, tag = "1")]
+    pub(super) time: i64,
+    #[prost(int64, tag = "2")]
+    pub(super) revision: i64,
+    #[prost(bool, tag = "3")]
+    pub(super) confirmed: bool,
+    #[prost(bool, tag = "4")]
+    pub(super) catch_up: bool,
+}
+
+/// A period in which the times of revisions are unknown.
+#[derive(Clone, Copy, PartialEq, Message)]
+pub(super) struct Period {
+    #[prost(message, required, tag = "1")]
+    pub(super) from: Mark,
+    #[prost(message, required, tag = "2")]
+    pub(super) to: Mark,
+}
+
+/// A HashKV response.
+#[derive(Clone, Copy, PartialEq, Message)]
+pub(super) struct Hash {
+    #[prost(int64, tag = "1")]
+    pub(super) revision: i64,
+    #[prost(int64, tag = "2")]
+    pub(super) compact_revision: i64,
+    #[prost(uint32, tag = "3")]
+    pub(super) value: u32,
+}
+
+/// A lease that existed at `revision`. A `ttl` of 0 is unknown.
+#[derive(Clone, Copy, PartialEq, Message)]
+pub(super) struct Lease {
+    #[prost(int64, tag = "1")]
+    pub(super) id: i64,
+    #[prost(int64, tag = "2")]
+    pub(super) ttl: i64,
+    #[prost(int64, tag = "3")]
+    pub(super) revision: i64,
+}
+
+impl Header {
+    /// Returns a header that only names a chain.
+    pub(super) fn naming(kind: u32, chain: &str) -> Self {
+        let origin = Origin { name: chain.to_owned(), ..Origin::default() };
+        Self { kind, origin, ..Self::default() }
+    }
+
+    pub(super) fn to_file(&self, rows: &[u8]) -> Vec<u8> {
+        let header = self.encode_to_vec();
+        let length = u32::try_from(header.len()).expect("a header is smaller than 4 GiB");
+        let mut file = [MAGIC, &VERSION.to_be_bytes(), &length.to_be_bytes(), &header].concat();
+        if !rows.is_empty() {
+            zstd::stream::copy_encode(rows, &mut file, 1).expect("a Vec accepts every write");
+        }
+        let digest = Sha256::digest(&file);
+        file.extend_from_slice(&digest);
+        file
+    }
+
+    /// Returns the head of a chain that ends with `file`, which has this header.
+    pub(super) fn to_head(&self, file: &[u8]) -> Self {
+        let file_bytes = self.state.file_bytes.saturating_add(file.len() as u64);
+        Self {
+            kind: kind::HEAD,
+            origin: self.origin.clone(),
+            sequence: self.sequence,
+            link: file[file.len() - DIGEST_LENGTH..].to_vec(),
+            state: State { file_bytes, ..self.state.clone() },
+            ..Self::default()
+        }
+    }
+}
+
+/// Checks the file `name`, and returns its header and its uncompressed rows.
+pub(super) fn decode(name: &str, file: &[u8]) -> Result<(Header, Vec<u8>), Error> {
+    let damaged = || Error::Damaged(format!("{name} is truncated or corrupt"));
+    let (content, digest) = file.split_last_chunk::<DIGEST_LENGTH>().ok_or_else(damaged)?;
+    let rest = content.strip_prefix(MAGIC).filter(|_| Sha256::digest(content)[..] == digest[..]);
+    let (version, rest) = rest.and_then(<[u8]>::split_first_chunk).ok_or_else(damaged)?;
+    let version = u32::from_be_bytes(*version);
+    if version != VERSION {
+        return Err(Error::Invalid(format!(
+            "{name} has format version {version}, and this release reads version {VERSION}\n\
+             hint: upgrade etcdkit"
+        )));
+    }
+    decode_content(rest).ok_or_else(damaged)
+}
+
+fn decode_content(content: &[u8]) -> Option<(Header, Vec<u8>)> {
+    let (length, rest) = content.split_first_chunk()?;
+    let (header, compressed) = rest.split_at_checked(u32::from_be_bytes(*length) as usize)?;
+    let (header, mut rows) = (Header::decode(header).ok()?, Vec::new());
+    if !compressed.is_empty() {
+        let decoder = zstd::Decoder::with_buffer(compressed).ok()?;
+        decoder.take(header.rows_length.saturating_add(1)).read_to_end(&mut rows).ok()?;
+    }
+    (rows.len() as u64 == header.rows_length).then_some((header, rows))
+}
+
+/// Removes the first row from `rows`, and returns it with its encoding.
+pub(super) fn take_row<'a>(rows: &mut &'a [u8]) -> Option<(KeyValue<'a>, &'a [u8])> {
+    let length = prost::decode_length_delimiter(&mut *rows).ok()?;
+    let encoded = rows.split_off(..length)?;
+    Some((KeyValue::decode(encoded).ok()?, encoded))
+}
+
+pub(super) fn new_chain_name(number: u64) -> String {
+    format!("chain-{number:08}-{:08x}", fastrand::u32(..))
+}
+
+/// Returns the number in a chain's name, or `None` for any other name.
+pub(super) fn chain_number(name: &str) -> Option<u64> {
+    let (number, random) = name.strip_prefix("chain-")?.split_once('-')?;
+    let is_random = random.len() == 8 && random.bytes().all(|byte| byte.is_ascii_hexdigit());
+    decimal(number, 8).filter(|_| is_random)
+}
+
+pub(super) fn changes_name(chain: &str, sequence: u64) -> String {
+    format!("{chain}/{sequence:010}.changes")
+}
+
+/// Returns the number in a change file's name, or `None` for any other name.
+pub(super) fn changes_number(name: &str) -> Option<u64> {
+    decimal(name.strip_suffix(".changes")?, 10)
+}
+
+fn decimal(text: &str, width: usize) -> Option<u64> {
+    text.parse().ok().filter(|_| text.len() == width && !text.starts_with('+'))
+}

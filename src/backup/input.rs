@@ -1,0 +1,105 @@
+//! Opens an input that may be a URL, or a continuous backup with an optional `@TIME` or `@REVISION`.
+
+use std::ffi::OsStr;
+use std::io::{self, Read};
+use std::ops::ControlFlow;
+use std::os::unix::ffi::OsStrExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use super::catalog::chain_in;
+use super::format::{LATEST, chain_number};
+use super::{Backup, Environment, Error, OnProgress, RemoteFile, Target, Time, is_url};
+use crate::disk::AtomicFile;
+use crate::input::{self, Input, Options};
+
+/// Like [`input::open`]. For a continuous backup, it also describes the revision that it chose.
+pub(crate) fn open_input(
+    path: &Path,
+    options: &Options,
+    environment: &Environment,
+    progress: &dyn Fn(u64, Option<u64>),
+) -> Result<(Input, Option<String>), input::Error> {
+    let unpacking = |done, total| {
+        progress(done, total);
+        ControlFlow::Continue(())
+    };
+    let (location, suffix) = split(path);
+    if !is_url(path) && !is_backup(location) {
+        return Ok((input::open(path, options, &unpacking)?, None));
+    }
+    let progress = |done, total| progress(done, Some(total));
+    let mut choice = None;
+    let mut fetch = |directory: &Path| {
+        if let Some(file) = download(path, directory, options, environment, &progress)? {
+            return Ok((file, Vec::new()));
+        }
+        let backup = Backup::open(location, None, environment)?;
+        let target = suffix.map_or(Ok(Target::Latest), parse_target)?;
+        let file = directory.join("snapshot.db");
+        let restored = backup.restore(target, &file, Duration::ZERO, &progress)?;
+        choice = Some(format!("reading revision {} of {}", restored.revision, restored.chain));
+        Ok((file, restored.warnings))
+    };
+    let input = input::open_fetched(path, options, &unpacking, &mut |directory| {
+        fetch(directory).map_err(|error: Error| error.to_string())
+    })?;
+    Ok((input, choice))
+}
+
+/// Splits off what follows the last `@`, unless that is part of a name.
+fn split(path: &Path) -> (&Path, Option<&str>) {
+    let bytes = path.as_os_str().as_bytes();
+    let parts = bytes.iter().rposition(|byte| *byte == b'@').and_then(|at| {
+        let suffix = str::from_utf8(&bytes[at + 1..]).ok().filter(|text| !text.contains('/'))?;
+        Some((Path::new(OsStr::from_bytes(&bytes[..at])), Some(suffix)))
+    });
+    parts.filter(|_| !path.exists()).unwrap_or((path, None))
+}
+
+fn parse_target(text: &str) -> Result<Target, Error> {
+    match text.parse() {
+        Ok(revision) => Ok(Target::Revision(revision)),
+        Err(_) if text == "latest" => Ok(Target::Latest),
+        Err(_) => Time::parse(text, Time::now()).map(Target::Time).map_err(Error::Invalid),
+    }
+}
+
+fn is_backup(path: &Path) -> bool {
+    // A data directory keeps its meaning if someone stores a backup inside it.
+    let Some(entries) = path.read_dir().ok().filter(|_| !path.join("member").exists()) else {
+        return false;
+    };
+    let mut names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
+    chain_in(path).is_some() || names.any(|name| name == LATEST || chain_number(&name).is_some())
+}
+
+/// Copies the object at `url` into `directory`, if there is such an object.
+fn download(
+    url: &Path,
+    directory: &Path,
+    options: &Options,
+    environment: &Environment,
+    progress: OnProgress<'_>,
+) -> Result<Option<PathBuf>, Error> {
+    let Some(remote) = RemoteFile::new(url, environment)? else { return Ok(None) };
+    let Some((mut content, size)) = remote.download()? else { return Ok(None) };
+    if size > options.max_bytes {
+        return Err(Error::Invalid(format!(
+            "{} exceeds the limit of {} bytes\nhint: raise the limit with --max-unpacked-size",
+            url.display(),
+            options.max_bytes
+        )));
+    }
+    let path = directory.join(url.file_name().unwrap_or("input".as_ref()));
+    let mut copy = || {
+        let (mut file, mut done) = (AtomicFile::create(&path)?, 0);
+        while let count @ 1.. = io::copy(&mut content.by_ref().take(1 << 20), &mut file)? {
+            done += count;
+            progress(done, size);
+        }
+        file.rename()
+    };
+    copy().map_err(Error::io(format_args!("cannot download {}", url.display())))?;
+    Ok(Some(path))
+}

@@ -1,0 +1,110 @@
+//! Lists the restorable ranges of a backup, and judges its age.
+
+use std::time::Duration;
+
+use serde::Serialize;
+
+use super::chain::{Chain, Extent};
+use super::format::Period;
+use super::{Backup, Error, Time};
+
+/// How far the writer's clock may be ahead of the reader's.
+const MAX_SKEW: Duration = Duration::from_secs(60);
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Listing {
+    pub(crate) chains: Vec<ChainSummary>,
+    /// When the newest chain was last known to have every revision.
+    pub(crate) current_at: Option<Time>,
+    pub(crate) problems: Vec<String>,
+}
+
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct ChainSummary {
+    pub(crate) name: String,
+    pub(crate) reason: String,
+    history: String,
+    cluster_id: String,
+    pub(crate) size_bytes: u64,
+    pub(crate) restorable: Option<Range>,
+    pub(crate) imprecise: Vec<Range>,
+    /// Only `verify` compares hashes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) hashes: Option<Hashes>,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Range {
+    pub(crate) first_revision: i64,
+    pub(crate) last_revision: i64,
+    pub(crate) first_time: Time,
+    pub(crate) last_time: Time,
+}
+
+/// The comparison of a replay with the server's hashes.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct Hashes {
+    pub(crate) matched: u64,
+    /// These hashes depend on rows that compaction may or may not have removed.
+    pub(crate) skipped: u64,
+    /// The revision of the last hash that matched.
+    pub(crate) last_revision: Option<i64>,
+}
+
+impl Backup {
+    /// Checks that all files are present, without reading them.
+    pub(crate) fn list(&self) -> Result<Listing, Error> {
+        let mut listing = Listing::new(self);
+        for chain in &self.chains {
+            listing.add(chain, chain.survey()?, None);
+        }
+        Ok(listing)
+    }
+}
+
+impl Listing {
+    pub(super) fn new(backup: &Backup) -> Self {
+        let problems = Vec::from_iter(backup.end_problem.clone());
+        Self { chains: Vec::new(), current_at: None, problems }
+    }
+
+    pub(super) fn add(&mut self, chain: &Chain, extent: Extent, hashes: Option<Hashes>) {
+        let (name, size_bytes) = (chain.name.clone(), chain.bytes());
+        let mut summary = ChainSummary { name, size_bytes, hashes, ..ChainSummary::default() };
+        if let Some(head) = &chain.head {
+            summary.reason.clone_from(&head.origin.reason);
+            summary.history.clone_from(&head.origin.history);
+            summary.cluster_id = format!("{:x}", head.origin.cluster_id);
+        }
+        if let Some(head) = &extent.intact {
+            summary.restorable = Some(Range {
+                first_revision: head.origin.revision,
+                last_revision: head.state.revision,
+                first_time: Time(head.origin.time),
+                last_time: Time(head.state.time),
+            });
+            let range = |Period { from, to }: &Period| Range {
+                first_revision: from.revision.saturating_add(1),
+                last_revision: to.revision,
+                first_time: Time(from.time),
+                last_time: Time(to.time),
+            };
+            summary.imprecise = head.state.catch_ups.iter().map(range).collect();
+            self.current_at = Some(Time(head.state.confirmed.time));
+        }
+        self.problems.extend(extent.problem);
+        self.chains.push(summary);
+    }
+
+    /// Adds a problem unless the backup was up to date within `max_age` before `now`.
+    pub(crate) fn check_age(&mut self, max_age: Duration, now: Time) {
+        let Some(current) = self.current_at else { return };
+        if current.since(now) > MAX_SKEW {
+            self.problems
+                .push(format!("the backup ends in the future, at {current}; check the clocks"));
+        } else if now.since(current) > max_age {
+            let limit = humantime::format_duration(max_age);
+            self.problems.push(format!("the backup is older than {limit}: it ends at {current}"));
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! Continuous backup, and restore to any revision or time.
+//!
+//! ```text
+//!  cluster -> record -> storage -> catalog -> select -> restore -> snapshot
+//!                                     \-> list, verify, prune
+//! ```
+//!
+//! docs/formats/backup.md specifies the stored files.
+
+mod catalog;
+mod chain;
+mod error;
+mod format;
+mod input;
+mod list;
+mod prune;
+pub(crate) mod record;
+mod restore;
+mod select;
+mod storage;
+mod time;
+mod verify;
+
+pub(crate) use catalog::Backup;
+pub(crate) use error::Error;
+pub(crate) use input::open_input;
+pub(crate) use list::Listing;
+pub(crate) use prune::Retention;
+pub(crate) use select::Target;
+pub(crate) use storage::{Environment, RemoteFile, is_url};
+pub(crate) use time::Time;
+
+/// Receives the finished and the total number of bytes.
+type OnProgress<'a> = &'a dyn Fn(u64, u64);

@@ -1,0 +1,43 @@
+//! Detects changes to users and roles, which a watch does not report.
+
+use prost::Message;
+use sha2::{Digest, Sha256};
+
+use super::member::Member;
+use crate::backup::Error;
+use crate::client::LoggedIn;
+use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
+
+impl Member {
+    pub(super) fn has_auth_status(&self) -> bool {
+        !matches!(self.version[..], [3, ..=4, ..])
+    }
+
+    /// Returns a value that changes with the auth settings. On etcd 3.4, it ignores passwords.
+    pub(super) async fn auth_fingerprint(&self) -> Result<Vec<u8>, Error> {
+        let client = &self.client;
+        if self.has_auth_status() {
+            let status = client.auth_status().await?;
+            return Ok(
+                [&[u8::from(status.enabled)][..], &status.auth_revision.to_be_bytes()].concat()
+            );
+        }
+        let mut hash = Sha256::new();
+        for name in client.user_list().await?.users {
+            let request = AuthUserGetRequest { name };
+            hash.update(request.encode_length_delimited_to_vec());
+            let mut user = client.user_get(request).await?;
+            user.header = None;
+            hash.update(user.encode_length_delimited_to_vec());
+        }
+        hash.update([u8::from(client.log_in().await? == LoggedIn::Yes)]);
+        for role in client.role_list().await?.roles {
+            let request = AuthRoleGetRequest { role };
+            hash.update(request.encode_length_delimited_to_vec());
+            let mut role = client.role_get(request).await?;
+            role.header = None;
+            hash.update(role.encode_length_delimited_to_vec());
+        }
+        Ok(hash.finalize().to_vec())
+    }
+}

@@ -1,0 +1,195 @@
+//! Writes the database in one pass. Changes sort after the snapshot's rows, so they are appended.
+
+use std::fs::File;
+use std::ops::ControlFlow;
+use std::path::Path;
+use std::sync::Arc;
+
+use prost::Message;
+
+use super::leases::{FALLBACK_TTL, Leases};
+use crate::backup::chain::{Chain, ChangeFile};
+use crate::backup::error::finding;
+use crate::backup::format::{Hash, changes_name, take_row};
+use crate::backup::select::Point;
+use crate::backup::{Error, OnProgress};
+use crate::bolt::{self, Bulk, Reader, Tx};
+use crate::disk::{self, Handle, OnDisk, Open, Storage, Unsynced, parent_of};
+use crate::input::Scratch;
+use crate::mvcc::{KeyValue, Revision};
+use crate::pb::leasepb::Lease;
+use crate::schema::Bucket;
+
+/// What a replay found on its way.
+#[derive(Default)]
+pub(super) struct Replayed {
+    /// When the revision was first seen.
+    pub(super) time: Option<i64>,
+    pub(super) changes: u64,
+    pub(super) leases: usize,
+    /// The leases whose TTL is unknown.
+    pub(super) estimated_leases: Vec<i64>,
+    hashes: Vec<Hash>,
+}
+
+/// Replays a whole chain into a temporary database, and passes it on with the recorded hashes.
+pub(in crate::backup) fn with_replay<T>(
+    chain: &Chain,
+    temporary: &Path,
+    progress: OnProgress<'_>,
+    read: impl FnOnce(Tx<'_>, &[Hash]) -> Result<T, Error>,
+) -> Result<T, Error> {
+    let scratch = Scratch::new(temporary).map_err(Error::io(temporary.display()))?;
+    let path = scratch.path().join("db");
+    let file = File::create_new(&path).map_err(Error::io(path.display()))?;
+    let out = Unsynced(OnDisk::default()).open(&path, Open::Write)?;
+    // The open file outlives its name, so a killed process leaves nothing behind.
+    drop(scratch);
+    let replayed = write(chain, Point::end(chain.head()?), 0, &out, progress)?;
+    let image = disk::image(&path, &file, true)?;
+    read(Reader::open(&*image)?.tx(), &replayed.hashes)
+}
+
+/// Writes the database at `point` to `out`, an empty file that was created in a [`Scratch`].
+pub(super) fn write(
+    chain: &Chain,
+    point: Point,
+    min_lease_ttl: i64,
+    out: &Arc<dyn Handle>,
+    progress: OnProgress<'_>,
+) -> Result<Replayed, Error> {
+    let directory = parent_of(parent_of(out.path()));
+    let mut snapshot = tempfile::tempfile_in(directory).map_err(Error::io(directory.display()))?;
+    chain.copy_snapshot(&mut snapshot, progress)?;
+    let image = disk::image(Path::new(&chain.name), &snapshot, true)?;
+    let base = Reader::open(&*image)?;
+    let buckets = base.tx().buckets()?;
+    let find = |wanted: Bucket| {
+        let found = buckets.iter().find(|(name, _)| Bucket::named(name) == Some(wanted));
+        let lacks = || format!("the snapshot of {} has no {} bucket", chain.name, wanted.name());
+        found.map(|(_, bucket)| bucket).ok_or_else(|| Error::Invalid(lacks()))
+    };
+    find(Bucket::Key)?;
+    let mut writer = Writer {
+        bulk: Bulk::new(out.clone(), base.page_size()),
+        point,
+        revision: chain.head()?.origin.revision,
+        leases: Leases::default(),
+        replayed: Replayed::default(),
+    };
+    each_entry(find(Bucket::Lease)?, &mut |_, value| {
+        writer.leases.add_from_snapshot(Lease::decode(value)?);
+        Ok(())
+    })?;
+    for (name, bucket) in &buckets {
+        writer.bulk.bucket(name, bucket.sequence())?;
+        match Bucket::named(name) {
+            Some(Bucket::Key) => writer.write_keys(bucket, chain, progress)?,
+            // This bucket sorts after `key`, so all changes are applied by now.
+            Some(Bucket::Lease) => writer.write_leases(min_lease_ttl)?,
+            _ => each_entry(bucket, &mut |key, value| Ok(writer.bulk.put(key, value)?))?,
+        }
+    }
+    // An even transaction ID puts the newer meta on page 0, as in a saved snapshot.
+    writer.bulk.finish(2)?;
+    Ok(writer.replayed)
+}
+
+type Visitor<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<(), Error>;
+
+fn each_entry(bucket: &bolt::Bucket<'_>, visit: Visitor<'_>) -> Result<(), Error> {
+    let mut cursor = bucket.cursor();
+    cursor.first()?;
+    while let Some(entry) = cursor.entry()? {
+        visit(entry.key, entry.value)?;
+        cursor.forward()?;
+    }
+    Ok(())
+}
+
+struct Writer {
+    bulk: Bulk,
+    point: Point,
+    /// The last revision written.
+    revision: i64,
+    leases: Leases,
+    replayed: Replayed,
+}
+
+impl Writer {
+    fn write_keys(
+        &mut self,
+        base: &bolt::Bucket<'_>,
+        chain: &Chain,
+        progress: OnProgress<'_>,
+    ) -> Result<(), Error> {
+        each_entry(base, &mut |key, value| {
+            self.leases.apply_row(&KeyValue::decode(value)?, true);
+            Ok(self.bulk.put(key, value)?)
+        })?;
+        let (target, mut sequence) = (self.point.revision, 0);
+        chain.each_file(progress, &mut |file| {
+            let header = &file.header;
+            self.leases.apply_file(header, target);
+            self.append(file)?;
+            let reached = header.marks.iter().find(|mark| mark.revision >= target);
+            self.replayed.time = self.replayed.time.or(reached.map(|mark| mark.time));
+            self.replayed.hashes.extend(header.state.hash);
+            sequence = header.sequence;
+            let is_done = self.revision == target && sequence >= self.point.sequence;
+            Ok(if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        })?;
+        if self.revision != target {
+            return Err(Error::Damaged(format!("{} ends before revision {target}", chain.name)));
+        }
+        self.replayed.hashes.dedup();
+        // After a lost connection, the next file has the lookups that were still due.
+        if let Ok(next) = finding(chain.file(sequence + 1))? {
+            self.leases.fill_unknown(&next.header);
+        }
+        Ok(())
+    }
+
+    fn append(&mut self, ChangeFile { header, rows, .. }: &ChangeFile) -> Result<(), Error> {
+        let invalid = |after: i64| {
+            let name = changes_name(&header.origin.name, header.sequence);
+            Error::Invalid(format!("{name} has invalid rows after revision {after}"))
+        };
+        let (mut rows, mut sub, mut tombstone) = (&rows[..], 0, Vec::new());
+        while !rows.is_empty() {
+            let (row, encoded) = take_row(&mut rows).ok_or_else(|| invalid(self.revision))?;
+            match row.modified.checked_sub(self.revision) {
+                Some(0) if sub > 0 => {}
+                Some(1) if row.modified > self.point.revision => return Ok(()),
+                Some(1) => (self.revision, sub) = (row.modified, 0),
+                _ => return Err(invalid(self.revision)),
+            }
+            let key = Revision::new(row.modified, sub).encode();
+            if row.version == 0 {
+                tombstone.clear();
+                KeyValue { key: row.key, ..KeyValue::default() }.encode(&mut tombstone);
+                self.bulk.put(&[&key[..], b"t"].concat(), &tombstone)?;
+            } else {
+                self.bulk.put(&key, encoded)?;
+            }
+            self.leases.apply_row(&row, header.leases_listed);
+            self.replayed.changes += 1;
+            sub += 1;
+        }
+        if self.revision == header.state.revision { Ok(()) } else { Err(invalid(self.revision)) }
+    }
+
+    fn write_leases(&mut self, min_ttl: i64) -> Result<(), Error> {
+        for (key, mut lease) in self.leases.current() {
+            if lease.ttl == 0 {
+                lease.ttl = FALLBACK_TTL;
+                self.replayed.estimated_leases.push(lease.id);
+            }
+            // A checkpoint of the remaining time may predate a keepalive, so it is dropped.
+            let lease = Lease { id: lease.id, ttl: lease.ttl.max(min_ttl), remaining_ttl: 0 };
+            self.bulk.put(&key, &lease.encode_to_vec())?;
+            self.replayed.leases += 1;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,7 @@
+//! Builds a snapshot from a chain, without a server.
+
+mod database;
+mod leases;
+mod output;
+
+pub(super) use database::with_replay;

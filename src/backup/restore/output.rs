@@ -1,0 +1,96 @@
+//! Restores a target into a snapshot file, and reports what the file holds.
+
+use std::path::Path;
+use std::time::Duration;
+
+use super::database;
+use super::leases::FALLBACK_TTL;
+use crate::backup::format::reason;
+use crate::backup::{Backup, Error, OnProgress, Target, Time};
+use crate::bolt::trailer;
+use crate::disk::{self, AtomicFile, OnDisk, Open, Storage, Unsynced, parent_of};
+use crate::input::Scratch;
+
+/// The longest lease that etcd grants, in seconds.
+const MAX_TTL: u64 = 9_000_000_000;
+
+#[derive(Debug, serde::Serialize)]
+pub(crate) struct Restored {
+    pub(crate) revision: i64,
+    pub(crate) chain: String,
+    /// When the backup first saw the revision.
+    pub(crate) time: Option<Time>,
+    /// The cluster may have had a later revision at the requested time.
+    imprecise: bool,
+    pub(crate) changes: u64,
+    pub(crate) leases: usize,
+    /// The IDs of the leases whose TTL is unknown, in hexadecimal.
+    estimated_leases: Vec<String>,
+    pub(crate) size_bytes: u64,
+    pub(crate) warnings: Vec<String>,
+}
+
+impl Backup {
+    /// Creates the snapshot `out`. It gets its name only when it is complete and durable.
+    pub(crate) fn restore(
+        &self,
+        target: Target,
+        out: &Path,
+        min_lease_ttl: Duration,
+        progress: OnProgress<'_>,
+    ) -> Result<Restored, Error> {
+        let failed = || Error::io(out.display());
+        if out.symlink_metadata().is_ok() {
+            let out = out.display();
+            return Err(Error::Invalid(format!("{out} exists\nhint: give --out another path")));
+        }
+        let selection = self.select(target)?;
+        let chain = &self.chains[selection.index];
+        let scratch = Scratch::new(parent_of(out)).map_err(failed())?;
+        let temporary = scratch.path().join("db");
+        let output = AtomicFile::create_at(out, &temporary).map_err(failed())?;
+        let file = Unsynced(OnDisk::default()).open(&temporary, Open::Write)?;
+        let min_ttl = min_lease_ttl.as_secs().min(MAX_TTL).cast_signed();
+        let replayed = database::write(chain, selection.point, min_ttl, &file, progress)
+            .map_err(|error| self.explain(error, selection.index))?;
+        let written = std::fs::File::open(&temporary).map_err(failed())?;
+        let (length, image) = (file.length()?, disk::image(out, &written, true)?);
+        file.write_at(&trailer::digest(&*image, length)?, length)?;
+        output.keep_existing().commit().map_err(failed())?;
+
+        let imprecise = selection.imprecision.is_some();
+        let mut warnings = Vec::from_iter(selection.imprecision);
+        if !replayed.estimated_leases.is_empty() {
+            warnings.push(format!(
+                "the backup could not look up the TTL of {} of the leases, which get {} seconds",
+                replayed.estimated_leases.len(),
+                FALLBACK_TTL.max(min_ttl)
+            ));
+        }
+        let mut later = self.chains[selection.index + 1..].iter().flat_map(|chain| &chain.head);
+        if matches!(target, Target::Revision(_))
+            && let Some(head) = later.find(|head| head.origin.reason == reason::HISTORY_CHANGED)
+        {
+            warnings.push(format!(
+                "this revision is from before the cluster was restored or replaced, which the \
+                 backup noticed at {}",
+                Time(head.origin.time)
+            ));
+        }
+        Ok(Restored {
+            revision: selection.point.revision,
+            chain: chain.name.clone(),
+            time: replayed.time.map(Time),
+            imprecise,
+            changes: replayed.changes,
+            leases: replayed.leases,
+            estimated_leases: replayed
+                .estimated_leases
+                .iter()
+                .map(|id| format!("{id:016x}"))
+                .collect(),
+            size_bytes: length + trailer::LENGTH,
+            warnings,
+        })
+    }
+}

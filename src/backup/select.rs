@@ -1,0 +1,185 @@
+//! Chooses the chain and the revision for a restore.
+
+use super::chain::Chain;
+use super::error::finding;
+use super::format::{Header, Mark, reason};
+use super::{Backup, Error, Time};
+
+const LIST_HINT: &str = "hint: `ekutl backup list` shows the restorable ranges";
+
+/// What to restore.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Target {
+    Latest,
+    Revision(i64),
+    Time(Time),
+}
+
+/// A position in a chain.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Point {
+    pub(super) revision: i64,
+    /// Files up to this one apply even if they only change leases.
+    pub(super) sequence: u64,
+}
+
+impl Point {
+    pub(super) fn end(head: &Header) -> Self {
+        Self { revision: head.state.revision, sequence: head.sequence }
+    }
+}
+
+pub(super) struct Selection {
+    /// The index of the chain.
+    pub(super) index: usize,
+    pub(super) point: Point,
+    /// Why the cluster may have had a later revision at the requested time.
+    pub(super) imprecision: Option<String>,
+}
+
+impl Backup {
+    pub(super) fn select(&self, target: Target) -> Result<Selection, Error> {
+        match target {
+            Target::Latest => {
+                self.end_of(self.chains.len() - 1)?;
+                let index = self.furthest();
+                Ok(Selection { index, point: Point::end(self.end_of(index)?), imprecision: None })
+            }
+            Target::Revision(revision) => self.select_revision(revision),
+            Target::Time(time) => self.select_time(time),
+        }
+    }
+
+    /// Returns the head of a chain, unless something that followed it may be lost.
+    fn end_of(&self, index: usize) -> Result<&Header, Error> {
+        let next = match self.chains.get(index + 1) {
+            Some(next) => next.head().map(drop),
+            None => self.end_problem.clone().map_or(Ok(()), |problem| Err(Error::Damaged(problem))),
+        };
+        next.and(self.chains[index].end()).map_err(|error| self.explain(error, index))
+    }
+
+    /// Returns the chains that have a head with their indexes, newest first.
+    fn heads(&self) -> impl Iterator<Item = (usize, &Header)> {
+        let chains = self.chains.iter().enumerate().rev();
+        chains.filter_map(|(index, chain)| Some((index, chain.head.as_ref()?)))
+    }
+
+    fn select_revision(&self, revision: i64) -> Result<Selection, Error> {
+        let begun = || self.heads().filter(|(_, head)| head.origin.revision <= revision);
+        let Some((index, head)) = begun().find(|(_, head)| revision <= head.state.revision) else {
+            let nearest = match begun().next() {
+                Some((index, _)) => {
+                    let last = self.end_of(index)?.state.revision;
+                    format!("the last restorable revision before it is {last}")
+                }
+                None => "it is older than every snapshot".to_owned(),
+            };
+            return Err(Error::Invalid(format!(
+                "revision {revision} is not in the backup; {nearest}\n{LIST_HINT}"
+            )));
+        };
+        let may_differ = |chain: &&Chain| {
+            chain.head.as_ref().is_none_or(|other| {
+                other.origin.history != head.origin.history
+                    && other.origin.revision <= revision
+                    && (revision <= other.state.revision || chain.end_problem.is_some())
+            })
+        };
+        if let Some(other) = self.chains.iter().find(may_differ) {
+            return Err(ambiguous(&format!("revision {revision}"), other, &self.chains[index]));
+        }
+        Ok(Selection { index, point: Point { revision, sequence: 0 }, imprecision: None })
+    }
+
+    fn select_time(&self, time: Time) -> Result<Selection, Error> {
+        let begun = || self.heads().filter(|(_, head)| head.origin.time <= time.0);
+        let Some((index, head)) = begun().next() else {
+            let first = self.chains[0].head().map_err(|error| self.explain(error, 0))?;
+            return Err(Error::Invalid(format!(
+                "{time} is before the backup begins at {}\n{LIST_HINT}",
+                Time(first.origin.time)
+            )));
+        };
+        let stepped = self.heads().find(|(_, head)| {
+            head.origin.reason == reason::CLOCK_STEPPED && head.origin.time <= time.0
+        });
+        for (older, other) in begun().skip(1).filter(|(_, other)| time.0 <= other.state.time) {
+            if other.origin.history != head.origin.history
+                || stepped.is_some_and(|(at, _)| older < at)
+            {
+                return Err(ambiguous(&time.to_string(), &self.chains[older], &self.chains[index]));
+            }
+        }
+        let selection = self.time_in(index, time)?;
+        // The previous chain kept recording while this chain's snapshot was stored.
+        if selection.imprecision.is_some()
+            && let Some((older, other)) = begun().nth(1)
+            && other.origin.history == head.origin.history
+            && other.state.revision >= selection.point.revision
+            && let Ok(earlier) = finding(self.time_in(older, time))?
+            && (earlier.imprecision.is_none() || earlier.point.revision > selection.point.revision)
+        {
+            return Ok(earlier);
+        }
+        Ok(selection)
+    }
+
+    fn time_in(&self, index: usize, time: Time) -> Result<Selection, Error> {
+        let (last, next, sequence) =
+            marks_around(&self.chains[index], time).map_err(|error| self.explain(error, index))?;
+        let (revision, seen) = (last.revision, Time(last.time));
+        let imprecision = match next {
+            Some(next) => (next.catch_up && next.revision > revision && seen < time).then(|| {
+                format!(
+                    "the time is imprecise: the backup was catching up, and cannot tell which of \
+                     revisions {} to {} were written by {time}",
+                    revision + 1,
+                    next.revision
+                )
+            }),
+            None => {
+                self.end_of(index)?;
+                Some(format!(
+                    "the time is imprecise: the backup has no record from {seen} to {time}"
+                ))
+            }
+        };
+        Ok(Selection { index, point: Point { revision, sequence }, imprecision })
+    }
+}
+
+/// Returns the last mark by `time`, the next confirmed mark, and the last file written by then.
+fn marks_around(chain: &Chain, time: Time) -> Result<(Mark, Option<Mark>, u64), Error> {
+    let head = chain.head()?;
+    let (mut low, mut high) = (0, head.sequence.saturating_add(1));
+    while low < high {
+        let middle = low.midpoint(high);
+        // Nothing after a damaged file can be restored, so the search continues before it.
+        match finding(chain.file(middle))? {
+            Ok(file) if file.header.state.confirmed.time < time.0 => low = middle + 1,
+            _ => high = middle,
+        }
+    }
+    let mut next = None;
+    for sequence in (0..=low).rev() {
+        let is_head = sequence > head.sequence;
+        let marks = if is_head { head.marks.clone() } else { chain.file(sequence)?.header.marks };
+        next = next.or(marks.iter().copied().find(|mark| mark.confirmed && mark.time >= time.0));
+        if let Some(last) = marks.iter().rfind(|mark| mark.time <= time.0) {
+            let is_whole = !is_head && marks.last() == Some(last);
+            return Ok((*last, next, if is_whole { sequence } else { sequence.saturating_sub(1) }));
+        }
+    }
+    Err(Error::Damaged(format!("{} has no time for its snapshot", chain.name)))
+}
+
+fn ambiguous(target: &str, first: &Chain, second: &Chain) -> Error {
+    let cause =
+        first.end_problem.as_ref().map(|problem| format!(" ({problem})")).unwrap_or_default();
+    Error::Invalid(format!(
+        "{target} is ambiguous: it may mean different data in {}{cause} and {}\n\
+         hint: choose one with `ekutl backup restore --chain`, or append /CHAIN to the location",
+        first.name, second.name
+    ))
+}

@@ -1,0 +1,76 @@
+//! Turns a path or a URL into a store.
+
+use std::collections::BTreeMap;
+use std::io::Read;
+use std::path::Path;
+use std::sync::Arc;
+
+use super::directory::Directory;
+#[cfg(feature = "s3")]
+use super::s3::open as open_s3;
+use super::store::{Download, Store};
+use crate::backup::Error;
+
+/// The environment variables that are set and not empty. They include credentials.
+pub(crate) type Environment = BTreeMap<String, String>;
+
+fn split_url(location: &Path) -> Option<(&str, &str)> {
+    let (scheme, rest) = location.to_str()?.split_once("://")?;
+    let is_scheme = !scheme.is_empty() && scheme.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    is_scheme.then_some((scheme, rest))
+}
+
+pub(crate) fn is_url(location: &Path) -> bool {
+    split_url(location).is_some()
+}
+
+/// Opens a location without accessing it.
+pub(crate) fn open(location: &Path, environment: &Environment) -> Result<Arc<dyn Store>, Error> {
+    let Some((scheme, rest)) = split_url(location) else {
+        return Ok(Arc::new(Directory(location.to_owned())));
+    };
+    if scheme != "s3" {
+        return Err(Error::Invalid(format!(
+            "{scheme}:// URLs are not supported\nhint: use a local path or s3://BUCKET/PATH; \
+             AWS_ENDPOINT_URL selects an S3-compatible service"
+        )));
+    }
+    let (bucket, prefix) = rest.split_once('/').unwrap_or((rest, ""));
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b".-_".contains(&byte);
+    if bucket.is_empty() || !bucket.bytes().all(is_allowed) || prefix.contains('?') {
+        // The message omits the URL, which may contain a secret.
+        return Err(Error::Invalid(
+            "expected a URL of the form s3://BUCKET/PATH\nhint: put other settings in \
+             AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_ENDPOINT_URL"
+                .into(),
+        ));
+    }
+    open_s3(bucket, prefix.trim_matches('/'), environment)
+}
+
+#[cfg(not(feature = "s3"))]
+fn open_s3(_: &str, _: &str, _: &Environment) -> Result<Arc<dyn Store>, Error> {
+    Err(Error::Invalid(
+        "this build does not support s3:// URLs\nhint: build etcdkit with the feature `s3`".into(),
+    ))
+}
+
+/// The single object that a URL names.
+pub(crate) struct RemoteFile(Arc<dyn Store>);
+
+impl RemoteFile {
+    /// Returns `None` if the URL names a bucket or ends with a slash.
+    pub(crate) fn new(url: &Path, environment: &Environment) -> Result<Option<Self>, Error> {
+        let has_name = |(_, rest): (&str, &str)| rest.contains('/') && !rest.ends_with('/');
+        split_url(url).is_some_and(has_name).then(|| open(url, environment).map(Self)).transpose()
+    }
+
+    pub(crate) fn download(&self) -> Result<Option<Download>, Error> {
+        self.0.open("")
+    }
+
+    /// Replaces the object, unless the upload fails.
+    pub(crate) fn upload(&self, content: &mut dyn Read) -> Result<u64, Error> {
+        self.0.write("", content)
+    }
+}

@@ -1,0 +1,13 @@
+//! Where backups are kept: a directory or an S3 prefix.
+
+mod directory;
+mod location;
+#[cfg(feature = "s3")]
+mod s3;
+#[cfg(feature = "s3")]
+mod s3_settings;
+mod store;
+
+pub(super) use location::open;
+pub(crate) use location::{Environment, RemoteFile, is_url};
+pub(super) use store::Store;

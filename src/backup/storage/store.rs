@@ -1,0 +1,34 @@
+//! The operations that a backup needs from its storage.
+
+use std::collections::BTreeMap;
+use std::io::Read;
+
+use crate::backup::Error;
+
+/// The content of a file, and its size.
+pub(crate) type Download = (Box<dyn Read>, u64);
+
+/// Named files. Every method blocks, and every write is atomic and durable.
+pub(crate) trait Store: Send + Sync {
+    /// Returns the names and sizes of a directory's entries. A missing directory is empty.
+    fn list(&self, directory: &str) -> Result<BTreeMap<String, u64>, Error>;
+
+    /// Returns `None` if the file does not exist.
+    fn open(&self, name: &str) -> Result<Option<Download>, Error>;
+
+    /// Writes a file only if the name is free, and returns whether it was.
+    fn create(&self, name: &str, content: &[u8]) -> Result<bool, Error>;
+
+    /// Creates or replaces a file, and returns its size.
+    fn write(&self, name: &str, content: &mut dyn Read) -> Result<u64, Error>;
+
+    /// Removes files of a directory, and the directory if that empties it.
+    fn remove(&self, directory: &str, names: &[String]) -> Result<(), Error>;
+
+    fn read(&self, name: &str) -> Result<Option<Vec<u8>>, Error> {
+        let Some((mut reader, _)) = self.open(name)? else { return Ok(None) };
+        let mut content = Vec::new();
+        reader.read_to_end(&mut content).map_err(Error::io(name))?;
+        Ok(Some(content))
+    }
+}

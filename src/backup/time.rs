@@ -1,0 +1,91 @@
+//! Wall-clock times, as they are stored, typed and printed.
+
+use std::fmt;
+use std::time::Duration;
+
+use chrono::{DateTime, SecondsFormat, Utc};
+
+/// Microseconds since the Unix epoch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Time(pub(super) i64);
+
+impl Time {
+    pub(crate) fn now() -> Self {
+        Self(Utc::now().timestamp_micros())
+    }
+
+    /// Parses RFC 3339, `now`, or a form such as `2m ago` or `two minutes ago`.
+    pub(crate) fn parse(text: &str, now: Self) -> Result<Self, String> {
+        let time = match text.trim() {
+            "now" => Some(now),
+            text => match text.strip_suffix("ago") {
+                Some(age) => parse_age(age).map(|age| now.minus(age)),
+                None => text.parse().ok().map(|time: DateTime<Utc>| Self(time.timestamp_micros())),
+            },
+        };
+        match time {
+            Some(time) if time > now => Err(format!("{time} is in the future; it is now {now}")),
+            Some(time) => Ok(time),
+            None => Err(format!(
+                "expected a time with a zone, such as 2025-03-01T14:30:00Z, or an age, such as \
+                 \"2m ago\", found {text:?}"
+            )),
+        }
+    }
+
+    pub(crate) fn minus(self, duration: Duration) -> Self {
+        Self(self.0.saturating_sub(duration.as_micros().try_into().unwrap_or(i64::MAX)))
+    }
+
+    /// Returns zero if `earlier` is later.
+    pub(super) fn since(self, earlier: Self) -> Duration {
+        Duration::from_micros(self.0.saturating_sub(earlier.0).try_into().unwrap_or(0))
+    }
+}
+
+fn parse_age(text: &str) -> Option<Duration> {
+    const NUMBERS: [&str; 10] =
+        ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
+    let digits = |word: &str| match NUMBERS.iter().position(|number| *number == word) {
+        Some(index) => (index + 1).to_string(),
+        None if matches!(word, "a" | "an") => "1".to_owned(),
+        None => word.to_owned(),
+    };
+    humantime::parse_duration(&text.split_whitespace().map(digits).collect::<String>()).ok()
+}
+
+impl fmt::Display for Time {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let time = DateTime::from_timestamp_micros(self.0).unwrap_or(DateTime::<Utc>::MIN_UTC);
+        f.write_str(&time.to_rfc3339_opts(SecondsFormat::AutoSi, true))
+    }
+}
+
+impl serde::Serialize for Time {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn absolute_and_relative_forms_agree() {
+        let now = Time(3_600_000_000);
+        for text in [
+            "2m ago",
+            "2 minutes ago",
+            "two minutes ago",
+            "1m 60s ago",
+            "1970-01-01T00:58:00Z",
+            "1970-01-01 02:58:00+02:00",
+        ] {
+            assert_eq!(Time::parse(text, now), Ok(Time(3_480_000_000)), "{text}");
+        }
+        for text in ["", "ago", "2m", "-2m ago", "1970-01-01T00:58:00", "1971-01-01T00:00:00Z"] {
+            assert!(Time::parse(text, now).is_err(), "{text}");
+        }
+    }
+}

@@ -1,0 +1,112 @@
+//! The `backup` subcommands, and what they share.
+
+use std::ffi::OsString;
+use std::path::Path;
+
+use super::{list, prune, restore};
+use crate::backup::{Backup, Error};
+use crate::cmd::analysis::SummaryFormat;
+use crate::cmd::compat::cobra::BEYOND;
+use crate::cmd::input::environment;
+use crate::cmd::utl::{Context, Failure};
+use crate::cmd::{Exit, Progress};
+use crate::inspect::TerminationHook;
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cmd::utl) struct BackupArgs {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Command {
+    /// Show the revisions and times that can be restored
+    #[command(
+        override_usage = "list [options] <location>",
+        next_help_heading = BEYOND,
+        after_help = "Exit codes: 0 if all files are present, 1 if not or if --max-age is exceeded, \
+                      2 if the backup cannot be read.",
+        after_long_help = "  ekutl backup list s3://backups/etcd --max-age 1m"
+    )]
+    List(list::ListArgs),
+    /// Write a snapshot of any recorded revision or time
+    ///
+    /// The default is the latest revision. Keys keep their revisions, versions and leases. Pass the
+    /// result to `ekutl snapshot restore` or `etcdutl snapshot restore`.
+    #[command(
+        override_usage = "restore [options] <location> --out <file>",
+        next_help_heading = BEYOND,
+        after_long_help = "  ekutl backup restore /var/backups/etcd --to-time '2m ago' --out before.db\n  \
+                           ekutl backup restore s3://backups/etcd --to-rev 4711 --out before.db"
+    )]
+    Restore(restore::RestoreArgs),
+    /// Replay the backup, and compare it with hashes from the server
+    #[command(
+        override_usage = "verify [options] <location>",
+        next_help_heading = BEYOND,
+        after_help = "Exit codes: 0 if the backup is sound, 1 if it is damaged, 2 if it cannot be read.",
+        after_long_help = "  ekutl backup verify /var/backups/etcd"
+    )]
+    Verify(SourceArgs),
+    /// Remove old snapshots and their changes
+    ///
+    /// A chain is a snapshot and the changes after it. A chain stays if either --keep or --keep-for
+    /// needs it. The newest chain always stays.
+    #[command(
+        override_usage = "prune [options] <location>",
+        next_help_heading = BEYOND,
+        after_long_help = "  ekutl backup prune /var/backups/etcd --keep-for 7d --dry-run"
+    )]
+    Prune(prune::PruneArgs),
+}
+
+#[derive(Debug, clap::Args)]
+pub(super) struct SourceArgs {
+    /// Use only the chain with this name or number
+    #[arg(long, value_name = "string")]
+    chain: Option<String>,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+impl SourceArgs {
+    pub(super) fn open(&self) -> Result<Backup, Failure> {
+        open(&self.args, self.chain.as_deref())
+    }
+}
+
+pub(super) fn open(args: &[OsString], chain: Option<&str>) -> Result<Backup, Failure> {
+    match args {
+        [location] if !location.is_empty() => {
+            Backup::open(Path::new(location), chain, &environment()).map_err(Failure::new)
+        }
+        _ => Err(Failure::Args("expected one backup directory or s3:// URL".into())),
+    }
+}
+
+/// Runs `work` with a progress bar. A signal removes its temporary files.
+pub(super) fn with_progress<T>(
+    context: &Context,
+    activity: &str,
+    work: impl FnOnce(&dyn Fn(u64, u64)) -> Result<T, Error>,
+) -> Result<T, Failure> {
+    let _cleanup = TerminationHook::install(crate::input::remove_all_before_exit);
+    let progress = Progress::until_done(context.voice, activity);
+    work(&|done, total| progress.update(done, total)).map_err(Failure::new)
+}
+
+pub(in crate::cmd::utl) fn run(args: &BackupArgs, context: &mut Context) -> Result<Exit, Failure> {
+    let look = context.look().map_err(|failure| failure.with_exit(Exit::Unsupported))?;
+    let format = SummaryFormat::of(look.format)?;
+    // Exit code 1 is a verdict of `list` and `verify`.
+    let no_verdict = |failure: Failure| match failure {
+        Failure::Args(_) => failure,
+        _ => failure.with_exit(Exit::CannotTell),
+    };
+    match &args.command {
+        Command::List(args) => list::list(args, format, context).map_err(no_verdict),
+        Command::Verify(args) => list::verify(args, format, context).map_err(no_verdict),
+        Command::Restore(args) => restore::run(args, format, context),
+        Command::Prune(args) => prune::run(args, format, context),
+    }
+}

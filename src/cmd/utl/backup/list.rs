@@ -1,0 +1,96 @@
+//! `backup list` and `backup verify`, which print the same report.
+
+use std::io::{self, Write};
+use std::time::Duration;
+
+use super::command::{SourceArgs, with_progress};
+use crate::backup::{Listing, Time};
+use crate::cmd::Exit;
+use crate::cmd::analysis::SummaryFormat;
+use crate::cmd::output::{humanize, legible};
+use crate::cmd::utl::{Context, Failure};
+
+#[derive(Debug, clap::Args)]
+pub(super) struct ListArgs {
+    /// Exit with code 1 unless the backup was up to date this recently
+    #[arg(long, value_name = "period", value_parser = humantime::parse_duration)]
+    max_age: Option<Duration>,
+    #[command(flatten)]
+    source: SourceArgs,
+}
+
+pub(super) fn list(
+    args: &ListArgs,
+    format: SummaryFormat,
+    context: &mut Context,
+) -> Result<Exit, Failure> {
+    let (backup, now) = (args.source.open()?, Time::now());
+    let mut listing = with_progress(context, "listing", |_| backup.list())?;
+    if let Some(max_age) = args.max_age {
+        listing.check_age(max_age, now);
+    }
+    report(&listing, format, context)
+}
+
+pub(super) fn verify(
+    args: &SourceArgs,
+    format: SummaryFormat,
+    context: &mut Context,
+) -> Result<Exit, Failure> {
+    let (backup, temporary) = (args.open()?, &context.opening.temporary);
+    let listing =
+        with_progress(context, "verifying", |progress| backup.verify(temporary, progress))?;
+    report(&listing, format, context)
+}
+
+fn report(
+    listing: &Listing,
+    format: SummaryFormat,
+    context: &mut Context,
+) -> Result<Exit, Failure> {
+    format.write(listing, &mut context.out, write_text)?;
+    Ok(if listing.problems.is_empty() { Exit::Success } else { Exit::Error })
+}
+
+fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
+    for chain in &listing.chains {
+        let Some(range) = &chain.restorable else {
+            writeln!(out, "{} cannot be restored\n", chain.name)?;
+            continue;
+        };
+        writeln!(
+            out,
+            "{} ({}, {})",
+            chain.name,
+            legible(&chain.reason),
+            humanize(chain.size_bytes)
+        )?;
+        writeln!(out, "  revisions  {} to {}", range.first_revision, range.last_revision)?;
+        writeln!(out, "  times      {} to {}", range.first_time, range.last_time)?;
+        for period in &chain.imprecise {
+            let (first, last) = (period.first_revision, period.last_revision);
+            writeln!(
+                out,
+                "  imprecise  {} to {} (revisions {first} to {last})",
+                period.first_time, period.last_time
+            )?;
+        }
+        if let Some(hashes) = &chain.hashes {
+            write!(out, "  hashes     {} matched", hashes.matched)?;
+            if let Some(revision) = hashes.last_revision {
+                write!(out, ", up to revision {revision}")?;
+            }
+            if hashes.skipped > 0 {
+                write!(out, "; {} not comparable", hashes.skipped)?;
+            }
+            writeln!(out)?;
+        }
+        writeln!(out)?;
+    }
+    match listing.current_at {
+        Some(time) if listing.problems.is_empty() => {
+            writeln!(out, "No problems found. The backup was up to date at {time}.")
+        }
+        _ => listing.problems.iter().try_for_each(|problem| writeln!(out, "problem: {problem}")),
+    }
+}

@@ -1,0 +1,8 @@
+//! `ekutl backup`: reads and maintains what `ekctl backup run` stores.
+
+mod command;
+mod list;
+mod prune;
+mod restore;
+
+pub(super) use command::{BackupArgs, run};

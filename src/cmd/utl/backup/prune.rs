@@ -1,0 +1,52 @@
+//! `backup prune`: removes old chains.
+
+use std::ffi::OsString;
+use std::time::Duration;
+
+use super::command::{open, with_progress};
+use crate::backup::{Retention, Time};
+use crate::cmd::Exit;
+use crate::cmd::analysis::{SummaryFormat, count};
+use crate::cmd::output::humanize;
+use crate::cmd::utl::{Context, Failure};
+
+#[derive(Debug, clap::Args)]
+pub(super) struct PruneArgs {
+    /// Keep this many of the newest chains
+    #[arg(long, value_name = "uint")]
+    keep: Option<u64>,
+    /// Keep what is needed to restore this far back, such as 7d
+    #[arg(long, value_name = "period", value_parser = humantime::parse_duration)]
+    keep_for: Option<Duration>,
+    /// Only show what would be removed
+    #[arg(long)]
+    dry_run: bool,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(super) fn run(
+    args: &PruneArgs,
+    format: SummaryFormat,
+    context: &mut Context,
+) -> Result<Exit, Failure> {
+    if args.keep.is_none() && args.keep_for.is_none() {
+        return Err(Failure::Args("say what to keep, with --keep or --keep-for".into()));
+    }
+    let retention = Retention {
+        chains: args.keep.unwrap_or(1).try_into().unwrap_or(usize::MAX),
+        since: args.keep_for.map(|age| Time::now().minus(age)),
+    };
+    let backup = open(&args.args, None)?;
+    let pruned = with_progress(context, "pruning", |progress| {
+        backup.prune(retention, args.dry_run, progress)
+    })?;
+    format.write(&pruned, &mut context.out, |pruned, out| {
+        let verb = if args.dry_run { "Would remove" } else { "Removed" };
+        let (removed, size) =
+            (count(pruned.removed.len() as u64, "chain"), humanize(pruned.size_bytes));
+        writeln!(out, "{verb} {removed} ({size}), leaving {}", pruned.kept.len())?;
+        pruned.removed.iter().try_for_each(|name| writeln!(out, "  {name}"))
+    })?;
+    Ok(Exit::Success)
+}

@@ -1,0 +1,92 @@
+//! Pruning, backups as inputs, and mistakes on the command line.
+
+use super::damage::forge;
+use super::harness::Setup;
+use crate::support::shell::bash;
+
+/// etcd 3.7.1 was the source, and etcdctl printed the expected keys. Never regenerate this fixture.
+#[test]
+fn format_version_1_stays_readable() {
+    bash(
+        tempfile::tempdir().unwrap().path(),
+        "cd $FIXTURES/backup-v1; ekutl backup verify . | grep '2 matched'
+         ekutl get '' --prefix . -w fields | sed -n '/Key/,$p' | diff - keys.txt
+         ek-dump-db iterate-bucket . lease --decode | grep TTL=900",
+    );
+}
+
+#[test]
+fn prune_removes_only_old_chains_and_its_own_files() {
+    let setup = Setup::new();
+    setup.run(
+        "for n in 2 3 4 5; do ekctl put a $n; once --full; done
+         touch b/notes; cd b/chain-*1-*; touch notes 0000000099.changes",
+    );
+    let before = setup.run("find b");
+    setup.expect(0, "ekutl backup prune b --keep 2 --dry-run", "Would remove 2 chains");
+    setup.expect(0, "ekutl backup prune b --keep 1 --keep-for 7d", "Removed 0 chains");
+    assert_eq!(setup.run("find b"), before);
+
+    setup.run("cp -a b c; truncate -s 99 c/chain-*4-*/snapshot.db.zst");
+    setup.expect(1, "ekutl backup prune c --keep 1", "nothing was removed");
+
+    // An interrupted prune has changed the head's kind, and removed some files.
+    forge(&setup, "b/chain-*1-*/head", b"\x08\x02\x12", b"\x08\x04\x12");
+    setup.run("rm b/chain-*1-*/0000000001.changes");
+    assert_eq!(setup.reasons().len(), 3);
+    setup.expect(0, "ekutl backup prune b --keep 0 --keep-for 0s", "Removed 3 chains");
+    assert_eq!(
+        setup.run("ls b/notes; ls b/chain-*1-*; ls b | wc -l | xargs"),
+        "b/notes\n0000000099.changes\nnotes\n4\n"
+    );
+    assert_eq!(setup.reasons().len(), 1);
+    setup.assert_equals_server("b", 5);
+}
+
+#[test]
+fn every_reader_accepts_a_backup() {
+    let mut setup = Setup::new();
+    setup.exports += "mkdir -p tmp; export TMPDIR=$PWD/tmp";
+    setup.run("once; ekctl put a old; ekctl put a new; once; ekutl backup restore b --out b@9");
+    setup.expect(1, "ekutl diff b@2 b", "reading revision 2");
+    setup.expect(0, "ekutl get a 'b@0 seconds ago'", "a new");
+    setup.expect(0, "ekutl get a b@9", "a new");
+    setup.expect(0, "ek-dump-db list-bucket b@2", "lease");
+    setup.expect(0, "ekd run --from b@2 -- ekctl get a", "a old");
+    setup.run("ekutl snapshot restore b@2 --data-dir restored");
+    setup.assert_equals_server("restored", 2);
+    assert_eq!(setup.run("ls tmp; find b b@9 -type f ! -perm 600; find b -type d ! -perm 700"), "");
+}
+
+#[test]
+fn mistakes_get_clear_errors() {
+    let setup = Setup::new();
+    setup.run("once; echo mine >file");
+    for (code, command, text) in [
+        (128, "ekctl backup run", "one directory or s3:// URL"),
+        (1, "ekctl backup run b --interval 0s", "at least 10ms"),
+        (1, "ekctl backup run file", "Not a directory"),
+        (1, "ekctl backup run gs://x/y", "gs:// URLs are not supported"),
+        (2, "ekutl backup list absent", "found no backup at absent"),
+        (128, "ekutl backup prune b", "--keep or --keep-for"),
+        (128, "ekutl backup restore b", "--out must name"),
+        (1, "ekutl backup restore b --out file", "file exists"),
+        (128, "ekutl backup restore b --out x --to-rev 0", "at least 1"),
+        (128, "ekutl backup restore b --out x --to-rev 1 --to-time now", "either"),
+        (128, "ekutl backup restore b --out x --to-time 2025-01-01T10:00:00", "with a zone"),
+        (1, "ekutl backup restore b --out x --to-time '2 days ago'", "before the backup begins"),
+        (1, "ekutl backup restore b --out x --chain 7", "does not name one chain"),
+        (1, "ekutl get a b@soon", "expected a time"),
+    ] {
+        setup.expect(code, command, text);
+    }
+    assert_eq!(setup.run("cat file; test ! -e x"), "mine\n");
+}
+
+#[test]
+fn snapshot_save_prints_json_and_follows_the_extension() {
+    let setup = Setup::new();
+    let saved = setup.json("ekctl snapshot save s.gz --compress auto --json");
+    assert_eq!(saved["size_bytes"].to_string(), setup.run("gzip -dc s.gz | wc -c").trim());
+    setup.expect(0, "ekctl snapshot save s.db -w json", "add --json Snapshot saved at s.db");
+}

@@ -1,0 +1,197 @@
+//! A server, a backup location and a shell.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+
+use etcdkit::pb::etcdserverpb::request_op::Request;
+use etcdkit::pb::etcdserverpb::*;
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::Value;
+use tokio::runtime::Runtime;
+
+pub(super) use crate::live::doctors::site::{assert_has, eventually};
+use crate::support::process::Server;
+use crate::support::shell::bash;
+
+/// A child process that is killed on drop.
+pub(super) struct Process(pub(super) Child);
+
+impl Process {
+    /// Runs `ekctl backup run` after the shell commands `setup`, and appends its log to `run.log`.
+    pub(super) fn recorder(directory: &Path, setup: &str, arguments: &str) -> Self {
+        let script =
+            format!("{setup}\nexec \"$0\" backup run --interval 50ms {arguments} 2>>run.log");
+        let mut command = Command::new("bash");
+        command
+            .args(["-c", &script, env!("CARGO_BIN_EXE_ekctl")])
+            .env_clear()
+            .env("HOME", directory);
+        Self(
+            command
+                .current_dir(directory)
+                .stdin(Stdio::null())
+                .stdout(Stdio::null())
+                .spawn()
+                .unwrap(),
+        )
+    }
+
+    pub(super) fn signal(&self, signal: Signal) {
+        kill_process(Pid::from_child(&self.0), signal).unwrap();
+    }
+
+    pub(super) fn stop(mut self) {
+        self.signal(Signal::TERM);
+        assert!(self.0.wait().unwrap().success());
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+pub(super) fn put(key: &str, value: &str, lease: i64) -> Request {
+    let (key, value) = (key.to_owned().into(), value.to_owned().into());
+    Request::RequestPut(PutRequest { key, value, lease, ..Default::default() })
+}
+
+pub(super) fn delete(key: &str, end: &str) -> Request {
+    let (key, range_end) = (key.to_owned().into(), end.to_owned().into());
+    Request::RequestDeleteRange(DeleteRangeRequest { key, range_end, prev_kv: false })
+}
+
+pub(super) fn txn(requests: Vec<Request>) -> TxnRequest {
+    let success = requests.into_iter().map(|request| RequestOp { request: Some(request) });
+    TxnRequest { success: success.collect(), ..Default::default() }
+}
+
+pub(super) fn now() -> String {
+    chrono::Utc::now().to_rfc3339()
+}
+
+/// Waits until `list`, which prints a JSON listing, shows that everything so far is stored.
+pub(super) fn wait_for_backup(list: impl Fn() -> String) {
+    let since = chrono::Utc::now();
+    eventually("the backup is up to date", || {
+        let listing: Value = serde_json::from_str(&list()).unwrap_or_default();
+        let time = listing["current_at"].as_str().map(chrono::DateTime::parse_from_rfc3339);
+        time.is_some_and(|time| time.unwrap() > since) && listing["problems"][0].is_null()
+    });
+}
+
+/// The server's data is in `data`, and the backup is in `b`.
+pub(super) struct Setup {
+    pub(super) server: Server,
+    pub(super) runtime: Runtime,
+    /// Runs before every script.
+    pub(super) exports: String,
+    binary: PathBuf,
+    directory: tempfile::TempDir,
+}
+
+pub(super) const QUICK: [&str; 3] =
+    ["--heartbeat-interval=10", "--election-timeout=100", "--bcrypt-cost=4"];
+
+impl Setup {
+    pub(super) fn new() -> Self {
+        Self::on(env!("CARGO_BIN_EXE_ekd").into())
+    }
+
+    pub(super) fn on(binary: PathBuf) -> Self {
+        let directory = tempfile::tempdir().unwrap();
+        let server = Server::start(&binary, &directory.path().join("data"), &QUICK);
+        let exports = format!(
+            "export ETCDCTL_ENDPOINTS={} ETCDCTL_COMMAND_TIMEOUT=60s
+             once() {{ ekctl backup run b --once \"$@\"; }}\n",
+            server.endpoint
+        );
+        let setup = Self { server, runtime: Runtime::new().unwrap(), exports, binary, directory };
+        setup.runtime.block_on(setup.server.get("ready"));
+        setup
+    }
+
+    /// Kills the server, runs `script`, and starts the server on the same port.
+    pub(super) fn restart(&mut self, script: &str) {
+        self.server.child.kill().unwrap();
+        self.server.child.wait().unwrap();
+        self.run(script);
+        let endpoint = self.server.endpoint.clone();
+        let listen = format!("--listen-client-urls=http://{endpoint}");
+        self.server =
+            Server::start(&self.binary, &self.path("data"), &[&QUICK[..], &[&listen]].concat());
+        self.server.endpoint = endpoint;
+        self.runtime.block_on(self.server.get("ready"));
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    pub(super) fn run(&self, script: &str) -> String {
+        bash(self.directory.path(), &format!("{}\n{script}", self.exports))
+    }
+
+    /// Runs a command that must exit with `code` and print `text`.
+    #[track_caller]
+    pub(super) fn expect(&self, code: i32, command: &str, text: &str) -> String {
+        let output = self.run(&format!("set +e; {command} 2>&1; echo \"exit $?\""));
+        assert!(output.ends_with(&format!("exit {code}\n")), "{command}\n{output}");
+        assert_has(&output, text);
+        output
+    }
+
+    pub(super) fn json(&self, command: &str) -> Value {
+        serde_json::from_str(&self.run(&format!("{command} -w json"))).unwrap()
+    }
+
+    /// Runs a transaction, and returns the revision after it.
+    pub(super) fn write(&self, requests: Vec<Request>) -> i64 {
+        let reply = self.runtime.block_on(self.server.client().txn(txn(requests)));
+        reply.unwrap().header.unwrap().revision
+    }
+
+    pub(super) fn record(&self, flags: &str) -> Process {
+        let process = Process::recorder(&self.path(""), &self.exports, &format!("b {flags}"));
+        self.wait();
+        process
+    }
+
+    pub(super) fn wait(&self) {
+        wait_for_backup(|| self.run("ekutl backup list b -w json || true"));
+    }
+
+    pub(super) fn log(&self) -> String {
+        fs::read_to_string(self.path("run.log")).unwrap_or_default()
+    }
+
+    /// Verifies the backup, and returns why each chain began.
+    pub(super) fn reasons(&self) -> Vec<String> {
+        let listing = self.json("ekutl backup verify b");
+        let chains = listing["chains"].as_array().unwrap().iter();
+        chains.map(|chain| chain["reason"].as_str().unwrap().to_owned()).collect()
+    }
+
+    /// Restores to `out.db`, and returns the report.
+    pub(super) fn restore(&self, flags: &str) -> Value {
+        self.json(&format!("rm -f out.db; ekutl backup restore b --out out.db {flags}"))
+    }
+
+    /// Asserts that `input` has the keys that the server had at `revision`. 0 is the current one.
+    #[track_caller]
+    pub(super) fn assert_equals_server(&self, input: &str, revision: i64) {
+        let expected = self.json(&format!("ekctl get '' --prefix --rev {revision}"));
+        assert_eq!(self.json(&format!("ekutl get '' --prefix {input}"))["kvs"], expected["kvs"]);
+    }
+}
+
+impl Drop for Setup {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            let _ = std::io::Write::write_all(&mut std::io::stderr(), self.log().as_bytes());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! Backups on MinIO. Every command gets keys and a loopback endpoint, so none looks elsewhere.
+
+use std::process::{Command, Stdio};
+
+use super::harness::{Process, Setup, eventually, put};
+use crate::support::process::free_ports;
+
+pub(super) struct Minio {
+    pub(super) process: Option<Process>,
+    port: u16,
+    directory: tempfile::TempDir,
+}
+
+impl Minio {
+    /// Starts a server with the bucket `bucket`.
+    pub(super) fn new() -> Self {
+        let mut minio =
+            Self { process: None, port: free_ports(1)[0], directory: tempfile::tempdir().unwrap() };
+        std::fs::create_dir_all(minio.directory.path().join("data/bucket")).unwrap();
+        minio.start();
+        minio
+    }
+
+    pub(super) fn start(&mut self) {
+        let binary =
+            std::env::var_os("ETCDKIT_MINIO").expect("set ETCDKIT_MINIO to the minio binary");
+        let child = Command::new(binary)
+            .args(["server", "data", "--address", &format!("127.0.0.1:{}", self.port)])
+            .env_clear()
+            .envs(
+                ["MINIO_UPDATE", "MINIO_BROWSER", "MINIO_CALLHOME_ENABLE"]
+                    .map(|name| (name, "off")),
+            )
+            .envs([("MINIO_ROOT_USER", "test-key-id"), ("MINIO_ROOT_PASSWORD", "test-key-secret")])
+            .env("MINIO_KMS_SECRET_KEY", format!("test:{}=", "A".repeat(43)))
+            .env("HOME", self.directory.path())
+            .current_dir(self.directory.path())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .spawn();
+        self.process = Some(Process(child.unwrap()));
+        let probe = format!("{}ekutl backup list s3://bucket/none 2>&1 || true", self.exports());
+        eventually("MinIO serves the bucket", || {
+            crate::support::shell::bash(self.directory.path(), &probe).contains("found no backup")
+        });
+    }
+
+    pub(super) fn exports(&self) -> String {
+        format!(
+            "export AWS_ACCESS_KEY_ID=test-key-id AWS_SECRET_ACCESS_KEY=test-key-secret \
+             AWS_ENDPOINT_URL=http://127.0.0.1:{}\n",
+            self.port
+        )
+    }
+}
+
+#[test]
+#[ignore = "needs MinIO"]
+fn snapshots_and_backups_work_with_urls() {
+    let (minio, mut setup) = (Minio::new(), Setup::new());
+    setup.exports += &minio.exports();
+    setup.run("ekctl put a plain-text; ekctl backup run 's3://bucket/a b/' --once; ekctl put a 3");
+    setup.expect(0, "ekctl backup run 's3://bucket/a b' --once", "revision 3 in chain-00000001");
+    setup.assert_equals_server("'s3://bucket/a b@2'", 2);
+    setup.expect(0, "ekd run --from 's3://bucket/a b@now' -- ekctl get a", "a 3");
+    setup.run("ekctl backup run 's3://bucket/a b' --once --full");
+    setup.expect(0, "ekutl backup prune 's3://bucket/a b' --keep 1", "Removed 1 chain");
+    setup.expect(0, "ekutl backup prune 's3://bucket/a b' --keep 1", "Removed 0 chains");
+    setup.run("ekutl backup verify 's3://bucket/a b'; ekctl snapshot save s3://bucket/s@1.gz --compress gzip");
+    setup.assert_equals_server("s3://bucket/s@1.gz", 3);
+
+    // This snapshot needs a multipart upload.
+    (0..9).for_each(|_| _ = setup.write(vec![put("large", &"x".repeat(1 << 20), 0)]));
+    for (name, setting, grep_exit) in [("plain", "", 0), ("encrypted", "AES256", 1)] {
+        setup.run(&format!(
+            "AWS_SERVER_SIDE_ENCRYPTION={setting} ekctl snapshot save s3://bucket/{name}
+             ekutl verify s3://bucket/{name}"
+        ));
+        let stored = minio.directory.path().join("data/bucket").join(name);
+        setup.expect(grep_exit, &format!("grep -rq plain-text {}", stored.display()), "");
+    }
+
+    for (command, text) in [
+        (
+            "AWS_SECRET_ACCESS_KEY=test-key-wrong ekctl backup run s3://bucket/x",
+            "SignatureDoesNotMatch",
+        ),
+        ("ekctl backup run s3://absent/x", "NoSuchBucket"),
+        ("ekutl get a s3://test-key-id:test-key-secret@bucket/x", "s3://BUCKET/PATH"),
+        ("ekutl get a s3://bucket/absent.db", "found no backup at s3://bucket/absent.db"),
+    ] {
+        assert!(!setup.expect(1, command, text).contains("test-key"), "{command}");
+    }
+}
