@@ -1,178 +1,24 @@
-
-using namespace System.Management.Automation
-using namespace System.Management.Automation.Language
-
+# powershell completion for ekd
 Register-ArgumentCompleter -Native -CommandName 'ekd' -ScriptBlock {
     param($wordToComplete, $commandAst, $cursorPosition)
-
-    $commandElements = $commandAst.CommandElements
-    $command = @(
-        'ekd'
-        for ($i = 1; $i -lt $commandElements.Count; $i++) {
-            $element = $commandElements[$i]
-            if ($element -isnot [StringConstantExpressionAst] -or
-                $element.StringConstantType -ne [StringConstantType]::BareWord -or
-                $element.Value.StartsWith('-') -or
-                $element.Value -eq $wordToComplete) {
-                break
+    $words = @($commandAst.CommandElements | Where-Object { $_.Extent.StartOffset -lt $cursorPosition } |
+        ForEach-Object { if ($_.Value -is [string]) { $_.Value } else { $_.Extent.Text } })
+    if ($wordToComplete -eq '') { $words += '' }
+    $current = $words[-1]
+    $flag = if ($current -match '^-[^=]*=') { $Matches[0] } else { '' }
+    $typed = @($words | Select-Object -Skip 1)
+    # Legacy argument passing drops empty arguments.
+    if ($current -eq '' -and "$PSNativeCommandArgumentPassing" -in '', 'Legacy') { $typed[-1] = '""' }
+    & $words[0] __complete @typed 2>$null | Select-Object -SkipLast 1 | ForEach-Object {
+        $word, $about = $_ -split "`t", 2
+        $text = "$flag$word"
+        if ($text.StartsWith($current, [StringComparison]::Ordinal)) {
+            if (-not $about) { $about = $word }
+            if ($text -match '[^\w/=.-]') {
+                $escaped = [System.Management.Automation.Language.CodeGeneration]::EscapeSingleQuotedStringContent($text)
+                $text = "'$escaped'"
+            }
+            [System.Management.Automation.CompletionResult]::new($text, $word, 'ParameterValue', $about)
         }
-        $element.Value
-    }) -join ';'
-
-    $completions = @(switch ($command) {
-        'ekd' {
-            [CompletionResult]::new('--data-dir', '--data-dir', [CompletionResultType]::ParameterName, 'Data directory [default: <name>.etcd]')
-            [CompletionResult]::new('--wal-dir', '--wal-dir', [CompletionResultType]::ParameterName, 'Store the WAL here instead of in the data directory')
-            [CompletionResult]::new('--ephemeral', '--ephemeral', [CompletionResultType]::ParameterName, 'Use a temporary directory and skip fsync')
-            [CompletionResult]::new('--seed', '--seed', [CompletionResultType]::ParameterName, 'Load a YAML, JSON or export file into a new store')
-            [CompletionResult]::new('--from', '--from', [CompletionResultType]::ParameterName, 'Serve a backup without modifying it')
-            [CompletionResult]::new('--archive-path', '--archive-path', [CompletionResultType]::ParameterName, 'With --from: the entry to serve if an archive holds several backups')
-            [CompletionResult]::new('--max-unpacked-size', '--max-unpacked-size', [CompletionResultType]::ParameterName, 'With --from: stop unpacking beyond this size, such as 200GiB')
-            [CompletionResult]::new('--max-archive-entries', '--max-archive-entries', [CompletionResultType]::ParameterName, 'With --from: reject an archive with more entries than this')
-            [CompletionResult]::new('--unsafe-no-fsync', '--unsafe-no-fsync', [CompletionResultType]::ParameterName, 'Skip fsync; a power failure can lose acknowledged writes')
-            [CompletionResult]::new('--memory-mlock', '--memory-mlock', [CompletionResultType]::ParameterName, 'Lock the database in RAM; fail if locking fails')
-            [CompletionResult]::new('--port', '--port', [CompletionResultType]::ParameterName, 'Port on 127.0.0.1; 0 picks a free one')
-            [CompletionResult]::new('--listen-client-urls', '--listen-client-urls', [CompletionResultType]::ParameterName, 'Where to listen')
-            [CompletionResult]::new('--advertise-client-urls', '--advertise-client-urls', [CompletionResultType]::ParameterName, 'URLs in the member list')
-            [CompletionResult]::new('--listen-client-http-urls', '--listen-client-http-urls', [CompletionResultType]::ParameterName, 'Serve HTTP here, and only gRPC on the client URLs')
-            [CompletionResult]::new('--listen-metrics-urls', '--listen-metrics-urls', [CompletionResultType]::ParameterName, 'Extra listeners for /metrics and the health checks')
-            [CompletionResult]::new('--enable-grpc-gateway', '--enable-grpc-gateway', [CompletionResultType]::ParameterName, 'Serve the JSON API under /v3/')
-            [CompletionResult]::new('--cors', '--cors', [CompletionResultType]::ParameterName, 'Origins from which browsers may call the HTTP API')
-            [CompletionResult]::new('--host-whitelist', '--host-whitelist', [CompletionResultType]::ParameterName, 'Host headers accepted in plaintext HTTP requests')
-            [CompletionResult]::new('--socket-reuse-port', '--socket-reuse-port', [CompletionResultType]::ParameterName, 'Let other processes bind the same port (SO_REUSEPORT)')
-            [CompletionResult]::new('--grpc-keepalive-interval', '--grpc-keepalive-interval', [CompletionResultType]::ParameterName, 'Ping a connection that is idle this long; 0 disables pings')
-            [CompletionResult]::new('--grpc-keepalive-timeout', '--grpc-keepalive-timeout', [CompletionResultType]::ParameterName, 'Close a connection if a ping is unanswered this long; 0 disables pings')
-            [CompletionResult]::new('--cert-file', '--cert-file', [CompletionResultType]::ParameterName, 'Server certificate chain (PEM)')
-            [CompletionResult]::new('--key-file', '--key-file', [CompletionResultType]::ParameterName, 'Private key for --cert-file (PEM)')
-            [CompletionResult]::new('--trusted-ca-file', '--trusted-ca-file', [CompletionResultType]::ParameterName, 'Require client certificates from these CAs')
-            [CompletionResult]::new('--auto-tls', '--auto-tls', [CompletionResultType]::ParameterName, 'Generate a self-signed certificate')
-            [CompletionResult]::new('--client-cert-auth', '--client-cert-auth', [CompletionResultType]::ParameterName, 'Require a client certificate and use its common name as the user')
-            [CompletionResult]::new('--client-crl-file', '--client-crl-file', [CompletionResultType]::ParameterName, 'Reject the client certificates in this revocation list (DER or PEM)')
-            [CompletionResult]::new('--client-cert-allowed-hostname', '--client-cert-allowed-hostname', [CompletionResultType]::ParameterName, 'Accept only client certificates that are valid for one of these hosts')
-            [CompletionResult]::new('--client-cert-allowed-cn', '--client-cert-allowed-cn', [CompletionResultType]::ParameterName, 'Accept only client certificates with one of these common names')
-            [CompletionResult]::new('--self-signed-cert-validity', '--self-signed-cert-validity', [CompletionResultType]::ParameterName, 'Lifetime of generated certificates in years')
-            [CompletionResult]::new('--cipher-suites', '--cipher-suites', [CompletionResultType]::ParameterName, 'Restrict TLS 1.2 to these cipher suites (IANA names)')
-            [CompletionResult]::new('--tls-min-version', '--tls-min-version', [CompletionResultType]::ParameterName, 'Oldest protocol to accept: TLS1.2 or TLS1.3')
-            [CompletionResult]::new('--tls-max-version', '--tls-max-version', [CompletionResultType]::ParameterName, 'Newest protocol to accept: TLS1.2 or TLS1.3')
-            [CompletionResult]::new('--auth-token', '--auth-token', [CompletionResultType]::ParameterName, 'Token type: simple, or jwt,sign-method=ALG,priv-key=FILE[,pub-key=FILE][,ttl=5m]')
-            [CompletionResult]::new('--auth-token-ttl', '--auth-token-ttl', [CompletionResultType]::ParameterName, 'Seconds until an unused simple token expires')
-            [CompletionResult]::new('--bcrypt-cost', '--bcrypt-cost', [CompletionResultType]::ParameterName, 'Work factor for new password hashes, from 4 to 31')
-            [CompletionResult]::new('--auto-mtls', '--auto-mtls', [CompletionResultType]::ParameterName, 'Generate a CA, server and client certificates')
-            [CompletionResult]::new('--auto-auth', '--auto-auth', [CompletionResultType]::ParameterName, 'Enable authentication in a new store, with a generated root password')
-            [CompletionResult]::new('--test-controls', '--test-controls', [CompletionResultType]::ParameterName, 'Serve /ekd/test/ to expire leases, drop streams and inject errors; requires a temporary server on loopback')
-            [CompletionResult]::new('--quota-backend-bytes', '--quota-backend-bytes', [CompletionResultType]::ParameterName, 'Reject writes once the database exceeds this size; 0 means 2 GiB, negative means no limit')
-            [CompletionResult]::new('--max-txn-ops', '--max-txn-ops', [CompletionResultType]::ParameterName, 'Maximum operations per transaction')
-            [CompletionResult]::new('--max-request-bytes', '--max-request-bytes', [CompletionResultType]::ParameterName, 'Maximum request size in bytes')
-            [CompletionResult]::new('--max-concurrent-streams', '--max-concurrent-streams', [CompletionResultType]::ParameterName, 'Maximum open calls per connection')
-            [CompletionResult]::new('--auto-compaction-mode', '--auto-compaction-mode', [CompletionResultType]::ParameterName, 'Measure the retention in time (periodic) or in revisions (revision)')
-            [CompletionResult]::new('--auto-compaction-retention', '--auto-compaction-retention', [CompletionResultType]::ParameterName, 'History to keep: hours, a duration or a revision count; 0 keeps everything')
-            [CompletionResult]::new('--compaction-batch-limit', '--compaction-batch-limit', [CompletionResultType]::ParameterName, 'Revisions deleted per compaction batch; 0 means 1000')
-            [CompletionResult]::new('--compaction-sleep-interval', '--compaction-sleep-interval', [CompletionResultType]::ParameterName, 'Delay between compaction batches; 0 means 10ms')
-            [CompletionResult]::new('--backend-batch-interval', '--backend-batch-interval', [CompletionResultType]::ParameterName, 'Commit the database at least this often; 0 means 100ms')
-            [CompletionResult]::new('--backend-batch-limit', '--backend-batch-limit', [CompletionResultType]::ParameterName, 'Commit the database after this many writes; 0 means 10000')
-            [CompletionResult]::new('--bootstrap-defrag-threshold-megabytes', '--bootstrap-defrag-threshold-megabytes', [CompletionResultType]::ParameterName, 'Defragment at startup if this many MiB are free; 0 never does')
-            [CompletionResult]::new('--snapshot-count', '--snapshot-count', [CompletionResultType]::ParameterName, 'WAL entries between Raft snapshots')
-            [CompletionResult]::new('--max-snapshots', '--max-snapshots', [CompletionResultType]::ParameterName, 'Raft snapshot files to keep; 0 keeps all')
-            [CompletionResult]::new('--max-wals', '--max-wals', [CompletionResultType]::ParameterName, 'WAL segments to keep; 0 keeps all')
-            [CompletionResult]::new('--name', '--name', [CompletionResultType]::ParameterName, 'Member name')
-            [CompletionResult]::new('--initial-advertise-peer-urls', '--initial-advertise-peer-urls', [CompletionResultType]::ParameterName, 'Peer URLs recorded for a new member; they determine its ID')
-            [CompletionResult]::new('--initial-cluster', '--initial-cluster', [CompletionResultType]::ParameterName, 'NAME=URL of the only member of a new cluster')
-            [CompletionResult]::new('--initial-cluster-token', '--initial-cluster-token', [CompletionResultType]::ParameterName, 'Seed for the IDs of a new cluster')
-            [CompletionResult]::new('--initial-cluster-state', '--initial-cluster-state', [CompletionResultType]::ParameterName, 'new creates a missing data directory; existing requires one')
-            [CompletionResult]::new('--force-new-cluster', '--force-new-cluster', [CompletionResultType]::ParameterName, 'Remove all other members from the data directory')
-            [CompletionResult]::new('--guard-membership', '--guard-membership', [CompletionResultType]::ParameterName, 'Reject a second voting member, which would block all writes')
-            [CompletionResult]::new('--strict-reconfig-check', '--strict-reconfig-check', [CompletionResultType]::ParameterName, 'Check that a membership change keeps a quorum')
-            [CompletionResult]::new('--max-learners', '--max-learners', [CompletionResultType]::ParameterName, 'Maximum non-voting members')
-            [CompletionResult]::new('--election-timeout', '--election-timeout', [CompletionResultType]::ParameterName, 'In milliseconds; the minimum lease TTL is 1.5 times this')
-            [CompletionResult]::new('--heartbeat-interval', '--heartbeat-interval', [CompletionResultType]::ParameterName, 'In milliseconds; at most a fifth of --election-timeout')
-            [CompletionResult]::new('--config-file', '--config-file', [CompletionResultType]::ParameterName, 'Read etcd''s settings from YAML or JSON')
-            [CompletionResult]::new('--ready-file', '--ready-file', [CompletionResultType]::ParameterName, 'Write the endpoint here when ready')
-            [CompletionResult]::new('--log-level', '--log-level', [CompletionResultType]::ParameterName, 'debug, info, warn or error')
-            [CompletionResult]::new('--log-format', '--log-format', [CompletionResultType]::ParameterName, 'json or console; without any log flag, a terminal shows warnings as text')
-            [CompletionResult]::new('--log-outputs', '--log-outputs', [CompletionResultType]::ParameterName, 'Log destinations: default, stderr, stdout or file paths')
-            [CompletionResult]::new('--logger', '--logger', [CompletionResultType]::ParameterName, 'Must be zap')
-            [CompletionResult]::new('--metrics', '--metrics', [CompletionResultType]::ParameterName, 'basic, or extensive to add gRPC latency histograms')
-            [CompletionResult]::new('--warning-apply-duration', '--warning-apply-duration', [CompletionResultType]::ParameterName, 'Warn if applying a batch of writes is slower than this')
-            [CompletionResult]::new('--warning-unary-request-duration', '--warning-unary-request-duration', [CompletionResultType]::ParameterName, 'Warn about unary requests slower than this')
-            [CompletionResult]::new('--watch-progress-notify-interval', '--watch-progress-notify-interval', [CompletionResultType]::ParameterName, 'Interval of progress notifications on idle watches; 0 means 10m')
-            [CompletionResult]::new('--feature-gates', '--feature-gates', [CompletionResultType]::ParameterName, 'NAME=true|false pairs; only LeaseCheckpoint changes behavior')
-            [CompletionResult]::new('--discovery-token', '--discovery-token', [CompletionResultType]::ParameterName, 'Cluster token for a discovery service')
-            [CompletionResult]::new('--discovery-endpoints', '--discovery-endpoints', [CompletionResultType]::ParameterName, 'Addresses of a discovery service')
-            [CompletionResult]::new('--discovery-srv', '--discovery-srv', [CompletionResultType]::ParameterName, 'Domain for DNS discovery')
-            [CompletionResult]::new('--listen-peer-urls', '--listen-peer-urls', [CompletionResultType]::ParameterName, 'Peer listeners')
-            [CompletionResult]::new('--peer-cert-file', '--peer-cert-file', [CompletionResultType]::ParameterName, 'Certificate for incoming peer connections')
-            [CompletionResult]::new('--peer-key-file', '--peer-key-file', [CompletionResultType]::ParameterName, 'Key for incoming peer connections')
-            [CompletionResult]::new('--peer-client-cert-file', '--peer-client-cert-file', [CompletionResultType]::ParameterName, 'Certificate for outgoing peer connections')
-            [CompletionResult]::new('--peer-client-key-file', '--peer-client-key-file', [CompletionResultType]::ParameterName, 'Key for outgoing peer connections')
-            [CompletionResult]::new('--peer-client-cert-auth', '--peer-client-cert-auth', [CompletionResultType]::ParameterName, 'Mutual TLS between peers')
-            [CompletionResult]::new('--peer-trusted-ca-file', '--peer-trusted-ca-file', [CompletionResultType]::ParameterName, 'CAs of peers')
-            [CompletionResult]::new('--peer-auto-tls', '--peer-auto-tls', [CompletionResultType]::ParameterName, 'Self-signed peer certificates')
-            [CompletionResult]::new('--peer-crl-file', '--peer-crl-file', [CompletionResultType]::ParameterName, 'Revoked peer certificates')
-            [CompletionResult]::new('--peer-cert-allowed-cn', '--peer-cert-allowed-cn', [CompletionResultType]::ParameterName, 'Common names of peers')
-            [CompletionResult]::new('--peer-cert-allowed-hostname', '--peer-cert-allowed-hostname', [CompletionResultType]::ParameterName, 'Host names of peers')
-            [CompletionResult]::new('--peer-skip-client-san-verification', '--peer-skip-client-san-verification', [CompletionResultType]::ParameterName, 'Address check of peer certificates')
-            [CompletionResult]::new('--raft-read-timeout', '--raft-read-timeout', [CompletionResultType]::ParameterName, 'Peer read timeout')
-            [CompletionResult]::new('--raft-write-timeout', '--raft-write-timeout', [CompletionResultType]::ParameterName, 'Peer write timeout')
-            [CompletionResult]::new('--snapshot-catchup-entries', '--snapshot-catchup-entries', [CompletionResultType]::ParameterName, 'Entries kept for slow followers')
-            [CompletionResult]::new('--corrupt-check-time', '--corrupt-check-time', [CompletionResultType]::ParameterName, 'Interval of hash comparisons')
-            [CompletionResult]::new('--compact-hash-check-time', '--compact-hash-check-time', [CompletionResultType]::ParameterName, 'Interval of compaction hash comparisons')
-            [CompletionResult]::new('--downgrade-check-time', '--downgrade-check-time', [CompletionResultType]::ParameterName, 'Interval of peer version checks')
-            [CompletionResult]::new('--initial-election-tick-advance', '--initial-election-tick-advance', [CompletionResultType]::ParameterName, 'Early first election')
-            [CompletionResult]::new('--pre-vote', '--pre-vote', [CompletionResultType]::ParameterName, 'Raft pre-vote')
-            [CompletionResult]::new('--discovery-dial-timeout', '--discovery-dial-timeout', [CompletionResultType]::ParameterName, 'Discovery connect timeout')
-            [CompletionResult]::new('--discovery-request-timeout', '--discovery-request-timeout', [CompletionResultType]::ParameterName, 'Discovery request timeout')
-            [CompletionResult]::new('--discovery-keepalive-time', '--discovery-keepalive-time', [CompletionResultType]::ParameterName, 'Discovery ping interval')
-            [CompletionResult]::new('--discovery-keepalive-timeout', '--discovery-keepalive-timeout', [CompletionResultType]::ParameterName, 'Discovery ping timeout')
-            [CompletionResult]::new('--discovery-insecure-transport', '--discovery-insecure-transport', [CompletionResultType]::ParameterName, 'Discovery without TLS')
-            [CompletionResult]::new('--discovery-insecure-skip-tls-verify', '--discovery-insecure-skip-tls-verify', [CompletionResultType]::ParameterName, 'Discovery without certificate checks')
-            [CompletionResult]::new('--discovery-cert', '--discovery-cert', [CompletionResultType]::ParameterName, 'Discovery client certificate')
-            [CompletionResult]::new('--discovery-key', '--discovery-key', [CompletionResultType]::ParameterName, 'Discovery client key')
-            [CompletionResult]::new('--discovery-cacert', '--discovery-cacert', [CompletionResultType]::ParameterName, 'Discovery CA bundle')
-            [CompletionResult]::new('--discovery-user', '--discovery-user', [CompletionResultType]::ParameterName, 'Discovery user')
-            [CompletionResult]::new('--discovery-password', '--discovery-password', [CompletionResultType]::ParameterName, 'Discovery password')
-            [CompletionResult]::new('--discovery-srv-name', '--discovery-srv-name', [CompletionResultType]::ParameterName, 'Discovery SRV suffix')
-            [CompletionResult]::new('--discovery-fallback', '--discovery-fallback', [CompletionResultType]::ParameterName, 'Must be exit')
-            [CompletionResult]::new('--client-cert-file', '--client-cert-file', [CompletionResultType]::ParameterName, 'Certificate for outgoing connections; ekd makes none')
-            [CompletionResult]::new('--client-key-file', '--client-key-file', [CompletionResultType]::ParameterName, 'Key for outgoing connections; ekd makes none')
-            [CompletionResult]::new('--grpc-keepalive-min-time', '--grpc-keepalive-min-time', [CompletionResultType]::ParameterName, 'ekd does not limit how often clients ping')
-            [CompletionResult]::new('--socket-reuse-address', '--socket-reuse-address', [CompletionResultType]::ParameterName, 'SO_REUSEADDR is always set')
-            [CompletionResult]::new('--backend-bbolt-freelist-type', '--backend-bbolt-freelist-type', [CompletionResultType]::ParameterName, 'ekd has one freelist implementation')
-            [CompletionResult]::new('--enable-pprof', '--enable-pprof', [CompletionResultType]::ParameterName, 'ekd has no Go profiler')
-            [CompletionResult]::new('--enable-log-rotation', '--enable-log-rotation', [CompletionResultType]::ParameterName, 'Use logrotate with copytruncate instead')
-            [CompletionResult]::new('--log-rotation-config-json', '--log-rotation-config-json', [CompletionResultType]::ParameterName, 'Log rotation settings')
-            [CompletionResult]::new('--enable-distributed-tracing', '--enable-distributed-tracing', [CompletionResultType]::ParameterName, 'ekd exports no traces')
-            [CompletionResult]::new('--distributed-tracing-address', '--distributed-tracing-address', [CompletionResultType]::ParameterName, 'Trace collector')
-            [CompletionResult]::new('--distributed-tracing-service-name', '--distributed-tracing-service-name', [CompletionResultType]::ParameterName, 'Service name in traces')
-            [CompletionResult]::new('--distributed-tracing-instance-id', '--distributed-tracing-instance-id', [CompletionResultType]::ParameterName, 'Instance ID in traces')
-            [CompletionResult]::new('--distributed-tracing-sampling-rate', '--distributed-tracing-sampling-rate', [CompletionResultType]::ParameterName, 'Traces sampled per million')
-            [CompletionResult]::new('--v2-deprecation', '--v2-deprecation', [CompletionResultType]::ParameterName, 'ekd does not serve the v2 API')
-            [CompletionResult]::new('--cluster-active-size', '--cluster-active-size', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--cluster-remove-delay', '--cluster-remove-delay', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--cluster-sync-interval', '--cluster-sync-interval', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--config', '--config', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--force', '--force', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--max-result-buffer', '--max-result-buffer', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--max-retry-attempts', '--max-retry-attempts', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--peer-heartbeat-interval', '--peer-heartbeat-interval', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--peer-election-timeout', '--peer-election-timeout', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--retry-interval', '--retry-interval', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--snapshot', '--snapshot', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--v', '--v', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('--vv', '--vv', [CompletionResultType]::ParameterName, 'Ignored')
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
-            [CompletionResult]::new('-V', '-V ', [CompletionResultType]::ParameterName, 'Print version')
-            [CompletionResult]::new('--version', '--version', [CompletionResultType]::ParameterName, 'Print version')
-            [CompletionResult]::new('run', 'run', [CompletionResultType]::ParameterValue, 'Run a command against a temporary server')
-            break
-        }
-        'ekd;run' {
-            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
-            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
-            break
-        }
-    })
-
-    $completions.Where{ $_.CompletionText -like "$wordToComplete*" } |
-        Sort-Object -Property ListItemText
+    }
 }

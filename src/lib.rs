@@ -60,6 +60,7 @@ mod recovery;
 pub mod schema;
 pub mod server;
 mod shell;
+mod size;
 pub mod snap;
 #[doc(hidden)]
 pub mod store;

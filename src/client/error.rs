@@ -463,6 +463,10 @@ fn unreachable(failures: &[Failure]) -> String {
 }
 
 fn deadline(after: &Duration, failures: &[Failure]) -> String {
-    let head = format!("timed out after {}", seconds(after));
-    if failures.is_empty() { head } else { format!("{head}: {}", listed(failures)) }
+    // A missing leader is the cause of the timeout, so it comes first.
+    let (leaderless, others): (Vec<_>, Vec<_>) =
+        failures.iter().cloned().partition(|failure| matches!(failure.cause, Cause::Leaderless(_)));
+    let causes = leaderless.iter().map(|failure| format!("{} has no leader: ", failure.endpoint));
+    let head = format!("{}timed out after {}", causes.collect::<String>(), seconds(after));
+    if others.is_empty() { head } else { format!("{head}: {}", listed(&others)) }
 }

@@ -69,6 +69,7 @@ mod range_cursor;
 pub(crate) mod reconfigure;
 mod rpc;
 mod rpc_errors;
+mod segments;
 pub(crate) mod snapshot;
 mod stream;
 mod tasks;

@@ -1,4 +1,4 @@
-//! The command-line definitions from which man pages and completions are generated.
+//! The command-line definitions from which man pages and suggestions are derived.
 
 use clap::{Command, CommandFactory};
 
@@ -12,12 +12,19 @@ pub fn definitions() -> Vec<Command> {
         cobra::with_example_sections(cobra::with_full_usage(command, style))
     };
     vec![
-        cobra::with_example_sections(
-            dump_db::DumpDb::command().name("ek-dump-db").version(version),
-        ),
+        tool(dump_db::DumpDb::command(), &cobra::Style::plain("ek-dump-db")),
         dump_logs::Cli::command().name("ek-dump-logs"),
         tool(ctl::Ctl::command(), &ctl::STYLE),
         tool(utl::Utl::command(), &utl::STYLE),
         serve::command(),
     ]
+}
+
+/// Returns the definition of `ekutl` for `ekctl`, and the reverse.
+pub(super) fn sibling(tool: &str) -> Option<Command> {
+    match tool {
+        "ekctl" => Some(utl::Utl::command().name("ekutl")),
+        "ekutl" => Some(ctl::Ctl::command().name("ekctl")),
+        _ => None,
+    }
 }

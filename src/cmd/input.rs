@@ -41,22 +41,7 @@ impl InputArgs {
 
 /// Parses a size such as `4096`, `500MB` or `200GiB`.
 pub(crate) fn parse_size(text: &str) -> Result<u64, String> {
-    let invalid = || "expected a whole number with an optional unit, such as 200GiB".to_owned();
-    let (number, unit) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
-    let unit = unit.trim().to_ascii_lowercase();
-    let multiplier: u64 = match unit.as_bytes() {
-        [] | [b'b'] => 1,
-        [prefix, suffix @ ..] => {
-            let base: u64 = match suffix {
-                b"" | b"i" | b"ib" => 1024,
-                b"b" => 1000,
-                _ => return Err(invalid()),
-            };
-            let power = (1..).zip(b"kmgt").find(|(_, known)| *known == prefix);
-            base.pow(power.ok_or_else(invalid)?.0)
-        }
-    };
-    number.parse().ok().and_then(|number| multiplier.checked_mul(number)).ok_or_else(invalid)
+    crate::size::parse(text).ok_or_else(|| crate::size::EXPECTED.to_owned())
 }
 
 /// An input whose temporary files are also removed if a signal ends the process.
@@ -195,16 +180,6 @@ impl Write for Renaming<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn sizes_take_decimal_and_binary_units() {
-        for (text, size) in [("7", 7), ("2kB", 2000), ("3 MiB", 3 << 20), ("1T", 1 << 40)] {
-            assert_eq!(parse_size(text), Ok(size), "{text}");
-        }
-        for text in ["", "GiB", "-1", "1.5G", "1X", "1Gx", "99999999TiB"] {
-            assert!(parse_size(text).is_err(), "{text}");
-        }
-    }
 
     #[test]
     fn path_split_across_buffers_is_renamed() {

@@ -4,6 +4,7 @@
 
 mod analysis;
 mod compat;
+mod completion;
 mod config;
 pub mod ctl;
 mod definitions;

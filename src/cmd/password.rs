@@ -28,6 +28,14 @@ pub(crate) fn ask(prompt: &str, out: &mut dyn Write) -> io::Result<Vec<u8>> {
     Ok(answer)
 }
 
+/// Returns the password in the content of a file or the output of a command.
+pub(crate) fn first_line(bytes: &[u8]) -> io::Result<String> {
+    match super::config::decode_text(bytes)?.lines().next() {
+        None | Some("") => Err(io::Error::other("the first line is empty")),
+        Some(password) => Ok(password.to_owned()),
+    }
+}
+
 /// Returns stdin without the buffer of [`io::stdin`], which would read past the password.
 pub(crate) fn unbuffered_stdin() -> io::Result<File> {
     Ok(io::stdin().as_fd().try_clone_to_owned()?.into())

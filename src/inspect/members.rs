@@ -64,6 +64,21 @@ pub struct MembersReport {
 }
 
 impl MembersReport {
+    /// Reads a snapshot or database file, which has only one of the three sources.
+    pub(crate) fn of_file(path: &Path, opening: &Opening) -> Result<Self, OpenError> {
+        let (database, left_out) = of_database(path, opening)?;
+        let absent = Err("the input is not a data directory".to_owned());
+        Ok(Self {
+            database: Ok(database),
+            snap: absent.clone(),
+            log: absent,
+            writer: None,
+            damaged: !left_out.is_empty(),
+            left_out,
+            disagreements: Vec::new(),
+        })
+    }
+
     /// Returns the sources and their names.
     pub fn sources(&self) -> [(&'static str, &Result<Membership, String>); 3] {
         [("database", &self.database), (".snap", &self.snap), ("log", &self.log)]

@@ -26,6 +26,7 @@ enum Limit {
 }
 
 impl Condition {
+    #[expect(clippy::cast_precision_loss, reason = "units are exact in an f64")]
     pub(crate) fn parse(text: &str) -> Result<Self, &'static str> {
         let at = text.find(['<', '>']).ok_or("expected < or >")?;
         let quantity = match text[..at].trim() {
@@ -36,21 +37,16 @@ impl Condition {
         };
         let above = text.as_bytes()[at] == b'>';
         let rest = text[at + 1..].trim();
-        let digits = rest.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(rest.len());
-        let (number, unit) = rest.split_at(digits);
+        let percent = rest.strip_suffix('%');
+        let (number, unit) = crate::size::split(percent.unwrap_or(rest))
+            .filter(|(number, _)| percent.is_none_or(|percent| percent.trim_end() == *number))
+            .ok_or("expected a size or a percentage")?;
         let number: f64 = number.parse().map_err(|_| "expected a number")?;
-        let factor = match unit.trim() {
-            "%" => return Ok(Self { quantity, above, limit: Limit::Percent(number) }),
-            "" | "B" => 1.0,
-            "kB" | "KB" => 1e3,
-            "MB" => 1e6,
-            "GB" => 1e9,
-            "KiB" => f64::from(1 << 10),
-            "MiB" => f64::from(1 << 20),
-            "GiB" => f64::from(1 << 30),
-            _ => return Err("the unit must be B, kB, MB, GB, KiB, MiB, GiB or %"),
+        let limit = match percent {
+            Some(_) => Limit::Percent(number),
+            None => Limit::Bytes(number * unit as f64),
         };
-        Ok(Self { quantity, above, limit: Limit::Bytes(number * factor) })
+        Ok(Self { quantity, above, limit })
     }
 
     #[expect(clippy::cast_precision_loss, reason = "sizes of files")]
@@ -88,6 +84,7 @@ mod tests {
             ("free>30%", 0, 0, false),
             ("size>1GB", gib, 0, true),
             ("used<1.5GiB", 2 * gib, gib, true),
+            ("size<1t", gib, 0, true),
             ("free>5", 10, 4, true),
         ] {
             let condition = Condition::parse(text).unwrap();

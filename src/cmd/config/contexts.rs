@@ -298,11 +298,9 @@ impl ClusterContext {
         } else {
             return Ok(self.password.clone());
         };
-        let text = super::decode_text(&bytes).map_err(|error| failed(error.to_string()))?;
-        match text.lines().next() {
-            None | Some("") => Err(failed("the first line is empty".to_owned())),
-            Some(password) => Ok(Some(password.to_owned())),
-        }
+        crate::cmd::password::first_line(&bytes)
+            .map(Some)
+            .map_err(|error| failed(error.to_string()))
     }
 }
 
@@ -337,6 +335,7 @@ fn values(flags: &Inherited, flag: &str) -> Vec<String> {
 pub(crate) fn apply(
     inherited: &mut Inherited,
     line: &Inherited,
+    may_prompt: bool,
 ) -> Result<Vec<String>, ContextError> {
     let name_in = |flags| values(flags, "context").pop().filter(|name| !name.is_empty());
     let (typed, named) = (name_in(line), name_in(inherited));
@@ -381,7 +380,9 @@ pub(crate) fn apply(
         inherited.given.retain(|given| given.name != service);
         notes.push(format!("context {name} overrides the environment variable for --{service}"));
     }
-    context.apply(name, inherited)?;
+    // A password command can open a prompt of its own.
+    let password_command = context.password_command.clone().filter(|_| may_prompt);
+    ClusterContext { password_command, ..context.clone() }.apply(name, inherited)?;
     Ok(notes)
 }
 

@@ -236,7 +236,11 @@ pub struct Ignored {
 /// The values of `-w` in native mode.
 const FORMATS: &[&str] =
     &["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml", "raw"];
-const AUTH_FORMATS: &[&str] = &["fields", "json", "protobuf", "simple", "ndjson", "yaml"];
+const LIST_FORMATS: &[&str] = &["fields", "json", "protobuf", "simple", "table", "ndjson", "yaml"];
+const MESSAGE_FORMATS: &[&str] = &["json", "protobuf", "simple", "ndjson", "yaml"];
+/// As in etcdctl, these commands accept any format and ignore it.
+const TEXT_ONLY: &[&str] = &["simple"];
+const RESPONSE_FORMATS: &[&str] = &["fields", "json", "protobuf", "simple", "ndjson", "yaml"];
 const REPORT_FORMATS: &[&str] = &["json", "simple", "ndjson", "yaml"];
 
 /// How etcdctl 3.7 lays out its help.
@@ -312,6 +316,51 @@ pub const STYLE: Style = Style {
     ],
     here: &[
         ("", "write-out", Here::Formats(FORMATS)),
+        ("put", "write-out", Here::Formats(RESPONSE_FORMATS)),
+        ("del", "write-out", Here::Formats(RESPONSE_FORMATS)),
+        ("txn", "write-out", Here::Formats(RESPONSE_FORMATS)),
+        ("alarm", "write-out", Here::Formats(RESPONSE_FORMATS)),
+        ("lease", "write-out", Here::Formats(RESPONSE_FORMATS)),
+        ("user", "write-out", Here::Formats(RESPONSE_FORMATS)),
+        ("role", "write-out", Here::Formats(RESPONSE_FORMATS)),
+        ("member", "write-out", Here::Formats(MESSAGE_FORMATS)),
+        ("move-leader", "write-out", Here::Formats(MESSAGE_FORMATS)),
+        ("downgrade", "write-out", Here::Formats(MESSAGE_FORMATS)),
+        ("auth status", "write-out", Here::Formats(MESSAGE_FORMATS)),
+        ("user get", "write-out", Here::Formats(MESSAGE_FORMATS)),
+        ("user list", "write-out", Here::Formats(MESSAGE_FORMATS)),
+        ("member list", "write-out", Here::Formats(LIST_FORMATS)),
+        ("lease list", "write-out", Here::Formats(LIST_FORMATS)),
+        ("lock", "write-out", Here::Formats(LIST_FORMATS)),
+        ("elect", "write-out", Here::Formats(FORMATS)),
+        ("bench", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("check disk", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("context show", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("auth", "write-out", Here::Formats(TEXT_ONLY)),
+        ("check", "write-out", Here::Formats(TEXT_ONLY)),
+        ("compaction", "write-out", Here::Formats(TEXT_ONLY)),
+        ("completion", "write-out", Here::Formats(TEXT_ONLY)),
+        ("context", "write-out", Here::Formats(TEXT_ONLY)),
+        ("defrag", "write-out", Here::Says("No effect on this command; see --json")),
+        ("make-mirror", "write-out", Here::Formats(TEXT_ONLY)),
+        ("options", "write-out", Here::Formats(TEXT_ONLY)),
+        ("snapshot", "write-out", Here::Formats(TEXT_ONLY)),
+        ("version", "write-out", Here::Formats(TEXT_ONLY)),
+        (
+            "endpoint",
+            "write-out",
+            Here::Formats(&["fields", "json", "simple", "table", "ndjson", "yaml"]),
+        ),
+        (
+            "lease revoke",
+            "write-out",
+            Here::Formats(&["fields", "json", "simple", "ndjson", "yaml"]),
+        ),
+        (
+            "context list",
+            "write-out",
+            Here::Formats(&["json", "simple", "table", "ndjson", "yaml"]),
+        ),
         (
             "get",
             "write-out",
@@ -332,11 +381,8 @@ pub const STYLE: Style = Style {
             "write-out",
             Here::Formats(&["json", "simple", "ndjson", "yaml", "k8s-json", "k8s-yaml"]),
         ),
-        ("user get", "write-out", Here::Formats(AUTH_FORMATS)),
-        ("role get", "write-out", Here::Formats(AUTH_FORMATS)),
         ("backup run", "write-out", Here::Formats(REPORT_FORMATS)),
         ("snapshot save", "write-out", Here::Says("No effect on this command; see --json")),
-        ("bench watch", "write-out", Here::Formats(REPORT_FORMATS)),
         ("doctor", "write-out", Here::Formats(&["json", "simple", "table", "ndjson", "yaml"])),
         ("grep", "write-out", Here::Formats(REPORT_FORMATS)),
         ("diff", "write-out", Here::Formats(REPORT_FORMATS)),

@@ -6,15 +6,15 @@ use std::process::ExitCode;
 
 use super::cli::{Command, Ctl, STYLE};
 use super::commands::{
-    alarm, auth, backup, bench, check, compaction, completion, context, defrag, del, diff, doctor,
-    downgrade, elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror,
-    member, move_leader, put, role, snapshot, top, tree, txn, user, watch,
+    alarm, auth, backup, bench, check, compaction, context, defrag, del, diff, doctor, downgrade,
+    elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror, member,
+    move_leader, put, role, snapshot, top, tree, txn, user, watch,
 };
 use super::failure::Failure;
-use super::log;
 use super::session::{Context, complain};
+use super::{complete, log};
 use crate::cmd::compat::cobra::{self, Said};
-use crate::cmd::{Exit, Voice};
+use crate::cmd::{Exit, Voice, completion};
 
 /// The etcdctl release that compatibility mode reports.
 const ETCD_VERSION: &str = "3.7.1";
@@ -32,6 +32,8 @@ pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
 fn run(words: &[OsString], voice: Voice) -> Exit {
     if voice == Voice::Original {
         log::check_client_level();
+    } else if cobra::is_completion_request(words) {
+        return say(&complete::run(words));
     }
     let (line, surplus) = match cobra::read_with_surplus::<Ctl>(words, voice, &STYLE) {
         Ok(line) => line,
@@ -42,6 +44,7 @@ fn run(words: &[OsString], voice: Voice) -> Exit {
     if done.is_ok() {
         context.report_surplus();
     }
+    let done = explain_format(done, &context);
     // Partial output goes before the error message.
     let flushed = context.out.flush().map_err(Failure::Stdout);
     match done.and(flushed) {
@@ -52,6 +55,23 @@ fn run(words: &[OsString], voice: Voice) -> Exit {
             complain(&format!("Error: {text}\n"));
             exit
         }
+    }
+}
+
+/// In native mode, lists the formats after a rejected `-w`, and warns about an ignored one.
+fn explain_format(done: Result<(), Failure>, context: &Context) -> Result<(), Failure> {
+    let (command, typed) = (context.inherited.command(), &context.globals.write_out);
+    match done {
+        Err(failure) if failure.is_about_format() => {
+            Err(failure.hint(context.voice, &STYLE.format_hint(command, typed)))
+        }
+        Ok(()) if context.voice == Voice::Ours => {
+            if let Some(warning) = STYLE.ignored_format(command, typed) {
+                complain(&format!("{warning}\n"));
+            }
+            Ok(())
+        }
+        done => done,
     }
 }
 

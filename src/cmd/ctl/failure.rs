@@ -29,9 +29,13 @@ impl Failure {
     }
 
     /// Reports an unknown value of `--write-out`.
-    pub(crate) fn unknown_format(voice: Voice) -> Self {
+    pub(crate) fn unknown_format() -> Self {
         Self::with(Exit::Unsupported, "unsupported output format")
-            .hint(voice, "the command's --help lists the values of --write-out")
+    }
+
+    /// Returns whether the command rejected `--write-out` and gave no hint.
+    pub(crate) fn is_about_format(&self) -> bool {
+        matches!(self, Self::Said { exit: Exit::Unsupported, text } if text.ends_with("output format"))
     }
 
     pub(crate) fn with(exit: Exit, text: impl Into<String>) -> Self {
@@ -110,7 +114,7 @@ pub(crate) fn bracketed(sentence: &str, text: &str) -> String {
 const HINT: &str = "\nhint: ";
 
 /// The hint for a member without a leader.
-pub(crate) const NO_LEADER: &str = "a majority of members must be connected; run `ekctl endpoint status` on each to find those that are down";
+pub(crate) const NO_LEADER: &str = "a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`";
 
 /// Names the etcd release that added an unimplemented method.
 fn version_hint(text: &str) -> Option<&'static str> {
@@ -154,17 +158,23 @@ fn hint(error: &client::Error) -> Option<&'static str> {
     if error.status().is_some_and(|status| status.code == Code::Unimplemented) {
         return version_hint(text);
     }
-    if error.outcome() == Outcome::Unknown {
-        return Some("it may have been applied; check the result before you retry");
-    }
     let failures = error.failures();
     let leaderless = |cause: &Cause| match cause {
         Cause::Leaderless(_) => true,
         Cause::Status(status) => status.message == errors::NO_LEADER,
         _ => false,
     };
-    if failures.iter().any(|failure| leaderless(&failure.cause)) {
-        return Some(NO_LEADER);
+    match (error.outcome(), failures.iter().any(|failure| leaderless(&failure.cause))) {
+        (Outcome::Unknown, true) => {
+            return Some(
+                "it may have been applied; run `ekctl doctor`, and check the result before you retry",
+            );
+        }
+        (Outcome::Unknown, false) => {
+            return Some("it may have been applied; check the result before you retry");
+        }
+        (_, true) => return Some(NO_LEADER),
+        (_, false) => {}
     }
     failures.iter().find_map(|failure| match &failure.cause {
         Cause::SpeaksTls => {

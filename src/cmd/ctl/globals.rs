@@ -142,6 +142,9 @@ pub struct Globals {
         hide_short_help = true
     )]
     pub password: String,
+    /// Read the password for --user from the first line of this file
+    #[arg(long, global = true, value_name = "string", help_heading = BEYOND, hide_short_help = true)]
+    pub(crate) password_file: Option<String>,
     /// Find the endpoints in the SRV records of this domain
     #[arg(
         long,

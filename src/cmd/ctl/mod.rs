@@ -6,6 +6,7 @@
 mod args;
 mod cli;
 pub(crate) mod commands;
+mod complete;
 mod conditional;
 mod dispatch;
 mod exec;

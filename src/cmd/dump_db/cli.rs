@@ -3,26 +3,12 @@
 use std::ffi::OsString;
 
 use super::kubernetes::DecodeArgs;
-use crate::cmd::compat::cobra::{Style, Tree};
+use crate::cmd::compat::cobra::{BEYOND, Style, Tree};
 use crate::cmd::compat::go_flags::GoDuration;
+use crate::cmd::completion::SHELLS;
 use crate::cmd::input::InputArgs;
 
-const BASE: Style = Style {
-    name: "ek-dump-db",
-    our_name: "ek-dump-db",
-    groups: &[],
-    help_footer: "",
-    help_has_description: true,
-    hides_globals: false,
-    root_has_help: false,
-    keeps_errors: false,
-    says_errors_twice: false,
-    whole_names: false,
-    bare_usage: &[],
-    exact_args: &[],
-    values: &[],
-    here: &[],
-};
+const BASE: Style = Style::plain("ek-dump-db");
 pub(super) const OURS: Style = Style {
     groups: &[
         (
@@ -31,6 +17,8 @@ pub(super) const OURS: Style = Style {
         ),
         ("Pages", &["check", "info", "stats", "pages", "page", "page-item", "dump", "scan-keys"]),
     ],
+    exact_args: &[("completion", 1)],
+    values: &[("completion", "", SHELLS)],
     ..BASE
 };
 pub(super) const DUMP_DB: Style = Style { name: "etcd-dump-db", whole_names: true, ..BASE };
@@ -251,6 +239,13 @@ pub(super) enum Command {
     /// Show the version
     #[command(override_usage = "version", after_long_help = "  ek-dump-db version")]
     Version(Args),
+    /// Print a shell completion script
+    #[command(
+        override_usage = "completion <bash|zsh|fish|powershell>",
+        next_help_heading = BEYOND,
+        after_long_help = "  source <(ek-dump-db completion bash)"
+    )]
+    Completion(Args),
 }
 
 /// The command line under the name `etcd-dump-db`.
@@ -384,6 +379,7 @@ impl Command {
             Self::Pages(_) => ("pages", Arity::Exactly(1)),
             Self::Stats(_) => ("stats", Arity::Between(1, 2)),
             Self::Version(_) => ("version", Arity::AtLeast(0)),
+            Self::Completion(_) => ("completion", Arity::Exactly(1)),
         }
     }
 
@@ -400,6 +396,7 @@ impl Command {
             | Self::Pages(Args { args })
             | Self::Stats(Args { args })
             | Self::Version(Args { args })
+            | Self::Completion(Args { args })
             | Self::IterateBucket(IterateArgs { args, .. })
             | Self::Check(CheckArgs { args, .. })
             | Self::Get(GetArgs { args, .. })

@@ -56,7 +56,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     };
     let given = args.first().map_or_else(|| Path::new(""), Path::new);
     let mut input = None;
-    if name == Name::Ours && !matches!(command, Command::Version(_)) {
+    if name == Name::Ours && !matches!(command, Command::Version(_) | Command::Completion(_)) {
         if given.as_os_str().is_empty() {
             return Err(failure(
                 "the path is empty: expected a data directory, a db file or a saved snapshot",
@@ -69,7 +69,10 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
     }
     let given = input.as_ref().map_or(given, |input| input.path());
     // As bbolt, which opens what it is given.
-    if name == Name::Bbolt && given.is_dir() && !matches!(command, Command::Version(_)) {
+    if name == Name::Bbolt
+        && given.is_dir()
+        && !matches!(command, Command::Version(_) | Command::Completion(_))
+    {
         let read = format!("read {}: is a directory", given.display());
         return Err(failure(match command {
             Command::Dump(_) => read,
@@ -85,7 +88,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
         Name::Bbolt => given.to_owned(),
         Name::EtcdDumpDb | Name::Ours => database_path(given),
     };
-    if !matches!(command, Command::Version(_)) && !path.exists() {
+    if !matches!(command, Command::Version(_) | Command::Completion(_)) && !path.exists() {
         let mut quoted = Vec::new();
         quote(&mut quoted, path.as_os_str().as_bytes());
         let quoted = String::from_utf8_lossy(&quoted);

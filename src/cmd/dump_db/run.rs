@@ -9,7 +9,7 @@ use super::cli::{BBOLT, Bbolt, Command, DUMP_DB, DumpDb, EtcdDumpDb, Globals, OU
 use super::errors::report;
 use super::{Fail, Form, Job, Name, bucket, job, page, row};
 use crate::cmd::compat::cobra::{self, Said};
-use crate::cmd::{Exit, Output, Progress, Voice};
+use crate::cmd::{Exit, Output, Progress, Voice, completion};
 
 /// Runs `ek-dump-db`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
@@ -90,6 +90,7 @@ impl Job {
             Command::PageItem(args) => page::item(self, args, out),
             Command::Dump(_) => page::dump(self, args, out),
             Command::Version(_) => version(self, out),
+            Command::Completion(_) => Ok(completion::script(args, &OURS, Voice::Ours, out)?),
         }
     }
 }

@@ -102,7 +102,8 @@ const EXAMPLES: &str = "\
 Examples:
   ek-dump-logs /var/lib/etcd
   ek-dump-logs --key /app/config member.tar.gz
-  ek-dump-logs --all -w json 0000000000000003-0000000000001a2b.wal";
+  ek-dump-logs --all -w json 0000000000000003-0000000000001a2b.wal
+  source <(ek-dump-logs completion bash)";
 
 const USAGE_OURS: &str =
     "ek-dump-logs [OPTIONS] <DATA_DIR|FILE>\n       ek-dump-logs [OPTIONS] --wal-dir <DIR>";

@@ -4,13 +4,15 @@ use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
 use std::path::Path;
 
-use super::args::{self, Format, Options, Parsed};
+use clap::CommandFactory;
+
+use super::args::{self, Cli, Format, Options, Parsed};
 use super::errors::Failure;
 use super::terminal::Escaping;
 use super::{Paths, all, json, normal, raw};
 use crate::cmd::input::{self, Opened, Renaming};
 use crate::cmd::output::{self, Look, Show};
-use crate::cmd::{Exit, Output, Progress, Voice};
+use crate::cmd::{Exit, Output, Progress, Voice, completion};
 use crate::inspect::logs::Log;
 use crate::inspect::snap::SnapReport;
 use crate::inspect::{PathKind, expect_data_dir};
@@ -22,6 +24,11 @@ pub fn run(args: &[OsString]) -> Exit {
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let voice = Voice::of(&name);
     let rest = args.get(1..).unwrap_or_default();
+    if voice == Voice::Ours
+        && let Some(exit) = completion::intercept("ek-dump-logs", Cli::command, rest)
+    {
+        return exit;
+    }
     let mut out = Output::stdout();
     let mut errors = Escaping { to: io::stderr(), escape: io::stderr().is_terminal() };
     let mut options = match args::parse(voice, &name, rest) {

@@ -69,12 +69,20 @@ impl Show for Healths {
     }
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        let row = |each: &Health| {
-            vec![each.endpoint.clone(), each.healthy.to_string(), each.took(), each.error.clone()]
-        };
-        let rows: Vec<_> = self.0.iter().map(row).collect();
-        table::draw(out, &["endpoint", "health", "took", "error"], &rows)
+        draw_health(self, table::draw_full_width, out)
     }
+
+    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+        draw_health(self, table::draw, out)
+    }
+}
+
+fn draw_health(list: &Healths, draw: table::Draw, out: &mut dyn Write) -> io::Result<()> {
+    let row = |each: &Health| {
+        vec![each.endpoint.clone(), each.healthy.to_string(), each.took(), each.error.clone()]
+    };
+    let rows: Vec<_> = list.0.iter().map(row).collect();
+    draw(out, &["endpoint", "health", "took", "error"], &rows)
 }
 
 /// Go's encoder writes a list that was never made as `null`.
@@ -190,9 +198,17 @@ impl Show for Statuses {
     }
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        let rows: Vec<_> = self.0.iter().map(status_row).collect();
-        table::draw(out, &STATUS_HEADINGS, &rows)
+        draw_statuses(self, table::draw_full_width, out)
     }
+
+    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+        draw_statuses(self, table::draw, out)
+    }
+}
+
+fn draw_statuses(list: &Statuses, draw: table::Draw, out: &mut dyn Write) -> io::Result<()> {
+    let rows: Vec<_> = list.0.iter().map(status_row).collect();
+    draw(out, &STATUS_HEADINGS, &rows)
 }
 
 fn json_status(response: &StatusResponse, object: &mut json::Object<'_>) -> io::Result<()> {
@@ -272,7 +288,15 @@ impl Show for Hashes {
     }
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        let rows: Vec<_> = self.0.iter().map(hash_row).collect();
-        table::draw(out, &["endpoint", "hash", "hash_revision"], &rows)
+        draw_hashes(self, table::draw_full_width, out)
     }
+
+    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+        draw_hashes(self, table::draw, out)
+    }
+}
+
+fn draw_hashes(list: &Hashes, draw: table::Draw, out: &mut dyn Write) -> io::Result<()> {
+    let rows: Vec<_> = list.0.iter().map(hash_row).collect();
+    draw(out, &["endpoint", "hash", "hash_revision"], &rows)
 }

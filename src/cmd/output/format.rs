@@ -113,9 +113,9 @@ pub trait Show {
         unreachable!("a table is not among the formats")
     }
 
-    /// Only called if `OURS` has it.
-    fn grid(&self, _out: &mut dyn Write) -> io::Result<()> {
-        unreachable!("a grid is not among the formats")
+    /// Writes the table in native mode.
+    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.table(out)
     }
 
     /// Only called if `OURS` has it.
@@ -161,11 +161,19 @@ impl Look {
                     _ => plain::write_yaml(&value, out)?,
                 }
             }
-            Format::Grid if T::FORMATS.contains(&Format::Table) => answer.table(out)?,
             Format::Grid => answer.grid(out)?,
             Format::Raw => answer.raw(out)?,
         }
         Ok(())
+    }
+
+    /// Writes a JSON report as YAML, or else as one NDJSON line, with snake_case field names.
+    pub(crate) fn convert_report(&self, json: &[u8], out: &mut dyn Write) -> io::Result<()> {
+        let value = plain::plain(json, self)?;
+        match self.format {
+            Format::Yaml => plain::write_yaml(&value, out),
+            _ => writeln!(out, "{value}"),
+        }
     }
 
     /// Checks that `T` supports the format. Call this before a request with side effects.

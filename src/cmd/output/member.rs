@@ -179,12 +179,24 @@ impl Show for MemberListResponse {
     }
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        let rows: Vec<_> = self.members.iter().map(row).collect();
-        let headings = ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"];
-        table::draw(out, &headings, &rows)
+        draw_members(self, table::draw_full_width, out)
+    }
+
+    fn grid(&self, out: &mut dyn Write) -> io::Result<()> {
+        draw_members(self, table::draw, out)
     }
 
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
         Ok(self.encode_to_vec())
     }
+}
+
+fn draw_members(
+    list: &MemberListResponse,
+    draw: table::Draw,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let rows: Vec<_> = list.members.iter().map(row).collect();
+    let headings = ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"];
+    draw(out, &headings, &rows)
 }

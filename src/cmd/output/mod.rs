@@ -7,6 +7,7 @@ pub mod cluster;
 pub(crate) mod diff;
 pub mod endpoint;
 pub mod fields;
+pub(crate) mod fit;
 mod format;
 pub mod json;
 pub mod kv;

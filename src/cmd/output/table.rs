@@ -3,12 +3,11 @@
 use std::io::{self, Write};
 
 use comfy_table::{
-    Cell, CellAlignment, ColumnConstraint, ContentArrangement, ContentLineStyle, LineStyle, Table,
-    TableStyle,
+    Cell, CellAlignment, ColumnConstraint, ContentLineStyle, LineStyle, Table, TableStyle, Width,
 };
 use unicode_width::UnicodeWidthStr;
 
-use super::legible;
+use super::{fit, legible};
 
 const BOX: TableStyle = TableStyle::new()
     .top_border(LineStyle::new('┌', '─', '┬', '┐'))
@@ -20,7 +19,25 @@ const BOX: TableStyle = TableStyle::new()
 /// Draws a table as etcdctl 3.7 does, with centered headings and right-aligned cells.
 ///
 /// Headings are upper-cased, and their underscores become spaces.
+///
+/// If stdout is a terminal that is too narrow, the table is rearranged to fit.
 pub fn draw(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
+    write_within(out, etcd_layout(headings, rows), fit::terminal_width())
+}
+
+/// Like [`draw`], but ignores the terminal, as etcd's tools do.
+pub(crate) fn draw_full_width(
+    out: &mut dyn Write,
+    headings: &[&str],
+    rows: &[Vec<String>],
+) -> io::Result<()> {
+    write_within(out, etcd_layout(headings, rows), None)
+}
+
+/// [`draw`] or [`draw_full_width`].
+pub(super) type Draw = fn(&mut dyn Write, &[&str], &[Vec<String>]) -> io::Result<()>;
+
+fn etcd_layout(headings: &[&str], rows: &[Vec<String>]) -> Table {
     let mut table = boxed(headings, rows, |cell| cell.trim_end().to_owned());
     let widths = table.column_max_content_widths();
     table.set_header(headings.iter().zip(widths).map(|(heading, width)| {
@@ -34,36 +51,69 @@ pub fn draw(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io:
     for column in table.column_iter_mut() {
         column.set_cell_alignment(CellAlignment::Right);
     }
-    writeln!(out, "{table}")
+    table
 }
 
 /// Draws a table with left-aligned text and right-aligned numbers.
 ///
 /// Text wraps to fit if stdout is a terminal. Control characters are escaped.
 pub(crate) fn list(out: &mut dyn Write, headings: &[&str], rows: &[Vec<String>]) -> io::Result<()> {
-    let columns = rustix::termios::tcgetwinsize(io::stdout()).ok().map(|size| size.ws_col);
-    writeln!(out, "{}", fitted(headings, rows, columns.filter(|columns| *columns > 0)))
+    write_within(out, list_layout(headings, rows), fit::terminal_width())
 }
 
-fn fitted(headings: &[&str], rows: &[Vec<String>], width: Option<u16>) -> Table {
+/// Writes the first layout that fits: unchanged, wrapped, transposed, or one block per row.
+fn write_within(out: &mut dyn Write, mut table: Table, width: Option<usize>) -> io::Result<()> {
+    let Some(width) = width.filter(|width| full_width(&table) > *width) else {
+        return writeln!(out, "{table}");
+    };
+    let lines: Vec<Vec<String>> = (table.header().into_iter().chain(table.row_iter()))
+        .map(|row| row.cell_iter().map(|cell| cell.content().trim_end().to_owned()).collect())
+        .collect();
+    if let Some(widths) = fit::column_widths(&lines, width) {
+        table.set_header(lines[0].clone());
+        for (index, (column, width)) in table.column_iter_mut().zip(widths).enumerate() {
+            let padded = u16::try_from(width + 2).unwrap_or(u16::MAX);
+            column.set_constraint(ColumnConstraint::Absolute(Width::Fixed(padded)));
+            if lines[1..].iter().filter_map(|line| line.get(index)).any(|cell| cell.width() > width)
+            {
+                column.set_cell_alignment(CellAlignment::Left);
+            }
+        }
+        return writeln!(out, "{table}");
+    }
+    let mut transposed = Table::new();
+    transposed.load_style(BOX);
+    for index in 0..lines[0].len() {
+        // More rows than `width` cannot fit anyway.
+        let cells = lines.iter().take(width).map(|line| line.get(index).cloned());
+        transposed.add_row(cells.map(Option::unwrap_or_default));
+    }
+    if full_width(&transposed) <= width {
+        return writeln!(out, "{transposed}");
+    }
+    fit::records(out, &lines, width)
+}
+
+fn full_width(table: &Table) -> usize {
+    let widths = table.column_max_content_widths();
+    widths.into_iter().map(|width| usize::from(width) + 3).sum::<usize>() + 1
+}
+
+fn list_layout(headings: &[&str], rows: &[Vec<String>]) -> Table {
     let escape = |cell: &str| legible(cell).replace('\n', "\\n").replace('\t', "\\t");
     let mut table = boxed(headings, rows, escape);
-    if let Some(width) = width {
-        table.set_content_arrangement(ContentArrangement::Dynamic).set_width(width);
-    }
     for (index, column) in table.column_iter_mut().enumerate() {
         let cells = rows.iter().filter_map(|row| row.get(index));
         let mut cells = cells.filter(|cell| !matches!(cell.as_str(), "" | "-")).peekable();
         if cells.peek().is_some() && cells.all(|cell| is_quantity(cell)) {
             column.set_cell_alignment(CellAlignment::Right);
-            column.set_constraint(ColumnConstraint::ContentWidth);
         }
     }
     table
 }
 
 /// Returns whether `cell` is a number with an optional short unit, such as `3.4 MB` or `17%`.
-fn is_quantity(cell: &str) -> bool {
+pub(super) fn is_quantity(cell: &str) -> bool {
     let number = cell.trim_end_matches(|c: char| c.is_alphabetic() || matches!(c, '%' | '/'));
     cell.len() - number.len() <= 4 && number.trim_end().replace(',', "").parse::<f64>().is_ok()
 }
@@ -105,16 +155,18 @@ mod tests {
     fn lists_align_by_content_and_wrap_only_text() {
         let rows =
             [vec!["a\n".into(), "7 B".into()], vec!["/registry/pods".into(), "3.4 MB".into()]];
-        let wide = fitted(&["key", "size"], &rows, None).to_string();
+        let wide = list_layout(&["key", "size"], &rows).to_string();
         assert!(wide.contains("│ a\\n            │    7 B │"), "{wide}");
-        let narrow = fitted(&["key", "size"], &rows, Some(20)).to_string();
+        let mut narrow = Vec::new();
+        write_within(&mut narrow, list_layout(&["key", "size"], &rows), Some(20)).unwrap();
+        let narrow = String::from_utf8(narrow).unwrap();
         assert!(narrow.lines().all(|line| line.width() <= 20), "{narrow}");
         assert!(narrow.contains("3.4 MB"), "{narrow}");
     }
 
     fn drawn(headings: &[&str], rows: &[Vec<String>]) -> String {
         let mut out = Vec::new();
-        draw(&mut out, headings, rows).unwrap();
+        draw_full_width(&mut out, headings, rows).unwrap();
         String::from_utf8(out).unwrap()
     }
 

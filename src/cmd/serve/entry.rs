@@ -12,7 +12,7 @@ use super::process::{self, Ended, Plan};
 use super::settings::Settings;
 use super::{child, help, load, signals};
 use crate::cmd::compat::go_error;
-use crate::cmd::{Exit, Output, Voice};
+use crate::cmd::{Exit, Output, Voice, completion};
 use crate::server;
 
 /// Runs `ekd` until it is stopped. The first argument is the program name.
@@ -41,6 +41,9 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
         ));
         return Err(Exit::Error);
     }
+    if !as_etcd && let Some(exit) = completion::intercept("ekd", help::command, args) {
+        return Ok(exit);
+    }
     let (args, command) = split_command(args).map_err(usage_error)?;
     let values = match flags::parse(args) {
         Parsed::Values(values) => values,
@@ -48,7 +51,10 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
             return Ok(print(help::run_command().render_long_help()));
         }
         Parsed::ShortHelp if !as_etcd => return Ok(print(help::command().render_help())),
-        Parsed::Help | Parsed::ShortHelp => return Ok(print(help::command().render_long_help())),
+        Parsed::Help | Parsed::ShortHelp => {
+            let mut help = help::command().mut_subcommand("completion", |it| it.hide(as_etcd));
+            return Ok(print(help.render_long_help()));
+        }
         Parsed::Version => return Ok(print(help::version(as_etcd))),
         Parsed::Usage(error) => {
             let usage = help::USAGE;

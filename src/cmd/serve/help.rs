@@ -59,6 +59,7 @@ pub fn command() -> clap::Command {
         .after_help(EXAMPLES)
         .args(FLAGS.iter().map(argument))
         .subcommand(run_command())
+        .subcommand(crate::cmd::completion::command("ekd"))
         .disable_help_subcommand(true)
 }
 
@@ -94,6 +95,7 @@ fn value_name(flag: &Flag) -> &'static str {
     match (flag.kind, flag.name.rsplit('-').next().unwrap_or_default()) {
         (Kind::Bool, _) => "BOOL",
         (Kind::Duration, _) => "DURATION",
+        (_, "bytes") => "SIZE",
         (Kind::Int | Kind::Uint | Kind::Uint32, _) | (_, "entries") => "N",
         (Kind::Urls | Kind::Origins, _) => "URLS",
         (Kind::List | Kind::Gates, _) => "LIST",

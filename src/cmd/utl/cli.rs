@@ -16,6 +16,7 @@ use crate::cmd::input::InputArgs;
         An input may also be an s3:// URL, or a continuous backup as LOCATION@TIME.",
     after_long_help = "  ekutl verify backup.db.gz\n  ekutl get /app/ --prefix /var/lib/etcd"
 )]
+#[command(mut_subcommands = cobra::with_data_dir_flag)]
 pub struct Utl {
     #[command(flatten)]
     pub(super) globals: Globals,
@@ -37,6 +38,9 @@ pub(super) struct Globals {
     /// Read files with pread instead of mapping them
     #[arg(long, global = true, help_heading = cobra::BEYOND)]
     pub(super) no_mmap: bool,
+    /// Exit with 1 only for a finding: with 128 for a usage error, and 2 for other errors
+    #[arg(long, global = true, help_heading = cobra::BEYOND, hide_short_help = true)]
+    pub(super) strict_exit: bool,
     #[command(flatten)]
     pub(super) input: InputArgs,
 }
@@ -72,7 +76,7 @@ pub(super) enum Command {
     /// Shrink the database of a stopped member by removing free pages
     #[command(
         override_usage = "defrag",
-        after_long_help = "  ekutl defrag --data-dir /var/lib/etcd"
+        after_long_help = "  ekutl defrag /var/lib/etcd\n  ekutl defrag --data-dir /var/lib/etcd"
     )]
     Defrag(defrag::DefragArgs),
     /// Compute the key history hash that members use to compare their data
@@ -91,10 +95,12 @@ pub(super) enum Command {
     ///
     /// etcd 3.4 and 3.5 load members from the newest .snap file and the WAL. Later versions load
     /// them from the database. A difference that a WAL entry explains is not reported.
+    ///
+    /// For a snapshot or database file, lists the members that the file records.
     #[command(
-        override_usage = "members <data-dir>",
+        override_usage = "members <file|data-dir>",
         next_help_heading = cobra::BEYOND,
-        after_long_help = "  ekutl members /var/lib/etcd"
+        after_long_help = "  ekutl members /var/lib/etcd\n  ekutl members backup.db"
     )]
     Members(members::MembersArgs),
     /// Print a raft .snap file, or list those of a data directory
@@ -195,20 +201,22 @@ pub const STYLE: Style = Style {
         ("diff", "write-out", Here::Formats(ANALYSIS_FORMATS)),
         ("export", "write-out", Here::Formats(ANALYSIS_FORMATS)),
         ("report", "write-out", Here::Formats(&["json", "simple"])),
-        ("doctor", "write-out", Here::Formats(&["json", "simple"])),
+        ("doctor", "write-out", Here::Formats(&["json", "ndjson", "simple", "table", "yaml"])),
         ("salvage", "write-out", Here::Formats(&["json", "simple"])),
         ("show", "write-out", Here::Formats(&["json", "simple"])),
         ("reset-root", "write-out", Here::Formats(&["json", "simple"])),
         ("history", "write-out", Here::Formats(HISTORY_FORMATS)),
-        ("backup list", "write-out", Here::Formats(&["json", "simple", "yaml"])),
+        ("backup list", "write-out", Here::Formats(&["json", "simple"])),
         ("backup list", "timeout", Here::Says(NO_EFFECT)),
-        ("backup restore", "write-out", Here::Formats(&["json", "simple", "yaml"])),
+        ("backup restore", "write-out", Here::Formats(&["json", "simple"])),
         ("backup restore", "timeout", Here::Says(NO_EFFECT)),
-        ("backup verify", "write-out", Here::Formats(&["json", "simple", "yaml"])),
+        ("backup verify", "write-out", Here::Formats(&["json", "simple"])),
         ("backup verify", "timeout", Here::Says(NO_EFFECT)),
-        ("backup prune", "write-out", Here::Formats(&["json", "simple", "yaml"])),
+        ("backup prune", "write-out", Here::Formats(&["json", "simple"])),
         ("backup prune", "timeout", Here::Says(NO_EFFECT)),
         ("defrag", "write-out", Here::Says(NO_EFFECT)),
+        ("version", "write-out", Here::Says(NO_EFFECT)),
+        ("completion", "write-out", Here::Says(NO_EFFECT)),
         ("migrate", "write-out", Here::Says(NO_EFFECT)),
         ("restore", "write-out", Here::Says(NO_EFFECT)),
         ("status", "timeout", Here::Says(READER_TIMEOUT)),

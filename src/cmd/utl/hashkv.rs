@@ -69,6 +69,6 @@ impl Show for HashKvReport {
     }
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
-        table::draw(out, &["hash", "hash revision", "compact revision"], &[self.row()])
+        table::draw_full_width(out, &["hash", "hash revision", "compact revision"], &[self.row()])
     }
 }

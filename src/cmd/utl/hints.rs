@@ -1,6 +1,6 @@
 //! The next step that `ekutl` suggests after each kind of error.
 
-use super::{Context, Failure, Voice};
+use super::{Context, Failure, STYLE, Voice};
 use crate::cmd::input::damage_hint;
 use crate::inspect::{DiskError, HistoryError, OpenError, StatusError};
 use crate::maintain::{ClusterError, DefragError, MigrateError, Occupant, RestoreError};
@@ -19,7 +19,6 @@ pub(super) fn hint(failure: &Failure, context: &Context) -> Option<String> {
             [input] => return Some(damage_hint(input)),
             _ => "run `ekutl doctor` on the damaged input",
         },
-        Failure::UnknownFormat | Failure::Format(_) => "--help lists the formats of this command",
         Failure::History(HistoryError::Open(error)) if error.is_timeout() => {
             "omit --timeout to read the database while the server runs"
         }
@@ -43,6 +42,17 @@ pub(super) fn hint(failure: &Failure, context: &Context) -> Option<String> {
         _ => return None,
     };
     Some(hint.to_owned())
+}
+
+/// In native mode, lists the formats of `command` if it rejected `--write-out`.
+pub(super) fn format_hint(failure: &Failure, command: &str, context: &Context) -> Option<String> {
+    match failure {
+        Failure::WithExit(inner, _) => format_hint(inner, command, context),
+        Failure::UnknownFormat | Failure::Format(_) if context.voice == Voice::Ours => {
+            Some(STYLE.format_hint(command, &context.write_out))
+        }
+        _ => None,
+    }
 }
 
 fn is_damage(failure: &Failure) -> bool {

@@ -19,14 +19,29 @@ pub(super) struct MembersArgs {
 }
 
 pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Failure> {
-    let [directory] = &args.args[..] else {
-        return Err(Failure::Args("members takes one data directory".into()));
+    let [input] = &args.args[..] else {
+        return Err(Failure::Args("members takes one data directory or snapshot".into()));
     };
     let look = context.look()?;
     look.allows::<MembersReport>()?;
     let wal = args.wal_dir.as_deref();
-    let report = inspect::members(&context.input(directory)?, wal, &context.opening)?;
-    context.show(&look, &report)?;
+    let path = context.input(input)?;
+    let report = if path.is_file() {
+        inspect::expect_database(&path)?;
+        if wal.is_some() {
+            return Err(Failure::new("--wal-dir is for a data directory, and the input is a file"));
+        }
+        let report = MembersReport::of_file(&path, &context.opening)?;
+        context.show(&look, &FileMembers(&report))?;
+        if report.database.iter().flat_map(|it| it.members.values()).any(|it| it.is_learner) {
+            context.note("note: some etcd releases do not record a promotion in the database, so a learner may be a voter");
+        }
+        report
+    } else {
+        let report = inspect::members(&path, wal, &context.opening)?;
+        context.show(&look, &report)?;
+        report
+    };
     Ok(if report.damaged { Exit::Error } else { Exit::Success })
 }
 
@@ -128,6 +143,28 @@ impl Show for MembersReport {
                 json::text(out, text.as_bytes())
             })
         })
+    }
+}
+
+/// The report on a file, without the columns that only a data directory fills.
+struct FileMembers<'a>(&'a MembersReport);
+
+impl Show for FileMembers<'_> {
+    const FORMATS: &'static [Format] = MembersReport::FORMATS;
+
+    fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        self.table(out)
+    }
+
+    fn table(&self, out: &mut dyn Write) -> io::Result<()> {
+        let rows = self.0.rows();
+        let rows: Vec<_> = rows.iter().map(|row| [&row[..2], &row[4..]].concat()).collect();
+        table::draw(out, &["id", "role", "name", "peer addrs", "client addrs"], &rows)?;
+        self.0.left_out.iter().try_for_each(|text| writeln!(out, "damaged: {}", legible(text)))
+    }
+
+    fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()> {
+        self.0.json(look, out)
     }
 }
 

@@ -11,10 +11,9 @@ use super::{
     snapshot, verify,
 };
 use crate::cmd::compat::cobra;
-use crate::cmd::ctl::commands::completion;
 use crate::cmd::ctl::{say, unwritable};
 use crate::cmd::output::legible;
-use crate::cmd::{Exit, Output, Voice};
+use crate::cmd::{Exit, Output, Voice, completion};
 use crate::inspect::Opening;
 
 /// The versions that `etcdutl version` prints.
@@ -37,14 +36,7 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
     let (line, surplus) =
         match cobra::read_with_surplus::<Utl>(&expand_snap(arguments), voice, &style) {
             Ok(parsed) => parsed,
-            Err(message) => {
-                let is_diff = positionals(arguments).next().is_some_and(|(_, name)| name == "diff");
-                return match say(&message) {
-                    // For `diff`, exit code 1 means that the inputs differ.
-                    Exit::Error if is_diff => Exit::CannotTell,
-                    exit => exit,
-                };
-            }
+            Err(message) => return say(&message),
         };
     let Utl { globals, command } = line.args;
     // Native mode reads a database that is in use, unless `--timeout` is given.
@@ -72,6 +64,12 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
         for argument in surplus {
             context.note(format_args!("warning: ignoring the extra argument {argument:?}"));
         }
+    }
+    let name = line.inherited.command();
+    if voice == Voice::Ours
+        && let Some(warning) = STYLE.ignored_format(name, &context.write_out)
+    {
+        context.note(warning);
     }
     let verifying = matches!(command, Command::Verify(_));
     let done = match command {
@@ -101,14 +99,15 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
         Ok(exit) => exit,
         // For `verify`, exit code 1 means that the input is damaged.
         Err(Failure::Stdout(error)) => match unwritable(&error) {
-            Exit::Error if verifying => Exit::CannotTell,
+            Exit::Error if verifying || globals.strict_exit => Exit::CannotTell,
             exit => exit,
         },
         Err(failure) => {
             // Print partial results before the error.
             let _ = context.out.flush();
             let mut text = failure.text(voice);
-            if let Some(hint) = hints::hint(&failure, &context) {
+            let formats = hints::format_hint(&failure, name, &context);
+            if let Some(hint) = formats.or_else(|| hints::hint(&failure, &context)) {
                 text = format!("{text}\nhint: {hint}");
             }
             let text = context.display(&text);
@@ -117,7 +116,10 @@ fn run(arguments: &[OsString], voice: Voice) -> Exit {
                 Voice::Original => with_raw_arguments(text, arguments),
             };
             let _ = io::stderr().write_all(&[b"Error: ", &text[..], b"\n"].concat());
-            failure.exit(voice)
+            match failure.exit(voice) {
+                Exit::Error if globals.strict_exit => Exit::CannotTell,
+                exit => exit,
+            }
         }
     }
 }

@@ -120,6 +120,6 @@ impl Show for Status {
 
     fn table(&self, out: &mut dyn Write) -> io::Result<()> {
         let headings = ["hash", "revision", "total keys", "total size", "version"];
-        table::draw(out, &headings, &[self.row()])
+        table::draw_full_width(out, &headings, &[self.row()])
     }
 }

@@ -5,4 +5,5 @@ pub(crate) mod ctl;
 pub(crate) mod dump_db;
 pub(crate) mod dump_logs;
 pub(crate) mod ekd;
+mod usability;
 pub(crate) mod utl;

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use clap_complete::Shell;
+use clap_complete::{Generator, Shell};
+
+use crate::support::shell::bash;
 
 const SHELLS: [Shell; 4] = [Shell::Bash, Shell::Zsh, Shell::Fish, Shell::PowerShell];
 
@@ -39,24 +41,35 @@ fn compare(folder: &str, write: impl Fn(&Path)) {
     }
 }
 
-/// A page for the command and each below it, with the tool's name at its foot.
-fn pages(command: clap::Command, source: &str, folder: &Path) {
-    for each in command.get_subcommands().filter(|each| !each.is_hide_set()).cloned() {
-        pages(each, source, folder);
-    }
-    clap_mangen::Man::new(command).source(source).generate_to(folder).unwrap();
-}
-
 #[test]
 fn man_pages() {
     compare("man", |folder| {
         for command in etcdkit::cmd::definitions() {
-            let source = format!("{} {}", command.get_name(), env!("CARGO_PKG_VERSION"));
-            let mut command = command.disable_help_subcommand(true);
-            command.build();
-            pages(command, &source, folder);
+            super::man::write_pages(&[&command], folder);
         }
     });
+}
+
+#[test]
+fn man_pages_describe_every_option_and_have_the_standard_sections() {
+    let directory = tempfile::tempdir().unwrap();
+    for command in etcdkit::cmd::definitions() {
+        super::man::write_pages(&[&command], directory.path());
+    }
+    for (name, page) in files(directory.path()) {
+        let page = String::from_utf8(page).unwrap();
+        for entry in page.split("\n.TP\n").skip(1) {
+            let description = entry.lines().nth(1).unwrap_or_default();
+            assert!(!description.is_empty() && !description.starts_with('.'), "{name:?}: {entry}");
+        }
+        for section in ["DESCRIPTION", "ENVIRONMENT", "\"EXIT STATUS\"", "\"SEE ALSO\""] {
+            assert!(page.contains(&format!("\n.SH {section}\n")), "{name:?}: {section}");
+        }
+    }
+    let page = fs::read_to_string(directory.path().join("ekctl.1")).unwrap();
+    for text in ["File of CA certificates to trust", "ETCDCTL_ENDPOINTS", ".SH EXAMPLES\n"] {
+        assert!(page.contains(text), "{text}");
+    }
 }
 
 #[test]
@@ -64,8 +77,8 @@ fn completions() {
     compare("completions", |folder| {
         for command in etcdkit::cmd::definitions() {
             for shell in SHELLS {
-                let name = command.get_name().to_owned();
-                clap_complete::generate_to(shell, &mut command.clone(), name, folder).unwrap();
+                let name = command.get_name();
+                bash(folder, &format!("{name} completion {shell} > {}", shell.file_name(name)));
             }
         }
     });

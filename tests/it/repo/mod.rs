@@ -4,4 +4,5 @@ mod formats;
 mod generated;
 mod guides;
 mod layers;
+mod man;
 mod released;

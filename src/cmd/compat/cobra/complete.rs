@@ -1,7 +1,8 @@
 //! Implements `__complete`, cobra's shell completion protocol.
 //!
 //! Each line has a candidate, a tab and a description. The last line, `:N`, selects the fallback:
-//! 0 for file names, 4 for none and 16 for directories.
+//! 0 for file names, 4 for none and 16 for directories. 6 is like 4, and also tells the shell not
+//! to append a space.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
@@ -9,35 +10,68 @@ use std::os::unix::ffi::OsStrExt;
 use clap::Command;
 
 use super::pflag::{Flag, Kind, Parsed};
+use super::placeholders::placeholders;
 use super::usage::flag_usages;
-use super::{Grammar, Here, Said};
-use crate::cmd::{Exit, Voice};
+use super::{Grammar, Here, Inherited, Said, Style};
+use crate::cmd::completion::fixed_values;
+use crate::cmd::{Exit, Voice, printable};
 
 /// What the shell does without candidates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Then {
     Files = 0,
     Nothing = 4,
+    NoSpace = 6,
     Folders = 16,
 }
 
 /// Candidates with their descriptions, or the error that goes to stderr.
 type Found = Result<(Vec<(String, String)>, Then), String>;
 
+/// The flag value or argument that is being completed.
+#[derive(Debug)]
+pub(in crate::cmd) struct Slot<'a> {
+    /// `--flag`, or the argument's placeholder in the usage line.
+    pub(in crate::cmd) name: &'a str,
+    pub(in crate::cmd) typed: &'a str,
+    pub(in crate::cmd) inherited: &'a Inherited,
+}
+
+/// Returns the values that a tool finds at run time, or `None` for a slot that has none.
+type Lookup<'a> = &'a dyn Fn(&Slot<'_>) -> Option<Vec<String>>;
+
+/// Returns whether a completion script sent this command line.
+pub(in crate::cmd) fn is_completion_request(words: &[OsString]) -> bool {
+    words.first().is_some_and(|word| word == "__complete" || word == "__completeNoDesc")
+}
+
+/// Answers a completion request in native mode.
+pub(in crate::cmd) fn complete(
+    root: &Command,
+    style: &Style,
+    words: &[OsString],
+    lookup: Lookup<'_>,
+) -> Said {
+    Grammar { root, voice: Voice::Ours, style }.complete(words, lookup)
+}
+
 impl<'c> Grammar<'c> {
-    /// Completes the last of `words`; the others are typed in full.
-    pub(super) fn complete(&self, words: &[OsString], described: bool) -> Said {
-        let Some((typed, before)) = words.split_last() else { return no_words(self) };
-        let (candidates, then, mut stderr) = match self.candidates(&typed.to_string_lossy(), before)
-        {
+    /// Completes the last word of a completion request.
+    pub(super) fn complete(&self, words: &[OsString], lookup: Lookup<'_>) -> Said {
+        let [request, before @ .., typed] = words else { return no_words(self) };
+        let described = request == "__complete";
+        let typed = typed.to_string_lossy();
+        let (candidates, then, mut stderr) = match self.candidates(&typed, before, lookup) {
             Ok((candidates, then)) => (candidates, then, String::new()),
             Err(error) => (Vec::new(), Then::Files, format!("[Debug] [Error] {error}\n")),
         };
         let mut stdout = String::new();
         for (word, about) in candidates {
             let about = about.lines().next().unwrap_or_default();
-            let line = if described { format!("{word}\t{about}") } else { word };
-            stdout.push_str(line.trim());
+            stdout.push_str(&word);
+            if described {
+                stdout.push_str(format!("\t{about}").trim_end());
+            }
             stdout.push('\n');
         }
         stdout.push_str(&format!(":{}\n", then as u8));
@@ -46,13 +80,14 @@ impl<'c> Grammar<'c> {
             match then {
                 Then::Files => "ShellCompDirectiveDefault",
                 Then::Nothing => "ShellCompDirectiveNoFileComp",
+                Then::NoSpace => "ShellCompDirectiveNoSpace, ShellCompDirectiveNoFileComp",
                 Then::Folders => "ShellCompDirectiveFilterDirs",
             }
         ));
         Said { stdout, stderr, exit: Exit::Success }
     }
 
-    fn candidates(&self, typed: &str, before: &[OsString]) -> Found {
+    fn candidates(&self, typed: &str, before: &[OsString], lookup: Lookup<'_>) -> Found {
         let found = self
             .find(before)
             .map_err(|_| format!("unable to find a command for arguments: {}", go_list(before)))?;
@@ -106,15 +141,66 @@ impl<'c> Grammar<'c> {
         if parsed.help {
             return Ok((Vec::new(), Then::Nothing));
         }
+        let inherited = Inherited::new(self.our_path(&found.path), &flags, &parsed);
+        let native = |name: &str| {
+            let slot = Slot { name, typed, inherited: &inherited };
+            self.native_values(&slot, flag.is_some() || flags_end, lookup)
+        };
         if let Some(flag) = flag.filter(|_| !flags_end) {
             // Cobra does not filter a flag's values by what is typed; the shell does.
-            let then = if flag.is_folder() { Then::Folders } else { Then::Files };
-            return Ok((plain(self.values(&found.path, flag.name)), then));
+            let values = self.values(&found.path, flag.name);
+            if self.beyond() && values.is_empty() {
+                return native(&format!("--{}", flag.name))
+                    .unwrap_or_else(|| declared_values(flag));
+            }
+            return Ok((plain(values), if flag.is_folder() { Then::Folders } else { Then::Files }));
         }
         if typed.starts_with('-') && !typed.contains('=') && !flags_end {
             return Ok((flag_names(&flags.0, &parsed, typed), Then::Nothing));
         }
-        self.arguments(command, &found.path, &parsed, typed)
+        if !self.beyond() || command.has_subcommands() || command.get_name() == "help" {
+            return self.arguments(command, &found.path, &parsed, typed);
+        }
+        let all = placeholders(command);
+        let repeated = all.iter().take(parsed.args.len()).find(|each| each.repeats);
+        let usage = command.get_overridden_usage().map(ToString::to_string).unwrap_or_default();
+        let takes_directory = flags.find(b"data-dir").is_some_and(|flag| flag.required);
+        match repeated.or(all.get(parsed.args.len())) {
+            // What follows `--` is another program's command line.
+            _ if flags_end && usage.contains("-- ") => Ok((Vec::new(), Then::Files)),
+            None if takes_directory => Ok((Vec::new(), Then::Folders)),
+            None => Ok((Vec::new(), Then::Nothing)),
+            Some(next) => native(&next.name).unwrap_or_else(|| {
+                if !next.is_choice() {
+                    return Ok((Vec::new(), Then::Files));
+                }
+                let choices = next.name.split('|').filter(|choice| choice.starts_with(typed));
+                Ok((plain(&choices.collect::<Vec<_>>()), Then::Nothing))
+            }),
+        }
+    }
+
+    /// Returns the candidates that the definitions do not hold, such as keys.
+    fn native_values(
+        &self,
+        slot: &Slot<'_>,
+        allows_dash: bool,
+        lookup: Lookup<'_>,
+    ) -> Option<Found> {
+        let mut values = match fixed_values(self.style.our_name, slot.name) {
+            [] => lookup(slot)?,
+            fixed => fixed.iter().map(ToString::to_string).collect(),
+        };
+        // A name from a cluster must not act on the terminal, break the protocol or become a flag.
+        values.retain(|value| {
+            value.starts_with(slot.typed)
+                && !value.is_empty()
+                && value.chars().all(printable)
+                && (allows_dash || !value.starts_with('-'))
+        });
+        let continues = values.iter().any(|value| value.ends_with('/'));
+        let values = values.into_iter().map(|value| (value, String::new())).collect();
+        Some(Ok((values, if continues { Then::NoSpace } else { Then::Nothing })))
     }
 
     /// Subcommands, or the words a command takes.
@@ -165,6 +251,9 @@ impl<'c> Grammar<'c> {
     pub(super) fn values(&self, path: &[&'c Command], flag: &str) -> &'c [&'static str] {
         let here = |name: &str| self.style.here(name, flag);
         let here = here(&self.our_path(path)).or_else(|| here(""));
+        if self.beyond() && flag == "write-out" && matches!(here, Some(Here::Says(_))) {
+            return &["simple"];
+        }
         if let (Voice::Ours, Some(Here::Formats(names))) = (self.voice, here) {
             return names;
         }
@@ -174,6 +263,18 @@ impl<'c> Grammar<'c> {
         };
         of(path[path.len() - 1].get_name()).or_else(|| of("")).map_or(&[], |(_, _, values)| values)
     }
+}
+
+/// Returns the candidates and the fallback that a flag's definition implies.
+fn declared_values(flag: &Flag<'_>) -> Found {
+    let then = match flag.kind {
+        Kind::Bool => return Ok((plain(&["true", "false"]), Then::Nothing)),
+        Kind::Int | Kind::Uint | Kind::Duration => Then::Nothing,
+        _ if flag.is_folder() || flag.name.ends_with("dir") => Then::Folders,
+        _ => Then::Files,
+    };
+    let values = flag.possible_values();
+    Ok((plain(&values.iter().map(|value| value.get_name()).collect::<Vec<_>>()), then))
 }
 
 fn plain(words: &[&str]) -> Vec<(String, String)> {

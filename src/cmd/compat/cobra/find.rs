@@ -30,8 +30,8 @@ impl<'c> Grammar<'c> {
             let flags = self.known(&found.path);
             let Some(name) = first_name(&found.words, &flags) else { return Ok(found) };
             let Some(next) = self.child(found.command(), &found.words[name]) else {
-                if found.path.len() == 1 {
-                    return Err(self.unknown(&found.words[name]));
+                if found.path.len() == 1 && self.root.has_subcommands() {
+                    return Err(self.unknown(&found.path, &found.words[name]));
                 }
                 return Ok(found);
             };
@@ -70,6 +70,13 @@ impl<'c> Grammar<'c> {
         {
             return Some(exact);
         }
+        if self.beyond()
+            && matches!(name, b"ls" | b"list")
+            && let Some(list) =
+                self.children(command).find(|each| matches!(each.get_name(), "ls" | "list"))
+        {
+            return Some(list);
+        }
         if self.style.whole_names {
             return None;
         }
@@ -87,16 +94,23 @@ impl<'c> Grammar<'c> {
         }
     }
 
-    fn unknown(&self, name: &OsStr) -> String {
-        let mut text =
-            format!("unknown command {} for \"{}\"", quoted(name.as_bytes()), self.style.name);
+    /// Returns the error for an unknown command after `path`, with suggestions.
+    pub(super) fn unknown(&self, path: &[&'c Command], name: &OsStr) -> String {
         let typed = name.to_string_lossy().to_lowercase();
-        let near: Vec<&str> = self
-            .children(self.root)
-            .filter(|each| each.get_name() != "help" && !each.is_hide_set())
-            .map(Command::get_name)
-            .filter(|each| strsim::levenshtein(&typed, each) <= 2 || each.starts_with(&typed))
-            .collect();
+        let (parent, mut near) = if self.beyond() {
+            (self.our_path(path), self.similar_commands(path, &typed))
+        } else {
+            (self.path_name(path), Vec::new())
+        };
+        if near.is_empty() {
+            near = self
+                .children(path[path.len() - 1])
+                .filter(|each| each.get_name() != "help" && !each.is_hide_set())
+                .map(|each| each.get_name().to_owned())
+                .filter(|each| strsim::levenshtein(&typed, each) <= 2 || each.starts_with(&typed))
+                .collect();
+        }
+        let mut text = format!("unknown command {} for \"{parent}\"", quoted(name.as_bytes()));
         if !near.is_empty() {
             text.push_str("\n\nDid you mean this?\n");
             for name in near {

@@ -7,7 +7,7 @@ use clap::Command;
 
 use super::native_help::Detail;
 use super::pflag::Parsed;
-use super::{Inherited, Said, Style, usage};
+use super::{Inherited, Said, Style, data_dir, is_completion_request, usage};
 use crate::cmd::compat::go_flags;
 use crate::cmd::{Exit, Voice};
 
@@ -31,15 +31,13 @@ impl<'c> Grammar<'c> {
     }
 
     pub(super) fn understand(&self, words: &[OsString]) -> Result<Understood<'c>, Said> {
-        if let Some(first) = words.first()
-            && (first == "__complete" || first == "__completeNoDesc")
-        {
-            return Err(self.complete(&words[1..], first == "__complete"));
+        if is_completion_request(words) {
+            return Err(self.complete(words, &|_| None));
         }
         let found = self.find(words).map_err(|error| self.no_command(&error))?;
         let flags = self.all_flags(&found.path);
-        let parsed =
-            flags.parse(&found.words).map_err(|error| self.flag_error(&found.path, error))?;
+        let mut parsed =
+            flags.parse(&found.words).map_err(|error| self.flag_error(&found.path, &error))?;
         if parsed.help {
             let long = words.iter().any(|word| word.as_bytes().starts_with(b"--help"));
             return Err(self.page(&found.path, if long { Detail::Long } else { Detail::Short }));
@@ -50,12 +48,13 @@ impl<'c> Grammar<'c> {
         if found.command().has_subcommands() {
             // For an unknown subcommand cobra prints help and exits 0, which hides typos in scripts.
             if let (Voice::Ours, Some(word)) = (self.voice, parsed.args.first()) {
-                let word = go_flags::quoted(word.as_bytes());
-                let error =
-                    format!("unknown command {word} for \"{}\"", self.our_path(&found.path));
-                return Err(self.wrong_line(&found.path, &error));
+                let error = self.unknown(&found.path, word);
+                return Err(self.wrong_line(&found.path, error.trim_end()));
             }
             return Err(self.page(&found.path, Detail::Short));
+        }
+        if self.beyond() {
+            data_dir::normalize(found.command(), &flags, &mut parsed);
         }
         self.count_args(&found.path, &parsed.args)
             .map_err(|error| self.wrong_line(&found.path, &error))?;
@@ -71,7 +70,7 @@ impl<'c> Grammar<'c> {
             let text = format!("required flag(s) {} not set", missing.join(", "));
             return Err(self.wrong_line(&found.path, &text));
         }
-        let inherited = Inherited::new(&flags, &parsed);
+        let inherited = Inherited::new(self.our_path(&found.path), &flags, &parsed);
         Ok((found.path, parsed, inherited))
     }
 
@@ -110,24 +109,19 @@ impl<'c> Grammar<'c> {
                 text
             }
             Voice::Ours => {
-                let error = error.replace(self.style.name, self.style.our_name);
                 format!("Error: {error}\nRun '{} --help' for usage.\n", self.style.our_name)
             }
         };
         Said { stdout: String::new(), stderr, exit: Exit::Error }
     }
 
-    /// Reports a flag that did not parse. It may have been meant as an argument, such as `-40`.
-    fn flag_error(&self, path: &[&'c Command], mut error: String) -> Said {
-        let command = path[path.len() - 1];
-        let may_be_argument = error.starts_with("unknown shorthand flag")
-            || error.starts_with("bad flag syntax")
-            || (error.starts_with("unknown flag")
-                && usage::usage_line(command).contains("[value]"));
-        if self.voice == Voice::Ours && may_be_argument && !command.has_subcommands() {
-            error = format!("{error}\n{DASH_HINT}");
+    /// Reports a flag that did not parse.
+    fn flag_error(&self, path: &[&'c Command], error: &str) -> Said {
+        let mut lines = vec![error.to_owned()];
+        if self.beyond() {
+            lines.extend(self.flag_hints(path, error));
         }
-        self.wrong_line(path, &error)
+        self.wrong_line(path, &lines.join("\n"))
     }
 
     /// Formats `error` with the usage of the command.

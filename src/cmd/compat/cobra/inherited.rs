@@ -10,6 +10,7 @@ pub struct Inherited {
     /// Given on the line.
     pub given: Vec<Given>,
     flags: Vec<OwnedFlag>,
+    command: String,
 }
 
 #[derive(Debug, Clone)]
@@ -17,11 +18,12 @@ struct OwnedFlag {
     name: String,
     kind: pflag::Kind,
     is_switch: bool,
+    is_size: bool,
     default: String,
 }
 
 impl Inherited {
-    pub(super) fn new(flags: &Flags<'_>, parsed: &Parsed) -> Self {
+    pub(super) fn new(command: String, flags: &Flags<'_>, parsed: &Parsed) -> Self {
         let mut inherited: Vec<_> = flags
             .0
             .iter()
@@ -30,12 +32,18 @@ impl Inherited {
                 name: flag.name.to_owned(),
                 kind: flag.kind,
                 is_switch: flag.is_switch,
+                is_size: flag.is_size,
                 default: flag.default.clone(),
             })
             .collect();
         inherited.sort_by(|a, b| a.name.cmp(&b.name));
         let given = parsed.given.iter().filter(|given| given.inherited).cloned().collect();
-        Self { given, flags: inherited }
+        Self { given, flags: inherited, command }
+    }
+
+    /// Returns the full native name of the command, such as `ekctl member list`.
+    pub(crate) fn command(&self) -> &str {
+        &self.command
     }
 
     /// Returns the flag names in sorted order.
@@ -51,7 +59,9 @@ impl Inherited {
         let Some(flag) = self.flags.iter().find(|flag| flag.name == name) else {
             return Err(format!("no flag --{name}"));
         };
-        let flag = pflag::Flag::bare(&flag.name, flag.kind, flag.is_switch);
+        let is_size = flag.is_size;
+        let mut flag = pflag::Flag::bare(&flag.name, flag.kind, flag.is_switch);
+        flag.is_size = is_size;
         match given(&flag, value) {
             Ok(given) => {
                 self.given.push(given);

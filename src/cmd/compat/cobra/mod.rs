@@ -11,17 +11,23 @@
 
 mod bare_prefix;
 mod complete;
+mod data_dir;
 mod deferred;
 mod find;
 mod grammar;
 mod inherited;
 mod native_help;
 mod pflag;
+mod placeholders;
 mod read;
 mod style;
+mod suggest;
 mod usage;
+mod verdict;
 
 pub(crate) use bare_prefix::BARE_PREFIX;
+pub(in crate::cmd) use complete::{Slot, complete, is_completion_request};
+pub(in crate::cmd) use data_dir::with_data_dir_flag;
 pub use deferred::Tree;
 pub(in crate::cmd) use deferred::commands;
 pub(crate) use grammar::DASH_HINT;
@@ -29,6 +35,6 @@ pub use grammar::Grammar;
 pub use inherited::Inherited;
 pub(in crate::cmd) use native_help::{with_example_sections, with_full_usage};
 pub use pflag::{BEYOND, Given, Parsed};
-pub(crate) use read::read_with_surplus;
 pub use read::{Line, Said, read, read_flags, read_own, root_flags, wrong};
+pub(crate) use read::{read_with_surplus, with_help};
 pub use style::{Here, Style};

@@ -76,6 +76,9 @@ impl<'c> Grammar<'c> {
         });
         for (depth, parent) in path[..path.len() - 1].iter().enumerate() {
             for arg in parent.get_arguments().filter(|arg| arg.is_global_set()) {
+                if command.get_arguments().any(|own| own.get_long() == arg.get_long()) {
+                    continue;
+                }
                 let arg = self.style.shown(&self.our_path(path), arg.clone().global(false));
                 page = page.arg(if depth == 0 { arg.help_heading(GLOBAL_HEADING) } else { arg });
             }

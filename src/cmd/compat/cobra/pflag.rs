@@ -7,7 +7,7 @@
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
 
-use clap::builder::ValueParser;
+use clap::builder::{PossibleValue, ValueParser};
 use clap::{Arg, ArgAction, Command, ValueHint};
 
 use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
@@ -83,6 +83,8 @@ pub(super) struct Flag<'c> {
     pub(super) required: bool,
     /// Clap takes it without a value, so that a false one has to be left out.
     pub(super) is_switch: bool,
+    /// Whether the number may have a unit, as in `8MiB`.
+    pub(super) is_size: bool,
     takes: Takes,
 }
 
@@ -122,6 +124,7 @@ impl<'c> Flag<'c> {
             is_help: true,
             required: false,
             is_switch: true,
+            is_size: false,
             takes: Takes::Anything,
         }
     }
@@ -152,6 +155,7 @@ impl<'c> Flag<'c> {
             is_help: false,
             required: arg.is_required_set(),
             is_switch: matches!(arg.get_action(), ArgAction::SetTrue),
+            is_size: false,
             takes: Takes::of(arg),
         })
     }
@@ -169,6 +173,7 @@ impl<'c> Flag<'c> {
             is_help: false,
             required: false,
             is_switch,
+            is_size: false,
             takes: Takes::Anything,
         }
     }
@@ -186,6 +191,20 @@ impl<'c> Flag<'c> {
     pub(super) fn is_repeatable(&self) -> bool {
         let appends = |arg: &Arg| matches!(arg.get_action(), ArgAction::Append);
         self.kind == Kind::List || matches!(&self.help, Help::Of(arg) if appends(arg))
+    }
+
+    pub(super) fn possible_values(&self) -> Vec<PossibleValue> {
+        match &self.help {
+            Help::Of(arg) => arg.get_possible_values(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns whether the flag is a number of bytes. Other `-size` flags count keys.
+    fn counts_bytes(&self) -> bool {
+        let names = ["size", "key-size", "val-size", "initial-memory-map-size"];
+        matches!(self.kind, Kind::Int | Kind::Uint)
+            && (self.name.ends_with("-bytes") || names.contains(&self.name))
     }
 
     /// Whether its value names a folder.
@@ -206,6 +225,11 @@ impl<'c> Flag<'c> {
     /// Checks a value and puts it in the form that clap's parser takes: numbers in decimal,
     /// booleans as `true` and `false`, one item a list entry.
     fn check(&self, value: &[u8]) -> Result<Vec<OsString>, String> {
+        if self.is_size
+            && let Some(bytes) = str::from_utf8(value).ok().and_then(crate::size::parse_with_unit)
+        {
+            return self.check(bytes.to_string().as_bytes());
+        }
         Ok(match self.kind {
             Kind::Bool => vec![go_flags::boolean(value)?.to_string().into()],
             Kind::Int => vec![go_flags::int(value, 0)?.to_string().into()],
@@ -292,7 +316,8 @@ impl<'c> Flags<'c> {
                     .get_arguments()
                     .filter(|arg| depth == last || arg.is_global_set())
                     .filter(|arg| beyond || arg.get_help_heading() != Some(BEYOND))
-                    .filter_map(|arg| Flag::of(arg, depth < last, hide && depth == 0)),
+                    .filter_map(|arg| Flag::of(arg, depth < last, hide && depth == 0))
+                    .map(|flag| Flag { is_size: beyond && flag.counts_bytes(), ..flag }),
             );
         }
         Self(flags)

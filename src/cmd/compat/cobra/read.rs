@@ -1,12 +1,12 @@
 //! Entry points: from a list of arguments to a tool's typed command.
 
 use std::ffi::OsString;
-use std::os::unix::ffi::OsStrExt;
 
 use clap::{Command, CommandFactory};
 
 use super::pflag::{Flags, Given, Parsed};
-use super::{Grammar, Inherited, Style, Tree};
+use super::placeholders::max_arguments;
+use super::{Grammar, Inherited, Style, Tree, is_completion_request};
 use crate::cmd::{Exit, Voice};
 
 /// What to print instead of running a command.
@@ -58,15 +58,15 @@ pub(crate) fn read_with_surplus<C: Tree>(
     let words = &expand_version_flag(words, voice)[..];
     let root = tree::<C>(words, voice, style);
     let grammar = Grammar { root: &root, voice, style };
-    let (path, parsed, inherited) = grammar.understand(words)?;
+    let reject = |said| grammar.distinguish_from_verdict(words, said);
+    let (path, parsed, inherited) = grammar.understand(words).map_err(reject)?;
     let line = canonical_line(&path, &parsed, grammar.style);
     let matched = pruned(&path, style)
         .try_get_matches_from_mut(line)
         .and_then(|mut found| C::from_arg_matches_mut(&mut found));
     match matched {
         Ok(args) => {
-            let usage = path[path.len() - 1].get_overridden_usage();
-            let limit = usage.and_then(|usage| max_arguments(&usage.to_string()));
+            let limit = max_arguments(path[path.len() - 1]);
             let surplus = parsed.args.into_iter().skip(limit.unwrap_or(usize::MAX)).collect();
             Ok((Line { args, inherited, dash: parsed.dash, given: parsed.given }, surplus))
         }
@@ -74,29 +74,15 @@ pub(crate) fn read_with_surplus<C: Tree>(
         Err(error) => {
             let text = error.render().to_string();
             let line = text.lines().next().unwrap_or_default();
-            Err(grammar.wrong_line(&path, line.strip_prefix("error: ").unwrap_or(line)))
+            Err(reject(grammar.wrong_line(&path, line.strip_prefix("error: ").unwrap_or(line))))
         }
     }
-}
-
-/// Counts the `<required>` and `[optional]` arguments in a usage line. `...` means no limit.
-fn max_arguments(usage: &str) -> Option<usize> {
-    let words: Vec<&str> = usage.split_whitespace().collect();
-    let is_flag = |word: &str| word.trim_start_matches('[').starts_with('-');
-    let arguments = words.windows(2).filter(|pair| {
-        let is_flag_value = is_flag(pair[0]) && !pair[0].ends_with(']');
-        pair[1].starts_with(['<', '['])
-            && pair[1] != "[options]"
-            && !is_flag(pair[1])
-            && !is_flag_value
-    });
-    (!usage.contains("...")).then(|| arguments.count())
 }
 
 /// Builds only the part of the command tree that `words` need.
 fn tree<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Command {
     let whole = || with_help(C::command());
-    if words.first().is_some_and(|word| word.as_bytes().starts_with(b"__complete")) {
+    if is_completion_request(words) {
         return whole();
     }
     let outline = with_help(C::outline());
@@ -108,6 +94,12 @@ fn tree<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Command {
             Some(full) => outline.mut_subcommand(name, |_| full),
             None => outline,
         },
+        // Suggestions for an unknown command include nested commands.
+        None if voice == Voice::Ours
+            && (Grammar { root: &outline, voice, style }).find(words).is_err() =>
+        {
+            whole()
+        }
         None => outline,
     }
 }
@@ -173,25 +165,8 @@ pub fn read_flags<A: clap::Args>(words: &[OsString]) -> Result<(A, Option<usize>
 }
 
 /// The root with cobra's `help` command, last as cobra adds it.
-fn with_help(root: Command) -> Command {
+pub(crate) fn with_help(root: Command) -> Command {
     let help =
         Command::new("help").about("Show the help of a command").override_usage("help [command]");
     root.disable_help_subcommand(true).subcommand(help)
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn usage_lines_give_the_argument_limit() {
-        for (usage, limit) in [
-            ("version", Some(0)),
-            ("get [options] <key> [range_end]", Some(2)),
-            ("grant-role <user name> <role name>", Some(2)),
-            ("disk --dir <directory>", Some(0)),
-            ("top [--watch] [prefix]", Some(1)),
-            ("lock <name> [command...]", None),
-        ] {
-            assert_eq!(super::max_arguments(usage), limit, "{usage}");
-        }
-    }
 }

@@ -43,16 +43,47 @@ pub enum Here {
 }
 
 impl Style {
+    /// Returns cobra's default style for a tool.
+    pub(in crate::cmd) const fn plain(name: &'static str) -> Self {
+        Self {
+            name,
+            our_name: name,
+            groups: &[],
+            help_footer: "",
+            help_has_description: true,
+            hides_globals: false,
+            root_has_help: false,
+            keeps_errors: false,
+            says_errors_twice: false,
+            whole_names: false,
+            bare_usage: &[],
+            exact_args: &[],
+            values: &[],
+            here: &[],
+        }
+    }
+
+    /// Returns the values of `--write-out` that the help of `command` lists.
+    pub(in crate::cmd) fn formats(&self, command: &str) -> Option<&'static [&'static str]> {
+        self.here(command, "write-out").map(|here| match here {
+            Here::Formats(names) => names,
+            Here::Says(_) => &["simple"],
+        })
+    }
+
+    /// Returns a warning if `command` accepts the format `typed` but prints text regardless.
+    pub(in crate::cmd) fn ignored_format(&self, command: &str, typed: &str) -> Option<String> {
+        (typed != "simple" && self.formats(command)? == ["simple"])
+            .then(|| format!("warning: -w has no effect on `{command}`"))
+    }
+
+    /// Finds the entry for a command such as `ekctl user get`: `user get`, else `user`, else `get`.
     pub(super) fn here(&self, command: &str, flag: &str) -> Option<Here> {
-        // `command` is a path such as `ekctl user get`. The longest matching suffix wins.
-        let matches = |each: &str| {
-            command.strip_suffix(each).is_some_and(|rest| rest.is_empty() || rest.ends_with(' '))
-        };
-        let found = self
-            .here
-            .iter()
-            .filter(|(each, name, _)| matches(each) && *name == flag)
-            .max_by_key(|(each, ..)| each.len());
+        let path = command.split_once(' ').map_or(command, |(_, path)| path);
+        let (group, leaf) = path.rsplit_once(' ').unwrap_or((path, path));
+        let found = [path, group, leaf].into_iter().find_map(|wanted| {
+            self.here.iter().rfind(|(each, name, _)| *each == wanted && *name == flag)
+        });
         found.map(|(_, _, here)| *here)
     }
 

@@ -23,9 +23,9 @@ impl<'c> Grammar<'c> {
 
     /// Every flag of a command in help, its own `--help` too.
     pub(super) fn all_flags(&self, path: &[&'c Command]) -> Flags<'c> {
-        let mut flags = Flags::of(path, self.beyond(), self.style.hides_globals);
+        let mut flags = Flags::of(path, self.beyond(), self.style.hides_globals && !self.beyond());
         if flags.find(b"help").is_none() {
-            let hidden = path.len() == 1 && self.style.root_has_help;
+            let hidden = path.len() == 1 && self.style.root_has_help && !self.beyond();
             let name =
                 if path.len() == 1 { self.style.name } else { path[path.len() - 1].get_name() };
             flags.0.push(Flag::help_for(name, hidden));

@@ -3,7 +3,10 @@
 use std::convert::Infallible;
 use std::ffi::OsString;
 use std::io::Write;
+use std::path::Path;
 use std::time::{Duration, Instant};
+
+use serde_json::json;
 
 use crate::client::defrag::{Condition, DefragError, RollingDefrag, Step};
 use crate::cmd::compat::cobra::BEYOND;
@@ -24,6 +27,9 @@ pub struct DefragArgs {
     /// free>200MiB, size>1GB, used<50%. Quote it in the shell.
     #[arg(long = "if", value_name = "string", help_heading = BEYOND)]
     pub only_if: Option<String>,
+    /// Print one JSON object per member instead of text
+    #[arg(long, help_heading = BEYOND)]
+    pub(crate) json: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -31,8 +37,11 @@ pub struct DefragArgs {
 pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failure> {
     let condition = args.only_if.as_deref().map(parse_condition).transpose()?;
     let mut setup = context.configure()?;
+    if setup.voice == Voice::Ours {
+        warn_about_directory(args, &setup);
+    }
     if setup.voice == Voice::Ours && (args.cluster || condition.is_some()) {
-        return run_rolling(&mut setup, args.cluster, condition, context);
+        return run_rolling(&mut setup, args, condition, context);
     }
     let runtime = runtime()?;
     let mut failed = false;
@@ -43,6 +52,9 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
         let began = Instant::now();
         let done = session.block_on(session.call("Maintenance/Defragment", client.defragment()));
         match done {
+            Ok(_) if args.json => {
+                print_json(&endpoint, "defragmented", Some(began.elapsed()), &mut context.out)?
+            }
             Ok(_) => print_finished(&endpoint, began.elapsed(), &mut context.out)?,
             Err(failure) => {
                 failed = true;
@@ -51,6 +63,19 @@ pub(crate) fn run(args: &DefragArgs, context: &mut Context) -> Result<(), Failur
         }
     }
     if failed { Err(Failure::Quiet(Exit::Error)) } else { Ok(()) }
+}
+
+/// A directory argument suggests that the user meant `ekutl defrag`.
+fn warn_about_directory(args: &DefragArgs, setup: &Setup) {
+    let Some(path) = args.args.iter().map(Path::new).find(|path| path.is_dir()) else {
+        return;
+    };
+    complain(&format!(
+        "warning: this command defragments the running member at {}, not a directory\n\
+         hint: for a stopped member, run `ekutl defrag {}`\n",
+        setup.globals.endpoints.join(", "),
+        crate::shell::quote_path(path)
+    ));
 }
 
 fn parse_condition(text: &str) -> Result<Condition, Failure> {
@@ -63,15 +88,15 @@ fn parse_condition(text: &str) -> Result<Condition, Failure> {
 
 fn run_rolling(
     setup: &mut Setup,
-    cluster: bool,
+    args: &DefragArgs,
     condition: Option<Condition>,
     context: &mut Context,
 ) -> Result<(), Failure> {
     let runtime = runtime()?;
-    let endpoints = setup.endpoints(cluster, &runtime, context)?;
+    let endpoints = setup.endpoints(args.cluster, &runtime, context)?;
     let session = setup.anonymous(&endpoints, &runtime, "etcd-client")?;
     let client = session.client.within(session.timeout());
-    let plan = session.block_on(RollingDefrag::plan(client, endpoints, cluster, condition));
+    let plan = session.block_on(RollingDefrag::plan(client, endpoints, args.cluster, condition));
     let mut rolling = plan.map_err(|error| {
         explain(error, &session).saying(|text| format!("nothing was defragmented: {text}"))
     })?;
@@ -80,6 +105,12 @@ fn run_rolling(
         session.block_on(rolling.next()).map_err(|error| explain(error, &session))?
     {
         match step {
+            Step::Learner | Step::Skipped { .. } if args.json => {
+                print_json(&endpoint, "skipped", None, &mut context.out)?
+            }
+            Step::Defragmented { took, .. } if args.json => {
+                print_json(&endpoint, "defragmented", Some(took), &mut context.out)?
+            }
             Step::Learner => {
                 complain(&format!("note: {endpoint}: a learner cannot be defragmented; skipped\n"))
             }
@@ -116,6 +147,21 @@ fn explain(error: DefragError, session: &Session) -> Failure {
         DefragError::NoLeader => Failure::error(format!("{error}\nhint: run `ekctl doctor`")),
         DefragError::Lagging { .. } => Failure::error(format!("{error}\n{STOPPED}")),
     }
+}
+
+fn print_json(
+    endpoint: &str,
+    status: &str,
+    took: Option<Duration>,
+    out: &mut dyn Write,
+) -> std::io::Result<()> {
+    let seconds = took.map(|took| took.as_secs_f64());
+    writeln!(
+        out,
+        "{}",
+        json!({ "endpoint": endpoint, "status": status, "took_seconds": seconds })
+    )?;
+    out.flush()
 }
 
 fn print_finished(endpoint: &str, took: Duration, out: &mut dyn Write) -> std::io::Result<()> {

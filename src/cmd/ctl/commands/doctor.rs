@@ -11,7 +11,7 @@ use crate::cmd::Exit;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::globals::Globals;
 use crate::cmd::ctl::session::Context;
-use crate::cmd::output::{Format, Look, Show, humanize, table};
+use crate::cmd::output::{Format, Look, Show, fit, humanize, table};
 
 const DETAILS: &str =
     "Checks reachability, leadership, quorum, lag, versions, quota use, fragmentation, alarms,
@@ -31,11 +31,23 @@ pub struct DoctorArgs {
     /// Read metrics from these URLs, for members whose client port does not serve them
     #[arg(long, value_name = "strings")]
     metrics_urls: Vec<String>,
+    /// Exit with 1 only for a failed check: with 128 for a usage error, and 2 for other errors
+    #[arg(long)]
+    strict_exit: bool,
     #[arg(hide = true)]
     args: Vec<OsString>,
 }
 
 pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
+    check(args, context).map_err(|failure| match failure {
+        Failure::Said { exit: Exit::Error, .. } if args.strict_exit => {
+            failure.exiting(Exit::CannotTell)
+        }
+        failure => failure,
+    })
+}
+
+fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
     if !args.args.is_empty() {
         return Err(Failure::args(
             "doctor takes no arguments\nhint: choose a cluster with --endpoints, or check files with `ekutl doctor`",
@@ -135,14 +147,15 @@ impl Show for Report {
             &headings,
             &self.survey.members.iter().map(member_row).collect::<Vec<_>>(),
         )?;
+        let width = fit::terminal_width().unwrap_or(usize::MAX);
         for finding in &self.findings {
             let (severity, message) = (finding.severity.name(), printable(&finding.message));
-            writeln!(out, "{severity:<8} {:<14} {message}", finding.check)?;
+            fit::paragraph(out, &format!("{severity:<8} {:<14} ", finding.check), &message, width)?;
             let first = finding.hint.iter().map(|hint| ("hint", hint, &finding.commands));
             let rest =
                 finding.then.iter().map(|stage| ("then", &stage.description, &stage.commands));
             for (label, text, commands) in first.chain(rest) {
-                writeln!(out, "         {label}: {}", printable(text))?;
+                fit::paragraph(out, &format!("         {label}: "), &printable(text), width)?;
                 for command in self.commands(finding, commands) {
                     writeln!(out, "           {}", printable(&command))?;
                 }
@@ -237,6 +250,7 @@ fn credential_flags(globals: &Globals) -> Vec<String> {
     }
     let user = globals.user.split(':').next().filter(|user| !user.is_empty());
     flags.extend(user.map(|user| format!("--user={user}")));
+    flags.extend(globals.password_file.iter().map(|file| format!("--password-file={file}")));
     flags
 }
 

@@ -6,7 +6,6 @@ pub(crate) mod backup;
 pub(crate) mod bench;
 pub(crate) mod check;
 pub(crate) mod compaction;
-pub(crate) mod completion;
 pub(crate) mod context;
 pub(crate) mod defrag;
 pub(crate) mod del;

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use clap::{Args, FromArgMatches};
 
-use super::{Session, Setup, complain, runtime};
+use super::{Session, Setup, complain, password_file, runtime};
 use crate::client::{self, Identity, Tls};
 use crate::cmd::analysis::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};
 use crate::cmd::compat::cobra::Inherited;
@@ -35,6 +35,7 @@ pub(crate) struct Context {
     started: Instant,
     /// Whether the user was prompted for a password.
     pub(super) asked_for_password: bool,
+    may_prompt: bool,
     kubernetes_formats: bool,
     /// Set by `select_kubernetes_printer` if a Kubernetes format was requested.
     pub(crate) kubernetes: Option<KubernetesPrinter>,
@@ -61,10 +62,20 @@ impl Context {
             inherited,
             started,
             asked_for_password: false,
+            may_prompt: true,
             kubernetes_formats: false,
             kubernetes: None,
             surplus,
         }
+    }
+
+    /// Creates a native context that never prompts and never runs a password command.
+    pub(crate) fn unattended(inherited: Inherited) -> Result<Self, Failure> {
+        let globals = globals_of(&inherited)?;
+        Ok(Self {
+            may_prompt: false,
+            ..Self::new(Voice::Ours, &[], globals, inherited, Vec::new())
+        })
     }
 
     /// Returns the start of the command plus `--command-timeout`.
@@ -122,7 +133,8 @@ impl Context {
             self.report_variable(&issue)?;
         }
         if self.voice == Voice::Ours {
-            let notes = config::contexts::apply(&mut inherited, &self.inherited)
+            password_file::apply(&mut inherited, &self.inherited)?;
+            let notes = config::contexts::apply(&mut inherited, &self.inherited, self.may_prompt)
                 .map_err(|error| Failure::args(error.to_string()))?;
             for note in notes {
                 complain(&format!("note: {note}\n"));
@@ -173,7 +185,7 @@ impl Context {
         let decodes =
             self.kubernetes_formats && KubernetesFormat::named(&globals.write_out).is_some();
         let format = named(if decodes { "simple" } else { &globals.write_out })
-            .ok_or_else(|| Failure::unknown_format(self.voice))?;
+            .ok_or_else(Failure::unknown_format)?;
         let look = Look { hex: globals.hex, ..Look::of(format) };
         let mut setup = Setup { voice: self.voice, globals, inherited, look, tls, identity };
         if !setup.globals.member.is_empty() {
@@ -254,6 +266,9 @@ impl Context {
             return Ok(Identity::Token(globals.auth_jwt_token.clone()));
         }
         if globals.user.is_empty() {
+            if self.inherited.is_given("password-file") {
+                return Err(Failure::args("--password-file requires --user"));
+            }
             return Ok(Identity::None);
         }
         let (user, password) = if !globals.password.is_empty() {
@@ -284,6 +299,9 @@ impl Context {
 
     /// Asks for a password on the terminal, or takes a line of stdin.
     pub(crate) fn ask(&mut self, prompt: &str) -> Result<String, Failure> {
+        if !self.may_prompt {
+            return Err(Failure::error("a password is required"));
+        }
         // etcdctl prompts on stdout, which would corrupt redirected output.
         let answer = match self.voice {
             Voice::Ours if !self.out.is_terminal() => password::ask(prompt, &mut io::stderr()),

@@ -13,6 +13,7 @@ mod call;
 mod context;
 mod leader;
 mod member;
+mod password_file;
 mod runtime;
 mod setup;
 mod source;

@@ -28,7 +28,11 @@ impl Values {
     /// The value is invalid. The message is etcd's.
     pub(crate) fn set(&mut self, flag: &'static Flag, value: &str) -> Result<(), String> {
         let number = |good: bool| if good { Ok(()) } else { Err("parse error".to_owned()) };
-        let mut value = value.to_owned();
+        let mut value = match (flag.name.rsplit('-').next(), crate::size::parse_with_unit(value)) {
+            (Some("bytes"), Some(bytes)) => bytes.to_string(),
+            (Some("megabytes"), Some(bytes)) => bytes.div_ceil(1 << 20).to_string(),
+            _ => value.to_owned(),
+        };
         let bytes = value.as_bytes();
         match flag.kind {
             Kind::Text | Kind::List => {}

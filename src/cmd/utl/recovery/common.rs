@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use super::{Context, Exit, Failure};
-use crate::cmd::output::{Look, Show, legible};
+use crate::cmd::output::{Look, Show, fit, legible};
 use crate::recovery::{Error, Input};
 
 const LINE_WIDTH: usize = 100;
@@ -94,16 +94,8 @@ pub(super) fn failure(error: Error) -> Failure {
 
 /// Writes `text` after `prefix`, escaped and wrapped with a hanging indent.
 pub(super) fn paragraph(out: &mut dyn Write, prefix: &str, text: &str) -> io::Result<()> {
-    let mut line = prefix.to_owned();
-    for word in legible(text).split(' ') {
-        if line.len() > prefix.len() && line.len() + word.len() > LINE_WIDTH {
-            writeln!(out, "{}", line.trim_end())?;
-            line = " ".repeat(prefix.len());
-        }
-        line.push_str(word);
-        line.push(' ');
-    }
-    writeln!(out, "{}", line.trim_end())
+    let width = fit::terminal_width().map_or(LINE_WIDTH, |width| width.min(LINE_WIDTH));
+    fit::paragraph(out, prefix, &legible(text), width)
 }
 
 /// Writes a heading and its items, unless there are none.

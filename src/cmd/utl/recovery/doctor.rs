@@ -7,6 +7,7 @@ use super::common::{self, SourceArgs, abridge, paragraph, section};
 use super::{Context, Exit, Failure};
 use crate::cmd::Progress;
 use crate::cmd::compat::cobra;
+use crate::cmd::input::Renaming;
 use crate::cmd::output::{Format, Look, Show, humanize, legible, table};
 use crate::recovery::{
     ClusterDiagnosis, Diagnosis, EtcdVersion, Start, Step, compare_members, diagnose,
@@ -39,14 +40,14 @@ pub(super) fn run(args: &DoctorArgs, context: &mut Context) -> Result<Exit, Fail
     if arguments.len() > 1 || args.quorum_lost {
         return compare(args, &arguments, version, context);
     }
-    let look = common::look::<Diagnosis>(context)?;
+    let look = look(context)?;
     let path = args.source.unpack(context)?;
     let archive = context.is_unpacked(&path).then_some(args.source.argument()?);
     let progress = Progress::until_done(context.voice, "diagnosing");
     let diagnosis =
         diagnose(args.source.input(&path, context), version, archive).map_err(common::failure)?;
     drop(progress);
-    context.show(&look, &diagnosis)?;
+    show(&look, &diagnosis, context)?;
     Ok(match (diagnosis.damaged, diagnosis.start) {
         (false, Start::Starts) => Exit::Success,
         (false, Start::Unknown) => Exit::CannotTell,
@@ -60,7 +61,7 @@ fn compare(
     version: Option<EtcdVersion>,
     context: &mut Context,
 ) -> Result<Exit, Failure> {
-    let look = common::look::<ClusterDiagnosis>(context)?;
+    let look = look(context)?;
     let paths = arguments.iter().map(|argument| args.source.unpack_one(argument, context));
     let paths = paths.collect::<Result<Vec<_>, _>>()?;
     let mut inputs = Vec::new();
@@ -79,12 +80,33 @@ fn compare(
     let progress = Progress::until_done(context.voice, "comparing");
     let diagnosis = compare_members(&inputs, version, args.quorum_lost).map_err(common::failure)?;
     drop(progress);
-    context.show(&look, &diagnosis)?;
+    show(&look, &diagnosis, context)?;
     Ok(match (diagnosis.has_problem(), diagnosis.is_incomplete) {
         (true, _) => Exit::Error,
         (false, true) => Exit::CannotTell,
         (false, false) => Exit::Success,
     })
+}
+
+/// Accepts the formats of `ekctl doctor`.
+fn look(context: &Context) -> Result<Look, Failure> {
+    match Format::named_by_us(&context.write_out) {
+        Some(format @ (Format::Ndjson | Format::Yaml)) => Ok(Look::of(format)),
+        Some(Format::Grid) => Ok(Look::of(Format::Simple)),
+        _ => common::look::<Diagnosis>(context),
+    }
+}
+
+fn show(look: &Look, report: &impl Show, context: &mut Context) -> Result<(), Failure> {
+    if !matches!(look.format, Format::Ndjson | Format::Yaml) {
+        return context.show(look, report);
+    }
+    // Replace temporary paths first, so that YAML quotes the final names.
+    let mut json = Vec::new();
+    let mut renaming = Renaming::new(&mut json, context.inputs.get_mut(), true);
+    report.json(look, &mut renaming)?;
+    renaming.finish()?;
+    Ok(look.convert_report(&json, &mut context.out)?)
 }
 
 impl Show for Diagnosis {

@@ -220,7 +220,7 @@ async fn each_cause_has_its_message_in_both_modes() {
         (
             "put k v --endpoints=EP",
             leaderless.endpoint(),
-            "Error: EP: etcdserver: no leader\nhint: a majority of members must be connected; run `ekctl endpoint status` on each to find those that are down",
+            "Error: EP: etcdserver: no leader\nhint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`",
             1,
             "Error: etcdserver: no leader",
             1,

@@ -12,7 +12,7 @@ use tokio::sync::Semaphore;
 use super::harness::{call, call_in, header, ranged, said, unexpected};
 use crate::support::fake_server::{Exchange, Fake};
 
-const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl endpoint status` on each to find those that are down\n";
+const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`\n";
 
 /// A call whose log lines count: its stderr whole, and the exit code.
 async fn logged(fake: &Fake, line: &str) -> (String, i32) {
@@ -97,13 +97,14 @@ fn refusal(reason: &str) -> WatchResponse {
 #[tokio::test(flavor = "multi_thread")]
 async fn without_a_leader_the_member_that_was_asked_says_so() {
     let fake = leaderless().await;
-    let told = format!("{}: no response within", fake.endpoint());
+    let told = format!("{} has no leader: timed out after", fake.endpoint());
     for line in ["get k", "get k --stream", "get k --prefix", "user list", "history k", "put k v"] {
         let args: Vec<_> = line.split(' ').chain(["--command-timeout=200ms"]).collect();
         let got = call("ekctl", &fake, &args, "").await;
         assert_eq!(got.code, 1, "{line}: {got:?}");
         assert!(
-            got.stderr.contains(&told) && got.stderr.contains(": it has no leader\n"),
+            got.stderr.starts_with(&format!("Error: {told}"))
+                && got.stderr.contains("ekctl doctor"),
             "{got:?}"
         );
         // Of a write there is more to say.
@@ -112,7 +113,7 @@ async fn without_a_leader_the_member_that_was_asked_says_so() {
     let original = call("etcdctl", &fake, &["get", "k", "--command-timeout=200ms"], "").await;
     assert_eq!(original, said("", "Error: context deadline exceeded\n", 1));
     let health = call("ekctl", &fake, &["endpoint", "health", "--command-timeout=200ms"], "").await;
-    assert!(health.code == 1 && health.stderr.contains(": it has no leader\n"), "{health:?}");
+    assert!(health.code == 1 && health.stderr.contains(&told), "{health:?}");
     // What goes on trying says so: the fake lets it go only then.
     let fake = leaderless().await;
     let watch = call("ekctl", &fake, &["watch", "k", "--command-timeout=200ms"], "").await;
@@ -136,8 +137,8 @@ async fn a_lock_that_nobody_is_known_to_hold_is_no_conflict() {
     let fake = leaderless().await;
     let got = call("ekctl", &fake, &["lock", "a", "--wait=200ms"], "").await;
     assert_eq!((got.code, got.stdout.as_str()), (1, ""), "{got:?}");
-    assert!(got.stderr.starts_with("Error: not locked within 200ms: timed out after"), "{got:?}");
-    assert!(got.stderr.contains("it has no leader"), "{got:?}");
+    let cause = format!("{} has no leader: timed out after", fake.endpoint());
+    assert!(got.stderr.starts_with(&format!("Error: not locked within 200ms: {cause}")), "{got:?}");
     assert_eq!(fake.count("Range"), 0, "nobody could say who holds it");
     // In the queue, and then the member loses its leader.
     for (answers, code, part) in [(true, 7, "held by lease 5"), (false, 1, "timed out after")] {

@@ -293,6 +293,12 @@ fn who_wants_a_directory_says_what_is_there() {
             ("data/member/snap/db", "expected a data directory, found its database file; use data"),
             ("data/member/wal", "; did you mean /"),
         ] {
+            // `members` also reads database files.
+            let words = match (command, path) {
+                ("ekutl members PATH", "data/member/snap/db") => continue,
+                ("ekutl members PATH", "file") => "file: no valid meta page",
+                _ => words,
+            };
             let said = place.say(&command.replace("PATH", path));
             assert_eq!((said.code, said.stdout.as_str()), (1, ""), "{command} {path}: {said:?}");
             assert!(said.stderr.contains(words), "{command} {path}: {said:?}");

@@ -51,8 +51,8 @@ struct Report {
 }
 
 pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Failure> {
-    let format = Format::named_by_us(&context.globals.write_out)
-        .ok_or_else(|| Failure::unknown_format(context.voice))?;
+    let format =
+        Format::named_by_us(&context.globals.write_out).ok_or_else(Failure::unknown_format)?;
     let look = Look::of(format);
     look.allows::<Report>()?;
     if args.size == 0 || args.size > 64 << 20 || args.count == 0 {

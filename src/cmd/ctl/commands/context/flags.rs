@@ -34,6 +34,7 @@ pub(super) fn collect(add: Option<&AddArgs>, context: &Context) -> Result<Cluste
         auth_jwt_token,
         user,
         password,
+        password_file,
         context: base,
         member,
         debug: _,
@@ -61,7 +62,10 @@ pub(super) fn collect(add: Option<&AddArgs>, context: &Context) -> Result<Cluste
         Some(pair) if password.is_empty() => pair,
         _ => (user.as_str(), password.as_str()),
     };
-    let password_file = add.and_then(|add| non_empty(&add.password_file)).map(OsString::from);
+    let password_file = add
+        .and_then(|add| non_empty(&add.password_file))
+        .or_else(|| password_file.clone())
+        .map(OsString::from);
     let cluster = ClusterContext {
         endpoints,
         cacert: absolute_file("cacert", cacert.as_deref())?,

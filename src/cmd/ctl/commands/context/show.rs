@@ -11,8 +11,8 @@ use crate::cmd::output::{Format, Look, Show, json, table};
 
 /// These commands read no environment and call no cluster; the format is checked all the same.
 pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Failure> {
-    let format = Format::named_by_us(&context.globals.write_out)
-        .ok_or_else(|| Failure::unknown_format(context.voice))?;
+    let format =
+        Format::named_by_us(&context.globals.write_out).ok_or_else(Failure::unknown_format)?;
     context.show(&Look::of(format), answer)
 }
 

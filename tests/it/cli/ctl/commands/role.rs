@@ -48,7 +48,12 @@ async fn get_supports_each_format() {
     let calls = fake.seen.lock().unwrap().len();
     assert_eq!(
         call("ekctl", &fake, &["role", "get", "r1", "-w", "table"], "").await,
-        said("", "Error: table not supported as output format\n", 4)
+        said(
+            "",
+            "Error: table not supported as output format\n\
+             hint: `ekctl role get` supports fields, json, protobuf, simple, ndjson, yaml\n",
+            4
+        )
     );
     assert_eq!(fake.seen.lock().unwrap().len(), calls, "refused before the call");
 }

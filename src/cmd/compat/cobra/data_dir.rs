@@ -1,0 +1,48 @@
+//! Lets a data directory be either an argument or the value of `--data-dir`, in native mode.
+
+use std::os::unix::ffi::OsStrExt;
+
+use clap::builder::ValueParser;
+use clap::{Arg, ArgAction, Command};
+
+use super::pflag::{BEYOND, Flags, Parsed, given};
+use super::placeholders::{Placeholder, placeholders};
+
+const FLAG: &str = "data-dir";
+const ALIAS_ID: &str = "data_dir_as_argument";
+
+/// Adds `--data-dir` to each command that takes its input as an argument.
+pub(in crate::cmd) fn with_data_dir_flag(command: Command) -> Command {
+    let has_flag = command.get_arguments().any(|arg| arg.get_long() == Some(FLAG));
+    let has_input = placeholders(&command).iter().any(|each| each.is_path() && each.name != "file");
+    // A flag would leave the order of two inputs unclear.
+    if has_flag || !has_input || command.get_name() == "diff" {
+        return command.mut_subcommands(with_data_dir_flag);
+    }
+    command.arg(
+        Arg::new(ALIAS_ID)
+            .long(FLAG)
+            .value_name("dir")
+            .value_parser(ValueParser::os_string())
+            .action(ArgAction::Append)
+            .help("Read this directory; the same as passing it as an argument")
+            .help_heading(BEYOND)
+            .hide_short_help(true),
+    )
+}
+
+/// Rewrites the line into the form that `command` reads.
+pub(super) fn normalize(command: &Command, flags: &Flags<'_>, parsed: &mut Parsed) {
+    let Some(flag) = flags.find(FLAG.as_bytes()) else { return };
+    match parsed.given.iter().position(|given| given.name == FLAG) {
+        Some(index) if command.get_arguments().any(|arg| arg.get_id() == ALIAS_ID) => {
+            let is_first = placeholders(command).first().is_some_and(Placeholder::is_path);
+            let at = if is_first { 0 } else { parsed.args.len() };
+            parsed.args.splice(at..at, parsed.given.remove(index).values);
+        }
+        None if flag.required && parsed.args.len() == 1 && placeholders(command).is_empty() => {
+            parsed.given.extend(given(flag, parsed.args.remove(0).as_bytes()));
+        }
+        _ => {}
+    }
+}

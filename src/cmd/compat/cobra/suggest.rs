@@ -1,0 +1,164 @@
+//! Suggests the command, flag or format that the user probably meant, in native mode.
+
+use clap::Command;
+
+use super::{DASH_HINT, Grammar, Style, usage};
+use crate::cmd::definitions::sibling;
+
+/// Names that other tools use for the same action. Only commands that exist are suggested.
+const COMMAND_SYNONYMS: &[&[&str]] = &[
+    &["ls", "list", "dir", "keys", "tree", "list-bucket"],
+    &["rm", "del", "delete", "remove", "rmdir", "revoke"],
+    &["get", "cat", "read", "show", "describe"],
+    &["put", "set", "write", "mk", "create", "add", "grant"],
+    &["cp", "copy"],
+    &["mv", "move", "rename"],
+    &["grep", "find", "search"],
+    &["revert", "rollback", "undo", "undelete"],
+    &["history", "log"],
+    &["top", "du"],
+    &["diff", "compare"],
+    &["export", "dump"],
+    &["import", "load"],
+    &["browse", "ui", "tui"],
+    &["defrag", "defragment"],
+    &["verify", "fsck"],
+    &["salvage", "repair", "recover"],
+    &["status", "info"],
+    &["health", "cluster-health", "ping"],
+    &["timetolive", "ttl"],
+    &["keep-alive", "renew"],
+    &["context", "config", "ctx"],
+    &["member", "members"],
+    &["use", "switch"],
+];
+
+/// Each flag, and what other tools call it.
+const FLAG_SYNONYMS: &[(&str, &[&str])] = &[
+    ("write-out", &["o", "ojson", "oyaml", "output", "format", "json", "yaml"]),
+    ("out", &["o", "output"]),
+    ("endpoints", &["e", "host", "server", "url", "peers"]),
+    ("prefix", &["r", "recursive"]),
+    ("namespace", &["n"]),
+    ("file", &["f"]),
+    ("user", &["u", "username"]),
+    ("rev", &["revision"]),
+    ("cacert", &["ca", "ca-file", "trusted-ca-file"]),
+    ("cert", &["cert-file"]),
+    ("key", &["key-file"]),
+    ("command-timeout", &["timeout"]),
+    ("insecure-skip-tls-verify", &["insecure"]),
+];
+
+/// These only print a pointer to `ekutl`.
+const MOVED: [&str; 2] = ["ekctl snapshot status", "ekctl snapshot restore"];
+
+impl<'c> Grammar<'c> {
+    /// Returns the full names of the commands that `typed` may mean after `path`.
+    pub(super) fn similar_commands(&self, path: &[&'c Command], typed: &str) -> Vec<String> {
+        let (parent, prefix) = (path[path.len() - 1], self.our_path(path));
+        let group = COMMAND_SYNONYMS.iter().find(|group| group.contains(&typed));
+        let is_synonym =
+            |name: &str| name == typed || group.is_some_and(|group| group.contains(&name));
+        let mut found = search(parent, &prefix, 1, &is_synonym);
+        if found.is_empty() {
+            found = search(parent, &prefix, 2, &is_synonym);
+            if let Some((name, other)) = self.in_sibling(path) {
+                found.extend(search(&other, &name, 2, &is_synonym));
+            }
+        }
+        found
+    }
+
+    /// Returns the hints for pflag's `error`, one per line.
+    pub(super) fn flag_hints(&self, path: &[&'c Command], error: &str) -> Vec<String> {
+        let command = path[path.len() - 1];
+        let long = error.strip_prefix("unknown flag: --");
+        let short = error.strip_prefix("unknown shorthand flag: ");
+        let short = short.and_then(|rest| rest.split_once(" in -")?.1.split('=').next());
+        let mut hints = Vec::new();
+        hints.extend(long.or(short).and_then(|typed| self.similar_flag(path, typed)));
+        let is_unknown = long.or(short).is_some();
+        let may_be_argument = error.starts_with("bad flag syntax")
+            || (short.is_some() && hints.is_empty())
+            || (is_unknown && usage::usage_line(command).contains("[value]"));
+        if may_be_argument && !command.has_subcommands() {
+            hints.push(DASH_HINT.to_owned());
+        }
+        hints
+    }
+
+    fn similar_flag(&self, path: &[&'c Command], typed: &str) -> Option<String> {
+        let flags = self.all_flags(path);
+        let synonyms = FLAG_SYNONYMS.iter().filter(|(_, others)| others.contains(&typed));
+        let mut found: Vec<_> =
+            synonyms.filter_map(|(name, _)| flags.find(name.as_bytes())).collect();
+        if found.is_empty() {
+            if let Some((name, other)) = self.in_sibling(path)
+                && flags.find(typed.as_bytes()).is_none()
+                && other.get_arguments().any(|arg| arg.get_long() == Some(typed))
+            {
+                return Some(format!("hint: --{typed} is a flag of `{name}`"));
+            }
+            let names = flags.0.iter().filter(|flag| !flag.hidden).map(|flag| flag.name);
+            found.extend(flags.find(closest(typed, names)?.as_bytes()));
+        }
+        let names = found.iter().map(|flag| match flag.short {
+            Some(short) => format!("-{short} (--{})", flag.name),
+            None => format!("--{}", flag.name),
+        });
+        Some(format!("hint: did you mean {}?", names.collect::<Vec<_>>().join(" or ")))
+    }
+
+    /// Returns the full name and definition of the same command in the other tool.
+    fn in_sibling(&self, path: &[&'c Command]) -> Option<(String, Command)> {
+        let root = sibling(self.style.our_name)?;
+        let mut names = path[1..].iter().map(|command| command.get_name());
+        let command = names.try_fold(&root, |parent, name| parent.find_subcommand(name))?;
+        let name = self.our_path(path).replacen(self.style.our_name, root.get_name(), 1);
+        Some((name, command.clone()))
+    }
+}
+
+impl Style {
+    /// Returns the hint for a value of `--write-out` that `command` rejected.
+    pub(in crate::cmd) fn format_hint(&self, command: &str, typed: &str) -> String {
+        let Some(formats) = self.formats(command) else {
+            return format!("`{command} --help` lists the formats");
+        };
+        let similar = closest(typed, formats.iter().copied()).filter(|name| *name != typed);
+        let question = similar.map(|name| format!("did you mean -w {name}? ")).unwrap_or_default();
+        format!("{question}`{command}` supports {}", formats.join(", "))
+    }
+}
+
+/// Returns the full names of the matching commands, down to `depth` levels below `parent`.
+fn search(
+    parent: &Command,
+    prefix: &str,
+    depth: u8,
+    is_match: &dyn Fn(&str) -> bool,
+) -> Vec<String> {
+    let mut found = Vec::new();
+    for child in parent.get_subcommands().filter(|child| !child.is_hide_set()) {
+        let name = format!("{prefix} {}", child.get_name());
+        if is_match(child.get_name()) && !MOVED.contains(&name.as_str()) {
+            found.push(name);
+        } else if depth > 1 {
+            found.extend(search(child, &name, depth - 1, is_match));
+        }
+    }
+    found
+}
+
+fn closest<'a>(typed: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+    names.filter_map(|name| Some((distance(typed, name)?, name))).min().map(|(_, name)| name)
+}
+
+/// Returns the edit distance if `typed` looks like a misspelling or the start of `name`.
+fn distance(typed: &str, name: &str) -> Option<usize> {
+    let typed = typed.to_lowercase().replace('_', "-");
+    let distance = strsim::damerau_levenshtein(&typed, name);
+    let is_start = typed.len() >= 3 && name.starts_with(&typed);
+    (is_start || distance <= (typed.len() + 1) / 4).then_some(distance)
+}

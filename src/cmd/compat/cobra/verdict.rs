@@ -1,0 +1,35 @@
+//! Keeps a usage error from looking like the result of a check, in native mode.
+
+use std::ffi::OsString;
+
+use super::{Grammar, Said};
+use crate::cmd::Exit;
+
+/// The flag that reserves exit code 1 for results.
+const STRICT_EXIT: &str = "strict-exit";
+
+impl Grammar<'_> {
+    /// Changes the exit code of a usage error, or explains it where scripts may rely on it.
+    pub(super) fn distinguish_from_verdict(&self, words: &[OsString], mut said: Said) -> Said {
+        if !self.beyond() || said.exit != Exit::Error {
+            return said;
+        }
+        let path = self.find(words).map_or_else(|_| vec![self.root], |found| found.path);
+        let flags = self.all_flags(&path);
+        let has_flag = flags.find(STRICT_EXIT.as_bytes()).is_some();
+        // The line as a whole did not parse, so look at each word alone.
+        let is_strict = words.iter().take_while(|word| *word != "--").any(|word| {
+            let given = flags.parse(std::slice::from_ref(word)).unwrap_or_default().given;
+            given.iter().any(|given| given.name == STRICT_EXIT && given.values == ["true"])
+        });
+        match path[path.len() - 1].get_name() {
+            _ if is_strict => said.exit = Exit::BadArgs,
+            "diff" | "grep" => said.exit = Exit::CannotTell,
+            "verify" | "doctor" | "salvage" | "members" | "snap" if has_flag => said.stderr.push_str(
+                "note: nothing was checked; with --strict-exit, a usage error exits with 128 instead of 1\n",
+            ),
+            _ => {}
+        }
+        said
+    }
+}

@@ -1,0 +1,12 @@
+//! Shell completion for all five tools.
+//!
+//! Each shell has one script, which knows no commands or flags. It calls the tool's hidden
+//! `__complete` command, and `compat::cobra` answers from the command definitions.
+
+mod scripts;
+mod standalone;
+mod values;
+
+pub(in crate::cmd) use scripts::{SHELLS, script};
+pub(in crate::cmd) use standalone::{command, intercept};
+pub(in crate::cmd) use values::fixed_values;

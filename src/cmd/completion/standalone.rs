@@ -1,0 +1,53 @@
+//! Completion for `ekd` and `ek-dump-logs`, which have their own parsers.
+
+use std::ffi::OsString;
+use std::io;
+
+use clap::Command;
+
+use super::{SHELLS, script};
+use crate::cmd::compat::cobra::{self, Said, Style};
+use crate::cmd::ctl::{say, unwritable};
+use crate::cmd::{Exit, Voice};
+
+/// Returns the definition of the `completion` command of `tool`.
+pub(in crate::cmd) fn command(tool: &str) -> Command {
+    Command::new("completion")
+        .about("Print a shell completion script")
+        .override_usage(format!("{tool} completion <{}>", SHELLS.join("|")))
+        .after_help(format!("Examples:\n  source <({tool} completion bash)"))
+}
+
+/// Runs `completion` or `__complete`. Returns `None` for any other command line.
+pub(in crate::cmd) fn intercept(
+    tool: &'static str,
+    definition: fn() -> Command,
+    args: &[OsString],
+) -> Option<Exit> {
+    let style = Style::plain(tool);
+    if cobra::is_completion_request(args) {
+        let root = definition().mut_args(|arg| {
+            // The flags of `ekd` also apply to `ekd run`.
+            let arg = arg.global(true);
+            if arg.is_require_equals_set() { arg.value_name("bool") } else { arg }
+        });
+        return Some(say(&cobra::complete(&root, &style, args, &|_| None)));
+    }
+    let (name, rest) = args.split_first().filter(|(name, _)| *name == "completion")?;
+    let help = command(tool).render_help().to_string();
+    Some(match rest {
+        [shell] if SHELLS.iter().any(|known| shell == known) => {
+            let written = script(rest, &style, Voice::Ours, &mut io::stdout());
+            written.map_or_else(|error| unwritable(&error), |()| Exit::Success)
+        }
+        // The input of `ek-dump-logs` can have this name.
+        _ if std::path::Path::new(name).exists() => return None,
+        [flag] if flag == "-h" || flag == "--help" => {
+            say(&Said { stdout: help, stderr: String::new(), exit: Exit::Success })
+        }
+        _ => {
+            let stderr = format!("Error: expected one of these shells: {}\n", SHELLS.join(", "));
+            say(&Said { stdout: String::new(), stderr, exit: Exit::Error })
+        }
+    })
+}

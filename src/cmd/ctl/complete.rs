@@ -1,0 +1,102 @@
+//! Completes the names that only the cluster or the configuration file knows.
+
+use std::ffi::OsString;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::{Duration, Instant};
+
+use clap::CommandFactory;
+
+use super::cli::{Ctl, STYLE};
+use super::session::Context;
+use crate::client::{self, Client};
+use crate::cmd::compat::cobra::{self, Said, Slot};
+use crate::cmd::config::contexts::{Contexts, config_path};
+use crate::pb::etcdserverpb::MemberListRequest;
+
+/// The time for connecting, logging in and all requests. The shell is blocked meanwhile.
+const TIMEOUT: Duration = Duration::from_secs(1);
+const MAX_KEYS: usize = 1000;
+
+/// What a cluster can list.
+#[derive(Debug, Clone, Copy)]
+enum Subject {
+    Keys,
+    Members,
+    Users,
+    Roles,
+    Leases,
+}
+
+/// Answers a `__complete` command line.
+pub(super) fn run(words: &[OsString]) -> Said {
+    cobra::complete(&cobra::with_help(Ctl::command()), &STYLE, words, &look_up)
+}
+
+fn look_up(slot: &Slot<'_>) -> Option<Vec<String>> {
+    // Of alternatives such as `<key|prefix>`, the first decides.
+    let name = slot.name.split('|').next().unwrap_or_default().trim();
+    let subject = match (slot.inherited.command(), name) {
+        (_, "--context")
+        | ("ekctl context use" | "ekctl context show" | "ekctl context remove", "name") => {
+            let saved = config_path().and_then(|file| Contexts::read(&file)).unwrap_or_default();
+            return Some(saved.contexts.into_keys().collect());
+        }
+        ("ekctl role add", "role name") => return Some(Vec::new()),
+        ("ekctl cp" | "ekctl mv", name) if !name.starts_with('-') => Subject::Keys,
+        (_, "key" | "prefix" | "range_end" | "endkey") => Subject::Keys,
+        (_, "--prefix" | "--exact-key") => Subject::Keys,
+        (_, "member" | "--member") => Subject::Members,
+        (_, "user name") => Subject::Users,
+        (_, "role name") => Subject::Roles,
+        (_, "leaseID" | "--lease") => Subject::Leases,
+        _ => return None,
+    };
+    Some(ask_cluster(subject, slot).unwrap_or_default())
+}
+
+#[expect(clippy::disallowed_methods, reason = "completion has no files or terminal state to clean")]
+fn ask_cluster(subject: Subject, slot: &Slot<'_>) -> Option<Vec<String>> {
+    let deadline = Instant::now() + TIMEOUT;
+    // Request deadlines do not cover SRV lookups, or a certificate file that blocks.
+    let (_running, finished) = mpsc::channel::<()>();
+    std::thread::spawn(move || {
+        if finished.recv_timeout(TIMEOUT + TIMEOUT / 2) == Err(RecvTimeoutError::Timeout) {
+            std::process::exit(1);
+        }
+    });
+    let mut inherited = slot.inherited.clone();
+    inherited.given.retain(|given| given.name != "write-out");
+    inherited.set("write-out", b"simple").ok()?;
+    let session = Context::unattended(inherited).ok()?.connect().ok()?;
+    session.block_on(list(&session.by(deadline), subject, slot.typed)).ok()
+}
+
+async fn list(
+    client: &Client,
+    subject: Subject,
+    typed: &str,
+) -> Result<Vec<String>, client::Error> {
+    Ok(match subject {
+        Subject::Keys => {
+            let segments = client.next_segments(typed.as_bytes(), MAX_KEYS).await?;
+            let names = segments.names.into_iter().filter_map(|name| String::from_utf8(name).ok());
+            // A shell inserts what all candidates share, which would be wrong for a partial list.
+            names.chain(segments.is_partial.then(|| typed.to_owned())).collect()
+        }
+        Subject::Members => {
+            let list = client.member_list(MemberListRequest { linearizable: false }).await?;
+            let earlier = typed.trim_end_matches(|c| c != ',');
+            let names = list.members.into_iter().map(|member| match member.name.as_str() {
+                "" => format!("{earlier}{:x}", member.id),
+                name => format!("{earlier}{name}"),
+            });
+            names.collect()
+        }
+        Subject::Users => client.user_list().await?.users,
+        Subject::Roles => client.role_list().await?.roles,
+        Subject::Leases => {
+            let leases = client.lease_leases().await?.leases;
+            leases.iter().map(|lease| format!("{:016x}", lease.id)).collect()
+        }
+    })
+}

@@ -1,0 +1,100 @@
+//! Spellings, units and exit codes that work alike in every command.
+
+use super::harness::Home;
+
+#[test]
+fn a_data_directory_is_an_argument_or_a_flag() {
+    let home = Home::new();
+    home.ok("cp -r $REPO/tests/fixtures/data-3.6 d");
+    for command in [
+        "verify",
+        "members",
+        "hashkv",
+        "top",
+        "get '' --prefix",
+        "auth show",
+        "migrate --target-version 3.6 --dry-run",
+    ] {
+        let expected = home.ok(&format!("ekutl {command} d"));
+        assert_eq!(home.ok(&format!("ekutl --data-dir d {command}")), expected, "{command}");
+    }
+    assert!(home.run("ekutl defrag d").stderr.starts_with("d: defragmented"));
+    assert_eq!(home.run("ekutl verify d --data-dir other").code, 128);
+    assert!(home.run("ekctl defrag d").stderr.contains("run `ekutl defrag d`"));
+}
+
+#[test]
+fn members_reads_a_snapshot() {
+    let home = Home::with_server(&[]);
+    let json = |line| serde_json::from_str::<serde_json::Value>(&home.ok(line)).unwrap();
+    home.ok("ekctl snapshot save a.db; gzip a.db");
+    let live = json("ekctl member ls -w json");
+    assert_eq!(json("ekutl members a.db.gz -w json")["database"]["members"], live["members"]);
+    assert!(home.ok("ekutl members a.db.gz").contains("│ voter │   m0 │"));
+    assert_eq!(home.run("echo text > text; ekutl members text").code, 1);
+}
+
+#[test]
+fn strict_exit_reserves_code_1_for_findings() {
+    let home = Home::new();
+    home.ok("head -c 12288 $REPO/tests/fixtures/db/auth-3.7.1.db > cut.db");
+    for (line, default, strict) in [
+        ("ekutl verify cut.db", 1, 1),
+        ("ekutl verify cut.db --nope", 1, 128),
+        ("ekutl verify cut.db --max-unpacked-size x", 1, 128),
+        ("ekutl verfy cut.db", 1, 128),
+        ("ekutl diff --nope", 2, 128),
+        ("ekctl doctor --nope", 1, 128),
+        ("ekutl verify missing", 2, 2),
+        ("ekutl members missing", 1, 2),
+        ("ekutl get k missing", 1, 2),
+    ] {
+        let codes = ["", "--strict-exit"].map(|flag| home.run(&format!("{line} {flag}")).code);
+        assert_eq!(codes, [default, strict], "{line}");
+    }
+    assert!(home.run("ekutl verify --nope").stderr.contains("note: nothing was checked"));
+}
+
+#[test]
+fn sizes_take_units() {
+    let home = Home::with_server(&["--quota-backend-bytes", "1.5GiB"]);
+    assert!(home.ok("ekctl endpoint status -w json").contains("\"dbSizeQuota\":1610612736"));
+    for (line, limit) in [
+        ("ekctl --max-request-bytes 1KiB", 1024),
+        ("ekctl --max-request-bytes 0x1B", 27),
+        ("ETCDCTL_MAX_REQUEST_BYTES=1kB ekctl", 1000),
+    ] {
+        let got = home.run(&format!("{line} put k {}", "x".repeat(2000)));
+        assert!(got.stderr.contains(&format!("vs. {limit})")), "{got:?}");
+    }
+    for (condition, status) in [("size>1g", "skipped"), ("size>1k", "defragmented")] {
+        let line = home.ok(&format!("ekctl defrag --json --if '{condition}'"));
+        assert_eq!(serde_json::from_str::<serde_json::Value>(&line).unwrap()["status"], status);
+    }
+}
+
+#[test]
+fn password_file_is_global() {
+    let home = Home::with_server(&["--bcrypt-cost", "4"]);
+    home.ok(
+        r"ekctl user add root:pw; ekctl auth enable; printf '\xef\xbb\xbfpw\r\nx' > pw; : > empty",
+    );
+    for line in [
+        "ekctl --user root --password-file pw",
+        "ETCDCTL_PASSWORD_FILE=pw ekctl --user root",
+        "ETCDCTL_PASSWORD_FILE=missing ekctl --user root:pw",
+        "ETCDCTL_PASSWORD=old ekctl --user root --password-file pw",
+        "ETCDCTL_USER=root:old ekctl --password-file pw",
+    ] {
+        assert_eq!(home.ok(&format!("{line} get /app/port -w raw")), "8080");
+    }
+    for (flags, error) in [
+        ("pw", "requires --user"),
+        ("pw --user root:pw", "not both"),
+        ("empty --user root", "the first line is empty"),
+        ("missing --user root", "cannot read --password-file missing"),
+    ] {
+        let got = home.run(&format!("ekctl get k --password-file {flags}"));
+        assert!(got.code == 128 && got.stderr.contains(error), "{got:?}");
+    }
+}

@@ -1,0 +1,79 @@
+//! Runs the tools in a temporary home directory, against a server if the test needs one.
+
+use std::io::{Read, Write};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use rustix::termios::{Winsize, tcsetwinsize};
+
+use crate::cli::ctl::harness::{Said, said};
+use crate::cli::ctl::terminal::terminal;
+use crate::support::process::Server;
+
+pub(super) struct Home {
+    server: Option<Server>,
+    directory: tempfile::TempDir,
+}
+
+impl Home {
+    pub(super) fn new() -> Self {
+        Self { server: None, directory: tempfile::tempdir().unwrap() }
+    }
+
+    /// Starts `ekd` with the member name `m0` and the key `/app/port`.
+    pub(super) fn with_server(flags: &[&str]) -> Self {
+        let mut home = Self::new();
+        let (ekd, flags) = (env!("CARGO_BIN_EXE_ekd"), [flags, &["--unsafe-no-fsync"]].concat());
+        home.server = Some(Server::start(ekd.as_ref(), &home.path("live"), &flags));
+        home.ok("ekctl put /app/port 8080 --wait-for-ready --command-timeout 60s");
+        home
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    pub(super) fn endpoint(&self) -> &str {
+        self.server.as_ref().map_or("unix:absent", |server| &server.endpoint)
+    }
+
+    pub(super) fn command(&self, script: &str) -> Command {
+        let binaries = Path::new(env!("CARGO_BIN_EXE_ekd")).parent().unwrap();
+        let mut command = Command::new("bash");
+        command.args(["-ec", script]).current_dir(&self.directory).stdin(Stdio::null());
+        command.env_clear().env("HOME", self.directory.path()).env("LANG", "C.UTF-8");
+        command.env("PATH", format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap()));
+        command.env("REPO", env!("CARGO_MANIFEST_DIR")).env("ETCDCTL_ENDPOINTS", self.endpoint());
+        command
+    }
+
+    pub(super) fn run(&self, script: &str) -> Said {
+        let output = self.command(script).output().unwrap();
+        let text = String::from_utf8_lossy;
+        said(&text(&output.stdout), &text(&output.stderr), output.status.code().unwrap())
+    }
+
+    /// Returns the stdout of a script that must succeed.
+    pub(super) fn ok(&self, script: &str) -> String {
+        let got = self.run(script);
+        assert_eq!(got.code, 0, "{script}: {got:?}");
+        got.stdout
+    }
+
+    /// Types `keys` into a script on a terminal, and returns what the terminal received.
+    pub(super) fn on_terminal(&self, columns: u16, script: &str, keys: &str) -> String {
+        let (mut user, program) = terminal();
+        let size = Winsize { ws_row: 50, ws_col: columns, ws_xpixel: 0, ws_ypixel: 0 };
+        tcsetwinsize(&program, size).unwrap();
+        let end = || program.try_clone().unwrap();
+        let mut child =
+            self.command(script).stdin(end()).stdout(end()).stderr(end()).spawn().unwrap();
+        drop(program);
+        user.write_all(keys.as_bytes()).unwrap();
+        let mut screen = Vec::new();
+        // Linux reports the end of the output as EIO.
+        let _ = user.read_to_end(&mut screen);
+        child.wait().unwrap();
+        String::from_utf8_lossy(&screen).replace("\r\n", "\n")
+    }
+}

@@ -1,0 +1,8 @@
+//! Behavior that all commands share: completion, suggestions, formats and terminal layout.
+
+mod completion;
+mod flags;
+mod formats;
+mod harness;
+mod suggestions;
+mod tables;

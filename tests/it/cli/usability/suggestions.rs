@@ -1,0 +1,54 @@
+//! Suggestions after an unknown command, flag or format.
+
+use super::harness::Home;
+
+#[test]
+fn mistakes_name_the_right_spelling() {
+    let home = Home::new();
+    for (line, code, advice) in [
+        ("ekctl ls", 1, "\tekctl tree\n"),
+        ("ekctl rm k", 1, "\tekctl del\n"),
+        ("ekctl delete k", 1, "\tekctl del\n"),
+        ("ekctl status", 1, "\tekctl endpoint status\n"),
+        ("ekctl health", 1, "\tekctl endpoint health\n"),
+        ("ekctl verify", 1, "\tekutl verify\n"),
+        ("ekctl restore", 1, "\tekutl snapshot restore\n"),
+        ("ekctl member rm a", 1, "\tekctl member remove\n"),
+        ("ekctl member lsit", 1, "\tlist\n"),
+        ("ekutl restore", 1, "\tekutl snapshot restore\n"),
+        ("ekutl status", 1, "\tekutl snapshot status\n"),
+        ("ekutl snapshot save x", 1, "\tekctl snapshot save\n"),
+        ("ek-dump-db ls", 1, "\tek-dump-db list-bucket\n"),
+        ("ekctl get k -o json", 1, "hint: did you mean -w (--write-out)?\n\n"),
+        ("ekctl get k --endpoint x", 1, "hint: did you mean --endpoints?"),
+        ("ekctl get k -prefix", 1, "hint: did you mean --prefix?"),
+        ("ekctl defrag --data-dir d", 1, "hint: --data-dir is a flag of `ekutl defrag`"),
+        ("ekutl get k f --keys_only", 1, "hint: did you mean --keys-only?"),
+        ("ekctl get k -w yml", 4, "hint: did you mean -w yaml? `ekctl get` supports fields, json,"),
+        ("ekctl put k v -w table", 4, "supports fields, json, protobuf, simple, ndjson, yaml\n"),
+        (
+            "ekutl verify f -w jsno",
+            4,
+            "did you mean -w json? `ekutl verify` supports json, simple\n",
+        ),
+    ] {
+        let got = home.run(line);
+        assert!(got.code == code && got.stderr.contains(advice), "{line}: {got:?}");
+    }
+}
+
+#[test]
+fn etcd_names_get_no_extensions() {
+    let home = Home::new();
+    for (line, error) in [
+        ("etcdctl ekctl health", "unknown command \"health\" for \"etcdctl\"\nRun"),
+        ("etcdctl ekctl get k --endpoint x", "unknown flag: --endpoint\nUsage"),
+        ("etcdctl ekctl get k --password-file x", "unknown flag: --password-file\nUsage"),
+        ("etcdctl ekctl get k --max-recv-bytes 1MB", "invalid argument \"1MB\""),
+        ("etcdutl ekutl defrag d", "required flag(s) \"data-dir\" not set\n"),
+        ("etcdutl ekutl hashkv --data-dir d", "unknown flag: --data-dir\nUsage"),
+    ] {
+        let got = home.run(&format!("exec -a {line}"));
+        assert!(got.code == 1 && got.stderr.starts_with(&format!("Error: {error}")), "{got:?}");
+    }
+}
