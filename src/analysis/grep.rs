@@ -10,7 +10,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use regex::bytes::{Regex, RegexBuilder};
 use serde_json::Value;
 
-use crate::kubernetes::{DecodeError, Decoder, Root, mask_secret};
+use crate::kubernetes::{DecodeError, Decoder, Prefilter, Root, mask_secret};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct MatchOptions {
@@ -26,6 +26,8 @@ pub(crate) struct MatchOptions {
     /// Reports each match instead of its line.
     pub(crate) only_matching: bool,
     pub(crate) show_secrets: bool,
+    /// Also decodes the objects that cannot match, so that all damage is found.
+    pub(crate) decode_all: bool,
     pub(crate) root: Root,
 }
 
@@ -49,18 +51,20 @@ impl Found {
 #[derive(Debug)]
 pub(crate) struct Matcher {
     regex: Regex,
+    prefilter: Option<Prefilter>,
     options: MatchOptions,
 }
 
 impl Matcher {
     /// Creates a matcher for text that matches any of the patterns.
     pub(crate) fn new(patterns: &[String], options: MatchOptions) -> Result<Self, regex::Error> {
-        let mut alternatives = Vec::new();
+        let (mut alternatives, mut words) = (Vec::new(), Vec::new());
         // As in grep, a line break separates patterns.
         for pattern in patterns.iter().flat_map(|pattern| pattern.split('\n')) {
             let pattern = if options.fixed { regex::escape(pattern) } else { pattern.to_owned() };
             // An error then quotes the pattern as it was typed.
             Regex::new(&pattern)?;
+            words.extend(required_words(&pattern));
             alternatives.push(format!("(?:{pattern})"));
         }
         let any = alternatives.join("|");
@@ -70,7 +74,8 @@ impl Matcher {
             _ => any,
         };
         let regex = RegexBuilder::new(&pattern).case_insensitive(options.ignore_case).build()?;
-        Ok(Self { regex, options })
+        let prefilter = Prefilter::new(&words, options.ignore_case).filter(|_| !options.decode_all);
+        Ok(Self { regex, prefilter, options })
     }
 
     /// Fails if the key does not match and the value cannot be searched.
@@ -98,7 +103,9 @@ impl Matcher {
             key: !self.options.values_only && self.regex.is_match(key),
             ..Found::default()
         };
-        if self.options.keys_only {
+        if self.options.keys_only
+            || self.prefilter.as_ref().is_some_and(|filter| filter.excludes(value))
+        {
             return found;
         }
         let mut search = Search { matcher: self, found, limit, path: Vec::new(), is_secret: false };
@@ -139,6 +146,43 @@ impl Matcher {
             decoded => Ok(decoded.map(|decoded| decoded.object)),
         }
     }
+
+    /// Adds `line` to `lines` if one of its searchable parts matches.
+    fn record(&self, line: &[u8], parts: &[&[u8]], lines: &mut Vec<Vec<u8>>) {
+        let Some(part) = parts.iter().find(|part| self.regex.is_match(part)) else { return };
+        if self.options.only_matching {
+            let matches = self.regex.find_iter(part).filter(|found| !found.is_empty());
+            lines.extend(matches.map(|found| found.as_bytes().to_vec()));
+        } else {
+            lines.push(line.to_vec());
+        }
+    }
+}
+
+/// Returns, for each alternative of a valid pattern, words that all its matches contain.
+///
+/// A pattern with groups, classes or counted repetitions gets one alternative without words.
+fn required_words(pattern: &str) -> Vec<Vec<String>> {
+    let (mut text, mut chars) = (String::new(), pattern.chars());
+    while let Some(c) = chars.next() {
+        match c {
+            '(' | '[' | '{' => return vec![Vec::new()],
+            '\\' => match chars.next() {
+                Some('-') => text.push('-'),
+                Some(c) if c.is_ascii_punctuation() || "bdsw".contains(c) => text.push(' '),
+                _ => return vec![Vec::new()],
+            },
+            // The preceding character may be absent. Repetitions can also be stacked, as in `a+*`.
+            '*' | '?' | '+' => {
+                text.pop();
+                text.push(' ');
+            }
+            c => text.push(c),
+        }
+    }
+    let words =
+        |text: &str| text.split(|c| !Prefilter::is_word_char(c)).map(str::to_owned).collect();
+    text.split('|').map(words).collect()
 }
 
 /// The search of one value. It breaks when it has `limit` lines.
@@ -207,19 +251,6 @@ impl Search<'_> {
             ControlFlow::Continue(())
         } else {
             ControlFlow::Break(())
-        }
-    }
-}
-
-impl Matcher {
-    /// Adds `line` to `lines` if one of its searchable parts matches.
-    fn record(&self, line: &[u8], parts: &[&[u8]], lines: &mut Vec<Vec<u8>>) {
-        let Some(part) = parts.iter().find(|part| self.regex.is_match(part)) else { return };
-        if self.options.only_matching {
-            let matches = self.regex.find_iter(part).filter(|found| !found.is_empty());
-            lines.extend(matches.map(|found| found.as_bytes().to_vec()));
-        } else {
-            lines.push(line.to_vec());
         }
     }
 }

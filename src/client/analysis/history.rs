@@ -15,7 +15,7 @@ use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 use crate::schema::Version;
 
 /// How often the server is asked whether the watch has caught up.
-const PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);
 /// etcd sends past events every 100 ms, so a watch that is silent this long has caught up.
 const QUIET_PERIOD: Duration = Duration::from_secs(1);
 
@@ -74,6 +74,7 @@ async fn replay_selected(
     visit: &mut dyn FnMut(EventType, KeyValue),
 ) -> Result<i64, AnalysisError> {
     let mut compacted = 0;
+    // One watch runs at a time, because a progress notification goes to all watches of a stream.
     for scope in readable_scopes(client, selector).await? {
         let newest = match scope {
             Scope::Key(_) => {

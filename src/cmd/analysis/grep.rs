@@ -63,7 +63,7 @@ pub(crate) struct GrepFlags {
     /// Stop after this many keys
     #[arg(short, long, value_name = "uint")]
     max_count: Option<usize>,
-    /// Exit with 2 if a value is encrypted or damaged
+    /// Decode every value, and exit with 2 if one is encrypted or damaged
     #[arg(long)]
     strict: bool,
     /// Search the keys as they were at this revision
@@ -100,6 +100,7 @@ impl GrepFlags {
             values_only: self.searches_only("values"),
             only_matching: self.only_matching,
             show_secrets: self.kubernetes.show_secrets,
+            decode_all: self.strict,
             root: selector.root().clone(),
         };
         let matcher = Matcher::new(&patterns, options)

@@ -87,3 +87,30 @@ fn encrypted_values_are_reported() {
         run.warns("could not search the value of 1 key: the value is encrypted").warns(KEY);
     }
 }
+
+#[test]
+fn skipping_objects_loses_no_match() {
+    let sandbox = Sandbox::new();
+    for pattern in [
+        "zagozu",
+        "-i ZAGOZU",
+        "zagozuu?:1",
+        "zagozuu+*",
+        "absent|pipuze",
+        "absent|replicas",
+        r"image:\szagozu",
+        r"\x7aagozu",
+        "-F containers[0].image",
+        "loduza",
+        "LS0tLS1CRUdJTi",
+    ] {
+        let line = format!(
+            "grep {pattern} k8s.db --resource po,deploy,secrets,csr --show-secrets --encryption-config keys.yaml"
+        );
+        assert_eq!(
+            sandbox.utl(&line).ok(),
+            sandbox.utl(&format!("{line} --strict")).ok(),
+            "{pattern}"
+        );
+    }
+}
