@@ -31,6 +31,7 @@ fn flags_and_exit_codes_follow_grep() {
         ("-q db", "", 0),
         ("-c nothing", "0\n", 1),
         ("(", "", 2),
+        ("db --unknown", "", 2),
         ("db --rev 99", "", 2),
     ] {
         assert_eq!(sandbox.ctl(&format!("grep {flags}")).exits(code).stdout, expected, "{flags}");
