@@ -7,10 +7,12 @@ use crate::analysis::{
 use crate::inspect::HistoryError;
 use crate::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::AlarmMember;
-use crate::schema::{Bucket, Member, Row};
+use crate::schema::{Bucket, Member, Row, Version};
 
 // These limits keep the report's size independent of the database's.
 const TABLE_ROWS: usize = 100;
+/// A table of keys has more rows while their names fit in this many bytes.
+const TABLE_KEY_BYTES: usize = 48 << 10;
 const TREE_DEPTH: usize = 6;
 const TREE_PREFIXES: usize = 3000;
 const TREE_KEYS: usize = 1500;
@@ -29,6 +31,7 @@ pub(crate) struct Overview {
     pub(crate) tree: Vec<TreeNode>,
     pub(crate) resources: Vec<Group<Usage>>,
     pub(crate) namespaces: Vec<Group<Usage>>,
+    pub(crate) cluster_version: Option<Version>,
     pub(crate) members: Vec<Member>,
     pub(crate) alarms: Vec<AlarmMember>,
     /// The leases with the most keys.
@@ -45,9 +48,10 @@ pub(crate) fn overview(rows: &Rows<'_>, delimiter: u8, progress: OnProgress<'_>)
         Err(error) => Overview { errors: vec![error], ..Overview::default() },
     };
     let mut leases = Ranking::new(TABLE_ROWS);
-    for bucket in [Bucket::Members, Bucket::Alarm, Bucket::Lease] {
+    for bucket in [Bucket::Cluster, Bucket::Members, Bucket::Alarm, Bucket::Lease] {
         let scanned = rows.scan_bucket(bucket, |row| match row {
             Row::Member(_, member) => overview.members.push(member),
+            Row::ClusterVersion(version) => overview.cluster_version = Some(version),
             Row::Alarm(alarm) => overview.alarms.push(alarm),
             Row::Lease(lease) => {
                 let keys = overview.top.as_ref().and_then(|top| top.keys_by_lease.get(&lease.id));
@@ -60,6 +64,15 @@ pub(crate) fn overview(rows: &Rows<'_>, delimiter: u8, progress: OnProgress<'_>)
         overview.errors.extend(scanned.err());
     }
     Overview { leases: leases.finish().collect(), ..overview }
+}
+
+fn truncate_keys<T>(rows: &mut Vec<T>, key_length: fn(&T) -> usize) {
+    let mut bytes = 0;
+    let fitting = rows.iter().take_while(|row| {
+        bytes += key_length(row);
+        bytes <= TABLE_KEY_BYTES
+    });
+    rows.truncate(fitting.count().max(TABLE_ROWS));
 }
 
 fn summarize(mut top: Top, delimiter: u8) -> Overview {
@@ -77,7 +90,7 @@ fn summarize(mut top: Top, delimiter: u8) -> Overview {
     });
     let keys = top.heaviest.iter().map(|key| (&key.key[..], key.usage));
     let tree = prefix_tree(prefixes, keys, delimiter, TREE_PREFIXES);
-    top.usage.largest.truncate(TABLE_ROWS);
-    top.most_rewritten.truncate(TABLE_ROWS);
+    truncate_keys(&mut top.usage.largest, |row| row.key.len());
+    truncate_keys(&mut top.most_rewritten, |row| row.key.len());
     Overview { top: Some(top), tree, resources, namespaces, ..Overview::default() }
 }

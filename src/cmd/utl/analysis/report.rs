@@ -5,6 +5,7 @@ mod html;
 use std::ffi::OsString;
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::time::SystemTime;
 
 use serde_json::json;
 
@@ -15,7 +16,7 @@ use crate::cmd::utl::{Context, Failure};
 use crate::cmd::{Exit, Progress};
 use crate::inspect::analysis::{Overview, Rows, overview};
 use crate::inspect::verify::{Severity, verify};
-use crate::inspect::{HistoryError, with_steady_database};
+use crate::inspect::{HistoryError, database_path, with_steady_database};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cmd::utl) struct ReportArgs {
@@ -57,8 +58,12 @@ pub(super) fn run(args: &ReportArgs, context: &mut Context) -> Result<Exit, Fail
         Severity::Note => "sound",
         other => other.word(),
     };
+    let metadata = database_path(Path::new(input)).metadata().ok();
+    let metadata = metadata.filter(|metadata| metadata.is_file() && input != "-");
     let page = html::Page {
         name: &input.to_string_lossy(),
+        modified: metadata.and_then(|metadata| metadata.modified().ok()),
+        written: SystemTime::now(),
         verdict,
         findings: &verified.findings,
         overview: &overview,

@@ -5,9 +5,12 @@
 //! every script but the page's own.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::fmt::{self, Display, Formatter, Write};
+use std::time::SystemTime;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use chrono::{DateTime, Utc};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -31,6 +34,9 @@ const MAX_SEGMENT_CHARS: usize = 80;
 
 pub(super) struct Page<'a> {
     pub(super) name: &'a str,
+    /// The modification time of the input, if it is a local file.
+    pub(super) modified: Option<SystemTime>,
+    pub(super) written: SystemTime,
     pub(super) verdict: &'static str,
     pub(super) findings: &'a [Finding],
     pub(super) overview: &'a Overview,
@@ -58,6 +64,7 @@ impl Display for Page<'_> {
                 alarm.alarm().as_str_name()
             )?;
         }
+        self.write_origin(f)?;
         writeln!(f, "</header><main>")?;
         for error in &self.overview.errors {
             let error = self.message(error);
@@ -84,6 +91,33 @@ impl Display for Page<'_> {
 }
 
 impl Page<'_> {
+    fn write_origin(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let date = |time| DateTime::<Utc>::from(time).format("%Y-%m-%d %H:%M UTC");
+        match &self.overview.cluster_version {
+            Some(version) => write!(f, "<p>etcd {}.{}", version.major, version.minor)?,
+            None => write!(f, "<p>etcd version not recorded")?,
+        }
+        if let Some(modified) = self.modified {
+            write!(f, " · file modified {}", date(modified))?;
+        }
+        write!(f, " · report written {}</p>", date(self.written))
+    }
+
+    /// Returns the index of the deepest prefix in the treemap that contains `key`.
+    fn node_of(&self, mut key: &[u8], prefixes: &BTreeSet<usize>) -> usize {
+        let mut deepest = 0;
+        // Parents come before their children, so one pass follows the path.
+        for &index in prefixes {
+            let TreeNode { parent, segment, .. } = &self.overview.tree[index];
+            if *parent == deepest
+                && let Some(rest) = key.strip_prefix(&segment[..])
+            {
+                (deepest, key) = (index, rest);
+            }
+        }
+        deepest
+    }
+
     /// Removes the quoted part of a message, which can hold bytes of a damaged value.
     fn message(&self, message: &dyn Display) -> String {
         let mut text = (self.display)(&message.to_string());
@@ -116,13 +150,19 @@ impl Page<'_> {
             r#"</dl><section class="wide"><h2>Space by prefix</h2><nav id="path" aria-label="Zoom path"></nav>
 <div id="treemap"><noscript>The treemap needs JavaScript.</noscript></div>
 <p class="legend">Area is the size of keys and values. The hatched part is history. Select a prefix to zoom in.</p>
-<script id="tree" type="application/json">{nodes}</script></section>"#
+<script id="tree" type="application/json">{nodes}</script></section>
+<input id="search" class="wide" type="search" aria-label="Search the tables" placeholder="Search the keys, resources and namespaces in the tables">"#
         )?;
-        write_table(f, &tables::live_keys("Largest keys", &top.usage.largest), "")?;
-        write_table(f, &tables::rewritten(&top.most_rewritten), "")?;
+        let prefixes = self.overview.tree.iter().map(|node| node.parent).collect();
+        let (largest, rewritten) = (&top.usage.largest, &top.most_rewritten);
+        let nodes: Vec<_> = largest.iter().map(|row| self.node_of(&row.key, &prefixes)).collect();
+        let table = tables::live_keys("Largest keys", largest);
+        write_table_with_nodes(f, &table, "searchable", &nodes)?;
+        let nodes: Vec<_> = rewritten.iter().map(|row| self.node_of(&row.key, &prefixes)).collect();
+        write_table_with_nodes(f, &tables::rewritten(rewritten), "searchable", &nodes)?;
         if !self.overview.resources.is_empty() {
-            write_table(f, &tables::usage("resource", &self.overview.resources), "")?;
-            write_table(f, &tables::usage("namespace", &self.overview.namespaces), "")?;
+            write_table(f, &tables::usage("resource", &self.overview.resources), "searchable")?;
+            write_table(f, &tables::usage("namespace", &self.overview.namespaces), "searchable")?;
         }
         Ok(())
     }
@@ -153,6 +193,16 @@ impl Page<'_> {
 }
 
 fn write_table(f: &mut Formatter<'_>, table: &Table, class: &str) -> fmt::Result {
+    write_table_with_nodes(f, table, class, &[])
+}
+
+/// `nodes` has the treemap node of each row. The script uses it to follow the zoom.
+fn write_table_with_nodes(
+    f: &mut Formatter<'_>,
+    table: &Table,
+    class: &str,
+    nodes: &[usize],
+) -> fmt::Result {
     write!(f, r#"<section class="{class}"><h2>{}</h2>"#, Escaped(&table.title))?;
     let Some(first) = table.rows.first() else {
         return writeln!(f, r#"<p class="legend">None found</p></section>"#);
@@ -163,8 +213,11 @@ fn write_table(f: &mut Formatter<'_>, table: &Table, class: &str) -> fmt::Result
         write!(f, r#"<th class="{class}"><button>{heading}</button></th>"#)?;
     }
     writeln!(f, "</tr></thead><tbody>")?;
-    for row in &table.rows {
-        write!(f, "<tr>")?;
+    for (index, row) in table.rows.iter().enumerate() {
+        match nodes.get(index) {
+            Some(node) => write!(f, r#"<tr data-node="{node}">"#)?,
+            None => write!(f, "<tr>")?,
+        }
         for cell in row {
             match cell {
                 Cell::Text(text) => write!(f, "<td>{}</td>", Escaped(text))?,

@@ -1,4 +1,4 @@
-// Sorts the report's tables and draws its treemap. Names are only ever assigned as text.
+// Sorts and filters the report's tables and draws its treemap. Names are only ever assigned as text.
 "use strict";
 
 const HUES = [212, 160, 36, 268, 350, 188, 88, 16];
@@ -32,6 +32,7 @@ function sortBy(heading) {
 
 const size = (node) => node.live + node.history;
 const ancestry = (node) => (node.parent ? [...ancestry(node.parent), node] : [node]);
+const fullName = (node) => ancestry(node).map((step) => step.name).join("");
 
 // Each row is [parent, name, keys, live bytes, history bytes]. Parents come before their children.
 function buildTree(rows) {
@@ -48,7 +49,7 @@ function buildTree(rows) {
     }
     node.children = [...node.children, rest].filter(size).sort((a, b) => size(b) - size(a));
   }
-  return nodes[0];
+  return nodes;
 }
 
 // Lays nodes out in strips along the shorter side. A strip grows while its tiles get squarer.
@@ -89,7 +90,7 @@ function drawTile(map, node, box) {
   const zoomable = node.children.length > 0;
   const tile = append(map, zoomable ? "button" : "div");
   const keys = `${node.keys.toLocaleString("en")} ${node.keys === 1 ? "key" : "keys"}`;
-  const name = ancestry(node).map((step) => step.name).join("");
+  const name = fullName(node);
   tile.className = node.rest ? "tile rest" : "tile";
   tile.title = `${name}\n${keys}, ${formatBytes(node.live)} live, ${formatBytes(node.history)} history`;
   for (const [property, pixels] of Object.entries(box)) tile.style[property] = `${pixels}px`;
@@ -113,12 +114,67 @@ function draw(node) {
   window.onresize = () => draw(node);
 }
 
+// Maps the names that the URL uses to prefixes. Shortened names can be equal, and get a number.
+function nameForUrl(nodes) {
+  const named = new Map();
+  nodes.forEach((node, index) => {
+    if (node.parent && node.children.length === 0) return;
+    node.urlName = fullName(node) + (named.has(fullName(node)) ? `~${index}` : "");
+    named.set(node.urlName, node);
+  });
+  return named;
+}
+
+function filterTables(prefix, text) {
+  for (const body of document.querySelectorAll(".searchable tbody")) {
+    const rows = [...body.rows];
+    const hasKeys = "node" in rows[0].dataset;
+    for (const row of rows) {
+      const inside = !hasKeys || ancestry(nodes[row.dataset.node]).includes(prefix);
+      row.hidden = !inside || !row.cells[0].textContent.toLowerCase().includes(text.toLowerCase());
+    }
+    const section = body.closest("section");
+    const note = section.querySelector(".legend") ?? append(section, "p");
+    note.className = "legend";
+    note.textContent = `Showing ${rows.filter((row) => !row.hidden).length} of the top ${rows.length}`;
+    if (prefix.parent) {
+      note.append(hasKeys ? `: those under ${fullName(prefix)}` : ". The totals cover all prefixes.");
+    }
+  }
+}
+
+const parameters = () => new URLSearchParams(location.hash.slice(1));
+
+function urlWith(name, value) {
+  const changed = parameters();
+  changed.set(name, value);
+  return `#${changed}`.replaceAll("%2F", "/");
+}
+
+// The URL holds the zoom and the search, so Back, reload and shared links work.
+function showUrl() {
+  const prefix = prefixes.get(parameters().get("prefix"));
+  search.value = parameters().get("search") ?? "";
+  draw(prefix ?? descend(nodes[0]));
+  filterTables(prefix ?? nodes[0], search.value);
+}
+
 function zoom(node) {
-  draw(node);
+  history.pushState(null, "", urlWith("prefix", node.urlName));
+  showUrl();
   // Drawing removed the focused button, and keyboard users need a place to continue from.
   document.getElementById("path").lastChild.focus({ preventScroll: true });
 }
 
 for (const heading of document.querySelectorAll("th")) heading.onclick = () => sortBy(heading);
-const tree = document.getElementById("tree");
-if (tree) draw(descend(buildTree(JSON.parse(tree.textContent))));
+const [tree, search] = ["tree", "search"].map((id) => document.getElementById(id));
+const nodes = tree ? buildTree(JSON.parse(tree.textContent)) : [];
+const prefixes = nameForUrl(nodes);
+if (tree) {
+  search.oninput = () => {
+    history.replaceState(null, "", urlWith("search", search.value));
+    showUrl();
+  };
+  window.onpopstate = showUrl;
+  showUrl();
+}
