@@ -38,7 +38,7 @@ impl<V> KeyList<V> {
         self.entries.into_iter().map(|(_, value)| value).collect()
     }
 
-    pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = (&[u8], &V)> {
+    pub(crate) fn iter(&self) -> impl ExactSizeIterator<Item = (&[u8], &V)> + DoubleEndedIterator {
         self.entries.iter().map(|(range, value)| (&self.bytes[range.clone()], value))
     }
 }

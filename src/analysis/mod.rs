@@ -3,6 +3,8 @@
 //! Nothing here opens a database or a connection. `inspect::analysis` and `client::analysis` each
 //! implement [`Source`], and a [`Selector`] says which keys to read.
 
+#[cfg(feature = "browse")]
+pub(crate) mod browse;
 mod churn;
 mod diff;
 pub(crate) mod export;

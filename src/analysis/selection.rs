@@ -153,6 +153,12 @@ impl Selector {
         &self.scopes
     }
 
+    /// Returns the selected keys within `scopes`, which must be sorted parts of its own scopes.
+    #[cfg(feature = "browse")]
+    pub(crate) fn restricted_to(&self, scopes: Vec<Scope>) -> Self {
+        Self { scopes, ..self.clone() }
+    }
+
     pub(crate) fn scope_of(&self, key: &[u8]) -> Option<&Scope> {
         let candidate = match &self.scopes[..] {
             [only] => only,

@@ -3,6 +3,8 @@
 //! Lower layers do not use clap, print, read the environment or exit.
 
 mod analysis;
+#[cfg(feature = "browse")]
+mod browse;
 mod compat;
 mod completion;
 mod config;

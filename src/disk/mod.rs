@@ -35,6 +35,8 @@ pub use memory::InMemory;
 pub use open::{image, open_read_only};
 pub use positioned::Positioned;
 pub use real::OnDisk;
+#[cfg(feature = "browse")]
+pub(crate) use signals::SignalTrap;
 pub(crate) use signals::TerminationHook;
 pub use signals::{ignore_signal, outlive_signals, tell_of_lost_bytes};
 #[cfg(any(test, feature = "test-util"))]

@@ -125,3 +125,36 @@ fn start_cleanup_thread(cleanup: fn()) -> io::Result<()> {
     WAKE_FD.store(writer.into_raw_fd(), Ordering::Release);
     Ok(())
 }
+
+/// Records signals instead of acting on them. Dropping it restores their previous actions.
+#[cfg(feature = "browse")]
+pub(crate) struct SignalTrap(Vec<(Signal, SigAction)>);
+
+#[cfg(feature = "browse")]
+static TRAPPED: AtomicI32 = AtomicI32::new(0);
+
+#[cfg(feature = "browse")]
+impl SignalTrap {
+    pub(crate) fn install(signals: &[Signal]) -> Self {
+        extern "C" fn record(signal: libc::c_int) {
+            TRAPPED.store(signal, Ordering::Relaxed);
+        }
+        let trap = |&signal| Some((signal, set_handler(signal, SigHandler::Handler(record)).ok()?));
+        Self(signals.iter().filter_map(trap).collect())
+    }
+
+    /// Returns the last signal that arrived since the previous call.
+    pub(crate) fn take(&self) -> Option<Signal> {
+        Signal::try_from(TRAPPED.swap(0, Ordering::Relaxed)).ok()
+    }
+}
+
+#[cfg(feature = "browse")]
+impl Drop for SignalTrap {
+    fn drop(&mut self) {
+        for (signal, action) in &self.0 {
+            // Safety: the action was installed for this signal before.
+            let _ = unsafe { sigaction(*signal, action) };
+        }
+    }
+}

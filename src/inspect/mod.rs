@@ -69,6 +69,8 @@ pub mod verify;
 pub use crate::bolt::Error as BoltError;
 pub(crate) use crate::data_dir::Kind as PathKind;
 pub use crate::data_dir::{DataDir, Error as DataDirError};
+#[cfg(feature = "browse")]
+pub(crate) use crate::disk::SignalTrap;
 pub(crate) use crate::disk::TerminationHook;
 pub use crate::disk::{Error as DiskError, clean, outlive_signals, tell_of_lost_bytes};
 pub use crate::mvcc::OutOfRange;

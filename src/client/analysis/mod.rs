@@ -2,6 +2,8 @@
 //!
 //! The client handle's time limit applies to each request, not to a whole analysis.
 
+#[cfg(feature = "browse")]
+pub(crate) mod browse;
 mod churn;
 mod error;
 mod history;

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::fmt::Display;
 use std::io::{self, Write};
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use serde_json::Value;
 
@@ -46,10 +46,11 @@ impl KubernetesArgs {
     ) -> Result<KubernetesPrinter, ConfigError> {
         let keyring = self.encryption_config.as_deref().map(Keyring::load).transpose()?;
         Ok(KubernetesPrinter {
-            decoder: Decoder::new(keyring.unwrap_or_default()),
+            decoder: Decoder::new(keyring.unwrap_or_default()).into(),
             format,
             show_secrets: self.show_secrets,
             warned: Mutex::default(),
+            quiet: false,
         })
     }
 }
@@ -74,10 +75,11 @@ impl KubernetesFormat {
 /// Prints decoded objects. Each distinct decoding problem is reported once on stderr.
 #[derive(Debug)]
 pub(crate) struct KubernetesPrinter {
-    decoder: Decoder,
+    decoder: Arc<Decoder>,
     format: KubernetesFormat,
     show_secrets: bool,
     warned: Mutex<HashSet<String>>,
+    quiet: bool,
 }
 
 impl KubernetesPrinter {
@@ -91,6 +93,18 @@ impl KubernetesPrinter {
                 let error = member("error", error.to_string().as_bytes());
                 Some(Value::from_iter([member("key", key), error]))
             }
+        }
+    }
+
+    /// Returns a YAML printer that never writes to stderr.
+    #[cfg(feature = "browse")]
+    pub(crate) fn quiet(decoder: Arc<Decoder>, show_secrets: bool) -> Self {
+        Self {
+            decoder,
+            format: KubernetesFormat::Yaml,
+            show_secrets,
+            warned: Mutex::default(),
+            quiet: true,
         }
     }
 
@@ -191,7 +205,7 @@ impl KubernetesPrinter {
 
     fn warn(&self, key: &[u8], problem: &dyn Display) {
         let mut warned = self.warned.lock().unwrap_or_else(PoisonError::into_inner);
-        if warned.len() > MAX_WARNINGS || !warned.insert(problem.to_string()) {
+        if self.quiet || warned.len() > MAX_WARNINGS || !warned.insert(problem.to_string()) {
             return;
         }
         let text = if warned.len() > MAX_WARNINGS {

@@ -1,6 +1,7 @@
 //! The flags and printers that the analysis commands of `ekctl` and `ekutl` share.
 
 mod args;
+mod browse;
 mod diff;
 mod export;
 mod format;
@@ -14,6 +15,7 @@ mod tally;
 mod tree;
 
 pub(crate) use args::{QueryArgs, check_revision, load_decoder, parse_delimiter};
+pub(crate) use browse::BrowseFlags;
 pub(crate) use diff::{Comparison, DiffFlags};
 pub(crate) use export::{ExportFlags, unknown_outcome};
 pub(crate) use format::{SummaryFormat, count, escape};

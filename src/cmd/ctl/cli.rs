@@ -5,9 +5,9 @@ use std::ffi::OsString;
 use clap::Args as _;
 
 use super::commands::{
-    alarm, auth, backup, bench, check, compaction, context, defrag, del, diff, doctor, downgrade,
-    elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror, member,
-    move_leader, put, role, snapshot, top, tree, txn, user, watch,
+    alarm, auth, backup, bench, browse, check, compaction, context, defrag, del, diff, doctor,
+    downgrade, elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror,
+    member, move_leader, put, role, snapshot, top, tree, txn, user, watch,
 };
 use super::globals::Globals;
 use super::parse::txn_file;
@@ -174,6 +174,11 @@ commands! {
         /// Measure throughput and latency under load
         "bench" Bench(bench::Bench)
             .next_help_heading(BEYOND);
+        /// Browse keys, values and history in the terminal, with live updates
+        "browse" Browse(browse::BrowseArgs)
+            .next_help_heading(BEYOND)
+            .override_usage("browse [options] [prefix]")
+            .after_long_help("  ekctl browse\n  ekctl browse /app/");
         /// Show keys as a directory tree
         "tree" Tree(tree::TreeArgs)
             .next_help_heading(BEYOND)
@@ -258,6 +263,7 @@ pub const STYLE: Style = Style {
                 "watch",
                 "lease",
                 "compaction",
+                "browse",
                 "tree",
                 "history",
                 "grep",
@@ -389,6 +395,7 @@ pub const STYLE: Style = Style {
         ("top", "write-out", Here::Formats(REPORT_FORMATS)),
         ("export", "write-out", Here::Formats(REPORT_FORMATS)),
         ("import", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("browse", "write-out", Here::Says("Has no effect on this command")),
         ("tree", "write-out", Here::Formats(REPORT_FORMATS)),
     ],
 };

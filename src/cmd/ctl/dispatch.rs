@@ -6,9 +6,9 @@ use std::process::ExitCode;
 
 use super::cli::{Command, Ctl, STYLE};
 use super::commands::{
-    alarm, auth, backup, bench, check, compaction, context, defrag, del, diff, doctor, downgrade,
-    elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror, member,
-    move_leader, put, role, snapshot, top, tree, txn, user, watch,
+    alarm, auth, backup, bench, browse, check, compaction, context, defrag, del, diff, doctor,
+    downgrade, elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror,
+    member, move_leader, put, role, snapshot, top, tree, txn, user, watch,
 };
 use super::failure::Failure;
 use super::session::{Context, complain};
@@ -98,6 +98,7 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
         Command::Lock(args) => lock::run(args, context),
         Command::Elect(args) => elect::run(args, context),
         Command::MakeMirror(args) => make_mirror::run(args, context),
+        Command::Browse(args) => browse::run(args, context),
         Command::Tree(args) => tree::run(args, context),
         Command::History(args) => history::run(args, context),
         Command::Grep(args) => grep::run(args, context),

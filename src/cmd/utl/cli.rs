@@ -165,7 +165,10 @@ pub const STYLE: Style = Style {
     our_name: "ekutl",
     groups: &[
         ("Inspect", &["get", "hashkv", "members", "snap", "verify"]),
-        ("Analyze", &["tree", "grep", "top", "churn", "history", "diff", "export", "report"]),
+        (
+            "Analyze",
+            &["browse", "tree", "grep", "top", "churn", "history", "diff", "export", "report"],
+        ),
         ("Restore and maintain", &["snapshot", "backup", "defrag", "migrate"]),
         ("Recover", &["doctor", "salvage", "auth"]),
     ],
@@ -228,6 +231,8 @@ pub const STYLE: Style = Style {
         ("churn", "timeout", Here::Says(READER_TIMEOUT)),
         ("diff", "timeout", Here::Says(READER_TIMEOUT)),
         ("export", "timeout", Here::Says(READER_TIMEOUT)),
+        ("browse", "write-out", Here::Says(NO_EFFECT)),
+        ("browse", "timeout", Here::Says(READER_TIMEOUT)),
         ("report", "timeout", Here::Says(READER_TIMEOUT)),
         ("doctor", "timeout", Here::Says(READER_TIMEOUT)),
         ("salvage", "timeout", Here::Says(READER_TIMEOUT)),

@@ -3,6 +3,8 @@
 //! The readers scan the `key` bucket from its newest row to its oldest, so the first row of a key
 //! is its current state. They keep row IDs and read values from the file only when needed.
 
+#[cfg(feature = "browse")]
+mod browse;
 mod churn;
 mod defrag_size;
 mod diff;
@@ -14,6 +16,8 @@ mod select;
 mod source;
 mod top;
 
+#[cfg(feature = "browse")]
+pub(crate) use browse::FileStore;
 pub(crate) use churn::{churn, open_wal};
 pub(crate) use diff::{Change, Side, diff};
 pub(crate) use divergence::{Divergence, divergence};

@@ -57,7 +57,7 @@ pub(super) fn gunzip(name: &str) -> Vec<u8> {
 pub(super) struct Sandbox {
     directory: TempDir,
     server: Option<Child>,
-    endpoint: Option<String>,
+    pub(super) endpoint: Option<String>,
 }
 
 impl Sandbox {
@@ -117,7 +117,7 @@ impl Sandbox {
         fs::read_to_string(self.path(name)).unwrap()
     }
 
-    fn command(&self, program: &Path, line: &str) -> Command {
+    pub(super) fn command(&self, program: &Path, line: &str) -> Command {
         let mut command = Command::new(program);
         command.args(line.split_whitespace()).current_dir(&self.directory).stdin(Stdio::null());
         command.env_clear().env("HOME", self.directory.path());

@@ -1,5 +1,7 @@
 //! Tests of Kubernetes decoding and the analysis commands, run through the binaries.
 
+#[cfg(all(feature = "browse", target_os = "linux"))]
+mod browse;
 mod diff;
 mod export;
 mod grep;

@@ -4,6 +4,7 @@ pub(crate) mod alarm;
 pub(crate) mod auth;
 pub(crate) mod backup;
 pub(crate) mod bench;
+pub(crate) mod browse;
 pub(crate) mod check;
 pub(crate) mod compaction;
 pub(crate) mod context;

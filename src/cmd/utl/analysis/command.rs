@@ -1,6 +1,6 @@
 //! The list of analysis commands and their help.
 
-use super::{churn, diff, export, grep, history, report, top, tree};
+use super::{browse, churn, diff, export, grep, history, report, top, tree};
 use crate::cmd::Exit;
 use crate::cmd::analysis::GREP_HELP;
 use crate::cmd::compat::cobra;
@@ -8,6 +8,15 @@ use crate::cmd::utl::{Context, Failure};
 
 #[derive(Debug, clap::Subcommand)]
 pub(in crate::cmd::utl) enum Command {
+    /// Browse keys, values and history in the terminal
+    ///
+    /// The browser never writes. Press ? for its key bindings.
+    #[command(
+        override_usage = "browse [options] <file|data-dir>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl browse backup.db\n  ekutl browse --namespace shop backup.db"
+    )]
+    Browse(browse::BrowseArgs),
     /// Show keys as a directory tree
     #[command(
         override_usage = "tree [options] [prefix] <file|data-dir>",
@@ -94,6 +103,7 @@ pub(in crate::cmd::utl) enum Command {
 
 pub(in crate::cmd::utl) fn run(command: &Command, context: &mut Context) -> Result<Exit, Failure> {
     match command {
+        Command::Browse(args) => browse::run(args, context),
         Command::Tree(args) => tree::run(args, context),
         Command::Grep(args) => grep::run(args, context),
         Command::Top(args) => top::run(args, context),

@@ -1,5 +1,6 @@
 //! The analysis commands of `ekutl`.
 
+mod browse;
 mod churn;
 mod command;
 mod deleted;

@@ -16,7 +16,7 @@ use crate::inspect::{self, Opening};
 pub(in crate::cmd::utl) struct SourceArgs {
     /// Apply the data directory's WAL in memory first, to include the latest writes
     #[arg(long)]
-    replay: bool,
+    pub(super) replay: bool,
     /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "dir")]
     wal_dir: Option<PathBuf>,

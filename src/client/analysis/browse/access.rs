@@ -1,0 +1,49 @@
+//! Finds out which keys a user may read.
+
+use crate::analysis::Selector;
+use crate::client::analysis::scan::{range_of, readable_scopes};
+use crate::client::{Client, Error, Identity, prefix_end};
+use crate::pb::authpb::permission::Type;
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest, RequestOp, TxnRequest};
+use crate::tls::{common_name, read_certificates};
+
+/// Fails unless the cluster responds and the user may read all selected keys.
+///
+/// Returns the selector without the speculative scopes that the user may not read.
+pub(crate) async fn check_access(client: &Client, selector: &Selector) -> Result<Selector, Error> {
+    let scopes = readable_scopes(client, selector).await?;
+    for scope in &scopes {
+        // etcd checks the permissions of a branch that does not run, without visiting its keys.
+        let failure = vec![RequestOp { request: Some(Request::RequestRange(range_of(scope))) }];
+        client.txn(TxnRequest { failure, ..TxnRequest::default() }).await?;
+    }
+    Ok(selector.restricted_to(scopes))
+}
+
+/// Returns the prefixes and keys that the user's roles can read, and the number of other ranges.
+///
+/// Returns `None` if there are none, or if the roles are unknown.
+pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
+    let config = &client.core.config;
+    let name = match &config.identity {
+        Identity::Password { user, .. } => user.clone(),
+        Identity::None => common_name(read_certificates(config.tls.cert.as_ref()?).ok()?.first()?)?,
+        Identity::Token(_) => return None,
+    };
+    let (mut prefixes, mut keys, mut others) = (Vec::new(), Vec::new(), 0);
+    for role in client.user_get(AuthUserGetRequest { name }).await.ok()?.roles {
+        let granted = client.role_get(AuthRoleGetRequest { role }).await.ok()?.perm;
+        for grant in granted.iter().filter(|grant| grant.perm_type() != Type::Write) {
+            if grant.range_end.is_empty() {
+                keys.push(grant.key.to_vec());
+            } else if grant.range_end == prefix_end(&grant.key) {
+                prefixes.push(grant.key.to_vec());
+            } else {
+                others += 1;
+            }
+        }
+    }
+    let any = !prefixes.is_empty() || !keys.is_empty();
+    any.then(|| (Selector::new(prefixes, keys, Default::default()), others))
+}

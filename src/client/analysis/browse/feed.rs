@@ -1,0 +1,109 @@
+//! Follows the changes of the selected keys.
+//!
+//! A watch reconnects silently, so a quiet watch proves nothing. A linearizable read each second
+//! shows that the cluster is reachable, and whether events arrive late.
+
+use std::time::Duration;
+
+use futures_util::future::select_all;
+use tokio::time::{Instant, sleep_until};
+
+use crate::analysis::Selector;
+use crate::analysis::browse::{Change, Update};
+use crate::client::analysis::AnalysisError;
+use crate::client::analysis::history::watch_of;
+use crate::client::analysis::scan::range_of;
+use crate::client::{Client, Watcher};
+use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::mvccpb::event::EventType;
+
+const HEARTBEAT: Duration = Duration::from_secs(1);
+/// A watch that is late for this many heartbeats restarts at the current revision.
+const MAX_LATE_HEARTBEATS: u32 = 10;
+
+pub(super) struct Feed<'a> {
+    client: Client,
+    selector: &'a Selector,
+    /// Empty until the next reset.
+    watchers: Vec<Watcher>,
+    heartbeat_at: Instant,
+    /// The cluster's revision at the last heartbeat.
+    revision: i64,
+    /// The cluster's revision one heartbeat earlier. An event up to it is late.
+    overdue: i64,
+    is_late: bool,
+    late_heartbeats: u32,
+}
+
+impl<'a> Feed<'a> {
+    pub(super) fn new(client: &Client, selector: &'a Selector) -> Self {
+        Self {
+            // A busy watch would delay the progress notifications of history reads on its stream.
+            client: client.watch_stream(u32::MAX).require_leader(true),
+            selector,
+            watchers: Vec::new(),
+            heartbeat_at: Instant::now(),
+            revision: 0,
+            overdue: 0,
+            is_late: false,
+            late_heartbeats: 0,
+        }
+    }
+
+    /// After any failure, including a compaction of unread events, the feed starts again.
+    pub(super) async fn next(&mut self) -> Update {
+        self.try_next().await.unwrap_or_else(|error| {
+            self.watchers.clear();
+            self.heartbeat_at = Instant::now() + HEARTBEAT;
+            Update::Lost(error.to_string())
+        })
+    }
+
+    async fn try_next(&mut self) -> Result<Update, AnalysisError> {
+        if self.watchers.is_empty() {
+            sleep_until(self.heartbeat_at).await;
+            return self.heartbeat().await;
+        }
+        // The first ready watcher wins, so they take turns.
+        self.watchers.rotate_left(1);
+        let responses =
+            select_all(self.watchers.iter_mut().map(|watcher| Box::pin(watcher.next())));
+        let response = tokio::select! {
+            biased;
+            () = sleep_until(self.heartbeat_at) => None,
+            (response, ..) = responses => Some(response?.ok_or(AnalysisError::WatchClosed)?),
+        };
+        let Some(response) = response else { return self.heartbeat().await };
+        let mut changes = Vec::new();
+        for event in response.events {
+            let (deleted, pair) =
+                (event.r#type() == EventType::Delete, event.kv.unwrap_or_default());
+            self.is_late |= pair.mod_revision <= self.overdue;
+            if self.selector.contains(&pair.key) {
+                changes.push(Change { key: pair.key.to_vec(), deleted });
+            }
+        }
+        Ok(Update::Changes(changes))
+    }
+
+    async fn heartbeat(&mut self) -> Result<Update, AnalysisError> {
+        let key = self.selector.scopes().first().map_or("\0".into(), |scope| range_of(scope).key);
+        let request = RangeRequest { key, count_only: true, ..RangeRequest::default() };
+        let revision = self.client.range(request).await?.header.unwrap_or_default().revision;
+        self.heartbeat_at = Instant::now() + HEARTBEAT;
+        let behind = std::mem::take(&mut self.is_late);
+        self.late_heartbeats = if behind { self.late_heartbeats + 1 } else { 0 };
+        let was_restored = revision < self.revision;
+        self.overdue = std::mem::replace(&mut self.revision, revision);
+        if !self.watchers.is_empty() && !was_restored && self.late_heartbeats < MAX_LATE_HEARTBEATS
+        {
+            return Ok(Update::Alive { revision, behind });
+        }
+        self.watchers.clear();
+        (self.overdue, self.late_heartbeats) = (0, 0);
+        for scope in self.selector.scopes() {
+            self.watchers.push(self.client.watch(watch_of(scope, revision + 1)).await?);
+        }
+        Ok(Update::Reset { revision })
+    }
+}

@@ -1,0 +1,301 @@
+//! Lists one level of a cluster's keys, skipping the contents of each directory.
+//!
+//! etcd visits every key of a range to count it, whatever the limit. A skip per directory toward a
+//! fixed end would visit most keys once per directory. `RangeStream` (etcd 3.7) does not count. On
+//! older servers, the requests that follow a costly one cover only a nearby [`Window`].
+
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+
+use crate::analysis::browse::{Listing, Page};
+use crate::analysis::{Scope, Selector};
+use crate::client::{Client, Code, Error, next_key};
+use crate::mvcc::range_order::prefix_end;
+use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
+
+const PROBE_KEYS: usize = 64;
+/// A request that makes the server count this many keys costs more than a few round trips.
+const COSTLY_KEYS: i64 = 10_000;
+/// After this long, a listing returns what it has, so that the screen fills gradually.
+const PAGE_TIME: Duration = Duration::from_millis(25);
+/// Bounds the number of requests that widen a window to its whole level.
+const MAX_WINDOW_DEPTH: usize = 48;
+
+/// Ends a request where the byte at `depth - 1` of its first key has grown by `span`.
+#[derive(Debug, Clone, Copy, Default)]
+struct Window {
+    /// 0 means no limit.
+    depth: usize,
+    span: u8,
+    /// Whether a request at this depth was costly. The next depth is then likely to be dense too.
+    is_dense: bool,
+}
+
+impl Window {
+    fn end(&self, start: &[u8]) -> Option<Vec<u8>> {
+        let (last, head) = start[..self.depth.min(start.len())].split_last()?;
+        match last.checked_add(self.span) {
+            Some(last) => Some([head, &[last]].concat()),
+            None => prefix_end(head),
+        }
+    }
+
+    /// Grows after a request has read everything up to `end`.
+    fn widen(&mut self, end: &[u8]) {
+        self.span = self.span.saturating_mul(2);
+        if end.len() < self.depth {
+            self.depth = end.len();
+            if std::mem::take(&mut self.is_dense) {
+                self.span = 1;
+            }
+        }
+    }
+
+    /// Shrinks after a costly request, which moved the listing from `start` to `next`.
+    fn narrow(&mut self, prefix: &[u8], start: &[u8], next: &[u8]) {
+        let shared = start.iter().zip(next).take_while(|(a, b)| a == b).count();
+        let is_dense = self.depth > 0;
+        let depth = if is_dense { self.depth.max(shared + 1) } else { next.len() - 1 };
+        *self = Self { depth: depth.min(prefix.len() + MAX_WINDOW_DEPTH), span: 1, is_dense };
+    }
+}
+
+/// Remembers what earlier requests cost. This changes the requests, but never their result.
+#[derive(Debug, Default)]
+pub(super) struct Lister {
+    lacks_streams: bool,
+    /// Where the last page ended, and its window.
+    resume: Option<(Vec<u8>, Window)>,
+    /// The first key of the last costly request. Its directory is probably large.
+    crowded: Option<Bytes>,
+}
+
+impl Lister {
+    pub(super) async fn list(
+        &mut self,
+        client: &Client,
+        selector: &Selector,
+        listing: &Listing,
+    ) -> Result<Page, Error> {
+        let mut lacks_streams = self.lacks_streams;
+        let read = async |start: &[u8], end: Option<&[u8]>| {
+            probe(client, start, end, &mut lacks_streams).await
+        };
+        let page = self.list_with(read, selector, listing).await;
+        self.lacks_streams = lacks_streams;
+        page
+    }
+
+    async fn list_with(
+        &mut self,
+        mut read: impl AsyncFnMut(&[u8], Option<&[u8]>) -> Result<RangeResponse, Error>,
+        selector: &Selector,
+        listing: &Listing,
+    ) -> Result<Page, Error> {
+        let began = Instant::now();
+        let resumed = self.resume.take_if(|(next, _)| *next == listing.from);
+        let mut window = resumed.map(|(_, window)| window).unwrap_or_default();
+        let mut crowded = self
+            .crowded
+            .take_if(|key| key.starts_with(&listing.prefix) && listing.from == listing.prefix);
+        let mut page = Page { next: Some(listing.from.clone()), ..Page::default() };
+        let mut is_first = true;
+        while let Some((start, end)) =
+            page.next.take().and_then(|next| next_range(selector, &listing.prefix, &next))
+        {
+            page.next = Some(start.clone());
+            if !std::mem::take(&mut is_first)
+                && (page.entries.len() >= listing.limit || began.elapsed() > PAGE_TIME)
+            {
+                self.resume = Some((start, window));
+                break;
+            }
+            let hint = crowded
+                .take()
+                .filter(|key| key[..] >= start[..])
+                .map(|key| next_key(&key).to_vec());
+            let is_hinted = hint.is_some();
+            let end = [end, window.end(&start), hint].into_iter().flatten().min();
+            let reply = read(&start, end.as_deref()).await?;
+            for key in reply.kvs.iter().map(|pair| &pair.key[..]) {
+                match &page.next {
+                    Some(next) if key < &next[..] => {}
+                    Some(_) if selector.contains(key) => page.push(listing, key),
+                    Some(_) => page.next = next_candidate(selector, key),
+                    None => {}
+                }
+            }
+            let Some(next) = page.next.take() else { break };
+            if reply.count >= COSTLY_KEYS || is_hinted {
+                window.narrow(&listing.prefix, &start, &next);
+                self.crowded = reply.kvs.first().map(|pair| pair.key.clone());
+            } else if let Some(end) = end.as_ref().filter(|end| !reply.more || next >= **end) {
+                window.widen(end);
+            }
+            page.next = if reply.more { Some(next) } else { end.map(|end| end.max(next)) };
+        }
+        Ok(page)
+    }
+}
+
+/// Reads the first keys of a range. `count` is the number of keys that the server had to count.
+async fn probe(
+    client: &Client,
+    start: &[u8],
+    end: Option<&[u8]>,
+    lacks_streams: &mut bool,
+) -> Result<RangeResponse, Error> {
+    let range_end = match end {
+        // A permission for one key does not cover a range in every etcd version.
+        Some(end) if end == next_key(start) => Bytes::new(),
+        end => Bytes::copy_from_slice(end.unwrap_or(b"\0")),
+    };
+    let request = RangeRequest {
+        key: start.to_vec().into(),
+        range_end,
+        keys_only: true,
+        ..RangeRequest::default()
+    };
+    if !*lacks_streams {
+        match read_stream(client, &request).await {
+            Err(error) if error.code() == Code::Unimplemented => *lacks_streams = true,
+            reply => return reply,
+        }
+    }
+    client.range(RangeRequest { limit: PROBE_KEYS as i64, ..request }).await
+}
+
+/// Cancels the stream instead of setting a limit, because etcd counts the keys beyond a limit.
+async fn read_stream(client: &Client, request: &RangeRequest) -> Result<RangeResponse, Error> {
+    let (mut stream, mut reply) = (client.range_stream(request), RangeResponse::default());
+    while !reply.more
+        && let Some(chunk) = stream.next().await?
+    {
+        reply.kvs.extend(chunk.range_response.unwrap_or_default().kvs);
+        reply.more = reply.kvs.len() >= PROBE_KEYS;
+    }
+    Ok(reply)
+}
+
+/// Skips the other objects of a resource or namespace that the selector rejects along with `key`.
+fn next_candidate(selector: &Selector, key: &[u8]) -> Option<Vec<u8>> {
+    let following = Some(next_key(key).to_vec());
+    let Some(object) = selector.root().parse(key) else { return following };
+    let scopes = selector.objects().scopes_of_resource(&object);
+    if scopes.iter().any(|scope| scope.contains(key)) {
+        return following;
+    }
+    let starts =
+        scopes.iter().map(Scope::start).chain(selector.exact_keys().iter().map(Vec::as_slice));
+    starts
+        .filter(|start| *start > key)
+        .map(<[u8]>::to_vec)
+        .chain(prefix_end(object.collection))
+        .min()
+}
+
+/// Returns the first range at or after `from` that is in both `prefix` and a selected scope.
+fn next_range(
+    selector: &Selector,
+    prefix: &[u8],
+    from: &[u8],
+) -> Option<(Vec<u8>, Option<Vec<u8>>)> {
+    selector.scopes().iter().find_map(|scope| {
+        let (start, end) = match scope {
+            Scope::Key(key) => (key, Some(next_key(key).to_vec())),
+            Scope::Prefix(prefix) => (prefix, prefix_end(prefix)),
+        };
+        let start = from.max(&start[..]).max(&b"\0"[..]);
+        let end = end.into_iter().chain(prefix_end(prefix)).min();
+        end.as_deref().is_none_or(|end| start < end).then(|| (start.to_vec(), end))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::analysis::ObjectFilter;
+    use crate::pb::mvccpb::KeyValue;
+
+    /// Checks the listing of each level on a model of etcd 3.6. Returns how many keys it counted.
+    async fn check(mut keys: Vec<Vec<u8>>, selector: &Selector, prefixes: &[&str]) -> usize {
+        keys.sort();
+        keys.dedup();
+        let (mut lister, mut counted) = (Lister::default(), 0);
+        for &prefix in prefixes {
+            let mut listing = Listing {
+                prefix: prefix.into(),
+                from: prefix.into(),
+                delimiter: b'/',
+                limit: usize::MAX,
+            };
+            let selected = keys.iter().map(Vec::as_slice).filter(|key| selector.contains(key));
+            let (expected, mut found) = (Page::select(&listing, selected).entries, Vec::new());
+            listing.limit = 20;
+            loop {
+                let read = async |start: &[u8], end: Option<&[u8]>| {
+                    let position = |bound: &[u8]| keys.partition_point(|key| &key[..] < bound);
+                    let range = &keys[position(start)..end.map_or(keys.len(), position)];
+                    counted += range.len();
+                    let pair =
+                        |key: &Vec<u8>| KeyValue { key: key.clone().into(), ..KeyValue::default() };
+                    let kvs = range.iter().take(PROBE_KEYS).map(pair).collect();
+                    Ok(RangeResponse {
+                        header: None,
+                        kvs,
+                        more: range.len() > PROBE_KEYS,
+                        count: range.len() as i64,
+                    })
+                };
+                let page = lister.list_with(read, selector, &listing).await.unwrap();
+                found.extend(page.entries.into_keys());
+                let Some(next) = page.next else { break };
+                listing.from = next;
+            }
+            assert!(found.iter().eq(expected.keys()), "{prefix}");
+        }
+        counted
+    }
+
+    #[tokio::test]
+    async fn namespace_is_listed_across_resources() {
+        let mut keys = vec![b"/registry/health".to_vec()];
+        for n in 0..200 {
+            keys.push(format!("/registry/namespaces/n{n}").into());
+            keys.push(format!("/registry/minions/n{n}").into());
+            for resource in ["pods", "example.test/widgets", "services/specs"] {
+                keys.push(format!("/registry/{resource}/n{n}/x").into());
+            }
+        }
+        let objects =
+            ObjectFilter { namespaces: vec!["n7".into(), "n15".into()], ..Default::default() };
+        let selector = Selector::new(Vec::new(), vec![b"/registry/minions/n9".into()], objects);
+        check(keys, &selector, &["", "/registry/", "/registry/pods/", "/registry/namespaces/"])
+            .await;
+    }
+
+    #[tokio::test]
+    async fn windows_lose_no_child() {
+        let mut random = fastrand::Rng::with_seed(1);
+        let key = |_| (0..random.usize(1..16)).map(|_| b"\0/0\xff"[random.usize(..4)]).collect();
+        let keys: Vec<_> = (0..30_000).map(key).collect();
+        let some = Selector::new(
+            vec![b"0/0".into(), b"\xff".into()],
+            vec![b"0/".into()],
+            Default::default(),
+        );
+        for selector in [Selector::all(), some] {
+            check(keys.clone(), &selector, &["", "0/"]).await;
+        }
+    }
+
+    #[tokio::test]
+    async fn keys_are_not_counted_once_per_directory() {
+        const KEYS: usize = 100_000;
+        let keys = (0..KEYS).map(|n| format!("/root/app{:02}/{n:06}", n / 1000).into()).collect();
+        // Requests up to the end of the level would count each key 50 times.
+        let counted = check(keys, &Selector::all(), &["", "/root/"]).await;
+        assert!(counted < 10 * KEYS, "{counted}");
+    }
+}

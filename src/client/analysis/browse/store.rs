@@ -1,0 +1,72 @@
+//! The blocking interface that the browser's threads use.
+
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Mutex, PoisonError};
+
+use tokio::runtime::Runtime;
+use tokio::sync::Notify;
+
+use super::feed::Feed;
+use super::list::Lister;
+use crate::analysis::browse::{Listing, Page, Store, Update};
+use crate::analysis::{Selector, Source, SourceError};
+use crate::client::Client;
+use crate::client::analysis::ClusterSource;
+use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::mvccpb::KeyValue;
+
+pub(crate) struct ClusterStore<'a> {
+    client: Client,
+    runtime: &'a Runtime,
+    selector: Selector,
+    lister: Mutex<Lister>,
+    closed: Notify,
+}
+
+impl<'a> ClusterStore<'a> {
+    pub(crate) fn new(client: Client, runtime: &'a Runtime, selector: Selector) -> Self {
+        Self { client, runtime, selector, lister: Mutex::default(), closed: Notify::new() }
+    }
+}
+
+impl Store for ClusterStore<'_> {
+    fn selector(&self) -> &Selector {
+        &self.selector
+    }
+
+    fn list(&self, listing: &Listing) -> Result<Page, SourceError> {
+        let mut lister = self.lister.lock().unwrap_or_else(PoisonError::into_inner);
+        Ok(self.runtime.block_on(lister.list(&self.client, &self.selector, listing))?)
+    }
+
+    fn get(&self, key: &[u8]) -> Result<Option<KeyValue>, SourceError> {
+        let request = RangeRequest { key: key.to_vec().into(), ..RangeRequest::default() };
+        Ok(self.runtime.block_on(self.client.range(request))?.kvs.pop())
+    }
+
+    fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
+        // A progress notification goes to all watches of a stream, so each thread has its own.
+        static STREAMS: AtomicU32 = AtomicU32::new(0);
+        thread_local!(static STREAM: u32 = STREAMS.fetch_add(1, Ordering::Relaxed));
+        let client = STREAM.with(|number| self.client.watch_stream(*number));
+        Ok(Box::new(ClusterSource::open(client, self.runtime, &self.selector, 0)?))
+    }
+
+    fn updates(&self) -> Box<dyn Iterator<Item = Update> + '_> {
+        let mut feed = Feed::new(&self.client, &self.selector);
+        Box::new(std::iter::from_fn(move || {
+            self.runtime.block_on(async {
+                tokio::select! {
+                    biased;
+                    () = self.closed.notified() => None,
+                    update = feed.next() => Some(update),
+                }
+            })
+        }))
+    }
+
+    fn close(&self) {
+        self.closed.notify_one();
+        self.client.close();
+    }
+}

@@ -1,0 +1,24 @@
+//! The flags of both `browse` commands. They exist even without the feature `browse`.
+
+use std::ffi::OsString;
+
+use super::{KubernetesArgs, SelectorArgs};
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct BrowseFlags {
+    #[command(flatten)]
+    pub(crate) selector: SelectorArgs,
+    /// Character that separates key segments
+    #[arg(long, value_name = "char", default_value = "/")]
+    pub(crate) delimiter: OsString,
+    #[command(flatten)]
+    pub(crate) kubernetes: KubernetesArgs,
+    #[arg(hide = true)]
+    pub(crate) args: Vec<OsString>,
+}
+
+#[cfg(not(feature = "browse"))]
+impl BrowseFlags {
+    pub(crate) const UNAVAILABLE: &str = "this build does not include the browser\n\
+        hint: build etcdkit with `--features browse`, or use `tree`, `history` and `grep`";
+}

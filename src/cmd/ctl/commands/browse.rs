@@ -1,0 +1,60 @@
+//! `browse`: shows a cluster in the terminal browser.
+
+use crate::cmd::analysis::BrowseFlags;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::Context;
+
+#[derive(Debug, clap::Args)]
+pub struct BrowseArgs {
+    #[command(flatten)]
+    flags: BrowseFlags,
+}
+
+#[cfg(not(feature = "browse"))]
+pub(in crate::cmd::ctl) fn run(_: &BrowseArgs, _: &mut Context) -> Result<(), Failure> {
+    Err(Failure::error(BrowseFlags::UNAVAILABLE))
+}
+
+#[cfg(feature = "browse")]
+pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Result<(), Failure> {
+    use crate::client::Code;
+    use crate::client::analysis::browse::{ClusterStore, check_access, readable_keys};
+    use crate::cmd::Exit;
+    use crate::cmd::analysis::{Positional, count};
+    use crate::cmd::browse::Browser;
+
+    let flags = &args.flags;
+    let (mut selector, _) =
+        flags.selector.parse(&flags.args, 0, Positional::Prefix).map_err(Failure::args)?;
+    let mut browser = Browser::new(flags).map_err(Failure::args)?;
+    let setup = context.configure()?;
+    let session = setup.connect(&setup.globals.endpoints)?;
+    // In compatibility mode, the session's own client logs its retries over the screen.
+    let client =
+        setup.client(&session.client.endpoints())?.wait_for_ready(false).within(session.timeout());
+    match session.block_on(check_access(&client, &selector)) {
+        Ok(readable) => selector = readable,
+        Err(error) if error.code() == Code::PermissionDenied && selector.is_all() => {
+            let (readable, others) = session.block_on(readable_keys(&client)).ok_or_else(|| {
+                Failure::error(format!(
+                    "{error}\nhint: name a prefix that you can read: `ekctl browse /app/`"
+                ))
+            })?;
+            selector = readable;
+            browser.notice = Some(match others {
+                0 => "Showing the keys that your roles can read".into(),
+                _ => format!(
+                    "Showing your prefixes and keys, but not {}",
+                    count(others, "other granted range")
+                ),
+            });
+        }
+        Err(error) => return Err(session.failed("/etcdserverpb.KV/Txn", &error)),
+    }
+    let name = client.endpoints().join(",");
+    let store = ClusterStore::new(client, &session.runtime, selector);
+    match browser.run(&name, &store).map_err(Failure::error)? {
+        Exit::Success => Ok(()),
+        exit => Err(Failure::Quiet(exit)),
+    }
+}

@@ -1,0 +1,43 @@
+//! `browse`: shows a database in the terminal browser.
+
+use super::source::SourceArgs;
+use crate::cmd::Exit;
+use crate::cmd::analysis::BrowseFlags;
+use crate::cmd::utl::{Context, Failure};
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cmd::utl) struct BrowseArgs {
+    #[command(flatten)]
+    flags: BrowseFlags,
+    #[command(flatten)]
+    source: SourceArgs,
+}
+
+#[cfg(not(feature = "browse"))]
+pub(super) fn run(_: &BrowseArgs, _: &mut Context) -> Result<Exit, Failure> {
+    Err(Failure::new(BrowseFlags::UNAVAILABLE))
+}
+
+#[cfg(feature = "browse")]
+pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Failure> {
+    use super::source::one_input;
+    use crate::cmd::browse::Browser;
+    use crate::cmd::utl::context::describe_unapplied;
+    use crate::cmd::utl::source::Purpose;
+    use crate::inspect::analysis::{FileStore, Rows};
+
+    let flags = &args.flags;
+    let (selector, inputs) = flags.selector.with_inputs(&flags.args, 1).map_err(Failure::Args)?;
+    let input = one_input("browse", &inputs)?;
+    let mut browser = Browser::new(flags).map_err(Failure::Args)?;
+    let path = context.database(input)?;
+    let source = args.source.at(&path);
+    source.read(args.source.replay.then_some(Purpose::Inspect), context, |database, _| {
+        // The screen hides the same warning on stderr.
+        browser.notice = source.unapplied(database).as_ref().and_then(describe_unapplied);
+        let rows = Rows::open(database)?;
+        browser
+            .run(&input.to_string_lossy(), &FileStore::new(&rows, selector))
+            .map_err(Failure::new)
+    })
+}

@@ -1,0 +1,60 @@
+//! Lists the levels of a database file.
+
+use std::sync::{Arc, OnceLock};
+
+use super::select::scan_live;
+use super::{FileSource, RowId, Rows};
+use crate::analysis::browse::{Listing, Page, Store, Update};
+use crate::analysis::{KeyList, NO_PROGRESS, Selector, Source, SourceError};
+use crate::inspect::HistoryError;
+use crate::pb::mvccpb::KeyValue;
+
+pub(crate) struct FileStore<'a> {
+    rows: &'a Rows<'a>,
+    selector: Selector,
+    /// The live keys, newest first. One sort would cost as much as many passes over them.
+    keys: OnceLock<Result<KeyList<RowId>, Arc<HistoryError>>>,
+}
+
+impl<'a> FileStore<'a> {
+    pub(crate) fn new(rows: &'a Rows<'a>, selector: Selector) -> Self {
+        Self { rows, selector, keys: OnceLock::new() }
+    }
+
+    fn keys(&self) -> Result<&KeyList<RowId>, SourceError> {
+        let keys = self.keys.get_or_init(|| {
+            let mut keys = KeyList::default();
+            let wanted = |key: &[u8]| self.selector.contains(key);
+            scan_live(self.rows, wanted, self.rows.revision(), NO_PROGRESS, |row| {
+                keys.push(row.kv.key, RowId::of(row));
+                Ok(())
+            })?;
+            Ok(keys)
+        });
+        keys.as_ref().map_err(|error| SourceError::Read(Box::new(error.clone())))
+    }
+}
+
+impl Store for FileStore<'_> {
+    fn selector(&self) -> &Selector {
+        &self.selector
+    }
+
+    fn list(&self, listing: &Listing) -> Result<Page, SourceError> {
+        // Keys are more often written in ascending order than in descending order.
+        Ok(Page::select(listing, self.keys()?.iter().rev().map(|(key, _)| key)))
+    }
+
+    fn get(&self, key: &[u8]) -> Result<Option<KeyValue>, SourceError> {
+        let found = self.keys()?.iter().find(|(each, _)| *each == key);
+        Ok(found.map(|(_, id)| self.rows.pair(*id)).transpose()?)
+    }
+
+    fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
+        Ok(Box::new(FileSource::new(self.rows, 0)?))
+    }
+
+    fn updates(&self) -> Box<dyn Iterator<Item = Update> + '_> {
+        Box::new(std::iter::once(Update::Fixed { revision: self.rows.revision() }))
+    }
+}
