@@ -55,6 +55,7 @@ mod core;
 pub(crate) mod defrag;
 mod discover;
 pub(crate) mod doctor;
+pub(crate) mod edit;
 mod error;
 mod grpc;
 mod keepalive;

@@ -25,4 +25,4 @@ pub(crate) use compression::decompress;
 pub(crate) use error::Error;
 pub(crate) use open::{Input, Options, open, open_fetched};
 pub(crate) use scratch::{Scratch, remove_all_before_exit};
-pub(crate) use text::decode_text;
+pub(crate) use text::{decode_text, to_utf8};

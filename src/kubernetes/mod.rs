@@ -6,6 +6,7 @@
 mod cbor;
 mod decoder;
 mod encryption;
+mod identity;
 mod key;
 mod prefilter;
 mod protobuf;
@@ -15,6 +16,7 @@ mod secret;
 
 pub(crate) use decoder::{DecodeError, Decoder, fuzz};
 pub(crate) use encryption::{ConfigError, Keyring};
+pub(crate) use identity::{json_identity, opaque_format};
 pub(crate) use key::{ObjectKey, Root};
 pub(crate) use prefilter::Prefilter;
 pub(crate) use resource::ResourceName;

@@ -5,6 +5,7 @@ mod backup;
 mod cli;
 mod client;
 mod crash;
+mod editing;
 mod inspect;
 mod live;
 mod maintain;

@@ -61,6 +61,10 @@ impl KeyLine {
         }
     }
 
+    pub(super) fn has_value(&self) -> bool {
+        self.value.is_some() || self.value_b64.is_some()
+    }
+
     pub(super) fn into_put(self) -> Result<PutRequest, String> {
         let key = decode("key", self.key, self.key_b64)?;
         if key.is_empty() {

@@ -7,11 +7,13 @@
 //! {"type":"end","records":2,"crc32":"..."}
 //! ```
 
+mod get_output;
 mod line;
 mod reader;
 mod validated;
 mod writer;
 
+pub(crate) use get_output::GetOutput;
 pub(crate) use line::SIGNATURE;
 pub(crate) use reader::{ReadError, fuzz};
 pub(crate) use validated::ValidatedExport;

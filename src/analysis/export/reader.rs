@@ -18,8 +18,11 @@ pub(crate) enum ReadError {
     Spool(io::Error),
     #[error("the input is empty")]
     Empty,
-    #[error("the input is UTF-16, but an export must be UTF-8")]
-    Utf16,
+    #[error("the input is not text")]
+    Binary,
+    /// A problem that no single line causes.
+    #[error("{0}")]
+    Content(String),
     #[error("line {line} is not UTF-8")]
     NotUtf8 { line: u64 },
     #[error("the input does not start with an {FORMAT} header")]
@@ -129,7 +132,6 @@ impl<R: BufRead> Reader<R> {
     fn parse(&self, text: &[u8]) -> Result<Line, ReadError> {
         match serde_json::from_slice(text) {
             Ok(header @ Line::Header { .. }) => Ok(header),
-            Err(_) if matches!(text, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) => Err(ReadError::Utf16),
             Err(error) if error.is_eof() && !self.buffer.ends_with(b"\n") => {
                 Err(ReadError::Truncated { line: self.line })
             }

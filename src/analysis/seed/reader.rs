@@ -1,10 +1,11 @@
-//! Detects the form of a seed file and parses it.
+//! Builds the contents of a new store from a seed file.
 
 use std::collections::BTreeMap;
 
-use super::document::{self, Entry, Node, quoted};
-use super::{Error, Role, User, accounts};
-use crate::analysis::export::{ReadError, SIGNATURE, ValidatedExport};
+use super::document::{Entry, Node, quoted};
+use super::form::Form;
+use super::{Error, KeyFile, Role, User, Verify, accounts};
+use crate::analysis::export::ReadError;
 use crate::pb::etcdserverpb::PutRequest;
 
 /// The validated contents of a seed file.
@@ -14,7 +15,7 @@ pub(crate) struct Seed {
     pub(crate) keys: Vec<(Option<usize>, PutRequest)>,
     /// The TTL of each lease, by ID.
     pub(crate) leases: BTreeMap<i64, i64>,
-    /// The number of exported keys that are left out because their lease had ended.
+    /// The number of keys that are left out because the file has no TTL for their lease.
     pub(crate) expired: usize,
     pub(crate) roles: Vec<Role>,
     pub(crate) users: Vec<User>,
@@ -23,23 +24,11 @@ pub(crate) struct Seed {
 }
 
 impl Seed {
-    /// Parses a plain map, a document with sections, or an export.
+    /// Parses any form that [`KeyFile`] reads.
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
-        let first = text.trim_start().lines().next().unwrap_or_default();
-        let record: serde_json::Value = serde_json::from_str(first).unwrap_or_default();
-        let has = |field| record.get(field).is_some();
-        let has_key = has("key") || has("key_b64");
-        let export = match record["type"].as_str() {
-            _ if first.starts_with(SIGNATURE) => Self::from_export(text, true),
-            Some("header") if has("format") => Self::from_export(text, true),
-            Some("key" | "lease") if has_key || has("ttl") => Self::from_export(text, false),
-            _ if has_key && has("mod_revision") || record["kvs"].is_array() => {
-                let reason = "this is the output of `get`; create the file with `ekctl export`";
-                return Err(Error::new(None, reason));
-            }
-            _ => return Self::from_document(&document::parse(text)?),
-        };
-        export.map_err(|error| match error {
+        let file = KeyFile::read(&mut text.as_bytes(), None, Verify::IfHeader);
+        file.and_then(Self::from_file).map_err(|error| match error {
+            ReadError::Empty => Error::new(None, "the file is empty; write {} for no keys"),
             ReadError::Invalid { line, reason } => Error::new(usize::try_from(line).ok(), reason),
             ReadError::Count { .. } | ReadError::Checksum { .. } | ReadError::AfterEnd { .. } => {
                 Error::new(None, format!("{error}; if you edited it, remove its header line"))
@@ -48,13 +37,18 @@ impl Seed {
         })
     }
 
-    fn from_export(text: &str, verify: bool) -> Result<Self, ReadError> {
-        let export = ValidatedExport::spool(text.as_bytes(), verify)?;
+    fn from_file(file: KeyFile) -> Result<Self, ReadError> {
+        if let KeyFile::Document(seed) = file {
+            return Ok(seed);
+        }
+        if let Some(doubts) = file.doubts() {
+            return Err(ReadError::Content(doubts));
+        }
         let mut seed = Self::default();
-        for put in export.puts()? {
+        for put in file.puts()? {
             let put = put?;
             if put.lease != 0 {
-                let Some(ttl) = export.ttl(put.lease) else {
+                let Some(ttl) = file.ttl(put.lease) else {
                     seed.expired += 1;
                     continue;
                 };
@@ -65,12 +59,14 @@ impl Seed {
         Ok(seed)
     }
 
-    fn from_document(root: &Node) -> Result<Self, Error> {
+    pub(super) fn from_document(root: &Node) -> Result<Self, Error> {
+        let top = root.entries("the file")?;
+        reject_other_output(&top)?;
         let is_section = |Entry { name, value }: &Entry| {
             matches!(&name.to_ascii_lowercase()[..], b"keys" | b"users" | b"roles")
                 && !value.is_scalar()
         };
-        let [keys, users, roles, auth] = if root.entries("the file")?.iter().any(is_section) {
+        let [keys, users, roles, auth] = if top.iter().any(is_section) {
             root.fields("a file with sections", ["keys", "users", "roles", "auth"])?
         } else {
             [Some(root.clone()), None, None, None]
@@ -95,4 +91,23 @@ impl Seed {
         };
         Ok(seed)
     }
+}
+
+/// Rejects output of the tools that happens to be a YAML map.
+fn reject_other_output(entries: &[Entry]) -> Result<(), Error> {
+    let find = |name: &str| entries.iter().find(|entry| entry.name == name).map(|it| &it.value);
+    let has = |name: &str| find(name).is_some();
+    let kind = find("type").and_then(|node| node.text("type").ok());
+    let reason = if Form::of_export_line(kind.as_deref(), &has).is_some() {
+        "this is one record of an export; to store it as keys, put it in a `keys` section"
+    } else if has("ClusterID") && has("RaftTerm")
+        || has("header") && find("kvs").is_some_and(|node| !node.is_scalar())
+    {
+        "this output format of `get` cannot be loaded; use -w json or -w ndjson"
+    } else if entries.first().is_some_and(|entry| entry.name == "Error") {
+        "this is an error message; to store it as a key, put it in a `keys` section"
+    } else {
+        return Ok(());
+    };
+    Err(Error::new(None, reason))
 }

@@ -2,9 +2,6 @@
 
 use std::io;
 
-use bytes::Bytes;
-
-use crate::analysis::export::ReadError;
 use crate::client::{Error, WatchError};
 
 #[derive(Debug, thiserror::Error)]
@@ -20,12 +17,6 @@ pub(crate) enum AnalysisError {
     /// Writing an export failed.
     #[error(transparent)]
     Output(#[from] io::Error),
-    #[error(transparent)]
-    Input(#[from] ReadError),
-    #[error("key \"{}\" ({bytes} bytes) exceeds the request size limit", key.escape_ascii())]
-    TooLarge { key: Bytes, bytes: usize },
-    #[error("another client keeps changing key \"{}\"", key.escape_ascii())]
-    Contended { key: Bytes },
 }
 
 impl From<WatchError> for AnalysisError {

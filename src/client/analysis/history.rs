@@ -1,6 +1,6 @@
 //! Reads the history that a cluster retains, by watching from its oldest revision.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -10,6 +10,7 @@ use super::AnalysisError;
 use super::scan::{Scan, range_of, readable_scopes};
 use crate::analysis::{NO_PROGRESS, Scope, Selector};
 use crate::client::{Client, WatchError};
+use crate::pb::etcdserverpb::watch_create_request::FilterType;
 use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 use crate::schema::Version;
@@ -66,6 +67,25 @@ pub(super) async fn deletions(
     Ok(deleted.into_iter().collect())
 }
 
+/// Returns the selected keys that have a retained deletion after `after` and up to `last`.
+pub(crate) async fn deleted_between(
+    client: &Client,
+    selector: &Selector,
+    after: i64,
+    last: i64,
+) -> Result<HashSet<Bytes>, AnalysisError> {
+    let mut deleted = HashSet::new();
+    for scope in readable_scopes(client, selector).await? {
+        let record = |kind, pair: KeyValue| {
+            if kind == EventType::Delete && selector.contains(&pair.key) {
+                deleted.insert(Bytes::copy_from_slice(&pair.key));
+            }
+        };
+        replay(client, &scope, End::Revision(last), record, Some(after)).await?;
+    }
+    Ok(deleted)
+}
+
 /// Visits the retained events of the selected keys up to `revision`. Returns the compact revision.
 async fn replay_selected(
     client: &Client,
@@ -88,7 +108,7 @@ async fn replay_selected(
                 visit(kind, pair);
             }
         };
-        compacted = replay(client, &scope, end, selected).await?.max(compacted);
+        compacted = replay(client, &scope, end, selected, None).await?.max(compacted);
     }
     Ok(compacted)
 }
@@ -110,11 +130,14 @@ pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest
 }
 
 /// Visits the events after the last compaction, in order. Returns the compact revision.
+///
+/// With `deletions_after`, the replay starts after that revision and may leave out the puts.
 pub(super) async fn replay(
     client: &Client,
     scope: &Scope,
     mut end: End,
     mut visit: impl FnMut(EventType, KeyValue),
+    deletions_after: Option<i64>,
 ) -> Result<i64, AnalysisError> {
     let everything = Scope::Prefix(Vec::new());
     // Every revision above 1 has an event, so a watch of all keys needs no notification.
@@ -125,9 +148,13 @@ pub(super) async fn replay(
         }
         _ => None,
     };
-    let mut compact_revision = 0;
+    let mut compact_revision = deletions_after.unwrap_or(0);
     loop {
-        let request = watch_of(widened.map_or(scope, |_| &everything), compact_revision + 1);
+        let mut request = watch_of(widened.map_or(scope, |_| &everything), compact_revision + 1);
+        // The other ends are recognized by events, which the filter would hide.
+        if deletions_after.is_some() && matches!(widened.unwrap_or(end), End::Revision(_)) {
+            request.filters.push(FilterType::Noput.into());
+        }
         let mut started = false;
         let watched = watch_until(client, request, widened.unwrap_or(end), |kind, pair| {
             if scope.contains(&pair.key) {

@@ -1,4 +1,4 @@
-//! Analyzes a running cluster, and exports and imports its keys.
+//! Analyzes a running cluster.
 //!
 //! The client handle's time limit applies to each request, not to a whole analysis.
 
@@ -7,11 +7,10 @@ pub(crate) mod browse;
 mod churn;
 mod error;
 mod history;
-mod import;
 mod scan;
 mod source;
 
 pub(crate) use churn::watch_writes;
 pub(crate) use error::AnalysisError;
-pub(crate) use import::{ImportOptions, ImportSummary, import};
+pub(crate) use history::deleted_between;
 pub(crate) use source::ClusterSource;

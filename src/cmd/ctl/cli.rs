@@ -5,9 +5,9 @@ use std::ffi::OsString;
 use clap::Args as _;
 
 use super::commands::{
-    alarm, auth, backup, bench, browse, check, compaction, context, defrag, del, diff, doctor,
-    downgrade, elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror,
-    member, move_leader, put, role, snapshot, top, tree, txn, user, watch,
+    alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
+    doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, lease, lock,
+    make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
 use super::globals::Globals;
 use super::parse::txn_file;
@@ -48,6 +48,7 @@ commands! {
             .after_long_help(concat!(
                 "  ekctl put /app/port 8080\n",
                 "  ekctl put /app/config < config.json\n",
+                "  ekctl put /app/maintenance on --ttl 30m\n",
                 "  ekctl put /app/owner web-1 --if-absent",
             ));
         /// Delete a key or a range of keys
@@ -204,8 +205,30 @@ commands! {
         /// Write keys and their leases to a portable file
         "export" Export(export::ExportArgs)
             .next_help_heading(BEYOND);
-        /// Load keys from an export file
+        /// Load keys from an export, the output of get, or a YAML map
         "import" Import(import::ImportArgs)
+            .next_help_heading(BEYOND);
+        /// Change a value in your editor
+        "edit" Edit(edit::EditArgs)
+            .next_help_heading(BEYOND);
+        /// Copy a key or a prefix
+        "cp" Cp(copy::CopyArgs)
+            .next_help_heading(BEYOND)
+            .override_usage("cp [options] <source> <destination>")
+            .after_long_help(concat!(
+                "  ekctl cp /app/config /app/config.old\n",
+                "  ekctl cp /prod/ /staging/ --prefix --dry-run",
+            ));
+        /// Rename a key or a prefix
+        "mv" Mv(copy::CopyArgs)
+            .next_help_heading(BEYOND)
+            .override_usage("mv [options] <source> <destination>")
+            .after_long_help(concat!(
+                "  ekctl mv /app/host /app/hostname\n",
+                "  ekctl mv /app/ /shop/ --prefix --dry-run",
+            ));
+        /// Return keys to their state at a revision or in a backup
+        "revert" Revert(revert::RevertArgs)
             .next_help_heading(BEYOND);
         /// Save connection settings and switch between clusters
         "context" Context(context::ClusterContexts)
@@ -259,6 +282,10 @@ pub const STYLE: Style = Style {
                 "get",
                 "put",
                 "del",
+                "edit",
+                "cp",
+                "mv",
+                "revert",
                 "txn",
                 "watch",
                 "lease",
@@ -394,6 +421,10 @@ pub const STYLE: Style = Style {
         ("diff", "write-out", Here::Formats(REPORT_FORMATS)),
         ("top", "write-out", Here::Formats(REPORT_FORMATS)),
         ("export", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("edit", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("cp", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("mv", "write-out", Here::Formats(REPORT_FORMATS)),
+        ("revert", "write-out", Here::Formats(REPORT_FORMATS)),
         ("import", "write-out", Here::Formats(REPORT_FORMATS)),
         ("browse", "write-out", Here::Says("Has no effect on this command")),
         ("tree", "write-out", Here::Formats(REPORT_FORMATS)),

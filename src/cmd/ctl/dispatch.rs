@@ -6,9 +6,9 @@ use std::process::ExitCode;
 
 use super::cli::{Command, Ctl, STYLE};
 use super::commands::{
-    alarm, auth, backup, bench, browse, check, compaction, context, defrag, del, diff, doctor,
-    downgrade, elect, endpoint, export, get, grep, history, import, lease, lock, make_mirror,
-    member, move_leader, put, role, snapshot, top, tree, txn, user, watch,
+    alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
+    doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, lease, lock,
+    make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
 use super::failure::Failure;
 use super::session::{Context, complain};
@@ -107,6 +107,10 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
         Command::Top(args) => top::run(args, context),
         Command::Export(args) => export::run(args, context),
         Command::Import(args) => import::run(args, context),
+        Command::Edit(args) => edit::run(args, context),
+        Command::Cp(args) => copy::run(args, copy::Mode::Copy, context),
+        Command::Mv(args) => copy::run(args, copy::Mode::Move, context),
+        Command::Revert(args) => revert::run(args, context),
         Command::Context(args) => context::run(&args.command, context),
         Command::Check(args) => check::run(&args.command, context),
         Command::Bench(args) => bench::run(&args.command, context),

@@ -4,10 +4,12 @@
 //! validates its arguments and then gets a client from `session`.
 
 mod args;
+mod bulk;
 mod cli;
 pub(crate) mod commands;
 mod complete;
 mod conditional;
+mod confirm;
 mod dispatch;
 mod exec;
 mod failure;

@@ -112,6 +112,16 @@ impl<'i> Rows<'i> {
         Ok(())
     }
 
+    pub(crate) fn member_ids(&self) -> Result<Vec<u64>, HistoryError> {
+        let mut ids = Vec::new();
+        self.scan_bucket(Bucket::Members, |row| {
+            if let schema::Row::Member(_, member) = row {
+                ids.push(member.id);
+            }
+        })?;
+        Ok(ids)
+    }
+
     /// Visits the decoded rows of another bucket.
     pub(super) fn scan_bucket(
         &self,

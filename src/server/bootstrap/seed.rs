@@ -104,7 +104,7 @@ pub(crate) fn create_seeded(
     built?;
     removed?;
     if seed.expired > 0 {
-        tracing::warn!(keys = seed.expired, "skipped keys whose lease ended before the export");
+        tracing::warn!(keys = seed.expired, "skipped keys whose lease has no TTL in the seed");
     }
     tracing::info!(keys = seed.keys.len(), users = seed.users.len(), "loaded the seed");
     Ok(root_password(&seed))

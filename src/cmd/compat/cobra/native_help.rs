@@ -17,6 +17,8 @@ const TEMPLATE: &str =
 const COMMANDS_MARKER: &str = "%COMMANDS%";
 const GLOBAL_HEADING: &str = "Global options";
 const EXTENSION_HEADING: &str = "Options added by etcdkit";
+/// With more commands than this, `-h` only names those of the last group.
+const MAX_DESCRIBED_COMMANDS: usize = 30;
 
 /// Selects between the pages of `-h` and `--help`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,8 +56,11 @@ impl<'c> Grammar<'c> {
             Detail::Long => with_long_texts(page),
         };
         // The command list and the examples bypass clap, which would wrap them into the wrong column.
-        let mut text =
-            page.render_help().to_string().replacen(COMMANDS_MARKER, &self.command_list(path), 1);
+        let mut text = page.render_help().to_string().replacen(
+            COMMANDS_MARKER,
+            &self.command_list(path, detail),
+            1,
+        );
         if let Some(examples) = examples(command) {
             text.push_str(&format!("\nExamples:\n{examples}\n"));
         }
@@ -90,11 +95,12 @@ impl<'c> Grammar<'c> {
     }
 
     /// Lists the subcommands. Those of the root are grouped by [`Style::groups`].
-    fn command_list(&self, path: &[&'c Command]) -> String {
+    fn command_list(&self, path: &[&'c Command], detail: Detail) -> String {
         let children = path[path.len() - 1].get_subcommands();
         let mut rest: Vec<&Command> = children.filter(|child| !child.is_hide_set()).collect();
         let width = rest.iter().map(|child| child.get_name().len()).max().unwrap_or(0);
         let groups = if path.len() == 1 { self.style.groups } else { &[] };
+        let is_crowded = detail == Detail::Short && rest.len() > MAX_DESCRIBED_COMMANDS;
         let mut sections = Vec::new();
         for (title, names) in groups {
             let members = names.iter().filter_map(|name| {
@@ -107,6 +113,11 @@ impl<'c> Grammar<'c> {
         let mut text = String::new();
         for (title, members) in sections.iter().filter(|(_, members)| !members.is_empty()) {
             text.push_str(&format!("\n\n{title}:"));
+            if is_crowded && groups.last().is_some_and(|(last, _)| last == title) {
+                let names: Vec<_> = members.iter().map(|child| child.get_name()).collect();
+                text.push_str(&format!("\n  {}", names.join(", ")));
+                continue;
+            }
             for child in members {
                 let about = child.get_about().map(ToString::to_string).unwrap_or_default();
                 text.push_str(&format!("\n  {:width$}  {about}", child.get_name()));

@@ -1,22 +1,26 @@
 //! `del`: deletes a key, range or prefix.
 
 use std::ffi::OsString;
-use std::io::{IsTerminal, Write};
+use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::time::Duration;
 
 use super::get::{exclude, range_of};
 use crate::client::Client;
+use crate::cmd::analysis::escape;
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::ctl::conditional::{self, Condition};
+use crate::cmd::ctl::confirm::{PREVIEW_KEYS, cluster_name, confirm, is_interactive, preview};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::cmd::output::Format;
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
-use crate::pb::etcdserverpb::{DeleteRangeRequest, DeleteRangeResponse, RangeRequest};
+use crate::pb::etcdserverpb::{
+    DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RangeResponse,
+};
 
 #[derive(Debug, clap::Args)]
 pub struct DelArgs {
@@ -96,7 +100,7 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> 
     context.show(&session.look, &response)
 }
 
-/// Asks a person before more than one key goes, and nobody else.
+/// On a terminal, asks before it deletes more than one key.
 fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
     let request = args.request_without_delay()?;
     let condition = Condition::of(args.if_rev, false, None)?;
@@ -117,11 +121,11 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
     if args.dry_run {
         return session.block_on(dry_run(&request, &client, &session, context));
     }
-    let is_person = std::io::stdin().is_terminal() && std::io::stderr().is_terminal();
-    if !request.range_end.is_empty() && !args.yes && is_person {
-        let count = RangeRequest { count_only: true, ..range_to_go(&request) };
-        let count = session.block_on(session.call("KV/Range", client.range(count)))?.count;
-        if count > 1 && !confirm(&format!("Delete {count} keys? [y/N] "))? {
+    if !request.range_end.is_empty() && !args.yes && is_interactive() {
+        let first =
+            RangeRequest { keys_only: true, limit: PREVIEW_KEYS as i64, ..range_to_go(&request) };
+        let first = session.block_on(session.call("KV/Range", client.range(first)))?;
+        if first.count > 1 && !confirm(&question(args, &first, &session))? {
             return Err(Failure::with(Exit::Interrupted, "nothing was deleted"));
         }
     }
@@ -170,12 +174,15 @@ async fn dry_run(
     Ok(())
 }
 
-/// Whether the person at the terminal says yes.
-fn confirm(question: &str) -> Result<bool, Failure> {
-    complain(question);
-    let mut answer = String::new();
-    std::io::stdin()
-        .read_line(&mut answer)
-        .map_err(|error| Failure::error(format!("cannot read the confirmation: {error}")))?;
-    Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
+/// Names the range, the cluster and the first keys.
+fn question(args: &DelArgs, first: &RangeResponse, session: &Session) -> String {
+    let key = quoted(args.args[0].as_bytes());
+    let range = match args.args.get(1) {
+        Some(end) => format!("from {key} up to {}", quoted(end.as_bytes())),
+        None if args.prefix => format!("with prefix {key}"),
+        None => format!("from {key} to the end"),
+    };
+    let count = first.count.unsigned_abs();
+    let keys = preview(first.kvs.iter().map(|pair| escape(&pair.key)), count);
+    format!("Keys {range} on {}:{keys}\nDelete {count} keys?", cluster_name(session))
 }

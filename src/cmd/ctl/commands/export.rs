@@ -40,16 +40,11 @@ pub(in crate::cmd::ctl) fn explain(error: AnalysisError, session: &Session) -> F
             return failure;
         }
         AnalysisError::Output(error) => return error.into(),
-        AnalysisError::Watch(_) | AnalysisError::Input(_) => {
+        AnalysisError::Watch(_) => {
             return Failure::error(error.to_string());
         }
         AnalysisError::WatchClosed => "run the command again",
         AnalysisError::WatchTimeout => "raise --command-timeout, or run ekutl on a snapshot",
-        AnalysisError::Contended { .. } => "stop that client, or remove the key from the export",
-        AnalysisError::TooLarge { .. } => {
-            "raise --max-request-bytes on the server and on ekctl; a value just under the limit \
-             needs --overwrite"
-        }
     };
     Failure::error(format!("{error}\nhint: {hint}"))
 }

@@ -1,34 +1,35 @@
-//! `import`: writes the keys of an export to the cluster.
+//! `import`: writes the keys of a file to the cluster.
 
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
-use std::io::{self, IsTerminal, Read, Write};
+use std::io::{self, IsTerminal, Read};
 use std::os::unix::fs::FileExt;
 
-use serde::Serialize;
-
-use super::export::explain;
-use crate::analysis::export::{ReadError, ValidatedExport};
-use crate::client::analysis::{ImportOptions, ImportSummary, import};
+use crate::analysis::export::ReadError;
+use crate::analysis::seed::{KeyFile, Verify};
+use crate::client::edit::{Action, ImportOptions, Plan, Summary, import};
 use crate::cmd::analysis::{SummaryFormat, count, escape};
+use crate::cmd::ctl::bulk::{Report, explain};
+use crate::cmd::ctl::confirm::preview;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, complain};
 use crate::cmd::{Exit, Progress};
-use crate::input::decompress;
+use crate::input::{decompress, to_utf8};
 
 #[derive(Debug, clap::Args)]
 #[command(
     override_usage = "import [options] [file]",
-    after_help = "Reads stdin if no file is given. The input may be compressed with gzip, zstd or \
-                  xz. It is checked completely before the first write. To finish an interrupted \
-                  import, run it again.\n\n\
+    after_help = "The input is an export, the output of `get -w json` or `-w ndjson`, or a YAML or \
+                  JSON map of keys to values. It is read from stdin if no file is given, and may be \
+                  compressed with gzip, zstd or xz. It is checked completely before the first \
+                  write. To finish an interrupted import, run it again.\n\n\
                   Exit codes: 3 if the input is invalid, 7 if keys were skipped because they \
                   exist with another value or lease.",
     after_long_help = "  ekctl import --dry-run app.ndjson\n  \
                        ekutl export --deleted --exact-key /app/config backup.db | ekctl import"
 )]
 pub struct ImportArgs {
-    /// Report what would change, and write nothing
+    /// List the changes, and write nothing
     #[arg(long)]
     dry_run: bool,
     /// Replace keys that exist with another value or lease
@@ -40,110 +41,123 @@ pub struct ImportArgs {
     /// Accept an edited export: do not check its record count and checksum
     #[arg(long)]
     skip_checksum: bool,
+    /// Accept output of `get` that seems to be partial, without values, or still encoded
+    #[arg(long)]
+    force: bool,
     #[arg(hide = true)]
     args: Vec<OsString>,
-}
-
-#[derive(Serialize)]
-struct Outcome<'a> {
-    dry_run: bool,
-    #[serde(flatten)]
-    summary: &'a ImportSummary,
 }
 
 pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Result<(), Failure> {
     let path = match &args.args[..] {
         [] if !io::stdin().is_terminal() => None,
         [path] => (path != "-").then_some(path.as_os_str()),
-        _ => return Err(Failure::args("import takes one file, or an export on stdin")),
+        _ => return Err(Failure::args("import takes one file, or its input on stdin")),
     };
     let session = context.connect()?;
     let format = SummaryFormat::of(session.look.format)?;
     let progress = Progress::until_done(context.voice, "importing");
-    let export = open(path, !args.skip_checksum).map_err(|error| rejected(path, &error))?;
+    let verify = if args.skip_checksum { Verify::Never } else { Verify::Always };
+    let file =
+        open(path, verify).map_err(|error| rejected(path, &error.to_string(), hint(&error)))?;
+    if let Some(doubts) = file.doubts().filter(|_| !args.force) {
+        return Err(rejected(path, &doubts, "pass --force to import it as it is"));
+    }
+    if let KeyFile::Document(seed) = &file
+        && (seed.auth || !seed.users.is_empty() || !seed.roles.is_empty())
+    {
+        let hint = "remove those sections, or load the file with `ekd --seed`";
+        return Err(rejected(path, "import does not set up users, roles or auth", hint));
+    }
 
     let &ImportArgs { dry_run, overwrite, ignore_leases, .. } = args;
     let options = ImportOptions { dry_run, overwrite, ignore_leases };
-    let (client, mut summary) = (session.patient(), ImportSummary::default());
+    let (client, mut plan) = (session.patient(), Plan::default());
     let update = |done, total| progress.update(done, total);
-    let imported = session.block_on(import(&client, &export, options, &mut summary, &update));
+    let imported = session.block_on(import(&client, &file, options, &mut plan, &update));
     drop(progress);
     if let Err(error) = imported {
-        let written = summary.created + summary.overwritten;
+        let written = plan.summary.written();
         if written > 0 && !dry_run {
             let keys = count(written, "key");
             complain(&format!("note: wrote at least {keys}; run the import again to finish\n"));
         }
         return Err(explain(error, &session));
     }
-    format.write(&Outcome { dry_run, summary: &summary }, &mut context.out, write_text)?;
-    context.out.flush()?;
-    report_skipped(&summary)
+    let report = if dry_run {
+        Report::dry_run(&plan, None)
+    } else {
+        Report::finished("Imported", &plan.summary, None)
+    };
+    report.write(format, &mut context.out)?;
+    if file.key_count() == 0 {
+        complain("warning: the input has no keys; check the command that produced it\n");
+    }
+    report_skipped(&plan.summary, &file)
 }
 
-/// The export is read twice, so a pipe or compressed input goes through an unnamed file.
-fn open(path: Option<&OsStr>, verify: bool) -> Result<ValidatedExport, ReadError> {
+fn open(path: Option<&OsStr>, verify: Verify) -> Result<KeyFile, ReadError> {
     let mut first = [0];
     let input: Box<dyn Read> = match path.map(File::open).transpose()? {
         Some(file) if file.read_exact_at(&mut first, 0).is_ok() && first == *b"{" => {
-            return ValidatedExport::new(file, verify);
+            return KeyFile::read(&mut file.try_clone()?, Some(file), verify);
         }
         Some(file) => Box::new(file),
         None => Box::new(io::stdin()),
     };
-    ValidatedExport::spool(decompress(input)?, verify)
+    KeyFile::read(&mut to_utf8(decompress(input)?)?, None, verify)
 }
 
-fn rejected(path: Option<&OsStr>, error: &ReadError) -> Failure {
-    let hint = match error {
+fn hint(error: &ReadError) -> &'static str {
+    match error {
         ReadError::Io(_) => "check that the file is readable and complete",
         ReadError::Spool(_) => "set TMPDIR to a directory with enough free space",
-        ReadError::Empty | ReadError::NoHeader => {
-            "create the input with `ekctl export` or `ekutl export`"
-        }
-        ReadError::Utf16 => "convert it with `iconv -f UTF-16 -t UTF-8`",
+        ReadError::Empty => "check the command that produced the input",
+        ReadError::Binary => "to import from a snapshot, run `ekutl export FILE | ekctl import`",
         ReadError::NotUtf8 { .. } => "save the file with UTF-8 encoding",
         ReadError::Version(_) => "use a newer ekctl",
-        ReadError::Invalid { .. } => "correct that line, or export again",
-        ReadError::Truncated { .. }
+        ReadError::Invalid { .. } | ReadError::Content(_) => {
+            "import reads an export, the output of `get -w json` or `-w ndjson`, or a YAML or JSON map"
+        }
+        ReadError::NoHeader
+        | ReadError::Truncated { .. }
         | ReadError::AfterEnd { .. }
         | ReadError::Count { .. }
         | ReadError::Checksum { .. } => "export again, or pass --skip-checksum if you edited it",
-    };
+    }
+}
+
+fn rejected(path: Option<&OsStr>, reason: &str, hint: &str) -> Failure {
     let name = path.map_or("stdin".into(), OsStr::to_string_lossy);
     Failure::with(
         Exit::InvalidInput,
-        format!("{name}: {error}; nothing was imported\nhint: {hint}"),
+        format!("{name}: {reason}; nothing was imported\nhint: {hint}"),
     )
 }
 
-fn write_text(Outcome { dry_run, summary }: &Outcome<'_>, out: &mut dyn Write) -> io::Result<()> {
-    let ImportSummary { created, overwritten, unchanged, .. } = summary;
-    let skipped = summary.conflicts + summary.expired;
-    let title = if *dry_run { "Dry run" } else { "Imported" };
-    writeln!(
-        out,
-        "{title}: {created} new, {overwritten} overwritten, {unchanged} unchanged, {skipped} skipped"
-    )
-}
-
-fn report_skipped(summary: &ImportSummary) -> Result<(), Failure> {
+fn report_skipped(summary: &Summary, file: &KeyFile) -> Result<(), Failure> {
+    let list = |action, total| {
+        let skipped = summary.first_skipped.iter().filter(|change| change.action() == action);
+        (count(total, "key"), preview(skipped.map(|change| escape(&change.key)), total))
+    };
     if summary.expired > 0 {
+        let (keys, names) = list(Action::Expired, summary.expired);
+        let reason = match file {
+            KeyFile::Get(_) => "is not in the cluster",
+            _ => "ended before the export",
+        };
         complain(&format!(
-            "warning: skipped {} whose lease ended before the export; pass --ignore-leases to \
-             import keys without leases\n",
-            count(summary.expired, "key")
+            "warning: skipped {keys} whose lease {reason}:{names}\n\
+             hint: pass --ignore-leases to import keys without leases\n"
         ));
     }
     if summary.conflicts == 0 {
         return Ok(());
     }
-    let keys = count(summary.conflicts, "key");
-    let mut lines = vec![format!("skipped {keys} with another value or lease in the cluster:")];
-    lines.extend(summary.first_conflicts.iter().map(|key| format!("  {}", escape(key))));
-    if let more @ 1.. = summary.conflicts - summary.first_conflicts.len() as u64 {
-        lines.push(format!("  and {more} more"));
-    }
-    lines.push("hint: pass --overwrite to replace existing keys".into());
-    Err(Failure::with(Exit::Conflict, lines.join("\n")))
+    let (keys, names) = list(Action::Exists, summary.conflicts);
+    let text = format!(
+        "skipped {keys} with another value or lease in the cluster:{names}\n\
+         hint: pass --overwrite to replace existing keys"
+    );
+    Err(Failure::with(Exit::Conflict, text))
 }

@@ -1,10 +1,13 @@
 //! `lease`: grants, revokes, inspects and renews leases.
 
+mod details;
+
 use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::client::Gone;
+use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::{Failure, bracketed, words};
 use crate::cmd::ctl::session::Context;
@@ -28,7 +31,7 @@ pub struct Lease {
 pub enum LeaseCommand {
     /// Create a lease that expires after ttl seconds
     #[command(override_usage = "grant <ttl>")]
-    #[command(after_long_help = "  ekctl lease grant 60")]
+    #[command(after_long_help = "  ekctl lease grant 60\n  ekctl lease grant 12h")]
     Grant(LeaseArgs),
     /// End a lease and delete its keys
     #[command(override_usage = "revoke <leaseID>")]
@@ -40,8 +43,8 @@ pub enum LeaseCommand {
     Timetolive(TimetoliveArgs),
     /// Print the ID of every lease
     #[command(override_usage = "list")]
-    #[command(after_long_help = "  ekctl lease list")]
-    List(LeaseArgs),
+    #[command(after_long_help = "  ekctl lease list\n  ekctl lease list --details")]
+    List(ListArgs),
     /// Renew a lease until interrupted
     #[command(override_usage = "keep-alive [options] <leaseID>")]
     #[command(after_long_help = "  ekctl lease keep-alive 694d5765fc71500b")]
@@ -50,6 +53,15 @@ pub enum LeaseCommand {
 
 #[derive(Debug, clap::Args)]
 pub struct LeaseArgs {
+    #[arg(hide = true)]
+    pub args: Vec<OsString>,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct ListArgs {
+    /// Also show each lease's TTL, remaining time and number of keys
+    #[arg(long, help_heading = BEYOND)]
+    details: bool,
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -77,6 +89,7 @@ pub(crate) fn run(args: &Lease, context: &mut Context) -> Result<(), Failure> {
         LeaseCommand::Grant(args) => grant(args, context),
         LeaseCommand::Revoke(args) => revoke(args, context),
         LeaseCommand::Timetolive(args) => time_to_live(args, context),
+        LeaseCommand::List(args) if args.details => details::list(context),
         LeaseCommand::List(_) => list(context),
         LeaseCommand::KeepAlive(args) => keep_alive(args, context),
     }
@@ -95,14 +108,28 @@ fn parse_id(id: &OsString) -> Result<i64, Failure> {
         .map_err(|error| Failure::args(format!("bad lease ID arg ({error}), expecting ID in Hex")))
 }
 
+/// Parses a number of seconds. Native mode also accepts a duration, such as `90s` or `7d`.
+pub(super) fn parse_ttl(text: &[u8], voice: Voice) -> Result<i64, Failure> {
+    go_flags::int(text, 10).or_else(|error| {
+        if voice == Voice::Original {
+            return Err(Failure::args(format!("bad TTL ({error})")));
+        }
+        // humantime would read `5M` as months.
+        let plain = str::from_utf8(text).ok().filter(|text| !text.contains('M'));
+        let time = plain.and_then(|text| humantime::parse_duration(text).ok());
+        let whole = time.filter(|time| time.subsec_nanos() == 0);
+        whole.and_then(|time| time.as_secs().try_into().ok()).ok_or_else(|| {
+            Failure::args(format!("bad TTL {}", go_flags::quoted(text)))
+                .hint(voice, "give the TTL in whole seconds, such as 10, 90s, 5m, 12h or 7d")
+        })
+    })
+}
+
 fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
     let [ttl] = &args.args[..] else {
         return Err(Failure::args("lease grant command needs TTL argument"));
     };
-    let ttl = go_flags::int(ttl.as_bytes(), 10).map_err(|error| {
-        Failure::args(format!("bad TTL ({error})"))
-            .hint(context.voice, "give the TTL in whole seconds, such as 10")
-    })?;
+    let ttl = parse_ttl(ttl.as_bytes(), context.voice)?;
     let setup = context.configure()?;
     setup.can_show::<LeaseGrantResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;

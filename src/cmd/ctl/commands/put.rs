@@ -1,17 +1,22 @@
 //! `put`: writes a key.
 
 use std::ffi::OsString;
-use std::io::{self, Read};
+use std::io::{self, IsTerminal, Read};
 use std::os::unix::ffi::OsStringExt;
 
+use super::lease::parse_ttl;
+use crate::client::{Client, Outcome};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags;
+use crate::cmd::ctl::args::left_to_expire;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::Context;
+use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::cmd::{Exit, Voice};
+use crate::kubernetes::ObjectKey;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
-use crate::pb::etcdserverpb::{PutRequest, PutResponse};
+use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest, PutRequest, PutResponse};
 
 #[derive(Debug, clap::Args)]
 pub struct PutArgs {
@@ -27,6 +32,9 @@ pub struct PutArgs {
     /// Keep the existing lease
     #[arg(long)]
     pub ignore_lease: bool,
+    /// Delete the key after this time, such as 60, 90s or 12h
+    #[arg(long, value_name = "string", help_heading = BEYOND)]
+    ttl: Option<String>,
     /// Write only if the key has this mod revision (0: absent); else exit 7
     #[arg(long, value_name = "int", help_heading = BEYOND)]
     pub if_rev: Option<i64>,
@@ -49,6 +57,17 @@ pub(crate) fn lease_id(text: &[u8]) -> Result<i64, Failure> {
 }
 
 impl PutArgs {
+    fn ttl(&self) -> Result<Option<i64>, Failure> {
+        let Some(text) = &self.ttl else { return Ok(None) };
+        if self.lease != "0" || self.ignore_lease {
+            return Err(Failure::args("--ttl cannot be used with --lease or --ignore-lease"));
+        }
+        match parse_ttl(text.as_bytes(), Voice::Ours)? {
+            ..=0 => Err(Failure::args("--ttl must be at least one second")),
+            ttl => Ok(Some(ttl)),
+        }
+    }
+
     /// The request. A value that is not among the arguments is all that `stdin` has.
     pub(crate) fn request(&self, stdin: &mut dyn Read) -> Result<PutRequest, Failure> {
         let Some(key) = self.args.first() else { return Err(Failure::args(ARITY)) };
@@ -82,7 +101,11 @@ impl PutArgs {
 pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> {
     let value = args.if_value.clone().map(|value| value.into_vec().into());
     let condition = Condition::of(args.if_rev, args.if_absent, value)?;
-    let request = args.request(&mut io::stdin().lock()).map_err(|failure| {
+    let (ttl, is_native) = (args.ttl()?, context.voice == Voice::Ours);
+    if is_native && args.args.len() == 1 && !args.ignore_value && io::stdin().is_terminal() {
+        complain("Type the value, then press Ctrl-D. A final newline is part of the value.\n");
+    }
+    let mut request = args.request(&mut io::stdin().lock()).map_err(|failure| {
         if args.args.len() == 1 && failure.text() == ARITY {
             return failure
                 .hint(context.voice, "stdin was empty; to store an empty value, pass ''");
@@ -92,18 +115,64 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> 
     let setup = context.configure()?;
     setup.can_show::<PutResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let client = session.by(context.deadline());
-    let response = match condition {
-        None => session.block_on(session.call("KV/Put", client.put(request)))?,
-        Some(condition) => {
-            let key = request.key.clone();
-            let put = Request::RequestPut(request);
-            let done = conditional::apply(&key, &condition, put, &client, &session);
-            match session.block_on(done)? {
-                (Some(Response::ResponsePut(put)), header) => PutResponse { header, ..put },
-                (_, header) => PutResponse { header, prev_kv: None },
-            }
-        }
+    // The time spent waiting for stdin does not count in native mode.
+    let client =
+        session.by(if is_native { context.deadline_from_now() } else { context.deadline() });
+    if is_native && is_manifest(&request) {
+        complain("warning: the Kubernetes API server cannot read YAML from etcd; use kubectl\n");
+    }
+    if let Some(ttl) = ttl {
+        request.lease = grant(ttl, &client, &session)?;
+    }
+    let id = request.lease;
+    let (response, is_rejected) = session.block_on(send(request, condition, &client, &session));
+    // If the put may have been applied, revoking its lease would delete the key.
+    if ttl.is_some()
+        && is_rejected
+        && let Err(error) = session.block_on(client.lease_revoke(LeaseRevokeRequest { id }))
+    {
+        left_to_expire(&error);
+    }
+    context.show(&session.look, &response?)
+}
+
+/// Returns whether the put stores the output of `-w k8s-yaml` under a Kubernetes key.
+fn is_manifest(PutRequest { key, value, .. }: &PutRequest) -> bool {
+    let text = value.strip_prefix(b"---\n").unwrap_or(value);
+    text.starts_with(b"apiVersion:") && ObjectKey::parse(key).is_some()
+}
+
+fn grant(ttl: i64, client: &Client, session: &Session) -> Result<i64, Failure> {
+    let grant = client.lease_grant(LeaseGrantRequest { ttl, id: 0 });
+    let lease = session.block_on(session.call("Lease/LeaseGrant", grant))?;
+    if lease.ttl > ttl {
+        complain(&format!("note: the server raised the TTL to its minimum of {}s\n", lease.ttl));
+    }
+    Ok(lease.id)
+}
+
+/// Sends the put. Also returns whether it certainly had no effect.
+async fn send(
+    request: PutRequest,
+    condition: Option<Condition>,
+    client: &Client,
+    session: &Session,
+) -> (Result<PutResponse, Failure>, bool) {
+    let Some(condition) = condition else {
+        let mut is_rejected = false;
+        let put = async {
+            let response = client.put(request).await;
+            response.inspect_err(|error| is_rejected = error.outcome() == Outcome::NotApplied)
+        };
+        return (session.call("KV/Put", put).await, is_rejected);
     };
-    context.show(&session.look, &response)
+    let (key, put) = (request.key.clone(), Request::RequestPut(request));
+    match conditional::apply(&key, &condition, put, client, session).await {
+        Ok((Some(Response::ResponsePut(put)), header)) => {
+            (Ok(PutResponse { header, ..put }), false)
+        }
+        Ok((_, header)) => (Ok(PutResponse { header, prev_kv: None }), false),
+        Err(failure @ Failure::Said { exit: Exit::Conflict, .. }) => (Err(failure), true),
+        Err(failure) => (Err(failure), false),
+    }
 }

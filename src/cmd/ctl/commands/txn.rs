@@ -50,6 +50,9 @@ fn from_file(file: &OsStr, interactive: bool, context: &mut Context) -> Result<(
     if interactive {
         return Err(Failure::args("--file and --interactive cannot be used together"));
     }
+    if file == "-" && io::stdin().is_terminal() {
+        complain("Type the transaction as YAML or JSON, then press Ctrl-D.\n");
+    }
     let text = config::text_of(file).map_err(|error| Failure::with(Exit::InvalidInput, error))?;
     let request = txn_file::parse(&text).map_err(|error| {
         Failure::with(Exit::InvalidInput, format!("{}: {error}", file.to_string_lossy()))
@@ -71,6 +74,12 @@ pub(crate) fn run(args: &TxnArgs, context: &mut Context) -> Result<(), Failure> 
     setup.can_show::<TxnResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     let terminal = io::stdin().is_terminal();
+    if terminal && context.voice == Voice::Ours && !args.interactive {
+        complain(
+            "Type the comparisons, the requests for success and the requests for failure.\n\
+             End each section with an empty line. -i shows prompts.\n",
+        );
+    }
     let mut reader = TxnReader::new(Stdin { timeout: None }, context.voice, terminal);
     let request = reader.read(|prompt| {
         if args.interactive {

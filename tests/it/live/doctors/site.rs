@@ -17,7 +17,7 @@ use crate::support::shell::bash;
 
 /// Runs `test` on a new, unstarted site for each installed etcd version. The tests mostly wait for
 /// etcd's timers, so the versions run concurrently.
-pub(super) fn each_version(test: impl Fn(&mut Site) + Sync) {
+pub(crate) fn each_version(test: impl Fn(&mut Site) + Sync) {
     std::thread::scope(|threads| {
         for (version, binary) in servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
             let thread = std::thread::Builder::new().name(format!("etcd {version}"));
@@ -86,7 +86,7 @@ impl Site {
         self.write();
     }
 
-    pub(super) fn lead(&self, at: usize) {
+    pub(crate) fn lead(&self, at: usize) {
         eventually("the leader moves", || {
             self.shell(&format!("ekctl move-leader m{at} --endpoints {} || true", self.url(at)));
             self.running().all(|other| self.status(other).leader == self.id(at))
@@ -105,7 +105,7 @@ impl Site {
         self.url(at + 3)
     }
 
-    pub(super) fn start(&mut self, at: usize) {
+    pub(crate) fn start(&mut self, at: usize) {
         let peers = [0, 1, 2].map(|at| format!("m{at}={}", self.peer_url(at))).join(",");
         let own = self.peer_url(at);
         let settings = format!(
@@ -176,7 +176,7 @@ impl Site {
     }
 
     /// Waits until the running members follow one of them, and have applied the same entries.
-    pub(super) fn settle(&self) {
+    pub(crate) fn settle(&self) {
         eventually("the members settle", || {
             let all: Vec<_> = self.running().map(|at| self.status(at)).collect();
             let leader = all.iter().find(|one| one.leader == one.header.unwrap().member_id);

@@ -1,0 +1,79 @@
+//! Detects the form of a file of keys from the members of its first object.
+
+use std::fmt;
+
+use serde::Deserializer as _;
+use serde::de::{MapAccess, Visitor};
+use serde_json::{Map, Value};
+
+use crate::analysis::export::SIGNATURE;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    Export,
+    /// Lines of an export without its header.
+    ExportLines,
+    /// `get -w json`
+    Range,
+    /// `get -w ndjson`
+    Pairs,
+    /// A plain map, or a document with sections.
+    Document,
+}
+
+impl Form {
+    /// Detects the form from the start of a file, which may end anywhere.
+    pub(super) fn detect(head: &str) -> Self {
+        let head = head.trim();
+        if head.starts_with(SIGNATURE) || SIGNATURE.starts_with(head) {
+            return Self::Export;
+        }
+        let mut members = Map::new();
+        // The members before an error are enough. The form's own reader reports the error.
+        let _ = serde_json::Deserializer::from_str(head).deserialize_map(Members(&mut members));
+        let has = |name: &str| members.contains_key(name);
+        let is_nested = |name| members.get(name).is_some_and(|it| it.is_object() || it.is_array());
+        let has_key = has("key") || has("key_b64");
+        let has_value = has("value") || has("value_b64");
+        match Self::of_export_line(members.get("type").and_then(Value::as_str), &has) {
+            Some(form) => form,
+            None if is_nested("header") || is_nested("kvs") => Self::Range,
+            None if has_key && (has_value || has("mod_revision") || has("create_revision")) => {
+                Self::Pairs
+            }
+            None => Self::Document,
+        }
+    }
+
+    /// Recognizes a line of an export by its `type` and its other members.
+    pub(super) fn of_export_line(kind: Option<&str>, has: &dyn Fn(&str) -> bool) -> Option<Self> {
+        match kind? {
+            "header" if has("format") => Some(Self::Export),
+            "key" if ["key", "key_b64", "value", "value_b64"].into_iter().any(has) => {
+                Some(Self::ExportLines)
+            }
+            "lease" if has("ttl") => Some(Self::ExportLines),
+            "end" if has("records") => Some(Self::ExportLines),
+            _ => None,
+        }
+    }
+}
+
+/// Collects members until the object ends or fails. A value that is cut off becomes an empty list.
+struct Members<'a>(&'a mut Map<String, Value>);
+
+impl<'de> Visitor<'de> for Members<'_> {
+    type Value = ();
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
+        while let Some(name) = map.next_key::<String>()? {
+            let value = self.0.entry(name).or_insert(Value::Array(Vec::new()));
+            *value = map.next_value()?;
+        }
+        Ok(())
+    }
+}

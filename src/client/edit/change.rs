@@ -1,0 +1,119 @@
+//! One conditional change of a key.
+
+use bytes::Bytes;
+
+use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
+use crate::pb::etcdserverpb::request_op::Request;
+use crate::pb::etcdserverpb::{Compare, DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
+use crate::pb::mvccpb::KeyValue;
+
+/// What happens to a key, or why it is skipped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, prost::Enumeration)]
+pub(crate) enum Action {
+    /// The key already has the wanted state. A move still deletes its source.
+    Keep = 0,
+    Create = 1,
+    Overwrite = 2,
+    Delete = 3,
+    /// Skipped: the key has another value or lease, and overwriting is not allowed.
+    Exists = 4,
+    /// Skipped: another client changed the key, or the source of a move.
+    Modified = 5,
+    /// Skipped: the lease has ended.
+    Expired = 6,
+    /// Skipped: the change alone exceeds the request size limit.
+    TooLarge = 7,
+}
+
+/// This is a protobuf message so that a plan can be kept in a file.
+#[derive(Clone, PartialEq, prost::Message)]
+pub(crate) struct Change {
+    #[prost(enumeration = "Action", tag = "1")]
+    pub(crate) action: i32,
+    #[prost(bytes = "bytes", tag = "2")]
+    pub(crate) key: Bytes,
+    /// The mod revision that the key must have. 0 means that it must be absent.
+    #[prost(int64, tag = "3")]
+    pub(crate) revision: i64,
+    #[prost(bytes = "bytes", tag = "4")]
+    pub(crate) value: Bytes,
+    #[prost(int64, tag = "5")]
+    pub(crate) lease: i64,
+    /// The key that a move deletes in the same transaction. It has only a name and a mod revision.
+    #[prost(message, optional, tag = "6")]
+    pub(crate) source: Option<KeyValue>,
+}
+
+impl Change {
+    /// Gives a key a value and a lease, if it is still in the state `current`.
+    pub(crate) fn put(key: Bytes, value: Bytes, lease: i64, current: Option<&KeyValue>) -> Self {
+        let action = match current {
+            None => Action::Create,
+            Some(current) if current.value == value && current.lease == lease => Action::Keep,
+            Some(_) => Action::Overwrite,
+        };
+        let revision = current.map_or(0, |current| current.mod_revision);
+        Self { action: action.into(), key, revision, value, lease, source: None }
+    }
+
+    pub(super) fn delete(current: &KeyValue) -> Self {
+        let (key, revision) = (current.key.clone(), current.mod_revision);
+        Self { action: Action::Delete.into(), key, revision, ..Self::default() }
+    }
+
+    pub(crate) fn writes(&self) -> bool {
+        match self.action() {
+            Action::Create | Action::Overwrite | Action::Delete => true,
+            Action::Keep => self.source.is_some(),
+            Action::Exists | Action::Modified | Action::Expired | Action::TooLarge => false,
+        }
+    }
+
+    /// Returns the keys that the change depends on, with their expected mod revisions.
+    pub(super) fn guards(&self) -> impl Iterator<Item = (&Bytes, i64)> {
+        let source = self.source.iter().map(|source| (&source.key, source.mod_revision));
+        [(&self.key, self.revision)].into_iter().chain(source)
+    }
+
+    /// Returns whether `current`, the state of each guarded key, is the result of this change.
+    pub(super) fn is_done(&self, current: &[Option<KeyValue>]) -> bool {
+        match current {
+            [None] => self.action() == Action::Delete,
+            [Some(pair)] | [Some(pair), None] if self.action() != Action::Delete => {
+                pair.value == self.value && pair.lease == self.lease
+            }
+            _ => false,
+        }
+    }
+
+    /// Estimates the bytes that the change adds to a transaction.
+    pub(super) fn size(&self) -> usize {
+        self.value.len() + self.guards().map(|(key, _)| 2 * key.len() + 32).sum::<usize>()
+    }
+
+    pub(super) fn to_put(&self) -> PutRequest {
+        let (key, value) = (self.key.clone(), self.value.clone());
+        PutRequest { key, value, lease: self.lease, ..PutRequest::default() }
+    }
+
+    pub(super) fn add_to(&self, txn: &mut TxnRequest) {
+        txn.compare.extend(self.guards().map(|(key, revision)| Compare {
+            key: key.clone(),
+            result: CompareResult::Equal.into(),
+            target: CompareTarget::Mod.into(),
+            target_union: Some(TargetUnion::ModRevision(revision)),
+            ..Compare::default()
+        }));
+        let delete = |key: &Bytes| {
+            let request = DeleteRangeRequest { key: key.clone(), ..DeleteRangeRequest::default() };
+            Request::RequestDeleteRange(request)
+        };
+        let write = match self.action() {
+            Action::Create | Action::Overwrite => Some(Request::RequestPut(self.to_put())),
+            Action::Delete => Some(delete(&self.key)),
+            _ => None,
+        };
+        let requests = write.into_iter().chain(self.source.iter().map(|from| delete(&from.key)));
+        txn.success.extend(requests.map(|request| RequestOp { request: Some(request) }));
+    }
+}

@@ -1,0 +1,75 @@
+//! Plans a copy or a move.
+
+use super::{Action, Change, Cutoff, EditError, Plan};
+use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, join};
+use crate::kubernetes::{json_identity, opaque_format};
+use crate::pb::mvccpb::KeyValue;
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct CopyOptions<'a> {
+    pub(crate) from: &'a [u8],
+    pub(crate) to: &'a [u8],
+    /// Whether `from` and `to` are prefixes instead of keys.
+    pub(crate) prefix: bool,
+    pub(crate) delete_sources: bool,
+    pub(crate) overwrite: bool,
+    pub(crate) allow_kubernetes: bool,
+}
+
+impl CopyOptions<'_> {
+    /// Returns the source and the destination.
+    pub(crate) fn selectors(&self) -> [Selector; 2] {
+        [self.from, self.to]
+            .map(|name| if self.prefix { Selector::prefix(name) } else { Selector::key(name) })
+    }
+}
+
+pub(crate) fn plan_copy(
+    cluster: &dyn Source,
+    options: CopyOptions<'_>,
+    cutoff: Option<&Cutoff>,
+    progress: OnProgress<'_>,
+) -> Result<Plan, EditError> {
+    let CopyOptions { from, to, .. } = options;
+    let [sources, destinations] = options.selectors();
+    // Replacing a prefix keeps the keys in order.
+    let rename =
+        |pair: KeyValue| KeyValue { key: [to, &pair.key[from.len()..]].concat().into(), ..pair };
+    let copies = cluster.scan(&sources, Fetch::Values, progress)?.map(|pair| pair.map(rename));
+    let existing = cluster.scan(&destinations, Fetch::Values, NO_PROGRESS)?;
+    let mut plan = Plan::default();
+    for pairs in join(Box::new(copies), existing) {
+        let [Some(copy), current] = pairs? else { continue };
+        let source = KeyValue {
+            key: [from, &copy.key[to.len()..]].concat().into(),
+            mod_revision: copy.mod_revision,
+            ..KeyValue::default()
+        };
+        if copy.key.is_empty() {
+            return Err(EditError::EmptyName { key: source.key });
+        }
+        // A second run would take this copy for a source.
+        if sources.contains(&copy.key) {
+            return Err(EditError::Overlap { key: copy.key });
+        }
+        if !options.allow_kubernetes && is_bound_to_key(&source.key, &copy) {
+            return Err(EditError::BoundToKey { key: source.key });
+        }
+        let mut change = Change::put(copy.key, copy.value, copy.lease, current.as_ref());
+        change.source = options.delete_sources.then_some(source);
+        if change.action() == Action::Overwrite && !options.overwrite {
+            change.set_action(Action::Exists);
+        }
+        if cutoff.is_some_and(|cutoff| cutoff.forbids(&change)) {
+            change.set_action(Action::Modified);
+        }
+        plan.push(&change)?;
+    }
+    Ok(plan)
+}
+
+/// An object contains its own name, and AES-GCM authenticates the key along with the value.
+fn is_bound_to_key(source: &[u8], copy: &KeyValue) -> bool {
+    opaque_format(&copy.value).is_some()
+        || [source, &copy.key].iter().any(|key| json_identity(key, &copy.value).is_some())
+}

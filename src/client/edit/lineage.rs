@@ -1,0 +1,33 @@
+//! Tests whether a backup is an earlier state of a cluster.
+//!
+//! A snapshot has no cluster ID, and a restore changes the member IDs. Revisions survive both.
+
+use bytes::Bytes;
+
+use crate::pb::mvccpb::KeyValue;
+
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) enum Lineage {
+    /// No key that was seen is old enough to tell.
+    #[default]
+    Unknown,
+    Shared,
+    /// The cluster had this key at the backup's revision, but the backup disagrees.
+    Diverged(Bytes),
+}
+
+impl Lineage {
+    /// Compares a key in the cluster with the same key in a backup of `revision`.
+    pub(super) fn observe(&mut self, revision: i64, past: Option<&KeyValue>, current: &KeyValue) {
+        if current.create_revision > revision || matches!(self, Self::Diverged(_)) {
+            return;
+        }
+        match past {
+            Some(past) if past == current => *self = Self::Shared,
+            Some(past)
+                if current.mod_revision > revision
+                    && past.create_revision == current.create_revision => {}
+            _ => *self = Self::Diverged(current.key.clone()),
+        }
+    }
+}

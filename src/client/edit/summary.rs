@@ -1,0 +1,57 @@
+//! Counts changes by their result.
+
+use serde::Serialize;
+
+use super::{Action, Change};
+
+const LISTED_KEYS: usize = 10;
+
+/// What a command did, or would do in a dry run.
+#[derive(Debug, Clone, Default, Serialize)]
+pub(crate) struct Summary {
+    pub(crate) created: u64,
+    pub(crate) overwritten: u64,
+    pub(crate) unchanged: u64,
+    /// Keys that were skipped to keep what another client wrote.
+    pub(crate) conflicts: u64,
+    /// Keys that were skipped because their lease has ended.
+    pub(crate) expired: u64,
+    /// Includes the sources of a move.
+    pub(crate) deleted: u64,
+    pub(crate) too_large: u64,
+    /// The first changes that were skipped for each reason, without their values.
+    #[serde(skip)]
+    pub(crate) first_skipped: Vec<Change>,
+}
+
+impl Summary {
+    pub(super) fn count(&mut self, change: &Change) {
+        let counter = match change.action() {
+            Action::Keep => &mut self.unchanged,
+            Action::Create => &mut self.created,
+            Action::Overwrite => &mut self.overwritten,
+            Action::Delete => &mut self.deleted,
+            Action::Exists | Action::Modified => &mut self.conflicts,
+            Action::Expired => &mut self.expired,
+            Action::TooLarge => &mut self.too_large,
+        };
+        *counter += 1;
+        if change.writes() {
+            self.deleted += u64::from(change.source.is_some());
+        } else if change.action() != Action::Keep && *counter <= LISTED_KEYS as u64 {
+            self.first_skipped.push(Change { value: Default::default(), ..change.clone() });
+        }
+    }
+
+    pub(crate) fn written(&self) -> u64 {
+        self.created + self.overwritten + self.deleted
+    }
+
+    pub(crate) fn skipped(&self) -> u64 {
+        self.conflicts + self.expired + self.too_large
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.written() + self.skipped() + self.unchanged == 0
+    }
+}

@@ -1,0 +1,237 @@
+//! Writes conditional changes in transactions that fit the server's limits.
+//!
+//! If a comparison fails or a reply is lost, the writer reads the keys of that transaction. It
+//! sends a change again only if its keys are untouched, and never with newer revisions.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use bytes::Bytes;
+
+use super::{Action, Change};
+use crate::client::rpc_errors::{COMPACTED, LEASE_NOT_FOUND, TOO_MANY};
+use crate::client::{Client, Code, Error};
+use crate::pb::etcdserverpb::{
+    RangeRequest, RequestOp, TxnRequest, request_op::Request, response_op::Response,
+};
+use crate::pb::mvccpb::KeyValue;
+
+// Both are within etcd's default limits.
+const MAX_OPERATIONS: usize = 128;
+const MAX_BYTES: usize = 1 << 20;
+const TOO_MANY_OPERATIONS: &str = "too many operations in txn request";
+/// The pause doubles with each retry. Together, the pauses outlast an election.
+const FIRST_PAUSE: Duration = Duration::from_millis(100);
+const MAX_RETRIES: u32 = 5;
+
+/// Takes enough changes for one transaction. Returns none at the end.
+pub(super) fn next_batch<E>(
+    changes: &mut dyn Iterator<Item = Result<Change, E>>,
+) -> Result<Vec<Change>, E> {
+    let (mut batch, mut bytes) = (Vec::new(), 0);
+    while batch.len() < MAX_OPERATIONS && bytes < MAX_BYTES {
+        let Some(change) = changes.next().transpose()? else { break };
+        bytes += change.size();
+        batch.push(change);
+    }
+    Ok(batch)
+}
+
+pub(crate) struct Writer<'a> {
+    client: &'a Client,
+    /// The limits shrink when the server rejects a transaction.
+    max_operations: usize,
+    max_bytes: usize,
+    /// The revision of the last reply, or 0 before the first.
+    revision: i64,
+    /// The number of retries since the last transaction that made progress.
+    retries: u32,
+}
+
+impl<'a> Writer<'a> {
+    pub(crate) fn new(client: &'a Client) -> Self {
+        Self {
+            client,
+            max_operations: MAX_OPERATIONS,
+            max_bytes: MAX_BYTES,
+            revision: 0,
+            retries: 0,
+        }
+    }
+
+    /// Applies changes to distinct keys, and passes each to `done` with its final action.
+    ///
+    /// After an error, the changes that `done` has not received may or may not be applied.
+    pub(crate) async fn write(
+        &mut self,
+        changes: Vec<Change>,
+        done: &mut dyn FnMut(Change),
+    ) -> Result<(), Error> {
+        let (mut queue, skipped): (VecDeque<_>, _) = changes.into_iter().partition(Change::writes);
+        skipped.into_iter().for_each(&mut *done);
+        if let (0, Some(first)) = (self.revision, queue.front()) {
+            // This bounds the revisions to search after a lost reply.
+            let range =
+                RangeRequest { key: first.key.clone(), count_only: true, ..Default::default() };
+            self.revision = self.client.range(range).await?.header.unwrap_or_default().revision;
+        }
+        let mut max_changes = usize::MAX;
+        while !queue.is_empty() {
+            let length = self.fitting(&queue).min(max_changes);
+            let mut part: Vec<_> = queue.drain(..length).collect();
+            let mut txn = TxnRequest::default();
+            part.iter().for_each(|change| change.add_to(&mut txn));
+            let operations = txn.compare.len();
+            match self.client.txn(txn).await {
+                Ok(reply) if reply.succeeded => {
+                    self.revision = reply.header.unwrap_or_default().revision;
+                    part.drain(..).for_each(&mut *done);
+                    max_changes = max_changes.saturating_mul(2);
+                }
+                Ok(_) => part = self.untouched(part, done).await?,
+                Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
+                    self.max_operations = operations / 2;
+                }
+                Err(error) if error.is_request_too_large() => match length {
+                    1 => done(skip(part.remove(0), Action::TooLarge)),
+                    _ => self.max_bytes = part.iter().map(Change::size).sum::<usize>() / 2,
+                },
+                // The error does not name the lease.
+                Err(error) if error.is_text(LEASE_NOT_FOUND) => match length {
+                    1 => done(skip(part.remove(0), Action::Expired)),
+                    _ => max_changes = length / 2,
+                },
+                Err(error) => {
+                    self.pause(error.clone()).await?;
+                    // The write's error is the one that says that the outcome is unknown.
+                    part = self.unapplied(part, done).await.map_err(|_| error)?;
+                }
+            }
+            if part.len() < length {
+                self.retries = 0;
+            }
+            part.into_iter().rev().for_each(|change| queue.push_front(change));
+        }
+        Ok(())
+    }
+
+    /// Returns how many changes fit in the next transaction, which is at least one.
+    fn fitting(&self, queue: &VecDeque<Change>) -> usize {
+        let (mut operations, mut bytes) = (0, 0);
+        let fits = |change: &&Change| {
+            operations += change.guards().count();
+            bytes += change.size();
+            operations <= self.max_operations && bytes <= self.max_bytes
+        };
+        queue.iter().take_while(fits).count().max(1)
+    }
+
+    /// Returns the changes whose conditions still hold, and passes the others to `done`.
+    async fn untouched(
+        &mut self,
+        changes: Vec<Change>,
+        done: &mut dyn FnMut(Change),
+    ) -> Result<Vec<Change>, Error> {
+        let keys = changes.iter().flat_map(Change::guards).map(|(key, _)| key.clone());
+        let mut pairs = self.read(keys.collect()).await?.into_iter();
+        let mut untouched = Vec::new();
+        for change in changes {
+            let current: Vec<_> = pairs.by_ref().take(change.guards().count()).collect();
+            let found = current.iter().map(|pair| pair.as_ref().map_or(0, |it| it.mod_revision));
+            if found.eq(change.guards().map(|(_, revision)| revision)) {
+                untouched.push(change);
+            } else if change.is_done(&current) {
+                done(change);
+            } else {
+                done(skip(change, Action::Modified));
+            }
+        }
+        Ok(untouched)
+    }
+
+    /// Like [`Writer::untouched`], after a transaction whose outcome is unknown.
+    ///
+    /// An absent key has no revision. The transaction may have created it before another client
+    /// deleted it, and a second attempt would undo that deletion. One key that provably was not
+    /// written clears the rest, because a transaction is atomic.
+    async fn unapplied(
+        &mut self,
+        changes: Vec<Change>,
+        done: &mut dyn FnMut(Change),
+    ) -> Result<Vec<Change>, Error> {
+        let before = self.revision;
+        let mut changes = self.untouched(changes, done).await?;
+        while let Some(first) = changes.first()
+            && changes.iter().flat_map(Change::guards).all(|(_, revision)| revision == 0)
+            && self.may_have_existed(&first.key, before).await?
+        {
+            done(skip(changes.remove(0), Action::Modified));
+        }
+        Ok(changes)
+    }
+
+    async fn may_have_existed(&mut self, key: &Bytes, after: i64) -> Result<bool, Error> {
+        let range = RangeRequest { key: key.clone(), keys_only: true, ..RangeRequest::default() };
+        let mut ranges =
+            (after + 1..=self.revision).map(|revision| RangeRequest { revision, ..range.clone() });
+        loop {
+            match self.ranges(ranges.by_ref().take(MAX_OPERATIONS).collect()).await {
+                Ok(pairs) if pairs.is_empty() => return Ok(false),
+                Ok(pairs) if pairs.iter().all(Option::is_none) => {}
+                Err(error) if !error.is_text(COMPACTED) => return Err(error),
+                _ => return Ok(true),
+            }
+        }
+    }
+
+    /// Returns the current state of each key.
+    pub(super) async fn read(&mut self, keys: Vec<Bytes>) -> Result<Vec<Option<KeyValue>>, Error> {
+        let ranges = keys.into_iter().map(|key| RangeRequest { key, ..RangeRequest::default() });
+        self.ranges(ranges.collect()).await
+    }
+
+    async fn ranges(&mut self, ranges: Vec<RangeRequest>) -> Result<Vec<Option<KeyValue>>, Error> {
+        let (mut pairs, mut rest, mut length) = (Vec::new(), &ranges[..], self.max_operations);
+        while !rest.is_empty() {
+            length = length.min(rest.len());
+            let requests = rest[..length].iter().cloned().map(Request::RequestRange);
+            let success = requests.map(|request| RequestOp { request: Some(request) }).collect();
+            match self.client.txn(TxnRequest { success, ..TxnRequest::default() }).await {
+                Ok(reply) => {
+                    self.revision = reply.header.unwrap_or_default().revision;
+                    pairs.extend(reply.responses.into_iter().map(|op| match op.response {
+                        Some(Response::ResponseRange(mut range)) => range.kvs.pop(),
+                        _ => None,
+                    }));
+                    rest = &rest[length..];
+                }
+                Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
+                    length /= 2;
+                    self.max_operations = length;
+                }
+                Err(error) if error.is_request_too_large() && length > 1 => length /= 2,
+                Err(error) => self.pause(error).await?,
+            }
+        }
+        Ok(pairs)
+    }
+
+    /// Waits before a retry, or returns the error. A cluster that never replied gets no retry.
+    async fn pause(&mut self, error: Error) -> Result<(), Error> {
+        let is_transient = error.is_transient()
+            || error.is_text(TOO_MANY)
+            || error.code() == Code::DeadlineExceeded
+            // etcd 3.4 reports a timeout with the code `Unknown`.
+            || error.is_text("context deadline exceeded");
+        if !is_transient || self.revision == 0 || self.retries == MAX_RETRIES {
+            return Err(error);
+        }
+        tokio::time::sleep(FIRST_PAUSE * (1 << self.retries)).await;
+        self.retries += 1;
+        Ok(())
+    }
+}
+
+fn skip(change: Change, reason: Action) -> Change {
+    Change { action: reason.into(), ..change }
+}

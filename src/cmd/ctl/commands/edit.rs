@@ -1,0 +1,134 @@
+//! `edit`: changes a value in the user's editor.
+
+mod draft;
+
+use std::ffi::OsString;
+use std::io::Write;
+use std::os::unix::ffi::OsStrExt;
+
+use bytes::Bytes;
+use serde_json::json;
+
+use self::draft::{Draft, editor};
+use crate::client::edit::{Action, Change, Writer};
+use crate::cmd::Exit;
+use crate::cmd::analysis::SummaryFormat;
+use crate::cmd::compat::go_flags::quoted;
+use crate::cmd::ctl::args::Stop;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::kubernetes::{json_identity, opaque_format};
+use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::mvccpb::KeyValue;
+use crate::shell::quote_path;
+
+#[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "edit [options] <key>",
+    after_help = "The editor is $VISUAL, $EDITOR or vi. The key keeps its lease. If another client \
+                  changes the key first, nothing is written and the exit code is 7. After any \
+                  failure, your text stays in a temporary file.",
+    after_long_help = "  ekctl edit /app/config\n  EDITOR='code --wait' ekctl edit /app/config"
+)]
+pub struct EditArgs {
+    /// Start with an empty value if the key does not exist
+    #[arg(long)]
+    create: bool,
+    /// Keep a final newline that the old value did not have
+    #[arg(long)]
+    keep_newline: bool,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+pub(crate) fn run(args: &EditArgs, context: &mut Context) -> Result<(), Failure> {
+    let [key] = &args.args[..] else { return Err(Failure::args("edit takes one key")) };
+    let key = Bytes::copy_from_slice(key.as_bytes());
+    let session = context.connect()?;
+    let format = SummaryFormat::of(session.look.format)?;
+    let (client, range) =
+        (session.patient(), RangeRequest { key: key.clone(), ..Default::default() });
+    let current = session.block_on(session.call("KV/Range", client.range(range)))?.kvs.pop();
+    let old = match &current {
+        Some(pair) => text_of(pair)?,
+        None if args.create => &[],
+        None => {
+            return Err(Failure::error(format!(
+                "key {} does not exist\nhint: pass --create to create it",
+                quoted(&key)
+            )));
+        }
+    };
+    let editor = editor()?;
+    let draft = Draft::new(&key, old)?;
+    let saved = draft.edit(&editor).and_then(|text| {
+        let new = if args.keep_newline { &text } else { without_added_newline(old, &text) };
+        if new == old {
+            return Ok(false);
+        }
+        check(&key, old, new)?;
+        let lease = current.as_ref().map_or(0, |pair| pair.lease);
+        let change = Change::put(key, Bytes::copy_from_slice(new), lease, current.as_ref());
+        save(change, &session).map(|()| true)
+    });
+    if saved.is_err() && draft.has_work(old) {
+        complain(&format!("note: your text is in {}\n", quote_path(&draft.keep())));
+    }
+    let changed = saved?;
+    let text =
+        |_: &_, out: &mut dyn Write| writeln!(out, "{}", if changed { "OK" } else { "No changes" });
+    Ok(format.write(&json!({"changed": changed}), &mut context.out, text)?)
+}
+
+/// Returns a value if an editor can save it without damage.
+fn text_of(KeyValue { key, value, .. }: &KeyValue) -> Result<&[u8], Failure> {
+    let (content, hint) = match opaque_format(value) {
+        Some(format) => (format, "use `kubectl edit`, or read it with `ekctl get -w k8s-yaml`"),
+        None if value.contains(&0) || str::from_utf8(value).is_err() => (
+            "binary data",
+            "save it with `get -w raw`, and write it back with `put --ignore-lease`",
+        ),
+        None => return Ok(value),
+    };
+    Err(Failure::error(format!("cannot edit {}: it holds {content}\nhint: {hint}", quoted(key))))
+}
+
+/// Most editors end the last line, which would change a value such as `8080`.
+fn without_added_newline<'a>(old: &[u8], new: &'a [u8]) -> &'a [u8] {
+    match new.strip_suffix(b"\n") {
+        Some(line) if old.ends_with(b"\r") => line,
+        Some(line) if !old.ends_with(b"\n") => line.strip_suffix(b"\r").unwrap_or(line),
+        _ => new,
+    }
+}
+
+fn check(key: &[u8], old: &[u8], new: &[u8]) -> Result<(), Failure> {
+    let problem = if new.is_empty() {
+        "the file is empty\nhint: to store an empty value, pass '' to `ekctl put`"
+    } else if json_identity(key, old).is_some_and(|was| json_identity(key, new) != Some(was)) {
+        "a Kubernetes object must remain valid JSON with the same kind, namespace and name"
+    } else {
+        return Ok(());
+    };
+    Err(Failure::with(Exit::InvalidInput, format!("nothing was written: {problem}")))
+}
+
+fn save(change: Change, session: &Session) -> Result<(), Failure> {
+    let (client, key, mut action) = (session.patient(), quoted(&change.key), change.action());
+    session.block_on(async {
+        let (mut writer, mut done) = (Writer::new(&client), |it: Change| action = it.action());
+        let write = session.call("KV/Txn", writer.write(vec![change], &mut done));
+        Stop::listen()?.giving_back(write).await?
+    })?;
+    match action {
+        Action::Modified | Action::Expired => Err(Failure::with(
+            Exit::Conflict,
+            format!(
+                "key {key} was changed or deleted during the edit\n\
+                 hint: see the change with `ekctl history --diff`, then edit the key again"
+            ),
+        )),
+        Action::TooLarge => Err(Failure::error("the value exceeds the request size limit")),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,77 @@
+//! `lease list --details`: each lease with its TTL and its number of keys.
+
+use std::io::{self, Write};
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use serde::Serialize;
+use serde_json::json;
+
+use crate::client::{Client, Code, Error};
+use crate::cmd::Exit;
+use crate::cmd::analysis::SummaryFormat;
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::Context;
+use crate::cmd::output::fields::lease_hex;
+use crate::cmd::output::{Format, table};
+use crate::pb::etcdserverpb::LeaseTimeToLiveRequest;
+
+const CONCURRENT_REQUESTS: usize = 16;
+
+#[derive(Serialize)]
+struct Lease {
+    id: String,
+    granted_ttl: i64,
+    /// The remaining seconds.
+    ttl: i64,
+    /// `None` if the user may not read all of the keys.
+    key_count: Option<usize>,
+}
+
+pub(super) fn list(context: &mut Context) -> Result<(), Failure> {
+    let session = context.connect()?;
+    let (format, client) = (SummaryFormat::of(session.look.format)?, session.patient());
+    let leases = session.block_on(session.call("Lease/LeaseLeases", read_all(&client)));
+    let leases = leases.map_err(|failure| failure.exiting(Exit::BadConnection))?;
+    if session.look.format == Format::Ndjson {
+        return Ok(leases
+            .iter()
+            .try_for_each(|lease| writeln!(context.out, "{}", json!(lease)))?);
+    }
+    let all = json!({"leases": leases});
+    Ok(format.write(&all, &mut context.out, |_, out| write_table(&leases, out))?)
+}
+
+async fn read_all(client: &Client) -> Result<Vec<Lease>, Error> {
+    let reads = stream::iter(client.lease_leases().await?.leases).map(|it| read(client, it.id));
+    let mut leases: Vec<_> = reads.buffered(CONCURRENT_REQUESTS).try_collect().await?;
+    // A lease can end after it was listed.
+    leases.retain(|lease| lease.granted_ttl > 0);
+    Ok(leases)
+}
+
+async fn read(client: &Client, id: i64) -> Result<Lease, Error> {
+    let ask = |keys| client.lease_time_to_live(LeaseTimeToLiveRequest { id, keys });
+    let (key_count, reply) = match ask(true).await {
+        Ok(reply) => (Some(reply.keys.len()), reply),
+        Err(error) if error.code() == Code::PermissionDenied => (None, ask(false).await?),
+        Err(error) => return Err(error),
+    };
+    Ok(Lease {
+        id: lease_hex(id),
+        granted_ttl: reply.granted_ttl,
+        ttl: reply.ttl.max(0),
+        key_count,
+    })
+}
+
+fn write_table(leases: &[Lease], out: &mut dyn Write) -> io::Result<()> {
+    let row = |Lease { id, granted_ttl, ttl, key_count }: &Lease| {
+        let keys = key_count.map_or("?".into(), |count| count.to_string());
+        vec![id.clone(), format!("{granted_ttl}s"), format!("{ttl}s"), keys]
+    };
+    table::list(
+        out,
+        &["lease", "ttl", "remaining", "keys"],
+        &leases.iter().map(row).collect::<Vec<_>>(),
+    )
+}

@@ -1,0 +1,149 @@
+//! `revert`: returns keys to their state at a revision or in a backup.
+
+use std::ffi::OsString;
+use std::os::unix::ffi::OsStrExt;
+
+use crate::analysis::{Selector, Source};
+use crate::client::edit::{Lineage, Revert, RevertOptions, plan_revert};
+use crate::cmd::Progress;
+use crate::cmd::analysis::{Positional, SelectorArgs, SummaryFormat, count, escape};
+use crate::cmd::ctl::bulk::{BulkArgs, explain, is_compacted, read_at};
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::{Context, Session, with_file};
+use crate::inspect::analysis::FileSource;
+use crate::pb::etcdserverpb::MemberListRequest;
+
+#[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "revert [options] [key...]",
+    after_help = "Selected keys that were created since then are deleted. A key that changes while \
+                  the command runs is skipped, and the exit code is then 7.",
+    after_long_help = "  ekctl revert /app/config --rev 1200\n  \
+                       ekctl revert --prefix /app/ --from backup.db --dry-run"
+)]
+pub struct RevertArgs {
+    /// Revision to return to
+    #[arg(long, value_name = "int")]
+    rev: Option<i64>,
+    /// Snapshot or data directory to return to
+    #[arg(long, value_name = "file")]
+    from: Option<OsString>,
+    #[command(flatten)]
+    selector: SelectorArgs,
+    #[command(flatten)]
+    bulk: BulkArgs,
+    /// Also restore keys whose lease has ended, without a lease
+    #[arg(long)]
+    restore_expired: bool,
+    /// Accept another cluster's backup, or a state without any selected key
+    #[arg(long)]
+    force: bool,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+impl RevertArgs {
+    fn selector(&self) -> Result<Selector, Failure> {
+        if self.args.is_empty() && !self.selector.is_set() {
+            return Err(Failure::args(
+                "name the keys to revert, or select them with --prefix or --namespace",
+            ));
+        }
+        Ok(self.selector.parse(&self.args, 0, Positional::Key).map_err(Failure::args)?.0)
+    }
+
+    /// Names the state to return to.
+    fn target(&self) -> Result<String, Failure> {
+        match (self.rev, self.from.as_ref().map(|path| escape(path.as_bytes()))) {
+            (None, None) => Err(Failure::args("give the state to return to with --rev or --from")),
+            (Some(..=0), _) => Err(Failure::args("--rev must be positive")),
+            (Some(revision), None) => Ok(format!("revision {revision}")),
+            (Some(revision), Some(file)) => Ok(format!("revision {revision} of {file}")),
+            (None, Some(file)) => Ok(file),
+        }
+    }
+}
+
+pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failure> {
+    let (selector, target) = (args.selector()?, args.target()?);
+    let session = context.connect()?;
+    SummaryFormat::of(session.look.format)?;
+    let cluster = session.source(&selector, 0)?;
+    let (current, revision) = (cluster.revision(), args.rev.unwrap_or(0));
+    let cutoff = args.bulk.cutoff(&session, &selector, current)?;
+    let options = RevertOptions { restore_expired: args.restore_expired, cutoff: cutoff.as_ref() };
+    let compare = |past: &dyn Source| {
+        let progress = Progress::until_done(session.voice, "comparing");
+        let update = |done, total| progress.update(done, total);
+        plan_revert(&cluster, past, &selector, options, &update).map_err(|it| explain(it, &session))
+    };
+    let Revert { plan, newest, .. } = match &args.from {
+        Some(path) => with_file(path, revision, |file: &FileSource<'_>| {
+            let revert = compare(file)?;
+            if !args.force
+                && let Some(reason) = mismatch(&revert, file, current, &session)?
+            {
+                return Err(refusal(&format!("{target} may be from another cluster: {reason}")));
+            }
+            Ok(revert)
+        })?,
+        None if revision > current => {
+            return Err(Failure::error(format!(
+                "{target} is in the future; the cluster is at {current}"
+            )));
+        }
+        None if is_compacted(&session, &selector, revision)? => {
+            return Err(Failure::error(format!(
+                "{target} was compacted\nhint: revert to a backup with --from FILE"
+            )));
+        }
+        None => compare(&session.source(&selector, revision)?)?,
+    };
+    if newest.is_none() && !args.force {
+        return Err(match plan.len() {
+            0 => Failure::error(format!("nothing matches {selector}, now or in {target}")),
+            keys => refusal(&format!(
+                "nothing in {target} matches {selector}, so the revert would only delete {}",
+                count(keys, "key")
+            )),
+        });
+    }
+    args.bulk.confirm(&format!("Revert {selector} to {target}"), &plan, &session)?;
+    args.bulk.run("Reverted", &plan, current, &session, &mut context.out)
+}
+
+fn refusal(reason: &str) -> Failure {
+    let hint = "if that is intended, review it with --force --dry-run, then pass --force";
+    Failure::error(format!("{reason}\nhint: {hint}"))
+}
+
+/// Returns a reason to doubt that `file` is an earlier state of the cluster.
+fn mismatch(
+    revert: &Revert,
+    file: &FileSource<'_>,
+    current: i64,
+    session: &Session,
+) -> Result<Option<String>, Failure> {
+    let revision = file.revision();
+    if revision > current {
+        return Ok(Some(format!("it is at revision {revision}, but the cluster is at {current}")));
+    }
+    let differs =
+        |key: &[u8]| format!("they disagree about {} at revision {revision}", escape(key));
+    let sample = match (&revert.lineage, &revert.newest) {
+        (Lineage::Diverged(key), _) => return Ok(Some(differs(key))),
+        (_, None) => return Ok(None),
+        (_, Some(sample)) => sample,
+    };
+    if let Some(reply) = read_at(session, sample.key.clone(), revision)? {
+        return Ok((reply.kvs.first() != Some(sample)).then(|| differs(&sample.key)));
+    }
+    if revert.lineage == Lineage::Shared {
+        return Ok(None);
+    }
+    let known = file.rows.member_ids().map_err(|error| Failure::error(error.to_string()))?;
+    let client = session.patient();
+    let list = session.call("Cluster/MemberList", client.member_list(MemberListRequest::default()));
+    let shares_member = session.block_on(list)?.members.iter().any(|it| known.contains(&it.id));
+    Ok((!shares_member).then(|| "they have no member and no unchanged key in common".into()))
+}

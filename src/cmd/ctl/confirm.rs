@@ -1,0 +1,43 @@
+//! Asks the user before a command changes many keys.
+
+use std::io::{self, IsTerminal};
+
+use super::failure::Failure;
+use super::session::{Session, complain};
+use crate::cmd::analysis::escape;
+
+/// The number of keys that a prompt names.
+pub(super) const PREVIEW_KEYS: usize = 5;
+
+/// Returns whether someone can see a prompt and answer it.
+pub(super) fn is_interactive() -> bool {
+    io::stdin().is_terminal() && io::stderr().is_terminal()
+}
+
+/// Names the cluster, and the saved context if one selected it.
+pub(super) fn cluster_name(session: &Session) -> String {
+    let endpoints = escape(session.globals.endpoints.join(",").as_bytes());
+    match session.globals.context.as_str() {
+        "" => endpoints,
+        name => format!("context {} ({endpoints})", escape(name.as_bytes())),
+    }
+}
+
+/// Formats the first items of a list of `total`. Each follows a newline.
+pub(super) fn preview(items: impl Iterator<Item = String>, total: u64) -> String {
+    let mut lines: Vec<_> = items.map(|item| format!("\n  {item}")).collect();
+    if let more @ 1.. = total.saturating_sub(lines.len() as u64) {
+        lines.push(format!("\n  and {more} more"));
+    }
+    lines.concat()
+}
+
+/// Returns whether the user answers yes.
+pub(super) fn confirm(question: &str) -> Result<bool, Failure> {
+    complain(&format!("{question} [y/N] "));
+    let mut answer = String::new();
+    io::stdin()
+        .read_line(&mut answer)
+        .map_err(|error| Failure::error(format!("cannot read the confirmation: {error}")))?;
+    Ok(matches!(answer.trim().to_lowercase().as_str(), "y" | "yes"))
+}

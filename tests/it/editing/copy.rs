@@ -1,0 +1,110 @@
+//! Tests of `cp` and `mv`.
+
+use etcdkit::server::embedded::Fault;
+use serde_json::json;
+
+use super::harness::Cluster;
+use crate::support::shell::bash;
+
+#[test]
+fn copies_share_the_lease_of_their_source() {
+    let cluster = Cluster::with("/a/1=x /ab=y");
+    cluster.ok("ekctl put /a/2 z --ttl 1h; ekctl cp --prefix /a/ /b/; ekctl mv /a/ /c/ --prefix; ekctl mv /ab /abc");
+    assert_eq!(cluster.state(), "/abc=y /b/1=x /b/2=z* /c/1=x /c/2=z*");
+    assert_eq!(cluster.json("ekctl lease list --details -w ndjson")["key_count"], 2);
+}
+
+#[test]
+fn existing_destination_keeps_its_value_and_its_source() {
+    let cluster = Cluster::with("a1=x a2=x a3=x b2=x b3=y");
+    assert_eq!(
+        cluster.exits("ekctl mv a b --prefix --dry-run", 7, "--overwrite"),
+        "+ a1 -> b1\n= a2 -> b2\n! a3 -> b3 (exists with another value or lease)\n\
+         Dry run: 1 new, 0 overwritten, 2 deleted, 1 unchanged, 1 skipped (read at revision 6)\n"
+    );
+    let planned = cluster.json("ekctl mv a3 b3 --overwrite --dry-run -w json");
+    assert_eq!(planned["changes"], json!([{"change": "changed", "key": "b3", "source": "a3"}]));
+    assert_eq!(planned["revision"], 6);
+    cluster.exits("ekctl mv a b --prefix", 7, "a3 -> b3");
+    assert_eq!(cluster.state(), "a3=x b1=x b2=x b3=y");
+    cluster.ok("ekctl mv a b --prefix --overwrite; ekctl mv a b --prefix --keep-after 6");
+    assert_eq!(cluster.state(), "b1=x b2=x b3=x");
+}
+
+#[test]
+fn mistakes_write_nothing() {
+    let cluster = Cluster::with("/a/1=x /a/v/2=y /a/v/v/3=z");
+    for (arguments, code, message) in [
+        ("/a/1 /a/1", 128, "are the same"),
+        ("/a/1 /a/v/2 /b", 128, "one source and one destination"),
+        ("/a/ /a/old/ --prefix", 128, "\"/a/old/1\" is inside the source"),
+        ("/a/v/ /a/ --prefix", 128, "\"/a/v/3\" is inside the source"),
+        ("/a/1 '' --prefix", 128, "empty name"),
+        ("/a/ /b/", 1, "pass --prefix"),
+        ("/typo/ /a/ --prefix", 1, "nothing matches"),
+        ("/a/1 /b --keep-after 99", 128, "the current revision, 4"),
+        ("/a/1 /b -w protobuf", 4, "not supported"),
+    ] {
+        cluster.exits(&format!("ekctl mv {arguments}"), code, message);
+    }
+    cluster.ok("ekctl mv /a/v/v/ /a/ --prefix");
+    assert_eq!(cluster.state(), "/a/1=x /a/3=z /a/v/2=y");
+}
+
+#[test]
+fn kubernetes_objects_need_force() {
+    let cluster = Cluster::with_kubernetes();
+    for prefix in ["pods", "secrets", "apiextensions.k8s.io"] {
+        cluster.exits(
+            &format!("ekctl mv /registry/{prefix}/ /x/ --prefix"),
+            1,
+            "Kubernetes object",
+        );
+    }
+    cluster.ok("ekctl get /registry/secrets/ --prefix -w raw > before
+        ekctl mv /registry/secrets/ /x/ --prefix --force
+        ekctl get /x/ --prefix -w raw | cmp - before");
+}
+
+#[test]
+fn move_adapts_to_limits_and_passes_over_an_oversized_key() {
+    let directory = tempfile::tempdir().unwrap();
+    // The plan exceeds the part that is kept in memory.
+    let line = |key| format!("a{key}: {key}{}\n", "x".repeat(if key < 150 { 1 } else { 30_000 }));
+    let seed = (100..190).map(line).collect::<String>() + &format!("a0: {}", "x".repeat(90_000));
+    std::fs::write(directory.path().join("seed"), seed).unwrap();
+    let script = "ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s ekd run --seed seed --max-txn-ops 9 -- sh -ec '
+        ekctl get a1 --prefix -w raw > before
+        ekctl mv a b --prefix --max-request-bytes 70000 2> errors || echo $?
+        grep -c \"a0 -> b0 (exceeds\" errors
+        ekctl get b --prefix -w raw | cmp - before
+        ekctl get a --prefix --keys-only'";
+    assert_eq!(
+        bash(directory.path(), script),
+        "Moved: 90 new, 0 overwritten, 90 deleted, 0 unchanged, 1 skipped (read at revision 92)\n1\n1\na0\n\n"
+    );
+}
+
+#[test]
+fn unknown_outcome_is_resolved_and_applied_once() {
+    let cluster = Cluster::with("a=x");
+    cluster.lose_reply("timeout");
+    assert_eq!(cluster.json("ekctl mv a b -w json")["deleted"], 1);
+    cluster.server.fail_next(Fault::new("leader-changed").method("Txn")).unwrap();
+    assert_eq!(cluster.json("ekctl cp b c -w json")["created"], 1);
+    assert_eq!(cluster.state(), "b=x c=x");
+    assert_eq!(cluster.json("ekctl get a -w json")["header"]["revision"], 4);
+}
+
+#[test]
+fn retry_does_not_undo_a_deletion() {
+    let cluster = Cluster::with("a=x");
+    cluster.lose_reply("timeout");
+    cluster.server.fail_next(Fault::new("timeout").method("Txn").count(100_000)).unwrap();
+    std::thread::scope(|threads| {
+        let copy = threads.spawn(|| cluster.exits("ekctl cp a b", 7, "changed by another client"));
+        while cluster.ok("ekctl del b") != "1\n" && !copy.is_finished() {}
+        cluster.server.clear_faults().unwrap();
+    });
+    assert_eq!(cluster.state(), "a=x");
+}

@@ -1,0 +1,90 @@
+//! An embedded server, and a shell whose `ekctl` talks to it.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use etcdkit::server::embedded::{Fault, Server};
+use serde_json::Value;
+use tempfile::TempDir;
+
+use crate::support::fixtures::fixture;
+
+pub(super) fn shell(directory: &Path, endpoints: &str, script: &str) -> Command {
+    let binaries = Path::new(env!("CARGO_BIN_EXE_ekctl")).parent().unwrap();
+    let mut command = Command::new("bash");
+    command.args(["-ec", script]).current_dir(directory).stdin(Stdio::null()).env_clear();
+    command.env("PATH", format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap()));
+    command.env("HOME", directory).env("TMPDIR", directory).env("FIXTURES", fixture(""));
+    command.env("ETCDCTL_ENDPOINTS", endpoints);
+    command.env("ETCDCTL_DIAL_TIMEOUT", "60s").env("ETCDCTL_COMMAND_TIMEOUT", "60s");
+    command
+}
+
+pub(super) struct Cluster {
+    pub(super) server: Server,
+    directory: TempDir,
+}
+
+impl Cluster {
+    /// Starts a server and puts each `key=value`. The first gets revision 2.
+    pub(super) fn with(pairs: &str) -> Self {
+        let directory = TempDir::new().unwrap();
+        let pairs: Vec<_> = pairs.split_whitespace().map(|pair| pair.replace('=', ": ")).collect();
+        let seed = directory.path().join("seed");
+        fs::write(&seed, format!("{{{}}}", pairs.join(", "))).unwrap();
+        let server = Server::builder().seed(seed).test_controls(true).start().unwrap();
+        Self { server, directory }
+    }
+
+    /// Loads the Kubernetes fixture.
+    pub(super) fn with_kubernetes() -> Self {
+        let this = Self::with("");
+        this.ok("ekutl export $FIXTURES/kubernetes/snapshot.db.gz | ekctl import");
+        this
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    pub(super) fn command(&self, script: &str) -> Command {
+        shell(self.directory.path(), self.server.endpoint(), script)
+    }
+
+    /// Checks the exit code and a part of stderr, and returns stdout.
+    #[track_caller]
+    pub(super) fn exits(&self, script: &str, code: i32, message: &str) -> String {
+        let output = self.command(script).output().unwrap();
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(code), "{script}: {output:?}");
+        assert!(stderr.contains(message), "{script}: expected {message:?} in {stderr}");
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    #[track_caller]
+    pub(super) fn ok(&self, script: &str) -> String {
+        self.exits(script, 0, "")
+    }
+
+    #[track_caller]
+    pub(super) fn json(&self, script: &str) -> Value {
+        serde_json::from_str(&self.ok(script)).unwrap()
+    }
+
+    /// Returns all keys as `key=value`, with `*` after those that have a lease.
+    pub(super) fn state(&self) -> String {
+        let describe = |line| {
+            let pair: Value = serde_json::from_str(line).unwrap();
+            let [key, value] = ["key", "value"].map(|name| pair[name].as_str().unwrap());
+            format!("{key}={value}{}", if pair["lease"].is_null() { "" } else { "*" })
+        };
+        let lines = self.ok("ekctl get '' --prefix -w ndjson");
+        lines.lines().map(describe).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Applies the next transaction, but replies with an error.
+    pub(super) fn lose_reply(&self, error: &str) {
+        self.server.fail_next(Fault::new(error).method("Txn").after_apply()).unwrap();
+    }
+}

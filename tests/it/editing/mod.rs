@@ -1,0 +1,10 @@
+//! Tests of the commands that change keys safely, run through `ekctl`.
+
+mod copy;
+mod edit;
+mod harness;
+mod import;
+mod leases;
+mod model;
+mod prompts;
+mod revert;

@@ -1,0 +1,76 @@
+//! Tests of what the commands ask on a terminal.
+
+use std::io::{Read, Write};
+use std::process::Stdio;
+use std::time::Duration;
+
+use super::harness::Cluster;
+use crate::cli::ctl::terminal::terminal;
+
+/// Waits for `prompt`, and types the result of `answer`. Returns the screen and the exit code.
+fn converse(
+    cluster: &Cluster,
+    script: &str,
+    prompt: &str,
+    answer: &dyn Fn() -> &'static str,
+) -> (String, i32) {
+    let (mut user, program) = terminal();
+    let input = program.try_clone().unwrap();
+    let mut child =
+        cluster.command(script).stdin(input).stderr(program).stdout(Stdio::null()).spawn().unwrap();
+    let (mut screen, mut byte) = (String::new(), [0]);
+    while !screen.ends_with(prompt) {
+        assert!(user.read_exact(&mut byte).is_ok(), "no prompt in {screen}");
+        screen.push(byte[0].into());
+    }
+    user.write_all(answer().as_bytes()).unwrap();
+    (screen.replace('\r', ""), child.wait().unwrap().code().unwrap())
+}
+
+#[test]
+fn prompt_names_the_context_the_range_and_the_keys() {
+    let pairs = "/app/1=x /app/2=x /app/3=x /app/4=x /apple=x /apps=x";
+    let cluster = Cluster::with(pairs);
+    let endpoint = cluster.server.endpoint();
+    cluster.ok(&format!("unset ETCDCTL_ENDPOINTS; ekctl context add prod --endpoints {endpoint}; ekctl context use prod"));
+    for command in ["del /app", "mv /app /b", "cp /app /b", "revert /app --rev 1 --force"] {
+        let script = format!("unset ETCDCTL_ENDPOINTS; ekctl {command} --prefix");
+        let (screen, code) = converse(&cluster, &script, "[y/N] ", &|| "\n");
+        for part in [&format!("context prod ({endpoint})"), "prefix \"/app\"", "le\n  and 1 more\n"]
+        {
+            assert!(screen.contains(part), "expected {part:?} in {screen}");
+        }
+        assert_eq!(code, 5);
+    }
+    assert_eq!(cluster.state(), pairs);
+}
+
+#[test]
+fn changes_and_a_compaction_during_the_prompt_are_safe() {
+    for (command, expected) in [
+        ("mv a b --overwrite", "a1=new a3=y a9=new b3=new b4=y b5=y"),
+        ("cp a b --overwrite", "a1=new a3=y a4=y a5=y a9=new b1=y b2=y b3=new b4=y b5=y"),
+        ("revert a --rev 5", "a1=new a3=x a4=x a9=new b3=new"),
+    ] {
+        let cluster = Cluster::with("a1=x a2=x a3=x a4=x");
+        cluster.ok("echo '{a1: y, a2: y, a3: y, a4: y, a5: y}' | ekctl import --overwrite; ekctl put a6 y --ttl 1h");
+        let interfere = || {
+            cluster.server.advance_leases(Duration::from_secs(3600)).unwrap();
+            cluster.ok("echo '{a1: new, a9: new, b3: new}' | ekctl import --overwrite; ekctl del a2; ekctl compaction 10");
+            "y\n"
+        };
+        assert_eq!(
+            converse(&cluster, &format!("ekctl {command} --prefix"), "[y/N] ", &interfere).1,
+            7
+        );
+        assert_eq!(cluster.state(), expected, "{command}");
+    }
+}
+
+#[test]
+fn put_and_txn_say_what_they_wait_for() {
+    let cluster = Cluster::with("");
+    assert_eq!(converse(&cluster, "ekctl put a", "Ctrl-D", &|| "x\n\x04").1, 0);
+    assert_eq!(converse(&cluster, "ekctl txn", "an empty line", &|| "\nput b y\n\n\n").1, 0);
+    assert_eq!(cluster.state(), "a=x\n b=y");
+}
