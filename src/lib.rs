@@ -64,5 +64,6 @@ mod size;
 pub mod snap;
 #[doc(hidden)]
 pub mod store;
+mod text;
 mod tls;
 pub mod wal;

@@ -3,6 +3,7 @@
 //! Nothing here opens a database or a connection. `inspect::analysis` and `client::analysis` each
 //! implement [`Source`], and a [`Selector`] says which keys to read.
 
+pub(crate) mod audit;
 #[cfg(feature = "browse")]
 pub(crate) mod browse;
 mod churn;
@@ -13,6 +14,7 @@ mod grouping;
 mod hash_index;
 pub(crate) mod json;
 mod key_map;
+pub(crate) mod manifests;
 mod ranking;
 pub(crate) mod seed;
 mod selection;

@@ -5,7 +5,9 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
-use super::{Keyring, ObjectKey, cbor, encryption, mask_secret, protobuf};
+use super::resource::is_built_in;
+use super::schema::SCHEMA;
+use super::{KeyName, Keyring, ObjectKey, cbor, encryption, mask_secret, protobuf};
 use crate::pb::wire;
 
 /// The nesting limit for protobuf and CBOR. serde_json applies the same limit to JSON.
@@ -20,6 +22,8 @@ pub(crate) enum DecodeError {
     WireType,
     #[error("invalid protobuf: the envelope has no kind")]
     NoKind,
+    #[error("the value resembles a Kubernetes object, but its header is damaged")]
+    Header,
     #[error("invalid JSON: {0}")]
     Json(#[from] serde_json::Error),
     #[error("invalid CBOR: {0}")]
@@ -45,21 +49,38 @@ pub(crate) enum DecodeError {
     WrongKey { provider: String, name: String },
 }
 
-/// Data that is missing from a decoded object.
+impl DecodeError {
+    /// Returns whether the value stayed encrypted. Every other error means that it is damaged.
+    pub(crate) fn is_encrypted(&self) -> bool {
+        matches!(self, Self::Kms { .. } | Self::MissingKey { .. } | Self::WrongKey { .. })
+    }
+}
+
+/// Why a decoded object has members that are named by field number.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
 pub(crate) enum Warning {
-    #[error("unknown kind {0}; only its metadata is shown")]
+    #[error("the object is damaged: field {field} of {message} has the wrong wire type")]
+    WireType { message: &'static str, field: &'static str },
+    #[error("the object is damaged: {0} is not the kind of this resource")]
+    WrongKind(String),
+    #[error("unknown kind {0}; its fields have numbers instead of names")]
     UnknownKind(String),
-    #[error(
-        "unknown field {number} of {message} is not shown; the cluster may be newer than etcdkit"
-    )]
+    #[error("unknown field #{number} of {message}; the cluster may be newer than etcdkit")]
     UnknownField { message: &'static str, number: u32 },
+}
+
+impl Warning {
+    /// Returns whether the API server cannot read the object.
+    pub(crate) fn is_damage(&self) -> bool {
+        matches!(self, Self::WireType { .. } | Self::WrongKind(_))
+    }
 }
 
 #[derive(Debug)]
 pub(crate) struct Decoded {
     /// Members are sorted by name, as kubectl prints them. Secrets are not masked.
     pub(crate) object: Value,
+    /// The most serious comes first.
     pub(crate) warnings: BTreeSet<Warning>,
 }
 
@@ -71,6 +92,11 @@ pub(crate) struct Decoder {
 impl Decoder {
     pub(crate) fn new(keyring: Keyring) -> Self {
         Self { keyring }
+    }
+
+    /// Returns the key that a value is encrypted with, whether or not the keyring has it.
+    pub(crate) fn encryption_key(&self, value: &[u8]) -> Option<KeyName> {
+        Some(self.keyring.key_name(value.strip_prefix(encryption::MAGIC)?))
     }
 
     /// Decodes a value, or returns `None` if it does not belong to Kubernetes.
@@ -95,9 +121,21 @@ impl Decoder {
             Ok(None) if resource == Some(b"secrets") && !value.is_empty() => {
                 return Err(DecodeError::UnrecognizedSecret);
             }
+            Ok(None) if resource.is_some() && resembles_object(value) => {
+                return Err(DecodeError::Header);
+            }
             Err(_) if resource.is_none() && !value.starts_with(b"k8s") => return Ok(None),
             other => return other,
         };
+        // A newer cluster can store a known resource in a new version, but not as a new kind.
+        let text = |name: &str| decoded.object[name].as_str().unwrap_or_default();
+        if let Some(Warning::UnknownKind(kind)) = decoded.warnings.first()
+            && ObjectKey::parse(key)
+                .is_some_and(|key| key.group.is_none() && is_built_in(key.resource))
+            && !SCHEMA.group_has_kind(text("apiVersion"), text("kind"))
+        {
+            decoded.warnings = [Warning::WrongKind(kind.clone())].into();
+        }
         if mod_revision > 0
             && let Some(Value::Object(metadata)) = decoded.object.get_mut("metadata")
         {
@@ -121,6 +159,23 @@ fn parse(value: &[u8]) -> Result<Option<Decoded>, DecodeError> {
     };
     let is_object = object["apiVersion"].is_string() && object["kind"].is_string();
     Ok(is_object.then_some(Decoded { object, warnings }))
+}
+
+/// Returns whether `bytes` contain the magic number of a format that people cannot read.
+pub(crate) fn contains_binary_object(bytes: &[u8]) -> bool {
+    let magics = [protobuf::MAGIC, encryption::MAGIC, cbor::MAGIC];
+    magics.iter().any(|magic| memchr::memmem::find(bytes, magic).is_some())
+}
+
+/// Recognizes an object with one wrong byte in its magic number, or JSON that lost its type.
+/// Other applications also use `/registry/`, so the key alone proves nothing.
+fn resembles_object(value: &[u8]) -> bool {
+    let is_near = |magic: &[u8]| {
+        value.len() > magic.len() && magic.iter().zip(value).filter(|(a, b)| a != b).count() <= 1
+    };
+    let contains = |text: &str| memchr::memmem::find(value, text.as_bytes()).is_some();
+    [b"k8s\0\n", encryption::MAGIC, cbor::MAGIC].into_iter().any(is_near)
+        || (contains(r#""metadata":{"#) && contains(r#""creationTimestamp":"#))
 }
 
 /// The fuzz target: decodes `data` as a key, as a value, and as the payload of each format.
@@ -180,9 +235,10 @@ mod tests {
     #[test]
     fn unknown_kind_keeps_its_metadata() {
         let body = [field(1, &field(1, b"web")), field(2, b"spec")].concat();
-        let decoded = decode(&envelope("route.openshift.io/v1", "Route", &body)).unwrap().unwrap();
+        let decoded = decode(&envelope("example.test/v1", "Route", &body)).unwrap().unwrap();
         assert_eq!(decoded.object["metadata"], json!({"name": "web", "resourceVersion": "7"}));
-        let warning = Warning::UnknownKind("route.openshift.io/v1 Route".into());
+        assert_eq!(decoded.object["#2"], "spec");
+        let warning = Warning::UnknownKind("example.test/v1 Route".into());
         assert_eq!(decoded.warnings, [warning].into());
     }
 
@@ -191,8 +247,12 @@ mod tests {
         let body = [field(1, &field(1, b"a")), field(4, b"not a bool"), field(99, b"")].concat();
         let decoded = decode(&envelope("v1", "ConfigMap", &body)).unwrap().unwrap();
         assert_eq!(decoded.object["metadata"]["name"], "a");
-        let unknown = |number| Warning::UnknownField { message: "core.v1.ConfigMap", number };
-        assert_eq!(decoded.warnings, [unknown(4), unknown(99)].into());
+        let message = "core.v1.ConfigMap";
+        let mistyped = Warning::WireType { message, field: "immutable" };
+        assert_eq!(
+            decoded.warnings,
+            [mistyped, Warning::UnknownField { message, number: 99 }].into()
+        );
     }
 
     #[test]

@@ -10,18 +10,44 @@ use std::fmt;
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use aws_lc_rs::{aead, cipher};
-use base64::prelude::{BASE64_STANDARD, Engine as _};
+use base64::Engine as _;
+use base64::engine::general_purpose::{GeneralPurpose, PAD};
 use crypto_secretbox::aead::Aead;
 use crypto_secretbox::{KeyInit, XSalsa20Poly1305};
-use serde::Deserialize;
+use regex::bytes::Regex;
+use serde::{Deserialize, Serialize};
 
 use super::DecodeError;
+use super::raw::RawFields;
+use crate::text::decode_text;
 
 pub(super) const MAGIC: &[u8] = b"k8s:enc:";
 
 const MAX_CONFIG_BYTES: u64 = 1 << 20;
+
+/// Go ignores the spare bits of the last digit.
+const BASE64: GeneralPurpose =
+    GeneralPurpose::new(&base64::alphabet::STANDARD, PAD.with_decode_allow_trailing_bits(true));
+
+/// The key that an encrypted value names in its header. Unprintable bytes are escaped.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub(crate) struct KeyName {
+    provider: String,
+    name: String,
+    /// The ID of the key in the key service. Only KMS v2 records it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    key_id: Option<String>,
+}
+
+impl fmt::Display for KeyName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.provider, self.name)?;
+        self.key_id.iter().try_for_each(|id| write!(f, ":{id}"))
+    }
+}
 
 /// An unusable encryption configuration. The message never quotes a secret.
 #[derive(Debug, thiserror::Error)]
@@ -85,12 +111,14 @@ pub(crate) struct Keyring(Vec<Key>);
 impl Keyring {
     /// Reads a configuration in YAML or JSON.
     pub(crate) fn load(path: &Path) -> Result<Self, ConfigError> {
-        let mut text = String::new();
+        let mut bytes = Vec::new();
         let read =
-            File::open(path).and_then(|file| file.take(MAX_CONFIG_BYTES).read_to_string(&mut text));
+            File::open(path).and_then(|file| file.take(MAX_CONFIG_BYTES).read_to_end(&mut bytes));
         let keyring = match read {
             Ok(length) if length as u64 == MAX_CONFIG_BYTES => Err("it exceeds 1 MiB".to_owned()),
-            Ok(_) => Self::parse(text.trim_start_matches('\u{feff}')),
+            Ok(_) => decode_text(&bytes)
+                .ok_or_else(|| "it is not UTF-8 or UTF-16 text".to_owned())
+                .and_then(|text| Self::parse(&text)),
             Err(error) => Err(error.to_string()),
         };
         keyring.map_err(|reason| ConfigError { path: path.to_owned(), reason })
@@ -98,12 +126,17 @@ impl Keyring {
 
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         // The parser's own message quotes the surrounding lines, which hold secrets.
-        let config: Config = serde_saphyr::from_str(text).map_err(|error| {
-            let line = error.location().map_or(1, |location| location.line());
-            format!("it is not a valid EncryptionConfiguration (line {line})")
-        })?;
+        let documents: Vec<Option<Config>> =
+            serde_saphyr::from_str_multiple(text).map_err(|error| {
+                let line = error.location().map_or(1, |location| location.line());
+                format!("it is not a valid EncryptionConfiguration (line {line})")
+            })?;
+        if documents.iter().all(Option::is_none) {
+            return Err("it is empty".to_owned());
+        }
+        let resources = documents.into_iter().flatten().flat_map(|config| config.resources);
         let mut keys = Vec::new();
-        for entry in config.resources.into_iter().flat_map(|resource| resource.providers) {
+        for entry in resources.flat_map(|resource| resource.providers) {
             let providers: [(_, _, &[usize], Decrypt); 3] = [
                 ("aescbc", entry.aescbc, &[16, 24, 32], aescbc),
                 ("aesgcm", entry.aesgcm, &[16, 24, 32], aesgcm),
@@ -111,7 +144,7 @@ impl Keyring {
             ];
             for (provider, list, lengths, decrypt) in providers {
                 for KeyConfig { name, secret } in list.into_iter().flat_map(|list| list.keys) {
-                    let secret = BASE64_STANDARD
+                    let secret = BASE64
                         .decode(secret.replace(['\r', '\n'], ""))
                         .map_err(|_| format!("{provider} key {name:?} is not valid base64"))?;
                     if !lengths.contains(&secret.len()) {
@@ -146,15 +179,46 @@ impl Keyring {
                 return Ok(parsed);
             }
         }
-        let mut header = value[..value.len().min(256)].split(|byte| *byte == b':');
-        let [provider, _, name] =
-            std::array::from_fn(|_| header.next().unwrap_or_default().escape_ascii().to_string());
+        let KeyName { provider, name, .. } = self.key_name(value);
         Err(match provider.as_str() {
             "kms" => DecodeError::Kms { name },
             _ if tried => DecodeError::WrongKey { provider, name },
             _ => DecodeError::MissingKey { provider, name },
         })
     }
+
+    /// Reads the header that follows [`MAGIC`].
+    pub(super) fn key_name(&self, value: &[u8]) -> KeyName {
+        let mut parts = value.splitn(3, |byte| *byte == b':');
+        let [provider, version, rest] = std::array::from_fn(|_| parts.next().unwrap_or_default());
+        let known = self.0.iter().filter(|key| value.starts_with(key.prefix.as_bytes()));
+        let length = match known.map(|key| key.prefix.len()).max() {
+            Some(prefix) => prefix - (value.len() - rest.len()) - 1,
+            None => name_length(provider, rest),
+        };
+        let text = |bytes: &[u8]| bytes[..bytes.len().min(256)].escape_ascii().to_string();
+        let payload = rest.get(length + 1..).filter(|_| provider == b"kms" && version == b"v2");
+        let key_id = payload.and_then(|payload| RawFields::parse(payload).ok()?.bytes(2).ok());
+        KeyName { provider: text(provider), name: text(&rest[..length]), key_id: key_id.map(text) }
+    }
+}
+
+/// Finds the colon that ends a key's name. The name and the random bytes after it may both
+/// contain colons.
+fn name_length(provider: &[u8], rest: &[u8]) -> usize {
+    // k3s and RKE2 name a rotated key after the time.
+    static TIMESTAMPED: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r"(?-u)^[^:]*T\d\d:\d\d:\d\d(Z|[+-]\d\d:\d\d):").expect("the pattern is valid")
+    });
+    if let Some(name) = TIMESTAMPED.find(rest) {
+        return name.end() - 1;
+    }
+    let printable = rest.iter().take_while(|byte| (b' '..=b'~').contains(byte)).count();
+    let whole_blocks = |colon: &usize| (rest.len() - colon - 1).is_multiple_of(16);
+    memchr::memchr_iter(b':', &rest[..printable])
+        .find(|colon| provider == b"aescbc" && whole_blocks(colon))
+        .or_else(|| memchr::memchr(b':', rest))
+        .unwrap_or(printable)
 }
 
 fn aescbc(secret: &[u8], _etcd_key: &[u8], payload: &[u8]) -> Option<Vec<u8>> {

@@ -8,14 +8,16 @@ mod decoder;
 mod encryption;
 mod identity;
 mod key;
+pub(crate) mod manifest;
 mod prefilter;
 mod protobuf;
+mod raw;
 mod resource;
 mod schema;
 mod secret;
 
-pub(crate) use decoder::{DecodeError, Decoder, fuzz};
-pub(crate) use encryption::{ConfigError, Keyring};
+pub(crate) use decoder::{DecodeError, Decoder, Warning, contains_binary_object, fuzz};
+pub(crate) use encryption::{ConfigError, KeyName, Keyring};
 pub(crate) use identity::{json_identity, opaque_format};
 pub(crate) use key::{ObjectKey, Root};
 pub(crate) use prefilter::Prefilter;

@@ -10,10 +10,11 @@
 use std::collections::BTreeSet;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::cbor;
 use super::decoder::{DecodeError, MAX_DEPTH, Warning};
+use super::raw::{Raw, RawFields};
 use super::schema::{Element, Field, Rule, SCHEMA, Shape};
 use crate::calendar;
 use crate::pb::wire::{self, Wire};
@@ -26,19 +27,18 @@ const ZERO_TIME: i64 = -62_135_596_800;
 /// Decodes the bytes that follow [`MAGIC`].
 pub(super) fn decode(bytes: &[u8], warnings: &mut BTreeSet<Warning>) -> Result<Value, DecodeError> {
     let envelope = RawFields::parse(bytes)?;
-    let type_meta = RawFields::parse(envelope.bytes(1))?;
-    let (api_version, kind) = (type_meta.text(1), type_meta.text(2));
+    let type_meta = RawFields::parse(envelope.bytes(1)?)?;
+    let (api_version, kind) = (type_meta.text(1)?, type_meta.text(2)?);
     if kind.is_empty() {
         return Err(DecodeError::NoKind);
     }
-    let body = envelope.bytes(2);
+    let body = envelope.bytes(2)?;
     let mut walker = Walker { warnings, depth: 0 };
     let mut object = match SCHEMA.kind(&api_version, &kind) {
         Some(message) => walker.message(message, body)?.json,
         None => {
             walker.warnings.insert(Warning::UnknownKind(format!("{api_version} {kind}")));
-            let metadata = walker.message(SCHEMA.object_meta, RawFields::parse(body)?.bytes(1));
-            metadata.into_iter().map(|metadata| ("metadata", metadata.json)).collect()
+            unknown_kind(&RawFields::parse(body)?)
         }
     };
     object["apiVersion"] = api_version.into();
@@ -46,53 +46,17 @@ pub(super) fn decode(bytes: &[u8], warnings: &mut BTreeSet<Warning>) -> Result<V
     Ok(object)
 }
 
-/// A field's value as it appears on the wire.
-#[derive(Debug, Clone, Copy)]
-enum Raw<'a> {
-    Varint(u64),
-    Fixed64([u8; 8]),
-    Bytes(&'a [u8]),
-    /// A wire type that Kubernetes does not use.
-    Other,
-}
-
-/// The fields of one message, sorted by number. Repeated fields keep their order.
-struct RawFields<'a>(Vec<(u32, Raw<'a>)>);
-
-impl<'a> RawFields<'a> {
-    fn parse(bytes: &'a [u8]) -> Result<Self, wire::Bad> {
-        let (mut wire, mut fields) = (Wire::new(bytes), Vec::new());
-        while let Some(tag) = wire.tag()? {
-            let raw = match tag.wire {
-                wire::VARINT => Raw::Varint(wire.varint()?),
-                wire::BYTES => Raw::Bytes(wire.bytes(tag)?),
-                other => match wire.skip(tag)?.last_chunk() {
-                    Some(bytes) if other == wire::FIXED64 => Raw::Fixed64(*bytes),
-                    _ => Raw::Other,
-                },
-            };
-            fields.push((tag.number, raw));
-        }
-        fields.sort_by_key(|(number, _)| *number);
-        Ok(Self(fields))
-    }
-
-    fn all(&self, number: u32) -> impl Iterator<Item = Raw<'a>> {
-        let start = self.0.partition_point(|field| field.0 < number);
-        self.0[start..].iter().take_while(move |field| field.0 == number).map(|field| field.1)
-    }
-
-    fn bytes(&self, number: u32) -> &'a [u8] {
-        if let Some(Raw::Bytes(bytes)) = self.all(number).last() { bytes } else { &[] }
-    }
-
-    fn text(&self, number: u32) -> String {
-        String::from_utf8_lossy(self.bytes(number)).into_owned()
-    }
-
-    fn int(&self, number: u32) -> i64 {
-        if let Some(Raw::Varint(int)) = self.all(number).last() { int.cast_signed() } else { 0 }
-    }
+/// Shows the metadata by name, if field 1 has its form, and the other fields by number.
+fn unknown_kind(fields: &RawFields<'_>) -> Value {
+    let mut warnings = BTreeSet::new();
+    let mut walker = Walker { warnings: &mut warnings, depth: 0 };
+    let metadata = fields.bytes(1).and_then(|bytes| walker.message(SCHEMA.object_meta, bytes));
+    let mut metadata = metadata.ok().filter(|_| !warnings.iter().any(Warning::is_damage));
+    let member = |number| match metadata.take_if(|_| number == 1) {
+        Some(metadata) => ("metadata".to_owned(), metadata.json),
+        None => fields.numbered(number),
+    };
+    fields.numbers().map(member).collect()
 }
 
 /// A converted value, and whether Go considers it the zero value of its type.
@@ -122,12 +86,14 @@ impl Walker<'_> {
         let message = &SCHEMA.messages[index];
         let raw = RawFields::parse(bytes)?;
         let unknown = |number| Warning::UnknownField { message: message.name, number };
-        for (number, _) in &raw.0 {
-            if message.fields.binary_search_by_key(number, |field| field.number).is_err() {
-                self.warnings.insert(unknown(*number));
+        let (mut object, mut zero) = (Map::new(), true);
+        for number in raw.numbers() {
+            if message.fields.binary_search_by_key(&number, |field| field.number).is_err() {
+                self.warnings.insert(unknown(number));
+                object.extend([raw.numbered(number)]);
+                zero = false;
             }
         }
-        let (mut object, mut zero) = (Map::new(), true);
         for field in &message.fields {
             self.depth += 1;
             let converted = self.field(field, &raw);
@@ -137,8 +103,16 @@ impl Walker<'_> {
                     zero &= converted.as_ref().is_none_or(|converted| converted.zero);
                     insert(&mut object, field, converted);
                 }
-                // Alpha APIs have reused field numbers for other types.
-                Err(DecodeError::WireType) => _ = self.warnings.insert(unknown(field.number)),
+                Err(DecodeError::WireType) => {
+                    // Alpha APIs have reused field numbers for other types.
+                    self.warnings.insert(if message.name.contains("alpha") {
+                        unknown(field.number)
+                    } else {
+                        Warning::WireType { message: message.name, field: field.name }
+                    });
+                    object.extend([raw.numbered(field.number)]);
+                    zero = false;
+                }
                 Err(error) => return Err(error),
             }
         }
@@ -162,7 +136,7 @@ impl Walker<'_> {
                     let Raw::Bytes(entry) = entry else { return Err(DecodeError::WireType) };
                     let entry = RawFields::parse(entry)?;
                     let value = entry.all(2).last().unwrap_or(Raw::Bytes(&[]));
-                    map.insert(entry.text(1), self.element(field.element, value)?.json);
+                    map.insert(entry.text(1)?, self.element(field.element, value)?.json);
                 }
                 map.into()
             }
@@ -199,8 +173,11 @@ impl Walker<'_> {
                 let fields = message.as_object_mut().into_iter().flat_map(Map::values_mut);
                 Ok(Converted::new(fields.rev().find(|field| !field.is_null()).map(Value::take)))
             }
-            (Element::Strings, Raw::Bytes(bytes)) => {
-                self.list(Element::String, &RawFields::parse(bytes)?, 1).map(Converted::new)
+            (Element::Wrapper(index), Raw::Bytes(bytes)) => {
+                let field = &SCHEMA.messages[index].fields[0];
+                let items = self.field(field, &RawFields::parse(bytes)?)?;
+                let empty = if field.shape == Shape::Map { json!({}) } else { json!([]) };
+                Ok(items.unwrap_or(Converted::new(empty)))
             }
             _ => leaf(element, raw).map(Converted::new),
         }
@@ -235,15 +212,15 @@ fn leaf(element: Element, raw: Raw<'_>) -> Result<Value, DecodeError> {
         (Element::String, Raw::Bytes(bytes)) => String::from_utf8_lossy(bytes).into(),
         (Element::Bytes, Raw::Bytes(bytes)) => BASE64_STANDARD.encode(bytes).into(),
         (Element::Time | Element::MicroTime, Raw::Bytes(bytes)) => {
-            time(&RawFields::parse(bytes)?, element == Element::MicroTime)
+            time(&RawFields::parse(bytes)?, element == Element::MicroTime)?
         }
         (Element::Quantity, Raw::Bytes([])) => "0".into(),
-        (Element::Quantity, Raw::Bytes(bytes)) => RawFields::parse(bytes)?.text(1).into(),
+        (Element::Quantity, Raw::Bytes(bytes)) => RawFields::parse(bytes)?.text(1)?.into(),
         (Element::IntOrString, Raw::Bytes(bytes)) => {
             let fields = RawFields::parse(bytes)?;
-            if fields.int(1) == 0 { fields.int(2).into() } else { fields.text(3).into() }
+            if fields.int(1)? == 0 { fields.int(2)?.into() } else { fields.text(3)?.into() }
         }
-        (Element::Json, Raw::Bytes(bytes)) => match RawFields::parse(bytes)?.bytes(1) {
+        (Element::Json, Raw::Bytes(bytes)) => match RawFields::parse(bytes)?.bytes(1)? {
             [] => Value::Null,
             document if document.starts_with(cbor::MAGIC) => cbor::decode(document)?,
             document => serde_json::from_slice(document)?,
@@ -252,13 +229,13 @@ fn leaf(element: Element, raw: Raw<'_>) -> Result<Value, DecodeError> {
     })
 }
 
-fn time(fields: &RawFields<'_>, with_microseconds: bool) -> Value {
-    let (seconds, nanoseconds) = (fields.int(1), fields.int(2));
-    if fields.0.is_empty() || seconds == ZERO_TIME {
-        return Value::Null;
+fn time(fields: &RawFields<'_>, with_microseconds: bool) -> Result<Value, DecodeError> {
+    let (seconds, nanoseconds) = (fields.int(1)?, fields.int(2)?);
+    if fields.numbers().next().is_none() || seconds == ZERO_TIME {
+        return Ok(Value::Null);
     }
     let ((year, month, day), hour, minute, second) = calendar::moment(seconds);
     let fraction =
         if with_microseconds { format!(".{:06}", nanoseconds / 1000) } else { String::new() };
-    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z").into()
+    Ok(format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z").into())
 }

@@ -1,4 +1,4 @@
-//! The field table of the built-in Kubernetes types.
+//! The field table of the built-in types of Kubernetes and OpenShift.
 //!
 //! `tools/kubernetes` generates `fields.txt`, which has three kinds of line:
 //!
@@ -63,8 +63,8 @@ pub(super) enum Element {
     IntOrString,
     /// A message that wraps a JSON or CBOR document.
     Json,
-    /// A message that wraps a list of strings.
-    Strings,
+    /// A message that wraps a list or a map, so that an empty one differs from an absent one.
+    Wrapper(usize),
     Message(usize),
     /// A message whose JSON form is the last of its fields that is set.
     Union(usize),
@@ -83,6 +83,14 @@ impl Schema {
     /// Returns the index of a kind's message.
     pub(super) fn kind(&self, api_version: &str, kind: &str) -> Option<usize> {
         self.kinds.get(&(api_version, kind)).copied()
+    }
+
+    /// Returns whether any version of an API group has the kind.
+    pub(super) fn group_has_kind(&self, api_version: &str, kind: &str) -> bool {
+        fn group(api_version: &str) -> Option<&str> {
+            api_version.split_once('/').map(|(group, _)| group)
+        }
+        self.kinds.keys().any(|known| known.1 == kind && group(known.0) == group(api_version))
     }
 
     /// Panics on a malformed table. The table is compiled in, and every decoder test parses it.
@@ -131,10 +139,10 @@ impl Field {
             "quantity" => Element::Quantity,
             "intorstring" => Element::IntOrString,
             "json" => Element::Json,
-            "strings" => Element::Strings,
-            message => match message.strip_prefix("union:") {
-                Some(union) => Element::Union(indexes[union]),
-                None => Element::Message(indexes[message]),
+            message => match message.split_once(':') {
+                Some(("union", union)) => Element::Union(indexes[union]),
+                Some(("wrapper", wrapper)) => Element::Wrapper(indexes[wrapper]),
+                _ => Element::Message(indexes[message]),
             },
         };
         let rule = match rule {

@@ -2,6 +2,9 @@
 
 use serde_json::Value;
 
+use super::raw::is_numbered;
+use super::schema::SCHEMA;
+
 /// Parts of the names of annotations in which tools keep a copy of the Secret.
 const COPIES: [&str; 4] = [
     "last-applied",
@@ -16,9 +19,10 @@ const COPIES: [&str; 4] = [
 /// so a diff shows the change. Placeholders are not base64, so the API server rejects a masked
 /// Secret instead of storing it.
 pub(crate) fn mask_secret(object: &mut Value, previous: Option<&Value>) {
-    if object["kind"] != "Secret" || object["apiVersion"] != "v1" {
+    if !may_be_secret(object) {
         return;
     }
+    mask_numbered(object);
     for (path, all) in [("/data", true), ("/stringData", true), ("/metadata/annotations", false)] {
         let Some(Value::Object(entries)) = object.pointer_mut(path) else { continue };
         for (name, value) in entries {
@@ -28,6 +32,35 @@ pub(crate) fn mask_secret(object: &mut Value, previous: Option<&Value>) {
                 *value = if changed { "<masked, changed>" } else { "<masked>" }.into();
             }
         }
+    }
+}
+
+/// Also accepts a Secret whose kind or version is damaged, which is decoded by field number.
+fn may_be_secret(object: &Value) -> bool {
+    let is_unknown =
+        || object.as_object().is_some_and(|all| all.keys().any(|name| is_numbered(name)));
+    match (object["apiVersion"].as_str(), object["kind"].as_str()) {
+        (Some("v1"), Some("Secret")) => true,
+        (_, Some("Secret")) => is_unknown(),
+        (Some("v1"), Some(kind)) => is_unknown() && SCHEMA.kind("v1", kind).is_none(),
+        _ => false,
+    }
+}
+
+/// A damaged tag turns confidential data into an unknown field.
+fn mask_numbered(value: &mut Value) {
+    match value {
+        Value::Object(members) => {
+            for (name, member) in members {
+                if is_numbered(name) {
+                    *member = "<masked>".into();
+                } else {
+                    mask_numbered(member);
+                }
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(mask_numbered),
+        _ => {}
     }
 }
 

@@ -65,15 +65,17 @@ func download(module string) string {
 	return result.Dir
 }
 
-func readRelease(modules []string, version string) table {
+// readRelease takes the directory of each module.
+func readRelease(roots map[string]string) table {
 	r := release{newTable(), map[string]string{}, map[string]*goPackage{}}
 	var apis []string
-	for _, module := range modules {
-		root := download(module + "@" + version)
+	for module, root := range roots {
 		check(filepath.WalkDir(root, func(file string, entry fs.DirEntry, err error) error {
 			check(err)
 			name := module + strings.TrimPrefix(file, root)
-			if entry.IsDir() {
+			if entry.IsDir() && path.Dir(name) == openshiftModule && !slices.Contains(openshiftGroups, entry.Name()) {
+				return fs.SkipDir
+			} else if entry.IsDir() {
 				r.dirs[name] = file
 			} else if entry.Name() == "generated.proto" && module != "k8s.io/apimachinery" {
 				apis = append(apis, path.Dir(name))
@@ -128,9 +130,18 @@ func (r release) load(importPath string) *goPackage {
 	return pkg
 }
 
+// qualify returns a type's name in the table. Both projects have a package apps/v1.
+func (pkg *goPackage) qualify(name string) string {
+	name = path.Base(path.Dir(pkg.path)) + "." + path.Base(pkg.path) + "." + name
+	if strings.HasPrefix(pkg.path, openshiftModule) {
+		return "openshift." + name
+	}
+	return name
+}
+
 // message adds a struct and the structs that it refers to, and returns its name in the table.
 func (r release) message(name string, t goType) string {
-	name = path.Base(path.Dir(t.pkg.path)) + "." + path.Base(t.pkg.path) + "." + name
+	name = t.pkg.qualify(name)
 	if r.messages[name] != nil {
 		return name
 	}
@@ -191,6 +202,9 @@ func (r release) describe(t goType) (shape, element string) {
 		}
 		return r.describeNamed(t.pkg, e.Name)
 	case *ast.SelectorExpr:
+		if typeName(e.X) == "time" && e.Sel.Name == "Duration" {
+			return "value", "int64"
+		}
 		for _, spec := range t.file.Imports {
 			alias := path.Base(unquote(spec.Path))
 			if spec.Name != nil {
@@ -223,9 +237,10 @@ func (r release) describeNamed(pkg *goPackage, name string) (shape, element stri
 		return "value", r.message(name, t)
 	}
 	shape, element = r.describe(t)
-	// A named list with a Marshal method, such as ExtraValue, is wrapped in a message.
-	if shape == "list" && element == "string" && pkg.methods[name+".Marshal"] {
-		return "value", "strings"
+	// A named list or map with a Marshal method, such as ExtraValue, is wrapped in a message.
+	if (shape == "list" || shape == "map") && pkg.methods[name+".Marshal"] {
+		r.messages[pkg.qualify(name)] = map[int]field{1: {"items", shape, element, "always"}}
+		return "pointer", "wrapper:" + pkg.qualify(name)
 	}
 	return shape, element
 }

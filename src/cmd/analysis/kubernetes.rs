@@ -83,6 +83,11 @@ pub(crate) struct KubernetesPrinter {
 }
 
 impl KubernetesPrinter {
+    /// Returns the decoder, which neither masks nor warns.
+    pub(crate) fn decoder(&self) -> &Decoder {
+        &self.decoder
+    }
+
     /// Returns the masked object, or `{"key", "error"}` if decoding fails.
     ///
     /// Returns `None` if the value does not belong to Kubernetes. Pass 0 for an unknown revision.
@@ -175,10 +180,15 @@ impl KubernetesPrinter {
         revision: i64,
     ) -> Result<Option<Value>, DecodeError> {
         let decoded = self.decoder.decode(key, value, revision);
-        Ok(decoded.inspect_err(|error| self.warn(key, error))?.map(|decoded| {
-            decoded.warnings.iter().for_each(|warning| self.warn(key, warning));
-            decoded.object
-        }))
+        Ok(decoded.inspect_err(|error| self.warn(key, error, !error.is_encrypted()))?.map(
+            |decoded| {
+                decoded
+                    .warnings
+                    .iter()
+                    .for_each(|warning| self.warn(key, warning, warning.is_damage()));
+                decoded.object
+            },
+        ))
     }
 
     fn masked(&self, mut object: Value, previous: Option<&Value>) -> Value {
@@ -188,7 +198,7 @@ impl KubernetesPrinter {
         object
     }
 
-    fn write(&self, document: &Value, out: &mut dyn Write) -> io::Result<()> {
+    pub(super) fn write(&self, document: &Value, out: &mut dyn Write) -> io::Result<()> {
         match self.format {
             KubernetesFormat::Json => writeln!(out, "{document}"),
             KubernetesFormat::Yaml => yaml::write_document(document, out),
@@ -203,15 +213,18 @@ impl KubernetesPrinter {
         }
     }
 
-    fn warn(&self, key: &[u8], problem: &dyn Display) {
+    /// Reports damage once per key, and any other problem once.
+    fn warn(&self, key: &[u8], problem: &dyn Display, is_damage: bool) {
+        let line = format!("{}: {problem}", String::from_utf8_lossy(key));
+        let identity = if is_damage { line.clone() } else { problem.to_string() };
         let mut warned = self.warned.lock().unwrap_or_else(PoisonError::into_inner);
-        if self.quiet || warned.len() > MAX_WARNINGS || !warned.insert(problem.to_string()) {
+        if self.quiet || warned.len() > MAX_WARNINGS || !warned.insert(identity) {
             return;
         }
         let text = if warned.len() > MAX_WARNINGS {
-            "further decoding warnings are suppressed".to_owned()
+            "further decoding warnings are suppressed; `k8s audit` lists every problem".to_owned()
         } else {
-            format!("{}: {problem}", String::from_utf8_lossy(key))
+            line
         };
         // A closed stderr must not stop the output.
         let _ = writeln!(io::stderr(), "warning: {}", legible(&text));

@@ -2,11 +2,14 @@
 
 mod args;
 mod browse;
+pub(crate) mod deleted;
 mod diff;
 mod export;
 mod format;
+pub(crate) mod get_hints;
 mod grep;
 mod history;
+pub(crate) mod k8s;
 mod kubernetes;
 mod out_file;
 mod selector;

@@ -6,7 +6,7 @@ use clap::Args as _;
 
 use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
-    doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, lease, lock,
+    doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
     make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
 use super::globals::Globals;
@@ -230,6 +230,9 @@ commands! {
         /// Return keys to their state at a revision or in a backup
         "revert" Revert(revert::RevertArgs)
             .next_help_heading(BEYOND);
+        /// Recover, audit and decode Kubernetes objects
+        "k8s" K8s(k8s::K8sArgs)
+            .next_help_heading(BEYOND);
         /// Save connection settings and switch between clusters
         "context" Context(context::ClusterContexts)
             .next_help_heading(BEYOND);
@@ -320,6 +323,7 @@ pub const STYLE: Style = Style {
             "Tools",
             &[
                 "context",
+                "k8s",
                 "make-mirror",
                 "check",
                 "bench",
@@ -417,6 +421,9 @@ pub const STYLE: Style = Style {
         ("backup run", "write-out", Here::Formats(REPORT_FORMATS)),
         ("snapshot save", "write-out", Here::Says("No effect on this command; see --json")),
         ("doctor", "write-out", Here::Formats(&["json", "simple", "table", "ndjson", "yaml"])),
+        ("manifests", "write-out", Here::Formats(&["json", "yaml"])),
+        ("decode", "write-out", Here::Formats(&["json", "yaml"])),
+        ("audit", "write-out", Here::Formats(REPORT_FORMATS)),
         ("grep", "write-out", Here::Formats(REPORT_FORMATS)),
         ("diff", "write-out", Here::Formats(REPORT_FORMATS)),
         ("top", "write-out", Here::Formats(REPORT_FORMATS)),

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use super::cli::{Command, Ctl, STYLE};
 use super::commands::{
     alarm, auth, backup, bench, browse, check, compaction, context, copy, defrag, del, diff,
-    doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, lease, lock,
+    doctor, downgrade, edit, elect, endpoint, export, get, grep, history, import, k8s, lease, lock,
     make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
 use super::failure::Failure;
@@ -101,6 +101,7 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
         Command::Browse(args) => browse::run(args, context),
         Command::Tree(args) => tree::run(args, context),
         Command::History(args) => history::run(args, context),
+        Command::K8s(args) => k8s::run(args, context),
         Command::Grep(args) => grep::run(args, context),
         Command::Diff(args) => diff::run(args, context),
         Command::Doctor(args) => doctor::run(args, context),

@@ -2,12 +2,32 @@
 
 use std::io::{self, Write};
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
+use serde_json::Value;
+
+/// Quotes the strings that Go's YAML parser, and so kubectl, cannot read as a literal block.
+struct Portable<'a>(&'a Value);
+
+impl Serialize for Portable<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0 {
+            Value::String(text) if text.trim_start_matches(['\n', ' ']).starts_with('\t') => {
+                serde_saphyr::DoubleQuoted(text).serialize(serializer)
+            }
+            Value::Array(items) => serializer.collect_seq(items.iter().map(Portable)),
+            Value::Object(members) => {
+                serializer.collect_map(members.iter().map(|(name, value)| (name, Portable(value))))
+            }
+            other => other.serialize(serializer),
+        }
+    }
+}
 
 /// Serializes `value`. Multi-line strings become literal blocks, and long lines are not folded.
 pub(crate) fn to_string(value: &impl Serialize) -> io::Result<String> {
     let options = serde_saphyr::ser_options! { folded_wrap_chars: usize::MAX / 2 };
-    serde_saphyr::to_string_with_options(value, options).map_err(io::Error::other)
+    let value = serde_json::to_value(value)?;
+    serde_saphyr::to_string_with_options(&Portable(&value), options).map_err(io::Error::other)
 }
 
 /// Serializes `value` with every scalar on one line, so that line-based tools can read it.

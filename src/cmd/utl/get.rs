@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use super::source::{Purpose, Source};
 use super::{Context, Failure};
-use crate::cmd::analysis::KubernetesArgs;
+use crate::cmd::analysis::{KubernetesArgs, get_hints};
 use crate::cmd::compat::cobra;
 use crate::inspect::{self, Between, Database, GetRequest, Keys, Order, SortBy};
 use crate::store;
@@ -80,6 +80,14 @@ pub(super) struct GetArgs {
 }
 
 pub(super) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
+    if let [_, end, _] = &args.args[..] {
+        get_hints::file_as_range_end(end, "get reads one file; `ekutl diff` compares two");
+    }
+    read(args, context)?;
+    Ok(get_hints::suggest_decoding(&mut context.out)?)
+}
+
+fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
     let printer = Printer::new(args, context)?;
     let (request, file) = request(args)?;
     let path = context.database(file).map_err(|failure| match failure {

@@ -148,6 +148,25 @@ impl Sandbox {
         self.run(env!("CARGO_BIN_EXE_ekctl"), &line, stdin)
     }
 
+    /// Runs `ekctl` or `ekutl` with stdout on a terminal.
+    pub(super) fn on_terminal(&self, line: &str) -> Run {
+        let (program, line) = line.split_once(' ').unwrap();
+        let program = Path::new(env!("CARGO_BIN_EXE_ekctl")).with_file_name(program);
+        let (mut screen, terminal) = crate::cli::ctl::terminal::terminal();
+        let mut command = self.command(&program, line);
+        command.env("ETCDCTL_ENDPOINTS", self.endpoint.as_ref().expect("a server"));
+        command.env("ETCDCTL_COMMAND_TIMEOUT", "60s").env("ETCDCTL_DIAL_TIMEOUT", "60s");
+        let child = command.stdout(terminal).stderr(Stdio::piped()).spawn().unwrap();
+        drop(command);
+        let mut shown = Vec::new();
+        // A terminal reports its end as an error.
+        let _ = screen.read_to_end(&mut shown);
+        let output = child.wait_with_output().unwrap();
+        let [stdout, stderr] =
+            [shown, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
+        Run { code: output.status.code().unwrap(), stdout, stderr }
+    }
+
     /// Runs ekctl commands that are separated by semicolons.
     pub(super) fn script(&self, lines: &str) {
         for line in lines.split(';') {

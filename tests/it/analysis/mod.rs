@@ -4,9 +4,12 @@
 mod browse;
 mod diff;
 mod export;
+mod get;
 mod grep;
 mod harness;
 mod history;
+mod k8s_decode;
+mod k8s_manifests;
 mod kubernetes;
 mod report;
 mod selector;

@@ -1,11 +1,12 @@
 //! `get`: reads a key, range or prefix.
 
+mod deleted;
 pub(crate) mod paged;
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt;
 
-use crate::cmd::analysis::KubernetesArgs;
+use crate::cmd::analysis::{KubernetesArgs, get_hints};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::session::{Context, Session, complain};
@@ -70,6 +71,9 @@ pub struct GetArgs {
     /// Read the whole range in one request
     #[arg(long, help_heading = BEYOND)]
     pub no_paging: bool,
+    /// Show deleted keys with their last value
+    #[arg(long, help_heading = BEYOND)]
+    deleted: bool,
     #[command(flatten)]
     kubernetes: KubernetesArgs,
     #[arg(hide = true)]
@@ -240,6 +244,14 @@ impl GetArgs {
             let header = response.header.as_ref();
             return Ok(write_count(response.count, header, &session.look, &mut context.out)?);
         }
+        if let [key] = &self.args[..]
+            && response.count == 0
+            && !(self.prefix || self.from_key)
+            && context.voice == Voice::Ours
+            && context.out.is_terminal()
+        {
+            get_hints::not_found(key.as_encoded_bytes());
+        }
         if let Some(printer) = &context.kubernetes {
             return Ok(response
                 .kvs
@@ -252,6 +264,19 @@ impl GetArgs {
 }
 
 pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
+    if let [_, end, ..] = &args.args[..]
+        && context.voice == Voice::Ours
+    {
+        get_hints::file_as_range_end(
+            end,
+            "ekctl reads the cluster; `ekutl get KEY FILE` reads a file",
+        );
+    }
+    read(args, context)?;
+    Ok(get_hints::suggest_decoding(&mut context.out)?)
+}
+
+fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
     let request = args.request()?;
     context.allow_kubernetes_formats();
     let setup = context.configure()?;
@@ -265,6 +290,12 @@ pub(crate) fn run(args: &GetArgs, context: &mut Context) -> Result<(), Failure> 
     let session = setup.connect(&setup.globals.endpoints)?;
     if session.voice == Voice::Ours {
         args.check_format(session.look, session.voice)?;
+        context.out.escape_on_terminal(session.look.format);
+    }
+    if args.deleted {
+        return deleted::show(&request, &args.look(session.look), &session, context);
+    }
+    if session.voice == Voice::Ours {
         // One stream, as etcdctl has it; a server that has none gives pages.
         if args.stream {
             let client = session.by(context.deadline());

@@ -22,6 +22,7 @@ pub(crate) mod get;
 pub(crate) mod grep;
 pub(crate) mod history;
 pub(crate) mod import;
+pub(crate) mod k8s;
 pub(crate) mod lease;
 pub(crate) mod lock;
 pub(crate) mod make_mirror;

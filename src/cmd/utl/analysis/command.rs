@@ -1,6 +1,6 @@
 //! The list of analysis commands and their help.
 
-use super::{browse, churn, diff, export, grep, history, report, top, tree};
+use super::{browse, churn, diff, export, grep, history, k8s, report, top, tree};
 use crate::cmd::Exit;
 use crate::cmd::analysis::GREP_HELP;
 use crate::cmd::compat::cobra;
@@ -99,12 +99,21 @@ pub(in crate::cmd::utl) enum Command {
         after_long_help = "  ekutl report backup.db --out report.html"
     )]
     Report(report::ReportArgs),
+    /// Recover, audit and decode Kubernetes objects
+    #[command(
+        name = "k8s",
+        override_usage = "k8s <subcommand>",
+        next_help_heading = cobra::BEYOND,
+        after_long_help = "  ekutl k8s audit backup.db"
+    )]
+    K8s(k8s::K8sArgs),
 }
 
 pub(in crate::cmd::utl) fn run(command: &Command, context: &mut Context) -> Result<Exit, Failure> {
     match command {
         Command::Browse(args) => browse::run(args, context),
         Command::Tree(args) => tree::run(args, context),
+        Command::K8s(args) => k8s::run(args, context),
         Command::Grep(args) => grep::run(args, context),
         Command::Top(args) => top::run(args, context),
         Command::Churn(args) => churn::run(args, context),

@@ -8,6 +8,7 @@ mod diff;
 mod export;
 mod grep;
 mod history;
+mod k8s;
 mod report;
 mod source;
 mod top;

@@ -1,13 +1,14 @@
 //! The output formats of `ekutl get`. Pairs are printed as they are read.
 
-use std::io::{self, Write};
+use std::io::Write;
 use std::slice;
 
 use super::{Context, Failure, GetArgs};
-use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter};
+use crate::cmd::analysis::{KubernetesFormat, KubernetesPrinter, get_hints};
 use crate::cmd::output::{Format, Look, RangeWriter, write_count};
 use crate::cmd::utl::analysis::{show_deleted, show_deleted_in_wal};
-use crate::inspect::{self, Database, GetRequest, HistoryError};
+use crate::inspect::analysis::Rows;
+use crate::inspect::{self, Database, GetRequest, HistoryError, Keys};
 use crate::pb::etcdserverpb::ResponseHeader;
 use crate::recovery::WalHistory;
 
@@ -23,14 +24,14 @@ pub(super) struct Origin {
 pub(super) struct Printer {
     look: Look,
     kubernetes: Option<KubernetesPrinter>,
-    /// Whether unquoted bytes would reach a terminal.
-    escape: bool,
+    /// Whether a person reads the output.
+    terminal: bool,
     deleted: bool,
 }
 
 impl Printer {
     /// Checks the output flags against each other.
-    pub(super) fn new(args: &GetArgs, context: &Context) -> Result<Self, Failure> {
+    pub(super) fn new(args: &GetArgs, context: &mut Context) -> Result<Self, Failure> {
         let name = context.write_out.as_str();
         let kubernetes = KubernetesFormat::named(name);
         let format = match kubernetes {
@@ -60,6 +61,7 @@ impl Printer {
         }
         let kubernetes = kubernetes.map(|format| args.kubernetes.printer(format)).transpose();
         let kubernetes = kubernetes.map_err(|error| Failure::Args(error.to_string()))?;
+        context.out.escape_on_terminal(format);
         let (hex, value_only, keys_only) = (args.hex, args.print_value_only, args.keys_only);
         Ok(Self {
             look: Look {
@@ -70,9 +72,7 @@ impl Printer {
             },
             kubernetes,
             deleted: args.deleted,
-            escape: context.out.is_terminal()
-                && !hex
-                && matches!(format, Format::Simple | Format::Raw),
+            terminal: context.out.is_terminal(),
         })
     }
 
@@ -82,8 +82,6 @@ impl Printer {
         request: &GetRequest,
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
-        let mut escaping = Escaping(out);
-        let out: &mut dyn Write = if self.escape { &mut escaping } else { &mut *escaping.0 };
         show_deleted_in_wal(history, request, &self.look, self.kubernetes.as_ref(), out)
     }
 
@@ -94,13 +92,21 @@ impl Printer {
         origin: Origin,
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
-        let mut escaping = Escaping(out);
-        let out: &mut dyn Write = if self.escape { &mut escaping } else { &mut *escaping.0 };
         if self.deleted {
             return show_deleted(database, request, &self.look, self.kubernetes.as_ref(), out);
         }
         let found = inspect::get(database, request).map_err(|error| match error {
-            HistoryError::OutOfRange(error) => Failure::new(format!("etcdserver: {error}")),
+            HistoryError::OutOfRange(error) => {
+                let failure = Failure::new(format!("etcdserver: {error}"));
+                match Rows::open(database) {
+                    Ok(rows) => failure.with_hint(format_args!(
+                        "the database has revisions {} to {}",
+                        rows.compact_revision().max(1),
+                        rows.revision()
+                    )),
+                    Err(_) => failure,
+                }
+            }
             error => error.into(),
         })?;
         let header = ResponseHeader {
@@ -112,6 +118,12 @@ impl Printer {
         if request.count_only {
             return Ok(write_count(found.count, Some(&header), &self.look, out)?);
         }
+        if let Keys::One(key) = &request.keys
+            && self.terminal
+            && found.count == 0
+        {
+            get_hints::not_found(key);
+        }
         if let Some(printer) = &self.kubernetes {
             return found.each(|pair| Ok(printer.write_pair(pair, out)?));
         }
@@ -119,34 +131,4 @@ impl Printer {
         found.each(|pair| writer.pairs(slice::from_ref(pair), out).map_err(Failure::Stdout))?;
         Ok(writer.end(found.more, found.count, out)?)
     }
-}
-
-/// Escapes each write. A key or value is written in one call, so no character is split.
-struct Escaping<'a>(&'a mut dyn Write);
-
-impl Write for Escaping<'_> {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.0.write_all(&escape(bytes)).map(|()| bytes.len())
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.0.flush()
-    }
-}
-
-/// Escapes invalid UTF-8, and control characters other than newline and tab.
-fn escape(bytes: &[u8]) -> Vec<u8> {
-    let mut escaped = Vec::with_capacity(bytes.len());
-    for chunk in bytes.utf8_chunks() {
-        for (start, character) in chunk.valid().char_indices() {
-            let encoded = &chunk.valid().as_bytes()[start..][..character.len_utf8()];
-            if character.is_control() && !matches!(character, '\n' | '\t') {
-                escaped.extend(encoded.escape_ascii());
-            } else {
-                escaped.extend_from_slice(encoded);
-            }
-        }
-        escaped.extend(chunk.invalid().escape_ascii());
-    }
-    escaped
 }

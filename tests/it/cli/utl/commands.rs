@@ -261,10 +261,11 @@ fn get_refuses_in_etcdctls_words() {
         assert_eq!((stdout.as_str(), found), ("", code), "{args:?}: {stderr}");
         stderr.trim_start_matches("Error: ").trim_end().to_owned()
     };
+    let hint = "hint: the database has revisions 602 to 703";
     let compacted = "etcdserver: mvcc: required revision has been compacted";
-    assert_eq!(said(&["a", "--rev", "601"], 1), compacted);
+    assert_eq!(said(&["a", "--rev", "601"], 1), format!("{compacted}\n{hint}"));
     let future = "etcdserver: mvcc: required revision is a future revision";
-    assert_eq!(said(&["a", "--rev", "704"], 1), future);
+    assert_eq!(said(&["a", "--rev", "704"], 1), format!("{future}\n{hint}"));
     assert_eq!(said(&[""], 1), "etcdserver: key is not provided");
     // What etcdctl looks at itself comes before what its server says.
     assert_eq!(said(&["", "--sort-by", "lease"], 4), "bad sort target lease");

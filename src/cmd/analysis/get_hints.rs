@@ -1,0 +1,40 @@
+//! The hints that both `get` commands print on stderr.
+
+use std::ffi::OsStr;
+use std::io::{self, Write};
+use std::path::Path;
+
+use super::escape;
+use crate::cmd::Output;
+
+/// Warns if a range end names a file or a data directory. Other directories, such as `/etc`, are
+/// plausible keys.
+pub(crate) fn file_as_range_end(end: &OsStr, hint: &str) {
+    let path = Path::new(end);
+    let is_data_dir = || ["member", "snap/db"].iter().any(|name| path.join(name).exists());
+    if path.is_file() || (path.is_dir() && is_data_dir()) {
+        let end = escape(end.as_encoded_bytes());
+        let _ = writeln!(
+            io::stderr(),
+            "warning: {end} is used as the end of a key range, not as a file\nhint: {hint}"
+        );
+    }
+}
+
+/// Explains the empty result for a single key.
+pub(crate) fn not_found(key: &[u8]) {
+    let key = escape(key);
+    let _ = writeln!(
+        io::stderr(),
+        "note: key {key} not found; add --prefix for the keys that start with it"
+    );
+}
+
+/// Suggests a decoded format if a terminal received an escaped Kubernetes object.
+pub(crate) fn suggest_decoding(out: &mut Output) -> io::Result<()> {
+    if out.escaped_object() {
+        out.flush()?;
+        let _ = writeln!(io::stderr(), "hint: add -w k8s-yaml to decode Kubernetes objects");
+    }
+    Ok(())
+}

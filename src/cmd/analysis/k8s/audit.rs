@@ -1,0 +1,95 @@
+//! `k8s audit`: lists undecodable objects and encryption keys.
+
+use std::collections::BTreeSet;
+use std::io::{self, Write};
+use std::path::PathBuf;
+
+use super::{Error, Selected, Task};
+use crate::analysis::audit::{Audit, State};
+use crate::analysis::{Selector, Source};
+use crate::cmd::analysis::{SummaryFormat, count, escape, load_decoder};
+use crate::cmd::output::{Format, legible};
+use crate::cmd::{Exit, Progress, Voice};
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct AuditFlags {
+    #[command(flatten)]
+    selected: Selected,
+    /// Also check encrypted objects, with the keys in this EncryptionConfiguration
+    #[arg(long, value_name = "file")]
+    encryption_config: Option<PathBuf>,
+}
+
+impl AuditFlags {
+    pub(crate) const HELP: &str = "No values are printed. The exit code is 3 if an \
+        object is damaged or --encryption-config cannot decrypt it. Objects \
+        that a KMS provider encrypted are listed but cannot be checked.";
+}
+
+impl Task for AuditFlags {
+    fn selected(&self) -> &Selected {
+        &self.selected
+    }
+
+    fn run(
+        &self,
+        source: &dyn Source,
+        selector: &Selector,
+        format: &str,
+        out: &mut dyn Write,
+    ) -> Result<Exit, Error> {
+        let format = Format::named_by_us(format)
+            .and_then(|format| SummaryFormat::of(format).ok())
+            .ok_or_else(|| {
+                Error::Format(format!("-w must be simple, json or yaml, found {format:?}"))
+            })?;
+        let decoder = load_decoder(self.encryption_config.as_deref()).map_err(Error::Args)?;
+        let progress = Progress::until_done(Voice::Ours, "decoding");
+        let expects_keys = self.encryption_config.is_some();
+        let audit = Audit::run(source, selector, &decoder, expects_keys, &|done, total| {
+            progress.update(done, total)
+        })?;
+        drop(progress);
+        if audit.checked == 0 {
+            return Err(Error::no_objects(selector));
+        }
+        format.write(&audit, out, write_text)?;
+        let failed = audit.count(State::Damaged) + audit.count(State::Undecryptable);
+        // Usage and read errors exit 1, so the verdict needs another code.
+        Ok(if failed == 0 { Exit::Success } else { Exit::InvalidInput })
+    }
+}
+
+fn write_text(audit: &Audit, out: &mut dyn Write) -> io::Result<()> {
+    let keys = audit.keys();
+    let width = keys.keys().map(|key| key.to_string().len()).fold("ENCRYPTION".len(), usize::max);
+    if !audit.objects.is_empty() {
+        writeln!(out, "{:13}  {:width$}  KEY", "STATE", "ENCRYPTION")?;
+        let mut explained = BTreeSet::new();
+        for entry in &audit.objects {
+            let state = format!("{:?}", entry.state).to_lowercase();
+            let encryption = entry.encryption.as_ref().map_or("none".into(), ToString::to_string);
+            writeln!(out, "{state:13}  {encryption:width$}  {}", escape(&entry.key))?;
+            if let Some(problem) = &entry.problem
+                && entry.state != State::Encrypted
+                && (entry.state == State::Damaged || explained.insert(problem))
+            {
+                writeln!(out, "  {}", legible(problem))?;
+            }
+        }
+        writeln!(out)?;
+    }
+    for (key, objects) in keys {
+        writeln!(out, "{key} encrypts {}", count(objects, "object"))?;
+    }
+    writeln!(out, "{} without encryption", count(audit.unencrypted_secrets, "Secret"))?;
+    let [damaged, undecryptable, partial, encrypted] =
+        [State::Damaged, State::Undecryptable, State::Partial, State::Encrypted]
+            .map(|state| audit.count(state));
+    writeln!(
+        out,
+        "{}: {damaged} damaged, {undecryptable} undecryptable, {partial} partly decoded, \
+         {encrypted} encrypted and not checked",
+        count(audit.checked, "object")
+    )
+}

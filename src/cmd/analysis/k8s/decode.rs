@@ -1,0 +1,93 @@
+//! `k8s decode`: decodes one stored value.
+
+use std::ffi::{OsStr, OsString};
+use std::fs::File;
+use std::io::{self, IsTerminal, Read, Write};
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+
+use super::Error;
+use super::task::object_format;
+use crate::analysis::audit::NOT_AN_OBJECT;
+use crate::cmd::Exit;
+use crate::cmd::analysis::{KubernetesArgs, note};
+use crate::kubernetes::{Warning, mask_secret};
+
+/// More than any server accepts in one request.
+const MAX_INPUT_BYTES: u64 = 64 << 20;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct DecodeArgs {
+    /// The key that held the value, which aesgcm needs to decrypt it
+    #[arg(long, value_name = "string")]
+    etcd_key: Option<OsString>,
+    #[command(flatten)]
+    kubernetes: KubernetesArgs,
+    #[arg(hide = true)]
+    args: Vec<OsString>,
+}
+
+impl DecodeArgs {
+    pub(crate) const HELP: &str = "The input is one value: as stored, in base64 or hexadecimal, or \
+        as `etcdctl get KEY` prints it.";
+
+    pub(crate) fn run(&self, format: &str, out: &mut dyn Write) -> Result<Exit, Error> {
+        let printer = self.kubernetes.printer(object_format(format)?)?;
+        let input = match &self.args[..] {
+            [] => read(OsStr::new("-"))?,
+            [file] => read(file)?,
+            _ => return Err(Error::Args("k8s decode takes at most one file".into())),
+        };
+        let (key, value) = match memchr::memchr(b'\n', &input) {
+            Some(end) if input.starts_with(b"/") => (&input[..end], &input[end + 1..]),
+            _ => (&[][..], &input[..]),
+        };
+        let key = self.etcd_key.as_deref().map_or(key, OsStr::as_encoded_bytes);
+        let text: Vec<_> =
+            value.iter().copied().filter(|byte| !byte.is_ascii_whitespace()).collect();
+        let binary = hex::decode(&text).ok().or_else(|| BASE64_STANDARD.decode(&text).ok());
+        let value = binary.as_deref().unwrap_or(value);
+        let decode = |value| printer.decoder().decode(key, value, 0);
+        // etcdctl appends a newline, but a value can also end with that byte.
+        let decoded = match (decode(value), value.strip_suffix(b"\n")) {
+            (Err(_) | Ok(None), Some(shorter)) => decode(shorter),
+            (decoded, _) => decoded,
+        };
+        let mut decoded = match decoded {
+            Ok(Some(decoded)) => decoded,
+            Ok(None) if value.is_empty() => return Err(Error::Failed("the input is empty".into())),
+            Ok(None) => return Err(Error::Failed(NOT_AN_OBJECT.into())),
+            Err(error) if key.is_empty() && value.starts_with(b"k8s:enc:aesgcm:") => {
+                return Err(Error::Failed(format!("{error}\nhint: aesgcm also needs --etcd-key")));
+            }
+            Err(error) => return Err(Error::Failed(error.to_string())),
+        };
+        if !self.kubernetes.show_secrets {
+            mask_secret(&mut decoded.object, None);
+        }
+        decoded.warnings.iter().for_each(|warning| note(format_args!("warning: {warning}")));
+        printer.write(&decoded.object, out)?;
+        Ok(if decoded.warnings.iter().any(Warning::is_damage) {
+            Exit::Error
+        } else {
+            Exit::Success
+        })
+    }
+}
+
+fn read(file: &OsStr) -> Result<Vec<u8>, Error> {
+    let mut bytes = Vec::new();
+    let read = if file == "-" {
+        if io::stdin().is_terminal() {
+            note("note: reading the value from stdin; end it with Ctrl-D");
+        }
+        io::stdin().take(MAX_INPUT_BYTES).read_to_end(&mut bytes)
+    } else {
+        File::open(file).and_then(|file| file.take(MAX_INPUT_BYTES).read_to_end(&mut bytes))
+    };
+    match read {
+        Ok(length) if (length as u64) < MAX_INPUT_BYTES => Ok(bytes),
+        Ok(_) => Err(Error::Failed("the input is too large to be one value".into())),
+        Err(error) => Err(Error::Failed(format!("cannot read {}: {error}", file.display()))),
+    }
+}

@@ -1,0 +1,11 @@
+//! The `k8s` commands. Each tool adds its own way to open the source.
+
+mod audit;
+mod decode;
+mod manifests;
+mod task;
+
+pub(crate) use audit::AuditFlags;
+pub(crate) use decode::DecodeArgs;
+pub(crate) use manifests::ManifestFlags;
+pub(crate) use task::{Error, Selected, Task};

@@ -1,0 +1,89 @@
+//! `get --deleted`: shows deleted keys with their last values.
+
+use std::io;
+
+use crate::analysis::{NO_PROGRESS, Selector, Source};
+use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::{Context, Session, complain};
+use crate::cmd::output::Look;
+use crate::cmd::output::permission::prefix_end;
+use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
+use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
+use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
+
+pub(super) fn show(
+    range: &RangeRequest,
+    look: &Look,
+    session: &Session,
+    context: &mut Context,
+) -> Result<(), Failure> {
+    look.allows::<DeletedView<'_, usize>>()?;
+    let (request, selector) = (&request(range), enclosing(range));
+    let source = session.source(&selector, range.revision)?;
+    let deletions = source.deleted(&selector, NO_PROGRESS)?;
+    let (mut pairs, mut keys) = (Vec::new(), Vec::new());
+    for deletion in deletions.keys {
+        let deletion = deletion?;
+        if request.keys.contain(&deletion.last.pair.key) {
+            let deleted_revision = deletion.deleted_revision;
+            keys.push(DeletedKey {
+                last_value: pairs.len(),
+                deleted_revision,
+                outcome_unknown: false,
+            });
+            pairs.push(deletion.last.pair);
+        }
+    }
+    let all = DeletedKeys { count: keys.len(), keys, more: false, compacted: deletions.compacted };
+    let load = &|index: &usize| io::Result::Ok(pairs[*index].clone());
+    let found = arrange(all, request, load)?;
+    warn_compacted(&found, 0);
+    if found.count == 0 {
+        complain(
+            "note: found no deleted keys; those deleted before the last compaction need a backup\n",
+        );
+    }
+    let printer = context.kubernetes.as_ref();
+    let view = DeletedView { revision: source.revision(), load, request, found, printer };
+    Ok(look.show(&view, &mut context.out)?)
+}
+
+/// Returns a key or prefix that contains the range.
+fn enclosing(RangeRequest { key, range_end, .. }: &RangeRequest) -> Selector {
+    match &range_end[..] {
+        [] => Selector::key(key),
+        [0] => Selector::all(),
+        end if end == prefix_end(key) => Selector::prefix(key),
+        end => Selector::prefix(&key[..key.iter().zip(end).take_while(|(a, b)| a == b).count()]),
+    }
+}
+
+fn request(range: &RangeRequest) -> GetRequest {
+    let key = range.key.to_vec();
+    GetRequest {
+        keys: match &range.range_end[..] {
+            [] => Keys::One(key),
+            [0] => Keys::From(key),
+            end => Keys::Range(key, end.to_vec()),
+        },
+        revision: range.revision,
+        limit: range.limit,
+        sort_by: match range.sort_target() {
+            SortTarget::Key => SortBy::Key,
+            SortTarget::Version => SortBy::Version,
+            SortTarget::Create => SortBy::Create,
+            SortTarget::Mod => SortBy::Modified,
+            SortTarget::Value => SortBy::Value,
+        },
+        order: match range.sort_order() {
+            SortOrder::Descend => Order::Descending,
+            SortOrder::None | SortOrder::Ascend => Order::Ascending,
+        },
+        keys_only: range.keys_only,
+        count_only: range.count_only,
+        created: Between { least: range.min_create_revision, most: range.max_create_revision },
+        modified: Between { least: range.min_mod_revision, most: range.max_mod_revision },
+    }
+}

@@ -1,0 +1,71 @@
+//! `k8s`: recovers, audits and decodes the Kubernetes objects of a cluster.
+
+use std::io::Write;
+
+use crate::cmd::Exit;
+use crate::cmd::analysis::check_revision;
+use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, Error, ManifestFlags, Selected, Task};
+use crate::cmd::ctl::failure::Failure;
+use crate::cmd::ctl::session::Context;
+
+#[derive(Debug, clap::Args)]
+pub struct K8sArgs {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Command {
+    /// Print objects as manifests for `kubectl apply`
+    #[command(
+        override_usage = "manifests [options]",
+        after_help = ManifestFlags::HELP,
+        after_long_help = "  ekctl k8s manifests --namespace shop --rev 1200 --show-secrets > shop.yaml"
+    )]
+    Manifests(ManifestFlags),
+    /// List undecodable objects and each Secret's encryption key
+    #[command(
+        override_usage = "audit [options]",
+        after_help = AuditFlags::HELP,
+        after_long_help = "  ekctl k8s audit --resource secrets"
+    )]
+    Audit(AuditFlags),
+    /// Decode one stored value from stdin or a file
+    #[command(
+        override_usage = "decode [options] [file]",
+        after_help = DecodeArgs::HELP,
+        after_long_help = "  ekctl k8s decode value.bin"
+    )]
+    Decode(DecodeArgs),
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        match error {
+            Error::Args(text) => Self::args(text),
+            Error::Format(text) => Self::with(Exit::Unsupported, text),
+            Error::Failed(text) => Self::error(text),
+            Error::Source(error) => error.into(),
+        }
+    }
+}
+
+pub(in crate::cmd::ctl) fn run(args: &K8sArgs, context: &mut Context) -> Result<(), Failure> {
+    let exit = match &args.command {
+        Command::Manifests(flags) => read(flags, context)?,
+        Command::Audit(flags) => read(flags, context)?,
+        Command::Decode(args) => args.run(&context.globals.write_out, &mut context.out)?,
+    };
+    context.out.flush()?;
+    if exit == Exit::Success { Ok(()) } else { Err(Failure::Quiet(exit)) }
+}
+
+fn read(task: &dyn Task, context: &mut Context) -> Result<Exit, Failure> {
+    let Selected { selector, rev, args } = task.selected();
+    let selector = selector.selector(args).map_err(Failure::args)?;
+    let revision = check_revision(*rev).map_err(Failure::args)?;
+    context.allow_kubernetes_formats();
+    let session = context.connect()?;
+    let source = session.source(&selector, revision)?;
+    Ok(task.run(&source, &selector, &session.globals.write_out, &mut context.out)?)
+}

@@ -1,0 +1,88 @@
+//! `k8s`: recovers, audits and decodes the Kubernetes objects of a database.
+
+use super::source::{SourceArgs, file_source, one_input};
+use crate::cmd::Exit;
+use crate::cmd::analysis::check_revision;
+use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, Error, ManifestFlags, Selected, Task};
+use crate::cmd::utl::source::Purpose;
+use crate::cmd::utl::{Context, Failure};
+
+#[derive(Debug, clap::Args)]
+pub(in crate::cmd::utl) struct K8sArgs {
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum Command {
+    /// Print objects as manifests for `kubectl apply`
+    #[command(
+        override_usage = "manifests [options] <file|data-dir>",
+        after_help = ManifestFlags::HELP,
+        after_long_help = "  ekutl k8s manifests --namespace shop --show-secrets backup.db > shop.yaml"
+    )]
+    Manifests {
+        #[command(flatten)]
+        flags: ManifestFlags,
+        #[command(flatten)]
+        source: SourceArgs,
+    },
+    /// List undecodable objects and each Secret's encryption key
+    #[command(
+        override_usage = "audit [options] <file|data-dir>",
+        after_help = AuditFlags::HELP,
+        after_long_help = "  ekutl k8s audit --encryption-config enc.yaml backup.db"
+    )]
+    Audit {
+        #[command(flatten)]
+        flags: AuditFlags,
+        #[command(flatten)]
+        source: SourceArgs,
+    },
+    /// Decode one stored value from stdin or a file
+    #[command(
+        override_usage = "decode [options] [file]",
+        after_help = DecodeArgs::HELP,
+        after_long_help = "  ekutl k8s decode value.bin"
+    )]
+    Decode(DecodeArgs),
+}
+
+impl From<Error> for Failure {
+    fn from(error: Error) -> Self {
+        match error {
+            Error::Args(text) => Self::Args(text),
+            Error::Format(text) => Self::Unknown(text),
+            Error::Failed(text) => Self::new(text),
+            Error::Source(error) => error.into(),
+        }
+    }
+}
+
+pub(super) fn run(args: &K8sArgs, context: &mut Context) -> Result<Exit, Failure> {
+    match &args.command {
+        Command::Manifests { flags, source } => read("k8s manifests", flags, source, context),
+        Command::Audit { flags, source } => read("k8s audit", flags, source, context),
+        Command::Decode(args) => Ok(args.run(&context.write_out, &mut context.out)?),
+    }
+}
+
+fn read(
+    name: &str,
+    task: &dyn Task,
+    source: &SourceArgs,
+    context: &mut Context,
+) -> Result<Exit, Failure> {
+    let Selected { selector, rev, args } = task.selected();
+    let (selector, inputs) = selector.with_inputs(args, 1).map_err(Failure::Args)?;
+    let revision = check_revision(*rev).map_err(Failure::Args)?;
+    let path = context.database(one_input(name, &inputs)?)?;
+    source.open(&path, Purpose::Complete, context, |rows, context| {
+        Ok(task.run(
+            &file_source(rows, revision)?,
+            &selector,
+            &context.write_out,
+            &mut context.out,
+        )?)
+    })
+}

@@ -1,0 +1,57 @@
+//! The behavior that both `get` commands share.
+
+use super::harness::Sandbox;
+
+#[test]
+fn a_file_as_range_end_is_reported() {
+    let sandbox = Sandbox::with_ekd("");
+    sandbox.script("put /a live");
+    assert_eq!(sandbox.ctl("get /a k8s.db").warns("`ekutl get KEY FILE`").ok(), "/a\nlive\n");
+    sandbox.ctl("get --prefix /a data").exits(128).warns("`ekutl get KEY FILE`");
+    sandbox.utl("get k k8s.db k8s.db").exits(0).warns("k8s.db is used as the end of a key range");
+    assert_eq!(sandbox.ctl("get /a /etc").stderr, "");
+}
+
+#[test]
+fn a_terminal_gets_escaped_values_and_hints() {
+    let sandbox = Sandbox::with_ekd("");
+    sandbox.script("put /a/blob x\x1b[2J");
+    sandbox.pipe("k8s\0", "put /pod").ok();
+    sandbox.script("snapshot save now.db");
+    for (tool, file) in [("ekctl", ""), ("ekutl", "now.db")] {
+        let get = |line: &str| sandbox.on_terminal(&format!("{tool} get {line} {file}"));
+        for line in ["/a/blob", "/a/ --prefix", "--prefix /a/"] {
+            assert_eq!(get(line).ok(), "/a/blob\r\nx\\x1b[2J\r\n");
+        }
+        assert_eq!(get("/a/").warns("add --prefix").ok(), "");
+        get("/pod").warns("-w k8s-yaml").ok();
+    }
+    let history = sandbox.on_terminal("ekctl history /a/blob").ok();
+    assert!(history.contains("[2J") && !history.contains('\x1b'), "{history:?}");
+    assert_eq!(sandbox.ctl("get /a/blob").ok(), "/a/blob\nx\x1b[2J\n");
+    assert_eq!(sandbox.ctl("get /a/").stderr, "");
+}
+
+#[test]
+fn both_tools_show_deleted_keys() {
+    let sandbox = Sandbox::with_ekd("");
+    sandbox.script("put ka 1; put kb 2; put kc 3; put kd 4; del ka kd; snapshot save now.db");
+    for (line, expected) in [
+        ("kb", "# deleted at revision 6, last written at revision 3\nkb\n2\n"),
+        ("k --prefix --print-value-only", "1\n2\n3\n"),
+        ("ka kc --print-value-only", "1\n2\n"),
+        ("kb --from-key --order DESCEND --limit 1 -w raw", "3"),
+        ("k --prefix --count-only", "3\n"),
+        ("k --prefix --rev 5", ""),
+    ] {
+        assert_eq!(sandbox.ctl(&format!("get --deleted {line}")).ok(), expected);
+        assert_eq!(sandbox.utl(&format!("get --deleted {line} now.db")).ok(), expected);
+    }
+    sandbox.script("compaction 4 --physical; snapshot save later.db");
+    for revision in [3, 7] {
+        sandbox
+            .utl(&format!("get ka --rev {revision} later.db"))
+            .exits(1)
+            .warns("has revisions 4 to 6");
+    }
+}
