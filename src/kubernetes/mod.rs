@@ -13,6 +13,7 @@ mod prefilter;
 mod protobuf;
 mod raw;
 mod resource;
+mod restore_order;
 mod schema;
 mod secret;
 
@@ -22,4 +23,5 @@ pub(crate) use identity::{json_identity, opaque_format};
 pub(crate) use key::{ObjectKey, Root};
 pub(crate) use prefilter::Prefilter;
 pub(crate) use resource::ResourceName;
+pub(crate) use restore_order::in_restore_order;
 pub(crate) use secret::mask_secret;

@@ -13,6 +13,7 @@ use crate::analysis::OnProgress;
 use crate::analysis::seed::KeyFile;
 use crate::client::rpc_errors::LEASE_EXISTS;
 use crate::client::{Client, Error};
+use crate::kubernetes::in_restore_order;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseTimeToLiveRequest};
 
 const MAX_ATTEMPTS: u32 = 32;
@@ -38,7 +39,7 @@ pub(crate) async fn import(
     let (writer, leases) = (Writer::new(client), HashMap::new());
     let mut importer = Importer { client, file, options, report, writer, leases };
     let lease = |lease| if options.ignore_leases { 0 } else { lease };
-    let puts = file.puts()?;
+    let puts = in_restore_order(|| file.puts(), |put| [&put.key[..], &put.value[..]])?;
     let mut changes =
         puts.map(|put| put.map(|put| Change::put(put.key, put.value, lease(put.lease), None)));
     let mut done = 0;

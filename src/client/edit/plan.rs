@@ -12,6 +12,7 @@ use super::writer::next_batch;
 use super::{Action, Change, EditError, Summary, Writer};
 use crate::analysis::OnProgress;
 use crate::client::Client;
+use crate::kubernetes::in_restore_order;
 
 /// A larger plan moves to an unnamed temporary file.
 const MEMORY_BYTES: usize = 1 << 20;
@@ -74,7 +75,8 @@ impl Plan {
         progress: OnProgress<'_>,
     ) -> Result<(), EditError> {
         summary.unchanged = self.omitted;
-        let (mut writer, mut changes, mut done) = (Writer::new(client), self.changes()?, 0);
+        let mut changes = in_restore_order(|| self.changes(), |it| [&it.key[..], &it.value[..]])?;
+        let (mut writer, mut done) = (Writer::new(client), 0);
         while done < self.len {
             let batch = next_batch(&mut changes)?;
             done += batch.len() as u64;

@@ -10,6 +10,7 @@ mod harness;
 mod history;
 mod k8s_decode;
 mod k8s_manifests;
+mod k8s_restore;
 mod kubernetes;
 mod report;
 mod selector;

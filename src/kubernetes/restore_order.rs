@@ -1,0 +1,114 @@
+//! Orders writes to etcd so that running controllers leave the restored objects alone.
+//!
+//! The garbage collector deletes an object whose owner is missing, so owners come first. A
+//! controller would then create replacements for the objects that are still missing. The API server
+//! rejects those while their Namespace does not exist, so Namespaces come last.
+
+use std::collections::{BTreeMap, HashMap};
+use std::iter;
+
+use super::{Decoder, ObjectKey, Root, cbor};
+
+/// Longer chains of owners, and cycles, are not followed.
+const MAX_OWNER_DEPTH: u32 = 16;
+
+struct Deferred {
+    position: usize,
+    phase: u32,
+    uid: Option<String>,
+    owners: Vec<String>,
+}
+
+/// Yields the items that are not Kubernetes objects as they are read, and then the objects.
+///
+/// `read` must return the same items each time. It is called again for each phase, so no value
+/// stays in memory. `pair` returns an item's key and value.
+pub(crate) fn in_restore_order<T, E, I: Iterator<Item = Result<T, E>>>(
+    read: impl Fn() -> Result<I, E>,
+    pair: fn(&T) -> [&[u8]; 2],
+) -> Result<impl Iterator<Item = Result<T, E>>, E> {
+    let mut items = read()?.enumerate();
+    let (mut deferred, mut remaining, mut current) = (Vec::new(), None, None::<Vec<usize>>);
+    Ok(iter::from_fn(move || {
+        loop {
+            match (items.next(), &current) {
+                (Some((_, Err(error))), _) => return Some(Err(error)),
+                (Some((position, Ok(item))), None) => match defer(position, pair(&item)) {
+                    Some(object) => deferred.push(object),
+                    None => return Some(Ok(item)),
+                },
+                (Some((position, item)), Some(phase)) => {
+                    if phase.binary_search(&position).is_ok() {
+                        return Some(item);
+                    }
+                }
+                (None, _) => {
+                    current =
+                        Some(remaining.get_or_insert_with(|| phases(&deferred)).pop_first()?.1);
+                    match read() {
+                        Ok(again) => items = again.enumerate(),
+                        Err(error) => return Some(Err(error)),
+                    }
+                }
+            }
+        }
+    })
+    .fuse())
+}
+
+fn defer(position: usize, [key, value]: [&[u8]; 2]) -> Option<Deferred> {
+    let starts = [&b"k8s"[..], cbor::MAGIC, br#"{"apiVersion""#, br#"{"kind""#];
+    starts.iter().find(|start| value.starts_with(start))?;
+    let parsed =
+        ObjectKey::parse(key).or_else(|| Root::new(vec![Root::guess(key)?.to_vec()]).parse(key))?;
+    let decoded = Decoder::default().decode(key, value, 0).ok().flatten();
+    let object = decoded.map(|decoded| decoded.object).unwrap_or_default();
+    let uid = |value: &serde_json::Value| value["uid"].as_str().map(str::to_owned);
+    let owners = object["metadata"]["ownerReferences"].as_array().into_iter().flatten();
+    Some(Deferred {
+        position,
+        phase: usual_level(&parsed) * MAX_OWNER_DEPTH,
+        uid: uid(&object["metadata"]),
+        owners: owners.filter_map(uid).collect(),
+    })
+}
+
+/// Ranks resources by which usually owns which. This is all that is known of an encrypted object.
+fn usual_level(key: &ObjectKey<'_>) -> u32 {
+    match key.resource {
+        _ if key.group.is_some() => 0,
+        b"jobs" | b"replicasets" | b"replicationcontrollers" | b"endpoints" => 2,
+        b"pods" => 3,
+        b"configmaps"
+        | b"controllerrevisions"
+        | b"endpointslices"
+        | b"persistentvolumeclaims"
+        | b"secrets" => 4,
+        // A bound volume is reclaimed if its claim is missing.
+        b"persistentvolumes" => 5,
+        b"namespaces" => 6,
+        _ => 1,
+    }
+}
+
+/// Returns the positions of each phase's objects in ascending order.
+fn phases(objects: &[Deferred]) -> BTreeMap<u32, Vec<usize>> {
+    let uids = objects
+        .iter()
+        .enumerate()
+        .filter_map(|(index, object)| Some((object.uid.as_ref()?, index)));
+    let indexes: HashMap<_, _> = uids.collect();
+    let mut phases: Vec<_> = objects.iter().map(|object| object.phase).collect();
+    for _ in 1..MAX_OWNER_DEPTH {
+        let previous = phases.clone();
+        for (phase, object) in phases.iter_mut().zip(objects) {
+            let owners = object.owners.iter().filter_map(|uid| indexes.get(uid));
+            *phase = owners.map(|owner| previous[*owner] + 1).fold(*phase, u32::max);
+        }
+    }
+    let mut positions: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (phase, object) in phases.into_iter().zip(objects) {
+        positions.entry(phase).or_default().push(object.position);
+    }
+    positions
+}
