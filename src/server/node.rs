@@ -48,6 +48,10 @@ pub const PATIENCE: Duration = Duration::from_secs(7);
 /// applied, and stops at 5000: here these are never many.
 const MAX_PENDING_PROPOSALS: usize = 200_000;
 
+/// A command whose result [`Node::outcome`] waits for.
+#[must_use]
+pub(crate) struct Enqueued(Option<oneshot::Receiver<Result<Outcome, ProposalError>>>);
+
 /// To the persist thread.
 pub(super) enum Order {
     Propose(Proposal),
@@ -180,15 +184,29 @@ impl Node {
         identity: Option<Identity>,
         command: Command,
     ) -> Result<Outcome, ProposalError> {
+        self.outcome(self.enqueue(identity, command)?).await
+    }
+
+    /// Queues a command for the WAL. Without a leader nothing is queued, and the wait times out.
+    pub(super) fn enqueue(
+        &self,
+        identity: Option<Identity>,
+        command: Command,
+    ) -> Result<Enqueued, Unanswered> {
+        let answer = self.has_leader().then(|| self.submit(identity, command));
+        answer.transpose().map(Enqueued)
+    }
+
+    /// Waits until a queued command is durable and applied.
+    pub(super) async fn outcome(&self, enqueued: Enqueued) -> Result<Outcome, ProposalError> {
         let failed = |unanswered| {
             self.state.counters.failed.fetch_add(1, Ordering::Relaxed);
             Err(ProposalError::Unanswered(unanswered))
         };
-        if self.state.leaderless() {
+        let Some(answer) = enqueued.0 else {
             tokio::time::sleep(PATIENCE).await;
             return failed(Unanswered::NoLeader);
-        }
-        let answer = self.submit(identity, command)?;
+        };
         match tokio::time::timeout(PATIENCE, answer).await {
             Ok(Ok(outcome)) => outcome,
             Ok(Err(_)) => failed(Unanswered::Stopped),

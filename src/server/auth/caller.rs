@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::Call;
-use crate::server::node::Node;
+use crate::server::node::{Enqueued, Node};
 use crate::server::write::propose::{Command, Outcome};
 use crate::store::auth::{Access, AuthError, AuthState, Identity, ROOT};
 use crate::store::{KeyRange, Op, View};
@@ -117,19 +117,24 @@ impl Node {
     }
 
     /// Logs and applies `command` on behalf of the caller.
-    ///
-    /// The check at apply time is the binding one. Checking here too keeps denied writes out of
-    /// the WAL, where they would cost an fsync and an old etcd with fewer checks could apply them.
     pub(crate) async fn write_for(
         &self,
         call: &Call,
         command: impl Into<Command>,
     ) -> Result<Outcome, Refused> {
-        let (caller, command) = (self.caller(call)?, command.into());
+        Ok(self.outcome(self.enqueue_for(call, command.into())?).await?)
+    }
+
+    /// Queues `command` for the WAL if the caller may run it.
+    ///
+    /// The check at apply time is the binding one. Checking here too keeps denied writes out of
+    /// the WAL, where they would cost an fsync and an old etcd with fewer checks could apply them.
+    pub(crate) fn enqueue_for(&self, call: &Call, command: Command) -> Result<Enqueued, Refused> {
+        let caller = self.caller(call)?;
         if let Command::Request(request) = &command {
             caller.check_op(request.op())?;
         }
-        Ok(self.propose_as(caller.identity, command).await?)
+        Ok(self.enqueue(caller.identity, command)?)
     }
 
     /// Requires write permission on every key attached to `lease`.

@@ -39,8 +39,9 @@ impl PersistThread {
 
     fn serve(&mut self) -> Result<(), WriteError> {
         let mut held = None;
+        let mut previous_len = 0;
         loop {
-            let mut batch = Vec::new();
+            let mut batch = Vec::with_capacity(previous_len);
             let (mut bytes, mut alone, mut mark) = (0, false, None);
             let stops = loop {
                 let order = match held.take() {
@@ -77,6 +78,7 @@ impl PersistThread {
                     Some(Order::Stop) | None => break true,
                 }
             };
+            previous_len = batch.len();
             if !batch.is_empty() {
                 if self.node.state.failed() {
                     // What nobody will apply is not written either.

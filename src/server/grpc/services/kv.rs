@@ -16,6 +16,7 @@ use crate::server::auth::Caller;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::{Call, Encoded, Outgoing, Table};
 use crate::server::net::context::Local;
+use crate::server::node::{Enqueued, Node};
 use crate::server::read;
 use crate::server::state::Life;
 use crate::server::write::propose::{Checked, Outcome, put_cost, txn_cost};
@@ -91,16 +92,28 @@ async fn range_stream(
     }
 }
 
-async fn put(local: Rc<Local>, call: Call, request: PutRequest) -> Result<PutResponse, Refused> {
-    local.node.afford(put_cost(&request))?;
-    validate::put(&request)?;
-    match local.node.write_for(&call, Checked::Put(request)).await? {
-        Outcome { revision, applied: Applied::Put(mut reply) } => {
-            reply.header = Some(local.node.header(revision));
-            Ok(reply)
+/// Queues the put before returning, so that the waiting future holds neither request nor headers.
+fn put(
+    local: Rc<Local>,
+    call: Call,
+    request: PutRequest,
+) -> impl Future<Output = Result<PutResponse, Refused>> {
+    let enqueued = enqueue_put(&local.node, &call, request);
+    async move {
+        match local.node.outcome(enqueued?).await? {
+            Outcome { revision, applied: Applied::Put(mut reply) } => {
+                reply.header = Some(local.node.header(revision));
+                Ok(reply)
+            }
+            other => Err(unexpected(&other)),
         }
-        other => Err(unexpected(&other)),
     }
+}
+
+fn enqueue_put(node: &Node, call: &Call, request: PutRequest) -> Result<Enqueued, Refused> {
+    node.afford(put_cost(&request))?;
+    validate::put(&request)?;
+    node.enqueue_for(call, Checked::Put(request).into())
 }
 
 pub(crate) async fn delete_range(

@@ -36,8 +36,10 @@ enum Kind {
     Chunks(LocalBoxStream<'static, Bytes>),
     /// One gRPC reply, followed by an OK status.
     Reply(Bytes),
-    Trailers(HeaderMap),
-    Stream(Running),
+    /// Only the OK status remains.
+    Succeeded,
+    /// Boxed, because hyper moves every response several times.
+    Stream(Box<Running>),
 }
 
 impl Body {
@@ -85,8 +87,8 @@ impl http_body::Body for Body {
                 Poll::Ready(None) => return Poll::Ready(None),
             },
             Kind::Plain(bytes) => (Frame::data(bytes), Kind::End),
-            Kind::Reply(bytes) => (Frame::data(bytes), Kind::Trailers(trailers(None))),
-            Kind::Trailers(trailers) => (Frame::trailers(trailers), Kind::End),
+            Kind::Reply(bytes) => (Frame::data(bytes), Kind::Succeeded),
+            Kind::Succeeded => (Frame::trailers(trailers(None)), Kind::End),
             Kind::Stream(mut running) => match running.poll_data(cx) {
                 Poll::Pending => {
                     self.0 = Kind::Stream(running);
@@ -126,13 +128,15 @@ fn set(headers: &mut HeaderMap, refused: Option<&Refused>) {
 }
 
 fn trailers(refused: Option<&Refused>) -> HeaderMap {
-    let mut headers = HeaderMap::with_capacity(2);
+    let mut headers = HeaderMap::with_capacity(1);
     set(&mut headers, refused);
     headers
 }
 
 fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<Body> {
     let mut response = Response::new(Body(kind));
+    // The default capacity is six entries of about 100 bytes each.
+    *response.headers_mut() = HeaderMap::with_capacity(1);
     response.headers_mut().insert(CONTENT_TYPE, content_type);
     if gzip {
         response.headers_mut().insert(&ENCODING, HeaderValue::from_static("gzip"));
@@ -147,7 +151,7 @@ pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: Bytes) -> Resp
 
 /// Replies as they come.
 pub(crate) fn stream(content_type: HeaderValue, gzip: bool, running: Running) -> Response<Body> {
-    answer(content_type, gzip, Kind::Stream(running))
+    answer(content_type, gzip, Kind::Stream(Box::new(running)))
 }
 
 /// A trailers-only response: the headers carry the status.

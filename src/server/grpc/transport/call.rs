@@ -80,11 +80,10 @@ pub(crate) fn is_grpc(headers: &HeaderMap) -> bool {
 pub(crate) fn content_type(headers: &HeaderMap) -> Result<HeaderValue, Refused> {
     let value = headers.get(hyper::header::CONTENT_TYPE);
     let bytes = value.map(HeaderValue::as_bytes).unwrap_or_default();
-    let lower = bytes.to_ascii_lowercase();
-    if lower == b"application/grpc" {
+    if bytes.eq_ignore_ascii_case(b"application/grpc") {
         return Ok(HeaderValue::from_static("application/grpc"));
     }
-    match lower.strip_prefix(b"application/grpc") {
+    match bytes.to_ascii_lowercase().strip_prefix(b"application/grpc") {
         Some([b'+', subtype @ ..]) => {
             let echoed = [b"application/grpc+", subtype].concat();
             let value = HeaderValue::from_maybe_shared(Bytes::from(echoed));

@@ -39,7 +39,7 @@ pub struct Ended {
 /// Tracks a running call and reports its outcome on drop.
 pub(super) struct CallTracker<S: Admit> {
     pub(super) state: Rc<S>,
-    method: &'static str,
+    pub(super) method: &'static str,
     peer: Option<std::net::SocketAddr>,
     begun: Instant,
     admitted: bool,

@@ -12,3 +12,4 @@ pub(crate) mod hooks;
 pub(crate) mod rewind;
 pub(crate) mod router;
 pub(crate) mod stream;
+mod unary;

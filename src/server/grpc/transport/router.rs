@@ -19,8 +19,8 @@ use super::connection::Limits;
 use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Undecodable};
 use super::hooks::{Admit, CallTracker};
 use super::stream::{Incoming, Outgoing, Running, Streams};
+use super::unary;
 use crate::client::Code;
-use crate::framing::HEAD;
 use crate::server::error::{Refused, texts};
 
 /// Tells a [`Table::blocking`] handler when to stop waiting.
@@ -51,16 +51,16 @@ pub(crate) struct Injection {
 }
 
 /// A call with its body, on the way to its handler.
-struct Started<S> {
-    state: Rc<S>,
+pub(super) struct Started<S> {
+    pub(super) state: Rc<S>,
     streams: Rc<Streams>,
-    call: Call,
-    content_type: HeaderValue,
-    messages: Messages,
+    pub(super) call: Call,
+    pub(super) content_type: HeaderValue,
+    pub(super) messages: Messages,
 }
 
 impl<S: Admit> Started<S> {
-    fn gzip(&self) -> bool {
+    pub(super) fn gzip(&self) -> bool {
         self.call.encoding == Encoding::Gzip
     }
 }
@@ -117,7 +117,7 @@ impl<S: Admit> Table<S> {
         F: Fn(Rc<S>, Call, Q) -> A + Clone + 'static,
         A: Future<Output = Result<R, Refused>> + 'static,
     {
-        self.add(path, false, move |started| Box::pin(unary(handler.clone(), started)))
+        self.add(path, false, move |started| unary::start(handler.clone(), started))
     }
 
     /// Adds a unary method that can wait indefinitely.
@@ -134,7 +134,7 @@ impl<S: Admit> Table<S> {
             let deadline = started.call.deadline.take();
             let interrupt = Interrupt { deadline, streams: Rc::clone(&started.streams) };
             let handler = move |state, call, request| handler(state, call, request, interrupt);
-            Box::pin(unary(handler, started))
+            unary::start(handler, started)
         })
     }
 
@@ -349,70 +349,6 @@ fn encoding(headers: &HeaderMap) -> Result<Encoding, Refused> {
             let name = quoted(other);
             let text = format!("grpc: Decompressor is not installed for grpc-encoding {name}");
             Err(Refused::with(Code::Unimplemented, text))
-        }
-    }
-}
-
-/// The request of a call that has one, and its bytes. As grpc-go: what follows it is not looked at.
-async fn one_request<Q: Message + Default>(messages: &mut Messages) -> Result<(Q, u64), Refused> {
-    match messages.next().await? {
-        Some(bytes) => {
-            let length = bytes.len() as u64;
-            frame::decode(bytes, Undecodable::Unary).map(|request| (request, length))
-        }
-        None => Err(Refused::unknown("EOF")),
-    }
-}
-
-/// What it holds is held for every call under way: so the parts of `started` are taken out of it
-/// here, and reading the request is over before its handler begins.
-fn unary<S, Q, R, F, A>(handler: F, started: Started<S>) -> impl Future<Output = Response<Body>>
-where
-    S: Admit,
-    Q: Message + Default,
-    R: Reply,
-    F: FnOnce(Rc<S>, Call, Q) -> A,
-    A: Future<Output = Result<R, Refused>>,
-{
-    let gzip = started.gzip();
-    let Started { state, call, content_type, mut messages, .. } = started;
-    let (method, deadline) = (call.method, call.deadline);
-    async move {
-        let mut tracker = CallTracker::new(&state, &call);
-        let read = one_request(&mut messages);
-        let read = match deadline {
-            None => read.await,
-            Some(at) => timeout_at(at, read).await.unwrap_or(Err(texts::DEADLINE)),
-        };
-        // A handler that waits must not hold the receive buffer, which no limit counts any more.
-        drop(messages);
-        let admitted = read.and_then(|(request, bytes)| {
-            tracker.traffic.received = (1, bytes);
-            tracker.admit(&call).map(|()| request)
-        });
-        let answered = match (admitted, deadline) {
-            (Err(refused), _) => Err(refused),
-            (Ok(request), None) => handler(state, call, request).await,
-            (Ok(request), Some(at)) => {
-                timeout_at(at, handler(state, call, request)).await.unwrap_or(Err(texts::DEADLINE))
-            }
-        };
-        let answered = answered
-            .map(Reply::frame)
-            .and_then(|frame| frame::may_be_sent(frame.len() - HEAD).map(|()| frame));
-        tracker.done(&answered);
-        tracker.state.answered(method, tracker.code);
-        match answered {
-            Ok(mut frame) => {
-                tracker.traffic.sent = (1, frame.len().saturating_sub(HEAD) as u64);
-                if gzip {
-                    let plain = frame;
-                    frame = bytes::BytesMut::new();
-                    frame::zip(&plain, &mut frame);
-                }
-                body::reply(content_type, gzip, frame.freeze())
-            }
-            Err(refused) => body::refused(content_type, Some(&refused)),
         }
     }
 }

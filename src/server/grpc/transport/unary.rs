@@ -1,0 +1,118 @@
+//! Runs a call that has one request and one reply.
+//!
+//! Thousands of calls can wait for one fsync, so the size of a waiting call decides how much of the
+//! server fits in the CPU cache. Each stage therefore has its own future, which holds only what the
+//! later stages need.
+
+use std::future::ready;
+use std::rc::Rc;
+
+use bytes::{Bytes, BytesMut};
+use futures_util::FutureExt as _;
+use hyper::Response;
+use hyper::header::HeaderValue;
+use prost::Message;
+use tokio::time::timeout_at;
+
+use super::body::{self, Body};
+use super::call::Call;
+use super::frame::{self, Reply, Undecodable};
+use super::hooks::{Admit, CallTracker};
+use super::router::{Answer, Started};
+use crate::framing::HEAD;
+use crate::server::error::{Refused, texts};
+
+/// Reads the request and passes it to `handler`. As in grpc-go, later messages are ignored.
+pub(super) fn start<S, Q, R, F, A>(handler: F, started: Started<S>) -> Answer
+where
+    S: Admit,
+    Q: Message + Default,
+    R: Reply,
+    F: FnOnce(Rc<S>, Call, Q) -> A + 'static,
+    A: Future<Output = Result<R, Refused>> + 'static,
+{
+    let gzip = started.gzip();
+    let Started { state, call, content_type, mut messages, .. } = started;
+    let responder = Responder { tracker: CallTracker::new(&state, &call), content_type, gzip };
+    // The request usually arrives together with its headers.
+    if let Some(message) = messages.next().now_or_never() {
+        return handle(handler, call, message, responder);
+    }
+    Box::pin(async move {
+        let message = match call.deadline {
+            None => messages.next().await,
+            Some(at) => timeout_at(at, messages.next()).await.unwrap_or(Err(texts::DEADLINE)),
+        };
+        // A handler that waits must not hold the receive buffer, which no limit counts any more.
+        drop(messages);
+        handle(handler, call, message, responder).await
+    })
+}
+
+fn handle<S, Q, R, A>(
+    handler: impl FnOnce(Rc<S>, Call, Q) -> A,
+    call: Call,
+    message: Result<Option<Bytes>, Refused>,
+    mut responder: Responder<S>,
+) -> Answer
+where
+    S: Admit,
+    Q: Message + Default,
+    R: Reply,
+    A: Future<Output = Result<R, Refused>> + 'static,
+{
+    let request = match responder.admit(&call, message) {
+        Ok(request) => request,
+        Err(error) => return Box::pin(ready(responder.finish(Err(error)))),
+    };
+    let deadline = call.deadline;
+    let work = handler(Rc::clone(&responder.tracker.state), call, request);
+    let finish = move |reply: Result<R, Refused>| responder.finish(reply.map(Reply::frame));
+    // An async block would store `work` twice: as a capture and as the awaited future.
+    match deadline {
+        None => Box::pin(work.map(finish)),
+        Some(at) => Box::pin(
+            timeout_at(at, work).map(|reply| finish(reply.unwrap_or(Err(texts::DEADLINE)))),
+        ),
+    }
+}
+
+/// The state that turns a handler's result into a response.
+struct Responder<S: Admit> {
+    tracker: CallTracker<S>,
+    content_type: HeaderValue,
+    gzip: bool,
+}
+
+impl<S: Admit> Responder<S> {
+    /// Decodes the request and runs the admission hook.
+    fn admit<Q: Message + Default>(
+        &mut self,
+        call: &Call,
+        message: Result<Option<Bytes>, Refused>,
+    ) -> Result<Q, Refused> {
+        let bytes = message?.ok_or_else(|| Refused::unknown("EOF"))?;
+        self.tracker.traffic.received = (1, bytes.len() as u64);
+        let request = frame::decode(bytes, Undecodable::Unary)?;
+        self.tracker.admit(call)?;
+        Ok(request)
+    }
+
+    fn finish(self, reply: Result<BytesMut, Refused>) -> Response<Body> {
+        let Self { mut tracker, content_type, gzip } = self;
+        let reply = reply.and_then(|frame| frame::may_be_sent(frame.len() - HEAD).map(|()| frame));
+        tracker.done(&reply);
+        tracker.state.answered(tracker.method, tracker.code);
+        match reply {
+            Ok(mut frame) => {
+                tracker.traffic.sent = (1, frame.len().saturating_sub(HEAD) as u64);
+                if gzip {
+                    let plain = std::mem::take(&mut frame);
+                    frame::zip(&plain, &mut frame);
+                }
+                body::reply(content_type, gzip, frame.freeze())
+            }
+            Err(error) => body::refused(content_type, Some(&error)),
+        }
+    }
+}
