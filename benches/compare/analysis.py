@@ -53,7 +53,7 @@ def main() -> None:
             commands[f"top{suffix}"] = [program.resolve(), "top", "a.db"]
             commands[f"diff{suffix}"] = [program.resolve(), "diff", "a.db", "b.db"]
     print("| Command | Keys | Time | Memory | Relative time |\n|---|--:|--:|--:|---|")
-    first = {}
+    first: dict[str, float] = {}
     TARGET.mkdir(exist_ok=True)
     for keys in args.keys:
         with tempfile.TemporaryDirectory(dir=TARGET) as scratch:

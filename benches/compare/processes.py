@@ -64,7 +64,7 @@ def measure(*argv: object, cwd: Path) -> tuple[float, float]:
                 peak = max(peak, anonymous_mib(process.pid))
             time.sleep(0.005)
     if process.returncode:
-        raise SystemExit(f"{' '.join(process.args)} exited with {process.returncode}")
+        raise SystemExit(f"{' '.join(map(str, argv))} exited with {process.returncode}")
     return time.perf_counter() - start, peak
 
 
