@@ -1,6 +1,6 @@
 //! Plans the return of a selection to an earlier state.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 use super::{Action, Change, Cutoff, EditError, Lineage, Plan};
 use crate::analysis::{Fetch, NO_PROGRESS, OnProgress, Selector, Source, SourceError, join};
@@ -20,6 +20,8 @@ pub(crate) struct Revert {
     pub(crate) lineage: Lineage,
     /// The selected key of the target that was written last. `None` if it has no selected key.
     pub(crate) newest: Option<KeyValue>,
+    /// The named keys that are absent from both the cluster and the target.
+    pub(crate) missing: BTreeSet<Vec<u8>>,
 }
 
 pub(crate) fn plan_revert(
@@ -31,7 +33,8 @@ pub(crate) fn plan_revert(
 ) -> Result<Revert, EditError> {
     let past = target.scan(selector, Fetch::Values, NO_PROGRESS)?;
     let current = cluster.scan(selector, Fetch::Values, progress)?;
-    let (mut revert, mut ended) = (Revert::default(), HashMap::new());
+    let missing = selector.exact_keys().iter().cloned().collect();
+    let (mut revert, mut ended) = (Revert { missing, ..Revert::default() }, HashMap::new());
     let mut has_ended = |lease| -> Result<bool, SourceError> {
         if let Some(known) = ended.get(&lease) {
             return Ok(*known);
@@ -59,6 +62,7 @@ pub(crate) fn plan_revert(
             change.set_action(Action::Modified);
         }
         revert.plan.push(&change)?;
+        revert.missing.remove(&change.key[..]);
         revert.newest = revert.newest.into_iter().chain(past).max_by_key(|pair| pair.mod_revision);
     }
     Ok(revert)

@@ -6,6 +6,7 @@ use bytes::Bytes;
 
 use crate::analysis::OnProgress;
 use crate::bolt::Page;
+use crate::disk::Image;
 use crate::inspect::keyspace::history::{History, Place, Row};
 use crate::inspect::{Database, HistoryError};
 use crate::mvcc::{self, Bounds};
@@ -110,6 +111,10 @@ impl<'i> Rows<'i> {
             progress(done, leaves.len() as u64);
         }
         Ok(())
+    }
+
+    pub(crate) fn image(&self) -> &'i dyn Image {
+        self.history.tx.reader().image()
     }
 
     pub(crate) fn member_ids(&self) -> Result<Vec<u64>, HistoryError> {

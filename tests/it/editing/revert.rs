@@ -59,6 +59,26 @@ fn doubtful_target_writes_nothing() {
 }
 
 #[test]
+fn damaged_snapshot_writes_nothing() {
+    let cluster = Cluster::with("a=original b=x");
+    cluster.ok("ekctl snapshot save - | LC_ALL=C sed s/original/0riginal/g > bad.db
+        gzip -k bad.db; ekctl del a");
+    for arguments in ["bad.db", "bad.db.gz", "bad.db --force"] {
+        let revert = format!("ekctl revert --prefix '' --from {arguments}");
+        cluster.exits(&revert, 1, "its SHA-256 does not match");
+    }
+    assert_eq!(cluster.state(), "b=x");
+}
+
+#[test]
+fn named_key_that_never_existed_is_reported() {
+    let cluster = Cluster::with("a=x");
+    let revert = "ekctl put a y; ekctl revert a typo --rev 2";
+    cluster.exits(revert, 0, "warning: key typo does not exist, now or in revision 2\n");
+    assert_eq!(cluster.state(), "a=x");
+}
+
+#[test]
 fn backup_without_a_surviving_key_is_judged_by_history_or_members() {
     let cluster = Cluster::with("a=x");
     cluster.ok("ekd run --initial-cluster-token other -- sh -c 'ekctl put a y; ekctl snapshot save other.db'

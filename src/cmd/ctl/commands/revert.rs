@@ -4,12 +4,14 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Selector, Source};
+use crate::bolt::trailer;
 use crate::client::edit::{Lineage, Revert, RevertOptions, plan_revert};
 use crate::cmd::Progress;
 use crate::cmd::analysis::{Positional, SelectorArgs, SummaryFormat, count, escape};
 use crate::cmd::ctl::bulk::{BulkArgs, explain, is_compacted, read_at};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, Session, with_file};
+use crate::cmd::ctl::session::{Context, Session, complain, with_file};
+use crate::disk::Image;
 use crate::inspect::analysis::FileSource;
 use crate::pb::etcdserverpb::MemberListRequest;
 
@@ -77,8 +79,9 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
         let update = |done, total| progress.update(done, total);
         plan_revert(&cluster, past, &selector, options, &update).map_err(|it| explain(it, &session))
     };
-    let Revert { plan, newest, .. } = match &args.from {
+    let Revert { plan, newest, missing, .. } = match &args.from {
         Some(path) => with_file(path, revision, |file: &FileSource<'_>| {
+            check_hash(file.rows.image(), &escape(path.as_bytes()))?;
             let revert = compare(file)?;
             if !args.force
                 && let Some(reason) = mismatch(&revert, file, current, &session)?
@@ -101,15 +104,38 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
     };
     if newest.is_none() && !args.force {
         return Err(match plan.len() {
-            0 => Failure::error(format!("nothing matches {selector}, now or in {target}")),
+            0 if missing.is_empty() => {
+                Failure::error(format!("nothing matches {selector}, now or in {target}"))
+            }
+            0 => Failure::error(format!(
+                "nothing matches {selector}, now or in {target}\n\
+                 hint: pass --prefix to select every key that starts with it"
+            )),
             keys => refusal(&format!(
                 "nothing in {target} matches {selector}, so the revert would only delete {}",
                 count(keys, "key")
             )),
         });
     }
+    for key in missing {
+        complain(&format!("warning: key {} does not exist, now or in {target}\n", escape(&key)));
+    }
     args.bulk.confirm(&format!("Revert {selector} to {target}"), &plan, &session)?;
     args.bulk.run("Reverted", &plan, current, &session, &mut context.out)
+}
+
+/// Verifies the SHA-256 of a snapshot. A damaged value would otherwise be written to the cluster.
+fn check_hash(image: &dyn Image, name: &str) -> Result<(), Failure> {
+    let Some(length) = trailer::offset(image.len()) else { return Ok(()) };
+    let matches =
+        trailer::digest(image, length).and_then(|it| Ok(trailer::read(image)? == Some(it)));
+    if matches.map_err(|error| Failure::error(error.to_string()))? {
+        return Ok(());
+    }
+    Err(Failure::error(format!(
+        "{name} is damaged: its SHA-256 does not match\n\
+         hint: use another copy, or run `ekutl doctor` on it to see what can be recovered"
+    )))
 }
 
 fn refusal(reason: &str) -> Failure {
