@@ -17,6 +17,9 @@ pub(crate) struct Cutoff {
 impl Cutoff {
     /// Returns whether a change would undo something newer.
     pub(super) fn forbids(&self, change: &Change) -> bool {
+        if change.source.as_ref().is_some_and(|source| source.mod_revision > self.revision) {
+            return change.writes();
+        }
         match change.action() {
             Action::Overwrite | Action::Delete => change.revision > self.revision,
             Action::Create => self.deleted.as_ref().is_none_or(|keys| keys.contains(&change.key)),

@@ -88,7 +88,9 @@ impl<'a> Writer<'a> {
                     part.drain(..).for_each(&mut *done);
                     max_changes = max_changes.saturating_mul(2);
                 }
-                Ok(_) => part = self.untouched(part, done).await?,
+                // An earlier attempt with an unknown outcome may have been applied late.
+                Ok(_) if self.retries > 0 => part = self.untouched(part, done).await?,
+                Ok(_) => part = self.untouched(part, &mut |it| done(not_written(it))).await?,
                 Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
                     self.max_operations = operations / 2;
                 }
@@ -230,6 +232,11 @@ impl<'a> Writer<'a> {
         self.retries += 1;
         Ok(())
     }
+}
+
+/// Counts a change as unchanged if another client made it first.
+fn not_written(change: Change) -> Change {
+    if change.writes() { Change { source: None, ..skip(change, Action::Keep) } } else { change }
 }
 
 fn skip(change: Change, reason: Action) -> Change {

@@ -32,6 +32,15 @@ fn existing_destination_keeps_its_value_and_its_source() {
 }
 
 #[test]
+fn keep_after_leaves_newer_sources_in_place() {
+    let cluster = Cluster::with("a1=x a2=x a3=x");
+    // The first run moved a1. Its owner then wrote it again.
+    cluster.ok("ekctl mv a1 b1; ekctl put a1 x; ekctl put a2 y; ekctl put a4 y");
+    cluster.exits("ekctl mv a b --prefix --keep-after 4", 7, "skipped 3 keys");
+    assert_eq!(cluster.state(), "a1=x a2=y a4=y b1=x b3=x");
+}
+
+#[test]
 fn mistakes_write_nothing() {
     let cluster = Cluster::with("/a/1=x /a/v/2=y /a/v/v/3=z");
     for (arguments, code, message) in [

@@ -168,6 +168,7 @@ impl<'a> Trial<'a> {
                     "lost a source: {pair:?}"
                 );
                 assert_replaces_nothing_newer(&events, put, start);
+                assert_replaces_nothing_newer(&events, delete, start);
             }
         }
         for [from, to] in (0..KEYS).map(|key| [format!("m/a{key}"), format!("m/b{key}")]) {

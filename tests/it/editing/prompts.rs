@@ -24,6 +24,10 @@ fn converse(
         screen.push(byte[0].into());
     }
     user.write_all(answer().as_bytes()).unwrap();
+    // The read ends with an error when the command exits and closes the terminal.
+    let mut rest = Vec::new();
+    let _ = user.read_to_end(&mut rest);
+    screen += &String::from_utf8_lossy(&rest);
     (screen.replace('\r', ""), child.wait().unwrap().code().unwrap())
 }
 
@@ -65,6 +69,32 @@ fn changes_and_a_compaction_during_the_prompt_are_safe() {
         );
         assert_eq!(cluster.state(), expected, "{command}");
     }
+}
+
+#[test]
+fn revert_does_not_delete_a_key_that_changed_during_the_prompt() {
+    let cluster = Cluster::with("a1=x a2=x a3=x");
+    let interfere = || {
+        cluster.ok("ekctl put a2 new");
+        "y\n"
+    };
+    assert_eq!(converse(&cluster, "ekctl revert a --prefix --rev 2", "[y/N] ", &interfere).1, 7);
+    assert_eq!(cluster.state(), "a1=x a2=new");
+}
+
+#[test]
+fn summary_reflects_what_another_client_did_during_the_prompt() {
+    let cluster = Cluster::with("a1=x a2=x");
+    let interfere = || {
+        cluster.ok("ekctl mv a1 b1; ekctl put a3 y");
+        "y\n"
+    };
+    let (screen, code) = converse(&cluster, "ekctl mv a b --prefix >&2", "[y/N] ", &interfere);
+    assert_eq!(code, 0);
+    for part in ["Moved: 1 new, 0 overwritten, 1 deleted, 1 unchanged", "keys were not moved"] {
+        assert!(screen.contains(part), "expected {part:?} in {screen}");
+    }
+    assert_eq!(cluster.state(), "a3=y b1=x b2=x");
 }
 
 #[test]

@@ -21,7 +21,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 pub(crate) struct BulkArgs {
     /// List the changes, and write nothing
     #[arg(long)]
-    dry_run: bool,
+    pub(crate) dry_run: bool,
     /// Skip the confirmation prompt
     #[arg(long, short = 'y')]
     yes: bool,
@@ -157,8 +157,11 @@ fn report_skipped(summary: &Summary) -> Result<(), Failure> {
     let mut text = format!("skipped {}:{keys}", count(total, "key"));
     for (reason, hint) in [
         (Action::Exists, "pass --overwrite to replace existing keys"),
-        (Action::Modified, "a new run without --keep-after includes the changed keys"),
-        (Action::Expired, "`revert --restore-expired` restores a key without its ended lease"),
+        (
+            Action::Modified,
+            "to include the changed keys, run the command again without --keep-after",
+        ),
+        (Action::Expired, "`revert --restore-expired` restores such keys without a lease"),
         (Action::TooLarge, "raise --max-request-bytes on the server and on ekctl"),
     ] {
         if first_skipped.iter().any(|change| change.action() == reason) {

@@ -3,13 +3,13 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::analysis::{Fetch, NO_PROGRESS, Source};
+use crate::analysis::{Fetch, NO_PROGRESS, Selector, Source};
 use crate::client::edit::{CopyOptions, plan_copy};
 use crate::cmd::Progress;
 use crate::cmd::analysis::SummaryFormat;
 use crate::cmd::ctl::bulk::{BulkArgs, explain};
 use crate::cmd::ctl::failure::Failure;
-use crate::cmd::ctl::session::{Context, complain};
+use crate::cmd::ctl::session::{Context, Session, complain};
 
 #[derive(Debug, clap::Args)]
 #[command(
@@ -93,5 +93,23 @@ pub(crate) fn run(args: &CopyArgs, mode: Mode, context: &mut Context) -> Result<
     if args.prefix {
         args.bulk.confirm(&format!("{verb} {from} to {to}"), &plan, &session)?;
     }
-    args.bulk.run(title, &plan, cluster.revision(), &session, &mut context.out)
+    args.bulk.run(title, &plan, cluster.revision(), &session, &mut context.out)?;
+    if mode == Mode::Move && !args.bulk.dry_run {
+        warn_if_not_empty(&from, &session);
+    }
+    Ok(())
+}
+
+/// Reports the sources that were created during a move, so that nobody deletes them as leftovers.
+fn warn_if_not_empty(from: &Selector, session: &Session) {
+    let has_keys = session.source(from, 0).and_then(|cluster| {
+        Ok(cluster.scan(from, Fetch::Keys, NO_PROGRESS)?.next().transpose()?.is_some())
+    });
+    match has_keys {
+        Ok(false) => {}
+        Ok(true) => complain(&format!(
+            "warning: another client wrote to {from} during the move; those keys were not moved\n"
+        )),
+        Err(_) => complain(&format!("warning: cannot check whether {from} got new keys\n")),
+    }
 }
