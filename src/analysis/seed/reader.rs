@@ -93,10 +93,12 @@ impl Seed {
     }
 }
 
-/// Rejects output of the tools that happens to be a YAML map.
+/// Rejects output of etcd and its tools that is a valid map, but not a list of keys.
 fn reject_other_output(entries: &[Entry]) -> Result<(), Error> {
     let find = |name: &str| entries.iter().find(|entry| entry.name == name).map(|it| &it.value);
     let has = |name: &str| find(name).is_some();
+    let is_gateway_error_field =
+        |entry: &Entry| matches!(&entry.name[..], b"error" | b"code" | b"message" | b"details");
     let kind = find("type").and_then(|node| node.text("type").ok());
     let reason = if Form::of_export_line(kind.as_deref(), &has).is_some() {
         "this is one record of an export; to store it as keys, put it in a `keys` section"
@@ -104,8 +106,11 @@ fn reject_other_output(entries: &[Entry]) -> Result<(), Error> {
         || has("header") && find("kvs").is_some_and(|node| !node.is_scalar())
     {
         "this output format of `get` cannot be loaded; use -w json or -w ndjson"
-    } else if entries.first().is_some_and(|entry| entry.name == "Error") {
-        "this is an error message; to store it as a key, put it in a `keys` section"
+    } else if entries.first().is_some_and(|entry| entry.name == "Error")
+        || has("code") && has("message") && entries.iter().all(is_gateway_error_field)
+        || ["level", "ts", "caller", "msg"].into_iter().all(has)
+    {
+        "this is an error message; to store it as keys, put it in a `keys` section"
     } else {
         return Ok(());
     };

@@ -12,8 +12,8 @@ fn dry_run_names_the_keys() {
     let cluster = Cluster::with("host=a port=81");
     let import = "echo '{host: a, mode: no, port: 80}' | ekctl import --overwrite --dry-run";
     assert_eq!(
-        cluster.ok(import),
-        "+ mode\n~ port\nDry run: 1 new, 1 overwritten, 1 unchanged, 0 skipped\n"
+        cluster.exits(import, 0, "+ mode\n~ port\n"),
+        "Dry run: 1 new, 1 overwritten, 1 unchanged, 0 skipped\n"
     );
     assert_eq!(
         cluster.json(&format!("{import} -w json"))["changes"],
@@ -97,6 +97,9 @@ fn incomplete_or_foreign_input_writes_nothing() {
         ("ekctl export | tail -n 1", "header"),
         ("echo ---; ekctl export | sed -n 1p", "one record of an export"),
         ("ekctl export --rev=-1 2>&1", "an error message"),
+        (r#"echo '{"error":"denied","code":7,"message":"denied"}'"#, "an error message"),
+        (r#"echo '{"code":3,"message":"etcdserver: key is not provided"}'"#, "an error message"),
+        (r#"echo '{"level":"fatal","ts":1,"caller":"a.go:1","msg":"x"}'"#, "an error message"),
         (r#"echo '{"key":"k","value":"v","leas":"1"}'"#, "`leas`"),
         ("ekctl snapshot save -", "ekutl export"),
         ("echo '{keys: {k: v}, users: {u: {}}}'", "ekd --seed"),

@@ -3,5 +3,5 @@
 mod report;
 mod run;
 
-pub(super) use report::{Report, explain};
+pub(super) use report::{Report, explain, list_changes};
 pub(super) use run::{BulkArgs, is_compacted, read_at};

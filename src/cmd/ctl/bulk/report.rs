@@ -44,13 +44,16 @@ impl<'a> Report<'a> {
 
     fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
         if let Some(Changes(plan)) = self.changes {
-            for change in plan.changes()? {
-                writeln!(out, "{}", describe(&change?))?;
-            }
+            list_changes(plan, out)?;
         }
         let revision = self.revision.map(|revision| format!(" (read at revision {revision})"));
         writeln!(out, "{}: {}{}", self.title, totals(self.summary), revision.unwrap_or_default())
     }
+}
+
+pub(crate) fn list_changes(plan: &Plan, out: &mut dyn Write) -> io::Result<()> {
+    plan.changes()?.try_for_each(|change| writeln!(out, "{}", describe(&change?)))?;
+    out.flush()
 }
 
 pub(super) fn totals(summary: &Summary) -> String {

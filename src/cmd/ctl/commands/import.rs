@@ -2,14 +2,14 @@
 
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
-use std::io::{self, IsTerminal, Read};
+use std::io::{self, BufWriter, IsTerminal, Read};
 use std::os::unix::fs::FileExt;
 
 use crate::analysis::export::ReadError;
 use crate::analysis::seed::{KeyFile, Verify};
 use crate::client::edit::{Action, ImportOptions, Plan, Summary, import};
 use crate::cmd::analysis::{SummaryFormat, count, escape};
-use crate::cmd::ctl::bulk::{Report, explain};
+use crate::cmd::ctl::bulk::{Report, explain, list_changes};
 use crate::cmd::ctl::confirm::preview;
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, complain};
@@ -84,10 +84,14 @@ pub(in crate::cmd::ctl) fn run(args: &ImportArgs, context: &mut Context) -> Resu
         }
         return Err(explain(error, &session));
     }
-    let report = if dry_run {
-        Report::dry_run(&plan, None)
-    } else {
-        Report::finished("Imported", &plan.summary, None)
+    let report = match (dry_run, format) {
+        (false, _) => Report::finished("Imported", &plan.summary, None),
+        // Scripts expect only the summary line on stdout.
+        (true, SummaryFormat::Text) => {
+            list_changes(&plan, &mut BufWriter::new(io::stderr()))?;
+            Report::finished("Dry run", &plan.summary, None)
+        }
+        (true, _) => Report::dry_run(&plan, None),
     };
     report.write(format, &mut context.out)?;
     if file.key_count() == 0 {
