@@ -49,11 +49,11 @@ pub struct DelArgs {
     pub args: Vec<OsString>,
 }
 
-/// How long a range that was not announced may still be taken back.
+/// The time to interrupt a range deletion that lacks `--range`.
 const GRACE: Duration = Duration::from_secs(2);
 
 impl DelArgs {
-    /// The request. Two keys without `--range` are pointed out, with time to interrupt: as etcdctl.
+    /// Builds the request. Like etcdctl, it warns and waits if it gets two keys without `--range`.
     pub(crate) fn request(&self) -> Result<DeleteRangeRequest, Failure> {
         let request = self.request_without_delay()?;
         if let [key, end] = &self.args[..]
@@ -90,7 +90,7 @@ pub(crate) fn run(args: &DelArgs, context: &mut Context) -> Result<(), Failure> 
         return run_native(args, context);
     }
     let request = args.request()?;
-    // The grace is not taken off the time for the call.
+    // The delay does not count toward the command timeout.
     let deadline = context.deadline_from_now();
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
@@ -122,8 +122,11 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
         return session.block_on(dry_run(&request, &client, &session, context));
     }
     if !request.range_end.is_empty() && !args.yes && is_interactive() {
-        let first =
-            RangeRequest { keys_only: true, limit: PREVIEW_KEYS as i64, ..range_to_go(&request) };
+        let first = RangeRequest {
+            keys_only: true,
+            limit: PREVIEW_KEYS as i64,
+            ..range_to_delete(&request)
+        };
         let first = session.block_on(session.call("KV/Range", client.range(first)))?;
         if first.count > 1 && !confirm(&question(args, &first, &session))? {
             return Err(Failure::with(Exit::Interrupted, "nothing was deleted"));
@@ -146,19 +149,19 @@ fn run_native(args: &DelArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.look, &response)
 }
 
-fn range_to_go(request: &DeleteRangeRequest) -> RangeRequest {
+fn range_to_delete(request: &DeleteRangeRequest) -> RangeRequest {
     let (key, range_end) = (request.key.clone(), request.range_end.clone());
     RangeRequest { key, range_end, ..Default::default() }
 }
 
-/// Shows the keys as `get --keys-only` would, a line each, and on stderr how many they are.
+/// Prints one key per line, and the number of keys on stderr.
 async fn dry_run(
     request: &DeleteRangeRequest,
     client: &Client,
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Failure> {
-    let keys = RangeRequest { keys_only: true, ..range_to_go(request) };
+    let keys = RangeRequest { keys_only: true, ..range_to_delete(request) };
     let mut pages = client.pages(keys, None).expect("the range is in ascending key order");
     let mut count: usize = 0;
     while let Some(page) = session.call("KV/Range", pages.next()).await? {

@@ -95,7 +95,7 @@ pub(crate) fn run(args: &Lease, context: &mut Context) -> Result<(), Failure> {
     }
 }
 
-/// The one id that a command takes, in hex.
+/// Returns the only argument, or fails with the message `arity`.
 fn id_of(args: &[OsString], arity: &str) -> Result<OsString, Failure> {
     match args {
         [id] => Ok(id.clone()),
@@ -153,7 +153,7 @@ fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
         .block_on(call)
         .map_err(|failure| failure.saying(|text| bracketed("failed to revoke lease", &text)))?;
     if session.look.format == Format::Protobuf {
-        // etcdctl hands its printer a type that protobuf does not know.
+        // etcdctl fails here too, because its response type is not a protobuf message.
         return Err(Failure::with(Exit::Unsupported, Revoked::unmarshalled(&response)));
     }
     context.show(&session.look, &Revoked { id, response })
@@ -164,7 +164,7 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Fail
     let setup = context.configure()?;
     setup.can_show::<TimeToLive>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    // As etcdctl: the id is looked at when the client is there.
+    // etcdctl parses the ID after it connects, which decides the error that is reported.
     let request = LeaseTimeToLiveRequest { id: parse_id(&id)?, keys: args.keys };
     let client = session.patient();
     let call = session.call("Lease/LeaseTimeToLive", client.lease_time_to_live(request));
@@ -185,7 +185,7 @@ fn list(context: &mut Context) -> Result<(), Failure> {
 }
 
 fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure> {
-    // As etcdctl: how many there are is looked at before the client is made, and the id too.
+    // Here, etcdctl checks the arguments before it connects.
     let id = parse_id(&id_of(&args.args, "lease keep-alive command needs lease ID as argument")?)?;
     let setup = context.configure()?;
     setup.can_show::<LeaseKeepAliveResponse>()?;
@@ -217,7 +217,7 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
     })
 }
 
-/// etcd's own text for a lease that is gone; the client's for the rest.
+/// Describes why a renewal failed. Compatibility mode uses etcd's message for an expired lease.
 fn gone_text(gone: &Gone, voice: Voice) -> String {
     match (gone, voice) {
         (Gone::Expired(_), Voice::Original) => errors::LEASE_NOT_FOUND.to_owned(),

@@ -50,7 +50,7 @@ pub struct PutArgs {
 
 const ARITY: &str = "put command needs 1 argument and input from stdin or 2 arguments";
 
-/// A lease's id in hex, as flags and arguments give it.
+/// Parses a hexadecimal lease ID.
 pub(crate) fn lease_id(text: &[u8]) -> Result<i64, Failure> {
     go_flags::int(text, 16)
         .map_err(|error| Failure::args(format!("bad lease ID ({error}), expecting ID in Hex")))
@@ -68,7 +68,7 @@ impl PutArgs {
         }
     }
 
-    /// The request. A value that is not among the arguments is all that `stdin` has.
+    /// Builds the request. Without a value argument, it reads the value from `stdin`.
     pub(crate) fn request(&self, stdin: &mut dyn Read) -> Result<PutRequest, Failure> {
         let Some(key) = self.args.first() else { return Err(Failure::args(ARITY)) };
         if self.ignore_value && self.args.len() > 1 {
