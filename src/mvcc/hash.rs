@@ -1,25 +1,25 @@
-//! HashKV: the checksum of the history, by which replicas are compared.
+//! HashKV: the checksum of the key history that etcd uses to compare members.
 //!
 //! ```text
-//!  c = CRC-32C of "key", then of each row in file order, key bytes and value bytes, unless
-//!      main > rev                                              not yet written at rev
+//!  hash = CRC-32C of "key", then of each row's key and value in file order, except:
+//!      main > rev                                              written after rev
 //!      main <= compact, keep is not empty, row not in keep     compaction may have deleted it
-//!      main == compact, a tombstone                            old and new servers differ on it
-//!  keep = of each key its newest row up to rev, unless that is a tombstone
+//!      main == compact, a tombstone                            only newer servers retain it
+//!  keep = each key's newest row at or before rev, unless that row is a tombstone
 //! ```
-//! Sums of parts are combined by their lengths: [`Checksum::then`].
+//! Parts of the history can be hashed separately and combined with [`Checksum::then`].
 
 use super::RowKey;
 
-/// The revisions that a database speaks for.
+/// The range of revisions that a database can serve.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Bounds {
-    /// What HashKV and reads call compacted; -1 if nothing ever was.
+    /// The compaction revision, or -1 if the database was never compacted.
     pub compact: i64,
     pub current: i64,
 }
 
-/// A revision that a database cannot answer at. The words are etcd's.
+/// A requested revision is outside the [`Bounds`]. The messages are etcd's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum OutOfRange {
     #[error("mvcc: required revision has been compacted")]
@@ -29,58 +29,64 @@ pub enum OutOfRange {
 }
 
 impl Bounds {
-    /// From the marks in bucket `meta` and the main revision of the last row of bucket `key`, as a
-    /// server of 3.6 or 3.7 does at start: a scheduled compaction counts as done, since the server
-    /// answers as if it were while it still deletes.
+    /// Computes the bounds as etcd 3.6 and 3.7 do at startup.
+    ///
+    /// `finished` and `scheduled` are the compaction revisions in the `meta` bucket. `last` is the
+    /// main revision of the last row in the `key` bucket. A scheduled compaction counts as
+    /// finished, because etcd rejects reads below it while it still deletes rows.
     pub fn new(finished: Option<i64>, scheduled: Option<i64>, last: Option<i64>) -> Self {
         let finished = finished.unwrap_or(-1);
         let scheduled = scheduled.unwrap_or(0);
         let current = 1.max(last.unwrap_or(1)).max(finished).max(scheduled);
-        // As etcd: a scheduled revision of 0, or not above the finished one, schedules nothing.
+        // etcd ignores a scheduled revision that is 0 or not above the finished one.
         let compact = if scheduled > finished && scheduled != 0 { scheduled } else { finished };
         Self { compact, current }
     }
 
-    /// The revision to hash at. As etcd: 0 is the current one, and a negative one is taken as given.
-    pub fn hashed_at(self, asked: i64) -> Result<i64, OutOfRange> {
-        match asked {
+    /// Resolves the revision of a HashKV request.
+    ///
+    /// As in etcd, 0 means the current revision, and a negative revision is used unchanged.
+    pub fn hashed_at(self, requested: i64) -> Result<i64, OutOfRange> {
+        match requested {
             0 => Ok(self.current),
-            asked if asked > 0 && asked < self.compact => Err(OutOfRange::Compacted),
-            asked if asked > self.current => Err(OutOfRange::Future),
-            asked => Ok(asked),
+            requested if requested > 0 && requested < self.compact => Err(OutOfRange::Compacted),
+            requested if requested > self.current => Err(OutOfRange::Future),
+            requested => Ok(requested),
         }
     }
 
-    /// The revision to read at. As etcd: 0 or less is the current one.
-    pub fn read_at(self, asked: i64) -> Result<i64, OutOfRange> {
-        match asked {
-            asked if asked > self.current => Err(OutOfRange::Future),
-            asked if asked <= 0 => Ok(self.current),
-            asked if asked < self.compact => Err(OutOfRange::Compacted),
-            asked => Ok(asked),
+    /// Resolves the revision of a read. As in etcd, 0 or less means the current revision.
+    pub fn read_at(self, requested: i64) -> Result<i64, OutOfRange> {
+        match requested {
+            requested if requested > self.current => Err(OutOfRange::Future),
+            requested if requested <= 0 => Ok(self.current),
+            requested if requested < self.compact => Err(OutOfRange::Compacted),
+            requested => Ok(requested),
         }
     }
 }
 
-/// Which rows HashKV takes.
+/// Selects the rows that HashKV includes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HashKv {
-    /// [`Bounds::compact`].
+    /// The compaction revision, from [`Bounds::compact`].
     pub compact: i64,
-    /// The revision to hash at: [`Bounds::hashed_at`].
+    /// The revision to hash at, from [`Bounds::hashed_at`].
     pub revision: i64,
 }
 
 impl HashKv {
-    /// What the sum of a whole history begins with.
+    /// Returns the initial checksum, which covers the bucket name.
     pub fn start() -> Checksum {
-        let mut sum = Checksum::default();
-        sum.bytes(b"key");
-        sum
+        let mut checksum = Checksum::default();
+        checksum.bytes(b"key");
+        checksum
     }
 
-    /// Whether a row is part of the sum. `kept` is asked for rows that a compaction may delete;
-    /// where nothing at all is kept it has to say yes.
+    /// Returns whether the hash includes `row`.
+    ///
+    /// `kept` is called only for rows that a compaction may delete. It must return true if the row
+    /// is in the `keep` set ([`KeyIndex::keep`](super::KeyIndex::keep)), or if that set is empty.
     #[inline]
     pub fn takes(self, row: RowKey, kept: impl FnOnce() -> bool) -> bool {
         let main = row.revision.main;
@@ -91,7 +97,7 @@ impl HashKv {
     }
 }
 
-/// A CRC-32C that knows how many bytes it covers, so that parts can be summed apart.
+/// A CRC-32C that tracks its input length, so that checksums of parts can be combined.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Checksum {
     crc: u32,
@@ -99,17 +105,17 @@ pub struct Checksum {
 }
 
 impl Checksum {
-    /// Adds bytes as they are stored.
+    /// Appends `bytes` to the input.
     #[inline]
     pub fn bytes(&mut self, bytes: &[u8]) {
         self.crc = crc32c::crc32c_append(self.crc, bytes);
         self.length += bytes.len() as u64;
     }
 
-    /// The sum of these bytes and then those of `next`.
+    /// Returns the checksum of this input followed by the input of `next`.
     #[must_use]
     pub fn then(self, next: Self) -> Self {
-        let length = usize::try_from(next.length).expect("bytes of a file of this machine");
+        let length = usize::try_from(next.length).expect("the input length fits in usize");
         let crc = crc32c::crc32c_combine(self.crc, next.crc, length);
         Self { crc, length: self.length + next.length }
     }
@@ -125,12 +131,12 @@ mod tests {
     use crate::mvcc::Revision;
 
     #[test]
-    fn parts_add_up_to_the_whole() {
+    fn combined_checksums_equal_the_checksum_of_the_whole() {
         let text = b"key and a few bytes more";
-        for cut in 0..text.len() {
+        for split in 0..text.len() {
             let (mut a, mut b) = (Checksum::default(), Checksum::default());
-            a.bytes(&text[..cut]);
-            b.bytes(&text[cut..]);
+            a.bytes(&text[..split]);
+            b.bytes(&text[split..]);
             assert_eq!(a.then(b).value(), crc32c::crc32c(text));
         }
         let mut check = Checksum::default();
@@ -139,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn bounds_follow_the_marks() {
+    fn bounds_follow_the_compaction_revisions() {
         let bounds = |finished, scheduled, last| {
             let Bounds { compact, current } = Bounds::new(finished, scheduled, last);
             (compact, current)
@@ -154,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn revisions_outside_the_bounds_are_refused_in_etcds_words() {
+    fn revisions_outside_the_bounds_are_rejected() {
         let bounds = Bounds { compact: 4, current: 9 };
         assert_eq!(bounds.hashed_at(0), Ok(9));
         assert_eq!(bounds.hashed_at(4), Ok(4));
@@ -167,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rule_of_rows() {
+    fn hash_excludes_future_and_compacted_rows() {
         let takes = |main, tombstone, kept| {
             let row = RowKey { revision: Revision::new(main, 0), tombstone };
             HashKv { compact: 4, revision: 9 }.takes(row, || kept)

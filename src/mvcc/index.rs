@@ -1,28 +1,29 @@
-//! The key index: for every user key, where its versions are.
+//! The key index, which maps each user key to the revisions that changed it.
 //!
 //! ```text
-//!  key "a":   [ 2.0  3.0  5.0t ]   [ 8.0  9.0 ]
+//!  key "a":   [ 2.0  3.0  5.0t ]   [ 8.0  9.0 ]        t marks a tombstone
 //!              generation 0         generation 1, still open
 //!  get("a", 4) = 3.0      get("a", 6) = none: between two generations
 //!  keep(4) = 3.0          keep(5) = none      compact(5) leaves [ 5.0t ] [ 8.0 9.0 ]
 //! ```
-//! A put opens a generation or goes on with the open one, a tombstone closes it. etcd rebuilds this
-//! index from bucket `key` at every start; `apply` takes the rows in file order as that does.
-//! Invariant: no generation is empty, revisions rise, and only the last generation may be open.
+//! A put starts a generation or extends the open one, and a tombstone closes it. etcd rebuilds this
+//! index at startup from the `key` bucket in file order, and [`KeyIndex::apply`] does the same.
+//!
+//! No generation is empty, revisions increase, and only the last generation can be open.
 
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Bound;
 
 use super::{KeyValue, Revision, RowKey};
 
-/// The life of a key from a put to its tombstone, as far as it has not been compacted.
+/// The uncompacted revisions of a key from its creation to its deletion.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Generation {
-    /// Main revision of the first put; 0 where compaction left a lone tombstone.
+    /// The main revision of the first put, or 0 if compaction left only the tombstone.
     pub created: i64,
-    /// Version of the last revision; a tombstone counts one on, as in etcd.
+    /// The version at the last revision. As in etcd, a tombstone also increments it.
     pub version: i64,
-    /// In rising order; the last one is the tombstone if `closed`.
+    /// The revisions in ascending order. If `closed` is true, the last one is the tombstone.
     pub revisions: Vec<Revision>,
     pub closed: bool,
 }
@@ -32,22 +33,22 @@ impl Generation {
         *self.revisions.last().expect("no generation is empty")
     }
 
-    /// Position of the newest revision whose main is not above `at`.
+    /// Returns the position of the newest revision at or before main revision `at`.
     fn newest(&self, at: i64) -> Option<usize> {
         self.revisions.iter().rposition(|revision| revision.main <= at)
     }
 }
 
-/// What a key is at some revision.
+/// The state of a key at a given revision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct At {
-    /// Where its row is.
+pub struct KeyState {
+    /// The revision of the last change, which identifies the key's row.
     pub modified: Revision,
     pub created: i64,
     pub version: i64,
 }
 
-/// A row that does not follow the one before it of the same key.
+/// A row is not newer than the previous row of the same key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("expected a revision after {}.{}, found {}.{}", after.main, after.sub, found.main, found.sub)]
 pub struct OutOfOrder {
@@ -62,15 +63,15 @@ pub struct KeyIndex {
 }
 
 impl KeyIndex {
-    /// The next row of bucket `key`.
+    /// Adds the next row of the `key` bucket.
     ///
     /// # Errors
-    /// The row is not newer than the last one of its key. The index is unchanged then.
+    /// Fails without changing the index if the row is not newer than the last row of its key.
     pub fn apply(&mut self, row: RowKey, kv: &KeyValue<'_>) -> Result<(), OutOfOrder> {
         let RowKey { revision, tombstone } = row;
         let Some(generations) = self.keys.get_mut(kv.key) else {
-            // The first row that compaction left of a key says how old the key is. As etcd since
-            // 3.4.36 and 3.5.18: a tombstone without anything before it is kept.
+            // Compaction may have removed earlier rows, so the create revision and version come
+            // from this row. Like etcd since 3.4.36 and 3.5.18, keep a leading tombstone.
             let (created, version) = if tombstone { (0, 1) } else { (kv.create, kv.version) };
             let revisions = vec![revision];
             let first = Generation { created, version, revisions, closed: tombstone };
@@ -81,6 +82,7 @@ impl KeyIndex {
         if last.last() >= revision {
             return Err(OutOfOrder { after: last.last(), found: revision });
         }
+        // As in etcd, a tombstone for a key that is already deleted changes nothing.
         if !last.closed {
             last.revisions.push(revision);
             last.version += 1;
@@ -89,11 +91,11 @@ impl KeyIndex {
             let revisions = vec![revision];
             let created = revision.main;
             generations.push(Generation { created, version: 1, revisions, closed: false });
-        } // As etcd: a tombstone of a key that is dead already changes nothing.
+        }
         Ok(())
     }
 
-    /// Keys that have any revision left, dead or alive.
+    /// Returns the number of keys, including deleted keys that still have revisions.
     pub fn len(&self) -> usize {
         self.keys.len()
     }
@@ -102,23 +104,23 @@ impl KeyIndex {
         self.keys.is_empty()
     }
 
-    /// The generations of `key`, oldest first.
+    /// Returns the generations of `key`, oldest first.
     pub fn generations(&self, key: &[u8]) -> &[Generation] {
         self.keys.get(key).map_or(&[], Vec::as_slice)
     }
 
-    /// What `key` is at revision `at`; none if it does not live then.
-    pub fn get(&self, key: &[u8], at: i64) -> Option<At> {
-        Self::at(self.keys.get(key)?, at)
+    /// Returns the state of `key` at revision `at`, or `None` if the key did not exist then.
+    pub fn get(&self, key: &[u8], at: i64) -> Option<KeyState> {
+        Self::state_at(self.keys.get(key)?, at)
     }
 
-    /// The keys that live at revision `at`, in order: from `key` on, to `end` or without one.
+    /// Iterates in order over the keys from `key` to `end` that exist at revision `at`.
     pub fn range<'s>(
         &'s self,
         key: &[u8],
         end: Bound<&[u8]>,
         at: i64,
-    ) -> impl Iterator<Item = (&'s [u8], At)> {
+    ) -> impl Iterator<Item = (&'s [u8], KeyState)> {
         // BTreeMap::range panics on a range that ends before it begins.
         let empty = match end {
             Bound::Included(end) => end < key,
@@ -129,29 +131,30 @@ impl KeyIndex {
         range
             .into_iter()
             .flatten()
-            .filter_map(move |(key, generations)| Some((&**key, Self::at(generations, at)?)))
+            .filter_map(move |(key, generations)| Some((&**key, Self::state_at(generations, at)?)))
     }
 
-    fn at(generations: &[Generation], at: i64) -> Option<At> {
+    fn state_at(generations: &[Generation], at: i64) -> Option<KeyState> {
         let generation = generations.iter().rfind(|each| each.revisions[0].main <= at)?;
         if generation.closed && generation.last().main <= at {
             return None;
         }
         let position = generation.newest(at)?;
         let later = generation.revisions.len() - position - 1;
-        Some(At {
+        Some(KeyState {
             modified: generation.revisions[position],
             created: generation.created,
-            version: generation.version - i64::try_from(later).expect("fewer rows than i64 counts"),
+            version: generation.version - i64::try_from(later).expect("the row count fits in i64"),
         })
     }
 
-    /// The revisions that HashKV at revision `at` takes of those that compaction may delete: of
-    /// each key the newest one, unless it is a tombstone.
+    /// Returns each key's newest revision at or before `at`, unless it is a tombstone.
+    ///
+    /// Of the rows that compaction may delete, HashKV at revision `at` includes only these.
     pub fn keep(&self, at: i64) -> HashSet<Revision> {
         let mut kept = HashSet::new();
         for generations in self.keys.values() {
-            if let (Some(generation), Some(position)) = Self::survivor(generations, at) {
+            if let (Some(generation), Some(position)) = Self::first_retained(generations, at) {
                 let generation = &generations[generation];
                 let tombstone = generation.closed && position + 1 == generation.revisions.len();
                 if !tombstone {
@@ -162,12 +165,13 @@ impl KeyIndex {
         kept
     }
 
-    /// Forgets what a compaction at revision `at` deletes; answers what it leaves of the rows up
-    /// to `at`. As etcd since 3.4.34 and 3.5.16: a tombstone exactly at `at` stays.
+    /// Compacts the index at revision `at`, and returns the remaining revisions up to `at`.
+    ///
+    /// As in etcd since 3.4.34 and 3.5.16, a tombstone exactly at `at` remains.
     pub fn compact(&mut self, at: i64) -> HashSet<Revision> {
         let mut kept = HashSet::new();
         self.keys.retain(|_, generations| {
-            let (generation, position) = Self::survivor(generations, at);
+            let (generation, position) = Self::first_retained(generations, at);
             generations.drain(..generation.unwrap_or(generations.len()));
             if let Some(position) = position {
                 let first = &mut generations[0];
@@ -179,8 +183,9 @@ impl KeyIndex {
         kept
     }
 
-    /// The first generation that lives beyond `at`, and its newest revision up to `at`.
-    fn survivor(generations: &[Generation], at: i64) -> (Option<usize>, Option<usize>) {
+    /// Returns the position of the first generation that a compaction at `at` retains, and the
+    /// position of that generation's newest revision at or before `at`.
+    fn first_retained(generations: &[Generation], at: i64) -> (Option<usize>, Option<usize>) {
         let alive = |each: &Generation| !each.closed || each.last().main >= at;
         let generation = generations.iter().position(alive);
         (generation, generation.and_then(|generation| generations[generation].newest(at)))
@@ -193,31 +198,31 @@ mod tests {
 
     use super::*;
 
-    /// Every change that was made, and nothing cleverer.
+    /// The reference model: a plain list of every change.
     #[derive(Debug, Default)]
-    struct List {
+    struct Model {
         rows: Vec<(RowKey, u8, i64, i64)>,
         main: i64,
     }
 
-    impl List {
-        fn at(&self, key: u8, at: i64) -> Option<At> {
+    impl Model {
+        fn at(&self, key: u8, at: i64) -> Option<KeyState> {
             let (row, _, created, version) = *self.newest(key, at)?;
-            (!row.tombstone).then_some(At { modified: row.revision, created, version })
+            (!row.tombstone).then_some(KeyState { modified: row.revision, created, version })
         }
 
         fn newest(&self, key: u8, at: i64) -> Option<&(RowKey, u8, i64, i64)> {
             self.rows.iter().rev().find(|row| row.1 == key && row.0.revision.main <= at)
         }
 
-        /// One transaction: each key once, put or deleted; what is not there is not deleted.
+        /// Applies one transaction. Skips repeated keys and deletes of missing keys.
         fn commit(&mut self, changes: &[(u8, bool)]) {
             let main = self.main.max(1) + 1;
             let mut sub = 0;
             for (position, &(key, delete)) in changes.iter().enumerate() {
                 let before = self.at(key, i64::MAX);
-                let again = changes[..position].iter().any(|change| change.0 == key);
-                if again || (delete && before.is_none()) {
+                let repeated = changes[..position].iter().any(|change| change.0 == key);
+                if repeated || (delete && before.is_none()) {
                     continue;
                 }
                 let (created, version) =
@@ -271,47 +276,47 @@ mod tests {
     }
 
     proptest! {
-        /// The key index answers as a plain list of every change would, also after compactions,
-        /// and whether it went through them itself or was rebuilt from the rows they left.
+        /// The index matches the model, whether it was compacted in place or rebuilt from the rows
+        /// that compaction left.
         #[test]
-        fn index_agrees_with_list(ops in prop::collection::vec(op(), 0..80), at in 0..90i64) {
-            let mut list = List::default();
+        fn index_matches_the_model(ops in prop::collection::vec(op(), 0..80), at in 0..90i64) {
+            let mut model = Model::default();
             let mut compacted = 0;
-            let mut grown = KeyIndex::default();
+            let mut incremental = KeyIndex::default();
             for op in &ops {
                 match op {
                     Op::Commit(changes) => {
-                        let known = list.rows.len();
-                        list.commit(changes);
-                        for &(row, key, create, version) in &list.rows[known..] {
+                        let old_len = model.rows.len();
+                        model.commit(changes);
+                        for &(row, key, create, version) in &model.rows[old_len..] {
                             let kv = KeyValue { key: &[key], create, version, ..KeyValue::default() };
-                            grown.apply(row, &kv).unwrap();
+                            incremental.apply(row, &kv).unwrap();
                         }
                     }
-                    Op::Compact(at) if (compacted + 1..=list.main).contains(at) => {
-                        prop_assert_eq!(grown.compact(*at), list.kept(*at, true));
-                        list.compact(*at);
+                    Op::Compact(at) if (compacted + 1..=model.main).contains(at) => {
+                        prop_assert_eq!(incremental.compact(*at), model.kept(*at, true));
+                        model.compact(*at);
                         compacted = *at;
                     }
                     Op::Compact(_) => {}
                 }
             }
-            let rebuilt = list.index();
+            let rebuilt = model.index();
             let at = at.max(compacted);
-            for index in [&grown, &rebuilt] {
+            for index in [&incremental, &rebuilt] {
                 for key in 0..6u8 {
-                    prop_assert_eq!(index.get(&[key], at), list.at(key, at));
+                    prop_assert_eq!(index.get(&[key], at), model.at(key, at));
                 }
-                prop_assert_eq!(index.keep(at), list.kept(at, false));
+                prop_assert_eq!(index.keep(at), model.kept(at, false));
                 let ranged: Vec<_> = index
                     .range(&[1], Bound::Excluded(&[4]), at)
                     .map(|(key, at)| (key[0], at))
                     .collect();
                 let wanted: Vec<_> =
-                    (1..4).filter_map(|key| Some((key, list.at(key, at)?))).collect();
+                    (1..4).filter_map(|key| Some((key, model.at(key, at)?))).collect();
                 prop_assert_eq!(ranged, wanted);
             }
-            prop_assert_eq!(grown.len(), rebuilt.len());
+            prop_assert_eq!(incremental.len(), rebuilt.len());
         }
     }
 
@@ -320,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn the_drawing_is_true() {
+    fn module_doc_example_is_correct() {
         let mut index = KeyIndex::default();
         let kv = KeyValue { key: b"a", create: 2, version: 1, ..KeyValue::default() };
         for (main, tombstone) in [(2, false), (3, false), (5, true), (8, false), (9, false)] {
@@ -341,13 +346,13 @@ mod tests {
     }
 
     #[test]
-    fn a_row_that_goes_back_is_refused() {
+    fn out_of_order_row_is_rejected() {
         let mut index = KeyIndex::default();
         let kv = KeyValue { key: b"a", ..KeyValue::default() };
         index.apply(row(5, 0, false), &kv).unwrap();
         let before = index.clone();
-        let wrong = index.apply(row(5, 0, true), &kv).unwrap_err();
-        assert_eq!(wrong.to_string(), "expected a revision after 5.0, found 5.0");
+        let error = index.apply(row(5, 0, true), &kv).unwrap_err();
+        assert_eq!(error.to_string(), "expected a revision after 5.0, found 5.0");
         assert_eq!(index, before);
     }
 

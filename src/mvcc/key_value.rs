@@ -1,41 +1,40 @@
-//! The value of a row in bucket `key`: a protobuf `KeyValue`, decoded without a copy.
+//! A zero-copy codec for the protobuf `KeyValue` that each row of the `key` bucket holds.
 //!
 //! ```text
 //!  0a len key   10 create   18 mod   20 version   2a len value   30 lease     each may be absent
 //! ```
-//! Every whole-file command decodes each row, so this borrows and allocates nothing. A tombstone
-//! has field 1 alone; the row that `snapshot restore --bump-revision` adds has no field at all.
-
-use crate::pb::write;
+//! Decoding borrows from the row, because commands that scan a database decode millions of rows. A
+//! tombstone has only field 1. The row that `snapshot restore --bump-revision` adds has no fields.
 
 use crate::disk::Fields;
+use crate::pb::write;
 
 /// A version of a key, borrowed from the row it was stored in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct KeyValue<'a> {
     pub key: &'a [u8],
-    /// Main revision of the put that began this generation.
+    /// The main revision of the put that created the key.
     pub create: i64,
-    /// Main revision of this change.
+    /// The main revision of this change.
     pub modified: i64,
-    /// Puts since `create`, counted from 1.
+    /// The number of puts since the key was created, including the first.
     pub version: i64,
     pub value: &'a [u8],
-    /// Id of the lease it hangs on; 0 is none.
+    /// The ID of the attached lease, or 0 if there is none.
     pub lease: i64,
 }
 
-/// Why bytes are no `KeyValue`.
+/// The bytes are not a valid `KeyValue` message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("byte {offset}: expected {expected}")]
 pub struct NotKeyValue {
-    /// Within the value.
+    /// The offset of the error within the row's value.
     pub offset: usize,
     pub expected: &'static str,
 }
 
-/// Groups within groups that are followed before a message is called hostile.
-const DEEPEST: u32 = 64;
+/// The maximum nesting depth of protobuf groups in an unknown field.
+const MAX_GROUP_DEPTH: u32 = 64;
 
 const VARINT: u64 = 0;
 const FIXED64: u64 = 1;
@@ -44,35 +43,35 @@ const GROUP: u64 = 3;
 const GROUP_END: u64 = 4;
 const FIXED32: u64 = 5;
 
-/// A reader of protobuf fields that knows how far it has come.
+/// A protobuf field reader that tracks its offset for error messages.
 struct Reader<'a> {
     fields: Fields<'a>,
     length: usize,
 }
 
 impl<'a> Reader<'a> {
-    fn at(&self) -> usize {
+    fn offset(&self) -> usize {
         self.length - self.fields.rest().len()
     }
 
     #[cold]
-    fn bad(&self, expected: &'static str) -> NotKeyValue {
-        NotKeyValue { offset: self.at(), expected }
+    fn error(&self, expected: &'static str) -> NotKeyValue {
+        NotKeyValue { offset: self.offset(), expected }
     }
 
     fn varint(&mut self) -> Result<u64, NotKeyValue> {
         let mut value = 0;
         for shift in (0..64).step_by(7) {
-            let byte = self.fields.u8().map_err(|_| self.bad("the rest of a varint"))?;
+            let byte = self.fields.u8().map_err(|_| self.error("the rest of a varint"))?;
             if shift == 63 && byte > 1 {
-                return Err(self.bad("a varint of 64 bits"));
+                return Err(self.error("a varint of 64 bits"));
             }
             value |= u64::from(byte & 0x7f) << shift;
             if byte < 0x80 {
                 return Ok(value);
             }
         }
-        Err(self.bad("a varint of at most 10 bytes"))
+        Err(self.error("a varint of at most 10 bytes"))
     }
 
     #[inline]
@@ -81,36 +80,38 @@ impl<'a> Reader<'a> {
         usize::try_from(length)
             .ok()
             .and_then(|length| self.fields.take(length).ok())
-            .ok_or_else(|| self.bad("as many bytes as the length before says"))
+            .ok_or_else(|| self.error("a field of the declared length"))
     }
 
     #[inline]
-    fn number(&mut self, kind: u64) -> Result<i64, NotKeyValue> {
-        if kind != VARINT {
-            return Err(self.bad("a varint field"));
+    fn number(&mut self, wire_type: u64) -> Result<i64, NotKeyValue> {
+        if wire_type != VARINT {
+            return Err(self.error("a varint field"));
         }
         Ok(self.varint()?.cast_signed())
     }
 
-    /// Passes over a field that no version of etcd writes.
-    fn skip(&mut self, number: u64, kind: u64) -> Result<(), NotKeyValue> {
-        let mut open = vec![number];
-        let mut kind = kind;
+    /// Skips an unknown field, including any groups nested in it.
+    fn skip(&mut self, number: u64, wire_type: u64) -> Result<(), NotKeyValue> {
+        let mut open_groups = vec![number];
+        let mut wire_type = wire_type;
         let mut number = number;
         loop {
-            match kind {
+            match wire_type {
                 VARINT => drop(self.varint()?),
-                FIXED64 => drop(self.fields.take(8).map_err(|_| self.bad("8 bytes"))?),
+                FIXED64 => drop(self.fields.take(8).map_err(|_| self.error("8 bytes"))?),
                 BYTES => drop(self.bytes()?),
-                FIXED32 => drop(self.fields.take(4).map_err(|_| self.bad("4 bytes"))?),
-                GROUP if open.len() <= DEEPEST as usize => open.push(number),
-                GROUP_END if open.len() > 1 && open.last() == Some(&number) => drop(open.pop()),
-                _ => return Err(self.bad("a protobuf field")),
+                FIXED32 => drop(self.fields.take(4).map_err(|_| self.error("4 bytes"))?),
+                GROUP if open_groups.len() <= MAX_GROUP_DEPTH as usize => open_groups.push(number),
+                GROUP_END if open_groups.len() > 1 && open_groups.last() == Some(&number) => {
+                    drop(open_groups.pop())
+                }
+                _ => return Err(self.error("a protobuf field")),
             }
-            if open.len() == 1 {
+            if open_groups.len() == 1 {
                 return Ok(());
             }
-            (number, kind) = self.tag()?;
+            (number, wire_type) = self.tag()?;
         }
     }
 
@@ -119,7 +120,7 @@ impl<'a> Reader<'a> {
         let tag = self.varint()?;
         let number = tag >> 3;
         if number == 0 || number > (1 << 29) - 1 {
-            return Err(self.bad("a field number"));
+            return Err(self.error("a field number"));
         }
         Ok((number, tag & 7))
     }
@@ -171,22 +172,22 @@ impl<'a> KeyValue<'a> {
         let mut reader = Reader { fields: Fields::new(bytes), length: bytes.len() };
         let mut kv = Self::default();
         while !reader.fields.rest().is_empty() {
-            let (number, kind) = reader.tag()?;
+            let (number, wire_type) = reader.tag()?;
             match number {
-                1 | 5 if kind != BYTES => return Err(reader.bad("a field of bytes")),
+                1 | 5 if wire_type != BYTES => return Err(reader.error("a length-delimited field")),
                 1 => kv.key = reader.bytes()?,
-                2 => kv.create = reader.number(kind)?,
-                3 => kv.modified = reader.number(kind)?,
-                4 => kv.version = reader.number(kind)?,
+                2 => kv.create = reader.number(wire_type)?,
+                3 => kv.modified = reader.number(wire_type)?,
+                4 => kv.version = reader.number(wire_type)?,
                 5 => kv.value = reader.bytes()?,
-                6 => kv.lease = reader.number(kind)?,
-                _ => reader.skip(number, kind)?,
+                6 => kv.lease = reader.number(wire_type)?,
+                _ => reader.skip(number, wire_type)?,
             }
         }
         Ok(kv)
     }
 
-    /// As a server of 3.4 to 3.7 stores it: fields in order, zeros left out.
+    /// Appends the encoding that etcd 3.4 to 3.7 store: fields in order, without default values.
     pub fn encode(&self, out: &mut Vec<u8>) {
         let bytes = |out: &mut Vec<u8>, tag: u8, bytes: &[u8]| {
             if !bytes.is_empty() {
@@ -217,49 +218,49 @@ mod tests {
 
     use super::*;
 
-    /// A row of etcd 3.4.23: key `lk`, value `lv`, with a lease.
+    /// A row written by etcd 3.4.23, with key `lk`, value `lv` and a lease.
     const LEASED: &[u8] =
         b"\x0a\x02lk\x10\x07\x18\x07\x20\x01\x2a\x02lv\x30\x89\xf0\xa6\x84\x87\xc5\xe8\xfc\x7a";
 
     #[test]
-    fn a_stored_row_reads_without_a_copy() {
+    fn stored_row_decodes_without_a_copy() {
         let kv = KeyValue::decode(LEASED).unwrap();
         let lease = 0x7af9_a228_7089_b809;
         let want = KeyValue { key: b"lk", create: 7, modified: 7, version: 1, value: b"lv", lease };
         assert_eq!(kv, want);
         assert!(LEASED.as_ptr_range().contains(&kv.value.as_ptr()));
-        let mut again = Vec::new();
-        kv.encode(&mut again);
-        assert_eq!(again, LEASED);
+        let mut encoded = Vec::new();
+        kv.encode(&mut encoded);
+        assert_eq!(encoded, LEASED);
     }
 
     #[test]
-    fn no_field_at_all_is_an_empty_key() {
+    fn empty_message_decodes_to_defaults() {
         assert_eq!(KeyValue::decode(b""), Ok(KeyValue::default()));
     }
 
     #[test]
-    fn broken_messages_name_the_byte() {
-        let said = |bytes: &[u8]| KeyValue::decode(bytes).unwrap_err().to_string();
-        assert_eq!(said(b"\x0a\x05ab"), "byte 2: expected as many bytes as the length before says");
+    fn errors_report_the_offset() {
+        let error_of = |bytes: &[u8]| KeyValue::decode(bytes).unwrap_err().to_string();
+        assert_eq!(error_of(b"\x0a\x05ab"), "byte 2: expected a field of the declared length");
         assert_eq!(
-            said(b"\x0a\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"),
-            "byte 11: expected as many bytes as the length before says"
+            error_of(b"\x0a\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"),
+            "byte 11: expected a field of the declared length"
         );
-        assert_eq!(said(b"\x08\x01"), "byte 1: expected a field of bytes");
-        assert_eq!(said(b"\x12\x01a"), "byte 1: expected a varint field");
-        assert_eq!(said(b"\x10\xff"), "byte 2: expected the rest of a varint");
+        assert_eq!(error_of(b"\x08\x01"), "byte 1: expected a length-delimited field");
+        assert_eq!(error_of(b"\x12\x01a"), "byte 1: expected a varint field");
+        assert_eq!(error_of(b"\x10\xff"), "byte 2: expected the rest of a varint");
         assert_eq!(
-            said(b"\x10\xff\xff\xff\xff\xff\xff\xff\xff\xff\x02"),
+            error_of(b"\x10\xff\xff\xff\xff\xff\xff\xff\xff\xff\x02"),
             "byte 11: expected a varint of 64 bits"
         );
-        assert_eq!(said(b"\x02"), "byte 1: expected a field number");
-        assert_eq!(said(b"\x3c"), "byte 1: expected a protobuf field");
-        assert_eq!(said(&b"\x3b".repeat(200)), "byte 65: expected a protobuf field");
+        assert_eq!(error_of(b"\x02"), "byte 1: expected a field number");
+        assert_eq!(error_of(b"\x3c"), "byte 1: expected a protobuf field");
+        assert_eq!(error_of(&b"\x3b".repeat(200)), "byte 65: expected a protobuf field");
     }
 
     #[test]
-    fn fields_nobody_knows_are_passed_over() {
+    fn unknown_fields_are_skipped() {
         let bytes = b"\x0a\x01k\x38\x05\x3b\x40\x01\x3c\x42\x02xy\x4d\0\0\0\0\x20\x02";
         assert_eq!(
             KeyValue::decode(bytes),
@@ -268,9 +269,8 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever prost writes, this reads the same; what this writes is what prost writes.
         #[test]
-        fn agrees_with_the_generated_type(
+        fn encoding_and_decoding_match_prost(
             key: Vec<u8>, value: Vec<u8>, numbers: [i64; 4],
         ) {
             let [create_revision, mod_revision, version, lease] = numbers;
@@ -285,14 +285,13 @@ mod tests {
                 value: &value, lease,
             };
             prop_assert_eq!(kv, want);
-            let mut again = Vec::new();
-            kv.encode(&mut again);
-            prop_assert_eq!(again, bytes);
+            let mut encoded = Vec::new();
+            kv.encode(&mut encoded);
+            prop_assert_eq!(encoded, bytes);
         }
 
-        /// Any bytes: an answer, and where both answer, the same.
         #[test]
-        fn any_bytes_are_answered(bytes: Vec<u8>) {
+        fn arbitrary_bytes_do_not_panic_or_contradict_prost(bytes: Vec<u8>) {
             if let (Ok(kv), Ok(message)) =
                 (KeyValue::decode(&bytes), crate::pb::mvccpb::KeyValue::decode(&bytes[..]))
             {

@@ -1,8 +1,8 @@
 //! etcd's revision model, independent of files.
 //!
-//! Each row of the `key` bucket is a [`RowKey`] and a [`KeyValue`]. A [`KeyIndex`] holds the rows of
-//! one user key, in generations that each end with a tombstone. [`HashKv`] selects the rows that
-//! etcd includes in its history checksum.
+//! Each row of the `key` bucket is a [`RowKey`] and a [`KeyValue`]. A [`KeyIndex`] groups the
+//! revisions of each user key into generations, which tombstones separate. [`HashKv`] selects the
+//! rows that etcd includes in its history checksum.
 
 mod hash;
 mod index;
@@ -15,8 +15,12 @@ mod revision;
 mod weak_hasher;
 
 pub use hash::{Bounds, Checksum, HashKv, OutOfRange};
-pub use index::{At, Generation, KeyIndex, OutOfOrder};
+#[doc(hidden)]
+pub use index::KeyState as At;
+pub use index::{Generation, KeyIndex, KeyState, OutOfOrder};
+#[doc(hidden)]
 pub use key_set::{KeyAt, KeySet};
 pub use key_value::{KeyValue, NotKeyValue};
-pub use newest::{Found, Newest};
+#[doc(hidden)]
+pub use newest::{KeyRow, KeyRow as Found, Newest};
 pub use revision::{BadRowKey, Revision, RowKey};

@@ -1,16 +1,18 @@
-//! Of each user key its newest row, found by several threads that meet the rows in any order.
+//! A concurrent hash table that finds the newest row of each user key, from rows in any order.
 //!
 //! ```text
-//!  slot, u64    +----------------+---------------------+------+
-//!               | tag            | place + 1           | dead |    0 is an empty slot
-//!               +----------------+---------------------+------+
-//!                high bits of     greater is newer; the  the row is
-//!                the key's hash   key can be read there  a tombstone
+//!  slot, u64    +----------------+---------------------+-----------+
+//!               | tag            | location + 1        | tombstone |    0 is an empty slot
+//!               +----------------+---------------------+-----------+
+//!                high bits of     where the key can be  1 bit
+//!                the key's hash   read; higher is newer
 //! ```
-//! As [`KeySet`](super::KeySet) it stores no key and believes no tag: keys are compared. A slot once
-//! taken stays its key's; only its place goes up. So threads agree on the slot of a key without a
-//! lock: each looks along the same slots, and who loses an empty one looks at it again.
-//! Invariant: the table is replaced under the write lock alone, when nobody looks along it.
+//! Like [`KeySet`](super::KeySet), the table stores no keys, and confirms a matching tag by
+//! comparing the keys. An occupied slot always belongs to the same key, and its location only
+//! increases. Threads therefore agree on a key's slot without excluding each other: they probe in
+//! the same order, and a thread that loses the race for an empty slot examines that slot again.
+//!
+//! Probing holds the read lock. Growing replaces the table under the write lock.
 
 use std::hash::{BuildHasher, RandomState};
 use std::sync::RwLock;
@@ -18,13 +20,13 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
 use super::KeyAt;
 
-/// A row to be taken in.
+/// A row to add to a [`Newest`] table.
 #[derive(Debug, Clone, Copy)]
-pub struct Found<'k> {
+pub struct KeyRow<'k> {
     pub key: &'k [u8],
-    /// Of the key, by [`Newest::hash`].
+    /// The key's hash, from [`Newest::hash`].
     pub hash: u64,
-    /// A greater one is newer.
+    /// The row's location. A higher location means a newer row.
     pub place: u64,
     pub tombstone: bool,
 }
@@ -34,7 +36,7 @@ pub struct Found<'k> {
 pub struct Newest<S = RandomState> {
     table: RwLock<Table>,
     used: AtomicUsize,
-    place_bits: u32,
+    location_bits: u32,
     limit: u64,
     hasher: S,
 }
@@ -46,28 +48,28 @@ struct Table {
     bits: u32,
 }
 
-const FIRST_BITS: u32 = 14;
-/// Rows of one call at most.
-const TOGETHER: usize = 256;
-/// Threads that may call at a time; so many calls always find room in a table that is not yet full.
-const CALLERS: usize = 8;
+const INITIAL_BITS: u32 = 14;
+/// The maximum number of rows that are inserted per capacity check.
+const BATCH_ROWS: usize = 256;
+/// The maximum number of concurrent callers. The table reserves one batch of slots for each.
+const MAX_THREADS: usize = 8;
 
 impl Table {
     fn new(bits: u32) -> Self {
         Self { slots: std::iter::repeat_with(AtomicU64::default).take(1 << bits).collect(), bits }
     }
 
-    fn home(&self, hash: u64) -> usize {
-        usize::try_from(hash >> (64 - self.bits)).expect("below the number of slots")
+    fn first_slot(&self, hash: u64) -> usize {
+        usize::try_from(hash >> (64 - self.bits)).expect("a slot index fits in usize")
     }
 
-    fn full(&self, used: usize) -> bool {
-        used + CALLERS * TOGETHER >= self.slots.len() / 8 * 7
+    fn is_full(&self, used: usize) -> bool {
+        used + MAX_THREADS * BATCH_ROWS >= self.slots.len() / 8 * 7
     }
 }
 
 impl Newest {
-    /// For places below `limit`.
+    /// Creates a table for locations below `limit`.
     pub fn new(limit: u64) -> Self {
         Self::with_hasher(limit, RandomState::new())
     }
@@ -76,81 +78,86 @@ impl Newest {
 impl<S: BuildHasher> Newest<S> {
     fn with_hasher(limit: u64, hasher: S) -> Self {
         let limit = limit.min(1 << 61);
-        let place_bits = 64 - limit.leading_zeros();
-        let table = RwLock::new(Table::new(FIRST_BITS));
-        Self { table, used: AtomicUsize::new(0), place_bits, limit, hasher }
+        let location_bits = 64 - limit.leading_zeros();
+        let table = RwLock::new(Table::new(INITIAL_BITS));
+        Self { table, used: AtomicUsize::new(0), location_bits, limit, hasher }
     }
 
-    /// The hash of a key, for [`Found`].
+    /// Returns the value for [`KeyRow::hash`].
     #[inline]
     pub fn hash(&self, key: &[u8]) -> u64 {
         self.hasher.hash_one(key)
     }
 
-    /// Bits below the tag.
-    fn low(&self) -> u64 {
-        (2 << self.place_bits) - 1
+    /// Returns the mask of the bits below the tag.
+    fn low_mask(&self) -> u64 {
+        (2 << self.location_bits) - 1
     }
 
-    fn place(&self, slot: u64) -> u64 {
-        ((slot & self.low()) >> 1) - 1
+    fn location(&self, slot: u64) -> u64 {
+        ((slot & self.low_mask()) >> 1) - 1
     }
 
-    /// Takes in rows, of any keys and in any order. At most eight threads may do so at a time.
+    /// Adds rows in any order. At most eight threads may call this at once.
     ///
     /// # Errors
-    /// What `keys` answers, when a key cannot be read again.
-    pub fn take<K: KeyAt>(&self, rows: &[Found<'_>], keys: &K) -> Result<(), K::Error> {
-        rows.chunks(TOGETHER).try_for_each(|rows| self.take_some(rows, keys))
+    /// Returns the error of `keys` if a stored key cannot be read.
+    pub fn take<K: KeyAt>(&self, rows: &[KeyRow<'_>], keys: &K) -> Result<(), K::Error> {
+        rows.chunks(BATCH_ROWS).try_for_each(|rows| self.insert_batch(rows, keys))
     }
 
-    fn take_some<K: KeyAt>(&self, rows: &[Found<'_>], keys: &K) -> Result<(), K::Error> {
+    fn insert_batch<K: KeyAt>(&self, rows: &[KeyRow<'_>], keys: &K) -> Result<(), K::Error> {
         let table = loop {
             let table = self.table.read().expect("no thread has panicked");
-            if !table.full(self.used.load(Ordering::Relaxed)) {
+            if !table.is_full(self.used.load(Ordering::Relaxed)) {
                 break table;
             }
             drop(table);
             self.grow(keys)?;
         };
-        // The slots first and then the keys there, so that memory is waited for once and not row
-        // by row: a database of any size lies in other memory than the last one looked at.
-        let homes =
-            rows.iter().map(|row| table.slots[table.home(row.hash)].load(Ordering::Relaxed));
-        std::hint::black_box(homes.fold(0, |all, slot| all ^ slot));
-        let mut places = [0; TOGETHER];
+        // Prefetch the slots and then the keys that they point to, so that the cache misses of the
+        // whole batch overlap.
+        let first_slots =
+            rows.iter().map(|row| table.slots[table.first_slot(row.hash)].load(Ordering::Relaxed));
+        std::hint::black_box(first_slots.fold(0, |all, slot| all ^ slot));
+        let mut locations = [0; BATCH_ROWS];
         let mut count = 0;
-        for place in rows.iter().filter_map(|row| self.alike(&table, row.hash)) {
-            places[count] = place;
+        for location in rows.iter().filter_map(|row| self.first_tag_match(&table, row.hash)) {
+            locations[count] = location;
             count += 1;
         }
-        keys.warm(&places[..count]);
-        rows.iter().try_for_each(|row| self.take_one(&table, row, keys))
+        keys.warm(&locations[..count]);
+        rows.iter().try_for_each(|row| self.insert_row(&table, row, keys))
     }
 
-    /// The place of the first key whose tag is that of `hash`.
-    fn alike(&self, table: &Table, hash: u64) -> Option<u64> {
-        let mut at = table.home(hash);
+    /// Returns the location in the first probed slot whose tag matches `hash`.
+    fn first_tag_match(&self, table: &Table, hash: u64) -> Option<u64> {
+        let mut at = table.first_slot(hash);
         loop {
             let slot = table.slots[at].load(Ordering::Relaxed);
             if slot == 0 {
                 return None;
             }
-            if (slot ^ hash) & !self.low() == 0 {
-                return Some(self.place(slot));
+            if (slot ^ hash) & !self.low_mask() == 0 {
+                return Some(self.location(slot));
             }
             at = (at + 1) & (table.slots.len() - 1);
         }
     }
 
-    fn take_one<K: KeyAt>(&self, table: &Table, row: &Found<'_>, keys: &K) -> Result<(), K::Error> {
-        assert!(row.place < self.limit, "places are below the limit");
-        let low = self.low();
-        let new = row.hash & !low | (row.place + 1) << 1 | u64::from(row.tombstone);
-        let mut at = table.home(row.hash);
+    fn insert_row<K: KeyAt>(
+        &self,
+        table: &Table,
+        row: &KeyRow<'_>,
+        keys: &K,
+    ) -> Result<(), K::Error> {
+        assert!(row.place < self.limit, "the location exceeds the limit");
+        let low_mask = self.low_mask();
+        let new = row.hash & !low_mask | (row.place + 1) << 1 | u64::from(row.tombstone);
+        let mut at = table.first_slot(row.hash);
         let mut slot = table.slots[at].load(Ordering::Relaxed);
         loop {
-            // Nothing but the slot itself is passed between threads: no ordering is needed.
+            // Relaxed ordering is enough, because a slot publishes no other memory.
             let swap = |old| {
                 table.slots[at].compare_exchange(old, new, Ordering::Relaxed, Ordering::Relaxed)
             };
@@ -164,8 +171,10 @@ impl<S: BuildHasher> Newest<S> {
                 }
                 continue;
             }
-            if (slot ^ new) & !low == 0 && keys.key_at(self.place(slot), |key| key == row.key)? {
-                while slot & low < new & low {
+            if (slot ^ new) & !low_mask == 0
+                && keys.key_at(self.location(slot), |key| key == row.key)?
+            {
+                while slot & low_mask < new & low_mask {
                     match swap(slot) {
                         Ok(_) => break,
                         Err(newer) => slot = newer,
@@ -178,27 +187,27 @@ impl<S: BuildHasher> Newest<S> {
         }
     }
 
-    /// Doubles the table, unless another thread has. Keys are read again only where the tags are
-    /// too short to tell the homes.
+    /// Doubles the table, unless another thread already did. Rereads the keys only if a tag has too
+    /// few bits to select a slot.
     #[cold]
     fn grow<K: KeyAt>(&self, keys: &K) -> Result<(), K::Error> {
         let mut table = self.table.write().expect("no thread has panicked");
-        if !table.full(self.used.load(Ordering::Relaxed)) {
+        if !table.is_full(self.used.load(Ordering::Relaxed)) {
             return Ok(());
         }
         let next = Table::new(table.bits + 1);
-        let known = 63 - self.place_bits;
+        let tag_bits = 63 - self.location_bits;
         for slot in &table.slots {
             let slot = slot.load(Ordering::Relaxed);
             if slot == 0 {
                 continue;
             }
-            let hash = if next.bits <= known {
+            let hash = if next.bits <= tag_bits {
                 slot
             } else {
-                keys.key_at(self.place(slot), |key| self.hash(key))?
+                keys.key_at(self.location(slot), |key| self.hash(key))?
             };
-            let mut at = next.home(hash);
+            let mut at = next.first_slot(hash);
             while next.slots[at].load(Ordering::Relaxed) != 0 {
                 at = (at + 1) & (next.slots.len() - 1);
             }
@@ -208,7 +217,7 @@ impl<S: BuildHasher> Newest<S> {
         Ok(())
     }
 
-    /// Keys whose newest row is no tombstone.
+    /// Returns the number of keys whose newest row is not a tombstone.
     pub fn live(self) -> u64 {
         let table = self.table.into_inner().expect("no thread has panicked");
         let live = |slot: &&AtomicU64| {
@@ -226,15 +235,15 @@ mod tests {
     use std::hash::BuildHasherDefault;
 
     use super::*;
-    use crate::mvcc::weak_hasher::Poor;
+    use crate::mvcc::weak_hasher::WeakHasher;
 
     struct Rows(Vec<(Vec<u8>, bool)>);
 
     impl KeyAt for Rows {
         type Error = Infallible;
 
-        fn key_at<R>(&self, place: u64, look: impl FnOnce(&[u8]) -> R) -> Result<R, Infallible> {
-            Ok(look(&self.0[usize::try_from(place).unwrap()].0))
+        fn key_at<R>(&self, location: u64, read: impl FnOnce(&[u8]) -> R) -> Result<R, Infallible> {
+            Ok(read(&self.0[usize::try_from(location).unwrap()].0))
         }
     }
 
@@ -246,46 +255,46 @@ mod tests {
         Rows((0..count).map(row).collect())
     }
 
-    /// Four threads, each with every fourth piece, from the last to the first.
-    fn agrees<S: BuildHasher + Sync>(newest: Newest<S>, rows: &Rows) {
+    /// Inserts the rows from four threads, newest first, and compares the result with a `HashMap`.
+    fn assert_matches_hash_map<S: BuildHasher + Sync>(newest: Newest<S>, rows: &Rows) {
         std::thread::scope(|scope| {
             for thread in 0..4 {
                 let newest = &newest;
                 scope.spawn(move || {
-                    let found: Vec<_> = (0..rows.0.len())
+                    let batch: Vec<_> = (0..rows.0.len())
                         .rev()
-                        .filter(|place| place / 50 % 4 == thread)
-                        .map(|place| Found {
-                            key: &rows.0[place].0,
-                            hash: newest.hash(&rows.0[place].0),
-                            place: place as u64,
-                            tombstone: rows.0[place].1,
+                        .filter(|location| location / 50 % 4 == thread)
+                        .map(|location| KeyRow {
+                            key: &rows.0[location].0,
+                            hash: newest.hash(&rows.0[location].0),
+                            place: location as u64,
+                            tombstone: rows.0[location].1,
                         })
                         .collect();
-                    for found in found.chunks(70) {
-                        let Ok(()) = newest.take(found, rows);
+                    for batch in batch.chunks(70) {
+                        let Ok(()) = newest.take(batch, rows);
                     }
                 });
             }
         });
-        let plain: HashMap<_, _> = rows.0.iter().cloned().collect();
-        let live = plain.values().filter(|tombstone| !**tombstone).count();
+        let expected: HashMap<_, _> = rows.0.iter().cloned().collect();
+        let live = expected.values().filter(|tombstone| !**tombstone).count();
         assert_eq!(newest.live(), live as u64);
     }
 
     #[test]
-    fn counts_as_a_map_that_holds_the_keys() {
-        agrees(Newest::new(90_000), &rows(90_000));
+    fn live_count_matches_a_hash_map() {
+        assert_matches_hash_map(Newest::new(90_000), &rows(90_000));
     }
 
     #[test]
-    fn collisions_of_hashes_change_nothing() {
-        let poor = BuildHasherDefault::<Poor>::default();
-        agrees(Newest::with_hasher(3000, poor), &rows(3000));
+    fn hash_collisions_do_not_change_the_result() {
+        let weak = BuildHasherDefault::<WeakHasher>::default();
+        assert_matches_hash_map(Newest::with_hasher(3000, weak), &rows(3000));
     }
 
     #[test]
-    fn tags_too_short_for_the_homes_are_made_up_for_by_reading() {
-        agrees(Newest::new(1 << 55), &rows(90_000));
+    fn growth_rereads_keys_if_tags_are_too_short() {
+        assert_matches_hash_map(Newest::new(1 << 55), &rows(90_000));
     }
 }

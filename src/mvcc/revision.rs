@@ -1,16 +1,16 @@
-//! The key of a row in bucket `key`: a revision, and whether the row is a tombstone.
+//! The key of a row in the `key` bucket: a revision and an optional tombstone marker.
 //!
 //! ```text
 //!  offset  0          8    9          17   18
 //!          +----------+----+----------+----+
 //!          | main     | _  | sub      | t  |   t only in a tombstone
 //!          +----------+----+----------+----+
-//!  main and sub, i64 big-endian, not negative: file order is revision order
+//!  main and sub are nonnegative big-endian i64s, so byte order is revision order
 //! ```
 
 use crate::disk::Fields;
 
-/// One change of the key space: `main` counts transactions, `sub` the changes within one.
+/// Identifies one change. `main` counts transactions, and `sub` counts the changes within one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Revision {
     pub main: i64,
@@ -18,18 +18,19 @@ pub struct Revision {
 }
 
 impl Revision {
-    /// The highest that may be counted on from, of revisions and of versions: whoever makes a million
-    /// changes a second from here on has nine years to the end of all numbers.
+    /// The highest revision or version that is safe to keep incrementing.
+    ///
+    /// At a million changes per second, it takes about nine years to overflow from here.
     pub const LAST: i64 = i64::MAX - (1 << 48);
 
-    /// Bytes of an encoded revision, without the tombstone's mark.
+    /// The length of an encoded revision in bytes, without the tombstone marker.
     pub const LENGTH: usize = 17;
 
     pub fn new(main: i64, sub: i64) -> Self {
         Self { main, sub }
     }
 
-    /// As rows and the compaction marks of bucket `meta` store it.
+    /// Encodes the revision as it appears in row keys and in the `meta` bucket's compaction rows.
     pub fn encode(self) -> [u8; Self::LENGTH] {
         let mut bytes = [b'_'; Self::LENGTH];
         bytes[..8].copy_from_slice(&self.main.to_be_bytes());
@@ -38,14 +39,14 @@ impl Revision {
     }
 }
 
-/// A key of bucket `key`, which etcd calls a bucket key.
+/// A key of the `key` bucket. etcd calls this a `BucketKey`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RowKey {
     pub revision: Revision,
     pub tombstone: bool,
 }
 
-/// Why bytes are no key of bucket `key`. The words are those of etcd 3.6 and 3.7.
+/// The bytes are not a valid [`RowKey`]. The messages are those of etcd 3.6 and 3.7.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum BadRowKey {
     #[error("invalid revision length: {0}")]
@@ -56,7 +57,7 @@ pub enum BadRowKey {
     Negative { main: i64, sub: i64 },
 }
 
-/// A byte as Go's `%q` prints it, which takes it for a code point.
+/// Formats a byte like Go's `%q`, which treats it as a code point.
 fn quoted(byte: u8) -> String {
     match byte {
         0x07 => r"'\a'".into(),
@@ -75,8 +76,10 @@ fn quoted(byte: u8) -> String {
 }
 
 impl RowKey {
+    /// Decodes a key of the `key` bucket.
+    ///
     /// # Errors
-    /// Another length than 17 or 18, another separator than `_`, a negative half.
+    /// Fails if the length is not 17 or 18, the separator is not `_`, or either number is negative.
     #[inline]
     pub fn decode(bytes: &[u8]) -> Result<Self, BadRowKey> {
         let length = bytes.len();
@@ -94,7 +97,7 @@ impl RowKey {
         if main < 0 || sub < 0 {
             return Err(BadRowKey::Negative { main, sub });
         }
-        // As etcd: an 18th byte that is not `t` makes no tombstone.
+        // Like etcd, accept any 18th byte, but treat only `t` as a tombstone.
         Ok(Self { revision: Revision { main, sub }, tombstone: fields.rest() == b"t" })
     }
 }
@@ -104,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_row_key_reads_as_stored() {
+    fn stored_row_key_round_trips() {
         let bytes = *b"\0\0\0\0\0\0\0\x05_\0\0\0\0\0\0\0\x01t";
         let revision = Revision::new(5, 1);
         assert_eq!(RowKey::decode(&bytes), Ok(RowKey { revision, tombstone: true }));
@@ -113,20 +116,20 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_row_key_is_said_in_etcds_words() {
+    fn invalid_row_keys_use_etcd_messages() {
         let mut bytes = Revision::new(7, 0).encode();
         bytes[8] = b'-';
-        let said = |bytes: &[u8]| RowKey::decode(bytes).unwrap_err().to_string();
-        assert_eq!(said(&bytes), "invalid separator in bucket key: '-'");
-        assert_eq!(said(&bytes[..16]), "invalid revision length: 16");
-        assert_eq!(said(&[0; 19]), "invalid revision length: 19");
-        assert_eq!(said(&[0; 17]), r"invalid separator in bucket key: '\x00'");
+        let error_of = |bytes: &[u8]| RowKey::decode(bytes).unwrap_err().to_string();
+        assert_eq!(error_of(&bytes), "invalid separator in bucket key: '-'");
+        assert_eq!(error_of(&bytes[..16]), "invalid revision length: 16");
+        assert_eq!(error_of(&[0; 19]), "invalid revision length: 19");
+        assert_eq!(error_of(&[0; 17]), r"invalid separator in bucket key: '\x00'");
         let negative = Revision::new(-3, 4).encode();
-        assert_eq!(said(&negative), "negative revision: main=-3 sub=4");
+        assert_eq!(error_of(&negative), "negative revision: main=-3 sub=4");
     }
 
     #[test]
-    fn order_of_bytes_is_order_of_revisions() {
+    fn byte_order_matches_revision_order() {
         let list = [(1, 0), (1, 1), (2, 0), (255, 0), (256, 0), (i64::MAX, 9)];
         for pair in list.windows(2) {
             let [a, b] = [pair[0], pair[1]].map(|(main, sub)| Revision::new(main, sub));

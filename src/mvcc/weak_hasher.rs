@@ -1,11 +1,11 @@
-//! For tests of hashed sets: a hash of seven values, alike in the bits that make the tag.
+//! A hasher for collision tests. It has only seven outputs, and their tag bits are all zero.
 
 use std::hash::Hasher;
 
 #[derive(Default)]
-pub(super) struct Poor(u64);
+pub(super) struct WeakHasher(u64);
 
-impl Hasher for Poor {
+impl Hasher for WeakHasher {
     fn write(&mut self, bytes: &[u8]) {
         self.0 = self.0.wrapping_add(bytes.iter().map(|byte| u64::from(*byte)).sum());
     }

@@ -2,7 +2,7 @@
 
 use super::keys;
 
-/// A bucket that etcd creates at start: all ten, in the order of the file.
+/// One of the ten buckets that etcd creates at startup. The variants are in name order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Bucket {
     Alarm,
@@ -31,7 +31,7 @@ impl Bucket {
         Self::Meta,
     ];
 
-    /// As the root bucket spells it.
+    /// Returns the bucket's name in the database.
     pub fn name(self) -> &'static str {
         match self {
             Self::Alarm => "alarm",
@@ -47,13 +47,15 @@ impl Bucket {
         }
     }
 
-    /// The bucket of that name, if etcd has one.
+    /// Returns the bucket with this name, or `None` if etcd has no such bucket.
     pub fn named(name: &[u8]) -> Option<Self> {
         Self::ALL.into_iter().find(|bucket| bucket.name().as_bytes() == name)
     }
 
-    /// Whether the whole-database hash of 3.6 and 3.7 (`Maintenance.Hash`, `etcd-dump-db hash`)
-    /// leaves this row out: members differ in it without being corrupt.
+    /// Returns whether the database hash of etcd 3.6 and 3.7 excludes this row.
+    ///
+    /// `Maintenance.Hash` and `etcd-dump-db hash` skip the rows that differ between healthy
+    /// members.
     pub fn unhashed(bucket: &[u8], key: &[u8]) -> bool {
         bucket == Self::Meta.name().as_bytes()
             && matches!(key, keys::CONSISTENT_INDEX | keys::TERM | keys::STORAGE_VERSION)
@@ -65,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn buckets_stand_in_the_order_of_the_file() {
+    fn buckets_are_sorted_and_found_by_name() {
         assert!(Bucket::ALL.is_sorted_by_key(|bucket| bucket.name()));
         for bucket in Bucket::ALL {
             assert_eq!(Bucket::named(bucket.name().as_bytes()), Some(bucket));

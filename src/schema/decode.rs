@@ -8,7 +8,7 @@ use crate::mvcc::{KeyValue, RowKey};
 use crate::pb::etcdserverpb::AlarmMember;
 use crate::pb::{authpb, leasepb};
 
-/// A row, decoded. Bucket `key`, of which there are millions, is borrowed; the rest is owned.
+/// A decoded row. Rows of the `key` bucket borrow their data, because there can be millions.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Row<'a> {
     Alarm(AlarmMember),
@@ -20,7 +20,7 @@ pub enum Row<'a> {
     Downgrade(Downgrade),
     KeyValue(RowKey, KeyValue<'a>),
     Lease(leasepb::Lease),
-    /// The id in the key, and the record; they should agree.
+    /// The member ID from the key, and the record. The decoder does not check that the IDs match.
     Member(u64, Member),
     RemovedMember(u64),
     ConsistentIndex(u64),
@@ -29,25 +29,25 @@ pub enum Row<'a> {
     ScheduledCompact(RowKey),
     FinishedCompact(RowKey),
     StorageVersion(Version),
-    /// A bucket or key that no version of etcd has.
+    /// A bucket or key that no etcd release writes.
     Unknown,
 }
 
-/// A row of a known kind whose key or value is not what it should be.
+/// A row of a known kind has an invalid key or value.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("bucket {bucket}, key {key}: expected {expected}, found {found}")]
 pub struct Undecodable {
     pub bucket: &'static str,
-    /// Control bytes and bytes that are no text are escaped.
+    /// The key, with control and non-ASCII bytes escaped.
     pub key: String,
     pub expected: String,
     pub found: String,
 }
 
-/// The row of `bucket` with this key and value.
+/// Decodes a row of `bucket`.
 ///
 /// # Errors
-/// The bucket and key are etcd's and the bytes are not.
+/// Fails if etcd defines this kind of row, but the key or value is malformed.
 pub fn decode<'a>(bucket: &[u8], key: &'a [u8], value: &'a [u8]) -> Result<Row<'a>, Undecodable> {
     let Some(bucket) = Bucket::named(bucket) else { return Ok(Row::Unknown) };
     let row = match (bucket, key) {
@@ -72,119 +72,119 @@ pub fn decode<'a>(bucket: &[u8], key: &'a [u8], value: &'a [u8]) -> Result<Row<'
         (Bucket::Meta, keys::STORAGE_VERSION) => version(value).map(Row::StorageVersion),
         (Bucket::Auth | Bucket::Cluster | Bucket::Meta, _) => Ok(Row::Unknown),
     };
-    row.map_err(|Wrong { expected, found }| wrong(bucket, key, expected, found))
+    row.map_err(|Mismatch { expected, found }| undecodable(bucket, key, expected, found))
 }
 
-/// Bucket `key` apart, since every whole-file command passes here once a row.
+/// Decodes a row of the `key` bucket. This is the hot path of every command that scans a database.
 #[inline]
 fn key_value<'a>(key: &'a [u8], value: &'a [u8]) -> Result<Row<'a>, Undecodable> {
     let row = RowKey::decode(key)
-        .map_err(|error| wrong(Bucket::Key, key, "a revision".into(), error.to_string()))?;
+        .map_err(|error| undecodable(Bucket::Key, key, "a revision".into(), error.to_string()))?;
     let kv = KeyValue::decode(value).map_err(|error| {
         let expected = format!("{} at byte {} of the KeyValue", error.expected, error.offset);
-        wrong(Bucket::Key, key, expected, bytes(value))
+        undecodable(Bucket::Key, key, expected, preview(value))
     })?;
     Ok(Row::KeyValue(row, kv))
 }
 
 #[cold]
-fn wrong(bucket: Bucket, key: &[u8], expected: String, found: String) -> Undecodable {
+fn undecodable(bucket: Bucket, key: &[u8], expected: String, found: String) -> Undecodable {
     Undecodable { bucket: bucket.name(), key: key.escape_ascii().to_string(), expected, found }
 }
 
-/// What a value should have been, and what it was.
-struct Wrong {
+/// The expected and the actual content of a malformed key or value.
+struct Mismatch {
     expected: String,
     found: String,
 }
 
-fn not(expected: impl Into<String>, found: &[u8]) -> Wrong {
-    Wrong { expected: expected.into(), found: bytes(found) }
+fn mismatch(expected: impl Into<String>, found: &[u8]) -> Mismatch {
+    Mismatch { expected: expected.into(), found: preview(found) }
 }
 
-/// Bytes for a message: all of a few, the head of many.
-fn bytes(found: &[u8]) -> String {
-    const SHOWN: usize = 32;
+/// Formats bytes for an error message, and truncates long input.
+fn preview(found: &[u8]) -> String {
+    const MAX_SHOWN: usize = 32;
     match found {
         [] => "nothing".to_owned(),
-        _ if found.len() <= SHOWN => format!("\"{}\"", found.escape_ascii()),
-        _ => format!("{} bytes that begin \"{}\"", found.len(), found[..SHOWN].escape_ascii()),
+        _ if found.len() <= MAX_SHOWN => format!("\"{}\"", found.escape_ascii()),
+        _ => format!("{} bytes that begin \"{}\"", found.len(), found[..MAX_SHOWN].escape_ascii()),
     }
 }
 
-fn number(value: &[u8]) -> Result<u64, Wrong> {
-    let array = value.try_into().map_err(|_| not("8 bytes of a big-endian number", value))?;
+fn number(value: &[u8]) -> Result<u64, Mismatch> {
+    let array = value.try_into().map_err(|_| mismatch("an 8-byte big-endian number", value))?;
     Ok(u64::from_be_bytes(array))
 }
 
-fn enabled(value: &[u8]) -> Result<bool, Wrong> {
+fn enabled(value: &[u8]) -> Result<bool, Mismatch> {
     match value {
         [0] => Ok(false),
         [1] => Ok(true),
-        // As etcd: anything but 1 leaves auth off, and nothing says so. Here it is said.
-        _ => Err(not("one byte, 0 or 1 (etcd treats any other value as disabled)", value)),
+        // etcd silently treats any other value as disabled, which the user should know.
+        _ => Err(mismatch("one byte, 0 or 1 (etcd treats any other value as disabled)", value)),
     }
 }
 
-fn row_key(value: &[u8]) -> Result<RowKey, Wrong> {
+fn row_key(value: &[u8]) -> Result<RowKey, Mismatch> {
     RowKey::decode(value)
-        .map_err(|error| Wrong { expected: "a revision".into(), found: error.to_string() })
+        .map_err(|error| Mismatch { expected: "a revision".into(), found: error.to_string() })
 }
 
-fn version(value: &[u8]) -> Result<Version, Wrong> {
+fn version(value: &[u8]) -> Result<Version, Mismatch> {
     str::from_utf8(value)
         .ok()
         .and_then(Version::parse)
-        .ok_or_else(|| not("a version such as 3.6.0", value))
+        .ok_or_else(|| mismatch("a version such as 3.6.0", value))
 }
 
-fn message<M: Message + Default>(value: &[u8], name: &str) -> Result<M, Wrong> {
-    M::decode(value).map_err(|error| Wrong {
+fn message<M: Message + Default>(value: &[u8], name: &str) -> Result<M, Mismatch> {
+    M::decode(value).map_err(|error| Mismatch {
         expected: format!("a protobuf {name}"),
-        found: format!("{} ({error})", bytes(value)),
+        found: format!("{} ({error})", preview(value)),
     })
 }
 
-fn json<T: DeserializeOwned>(value: &[u8], what: &str) -> Result<T, Wrong> {
-    // serde would fill a record from a list as well; Go does not, and writes objects only.
+fn json<T: DeserializeOwned>(value: &[u8], what: &str) -> Result<T, Mismatch> {
+    // serde also accepts an array for a struct. Go accepts and writes only objects.
     if value.trim_ascii_start().first() != Some(&b'{') {
-        return Err(not(format!("JSON of {what}"), value));
+        return Err(mismatch(format!("JSON of {what}"), value));
     }
-    serde_json::from_slice(value).map_err(|error| Wrong {
+    serde_json::from_slice(value).map_err(|error| Mismatch {
         expected: format!("JSON of {what}"),
-        found: format!("{} ({error})", bytes(value)),
+        found: format!("{} ({error})", preview(value)),
     })
 }
 
-fn alarm<'a>(key: &[u8]) -> Result<Row<'a>, Wrong> {
+fn alarm<'a>(key: &[u8]) -> Result<Row<'a>, Mismatch> {
     message(key, "AlarmMember").map(Row::Alarm)
 }
 
-fn lease<'a>(key: &[u8], value: &[u8]) -> Result<Row<'a>, Wrong> {
-    let id = number(key).map_err(|_| not("a key of 8 bytes, the lease's id", key))?;
+fn lease<'a>(key: &[u8], value: &[u8]) -> Result<Row<'a>, Mismatch> {
+    let id = number(key).map_err(|_| mismatch("an 8-byte lease ID as the key", key))?;
     let lease: leasepb::Lease = message(value, "leasepb.Lease")?;
     if lease.id.cast_unsigned() != id {
-        return Err(Wrong {
-            expected: format!("lease {id:016x}, as the key says"),
+        return Err(Mismatch {
+            expected: format!("lease {id:016x} to match the key"),
             found: format!("lease {:016x}", lease.id),
         });
     }
     Ok(Row::Lease(lease))
 }
 
-fn member_id(key: &[u8]) -> Result<u64, Wrong> {
+fn member_id(key: &[u8]) -> Result<u64, Mismatch> {
     let hex = |key: &[u8]| key.iter().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));
     str::from_utf8(key)
         .ok()
         .filter(|text| hex(text.as_bytes()))
         .and_then(|text| u64::from_str_radix(text, 16).ok())
-        .ok_or_else(|| not("a key of 1 to 16 hex digits, the member's id", key))
+        .ok_or_else(|| mismatch("a member ID of 1 to 16 hex digits as the key", key))
 }
 
-fn removed<'a>(key: &[u8], value: &[u8]) -> Result<Row<'a>, Wrong> {
+fn removed<'a>(key: &[u8], value: &[u8]) -> Result<Row<'a>, Mismatch> {
     let id = member_id(key)?;
     if value != b"removed" {
-        return Err(not("\"removed\"", value));
+        return Err(mismatch("\"removed\"", value));
     }
     Ok(Row::RemovedMember(id))
 }
@@ -200,13 +200,13 @@ mod tests {
         decode(bucket.as_bytes(), key, value).unwrap()
     }
 
-    fn said(bucket: &str, key: &[u8], value: &[u8]) -> String {
+    fn error_of(bucket: &str, key: &[u8], value: &[u8]) -> String {
         decode(bucket.as_bytes(), key, value).unwrap_err().to_string()
     }
 
-    /// Bytes of real databases.
+    /// The bytes come from real databases.
     #[test]
-    fn rows_of_etcd_read() {
+    fn rows_written_by_etcd_decode() {
         let index = Row::ConsistentIndex(24);
         assert_eq!(read("meta", b"consistent_index", &24u64.to_be_bytes()), index);
         let mark = RowKey { revision: Revision::new(4, 0), tombstone: false };
@@ -250,52 +250,53 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_knows_is_unknown_and_not_an_error() {
+    fn unknown_buckets_and_keys_are_not_errors() {
         assert_eq!(read("keys", b"x", b"y"), Row::Unknown);
         assert_eq!(read("meta", b"nextThing", b"y"), Row::Unknown);
         assert_eq!(read("cluster", b"", b""), Row::Unknown);
     }
 
     #[test]
-    fn what_does_not_decode_says_what_was_expected() {
+    fn errors_state_what_was_expected() {
         assert_eq!(
-            said("meta", b"term", b"\x01"),
-            r#"bucket meta, key term: expected 8 bytes of a big-endian number, found "\x01""#
+            error_of("meta", b"term", b"\x01"),
+            r#"bucket meta, key term: expected an 8-byte big-endian number, found "\x01""#
         );
         assert_eq!(
-            said("auth", b"authEnabled", b"\x02"),
+            error_of("auth", b"authEnabled", b"\x02"),
             "bucket auth, key authEnabled: expected one byte, 0 or 1 (etcd treats any other value as disabled), found \"\\x02\""
         );
         assert_eq!(
-            said("lease", &1u64.to_be_bytes(), b"\x08\x02\x10\x05"),
-            r"bucket lease, key \x00\x00\x00\x00\x00\x00\x00\x01: expected lease 0000000000000001, as the key says, found lease 0000000000000002"
+            error_of("lease", &1u64.to_be_bytes(), b"\x08\x02\x10\x05"),
+            r"bucket lease, key \x00\x00\x00\x00\x00\x00\x00\x01: expected lease 0000000000000001 to match the key, found lease 0000000000000002"
         );
         assert_eq!(
-            said("members", b"A1", b"{}"),
-            r#"bucket members, key A1: expected a key of 1 to 16 hex digits, the member's id, found "A1""#
+            error_of("members", b"A1", b"{}"),
+            r#"bucket members, key A1: expected a member ID of 1 to 16 hex digits as the key, found "A1""#
         );
         assert_eq!(
-            said("cluster", b"clusterVersion", b""),
+            error_of("cluster", b"clusterVersion", b""),
             "bucket cluster, key clusterVersion: expected a version such as 3.6.0, found nothing"
         );
         assert_eq!(
-            said("key", b"short", b""),
+            error_of("key", b"short", b""),
             "bucket key, key short: expected a revision, found invalid revision length: 5"
         );
         assert_eq!(
-            said("key", &Revision::new(1, 0).encode(), b"\x0a\x09ab"),
-            r#"bucket key, key \x00\x00\x00\x00\x00\x00\x00\x01_\x00\x00\x00\x00\x00\x00\x00\x00: expected as many bytes as the length before says at byte 2 of the KeyValue, found "\n\tab""#
+            error_of("key", &Revision::new(1, 0).encode(), b"\x0a\x09ab"),
+            r#"bucket key, key \x00\x00\x00\x00\x00\x00\x00\x01_\x00\x00\x00\x00\x00\x00\x00\x00: expected a field of the declared length at byte 2 of the KeyValue, found "\n\tab""#
         );
         assert!(
-            said("members", b"a1", b"[1]").contains("expected JSON of a member, found \"[1]\"")
+            error_of("members", b"a1", b"[1]").contains("expected JSON of a member, found \"[1]\"")
         );
-        assert!(said("authUsers", b"u", &[0xff; 40]).contains("found 40 bytes that begin \"\\xff"));
+        assert!(
+            error_of("authUsers", b"u", &[0xff; 40]).contains("found 40 bytes that begin \"\\xff")
+        );
     }
 
     proptest! {
-        /// Any bytes in any bucket: an answer or an error of bounded length, never a panic.
         #[test]
-        fn any_bytes_are_answered(
+        fn arbitrary_bytes_do_not_panic_and_errors_stay_short(
             bucket in prop::sample::select(Bucket::ALL.to_vec()),
             named in prop::sample::select(vec![
                 "authEnabled", "authRevision", "clusterVersion", "downgrade", "consistent_index",

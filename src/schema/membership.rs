@@ -5,43 +5,44 @@ use serde::Deserialize;
 use crate::pb::json::null_is_default;
 use crate::pb::write::json_string;
 
-/// A record of bucket `members`.
+/// A record of the `members` bucket.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default)]
 pub struct Member {
-    /// Up to 2^64 - 1: a JSON number that many parsers cannot hold.
+    /// The member ID. It is stored as a JSON number, which can exceed the precision of a double.
     #[serde(deserialize_with = "null_is_default")]
     pub id: u64,
     #[serde(rename = "peerURLs", deserialize_with = "null_is_default")]
     pub peer_urls: Vec<String>,
     #[serde(rename = "isLearner", deserialize_with = "null_is_default")]
     pub is_learner: bool,
-    /// Empty until the member has started and published it.
+    /// The name, which is empty until the member has started and published it.
     #[serde(deserialize_with = "null_is_default")]
     pub name: String,
-    /// Empty until published; 3.5.1 to 3.5.19 never write them here.
+    /// The client URLs, which are empty until published. etcd 3.5.1 to 3.5.19 never store them
+    /// here.
     #[serde(rename = "clientURLs", deserialize_with = "null_is_default")]
     pub client_urls: Vec<String>,
 }
 
-/// A member as the context of a membership change has it.
+/// The JSON context of a membership change.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default)]
 pub struct MemberChange {
     #[serde(flatten)]
     pub member: Member,
-    /// The learner of that id becomes a voter; nothing else of the member counts.
+    /// Whether the change promotes a learner to a voter. If so, only the member's ID is used.
     #[serde(rename = "isPromote", deserialize_with = "null_is_default")]
     pub is_promote: bool,
 }
 
 impl Member {
-    /// As Go writes it: bucket `members`, and the context of a membership change.
+    /// Returns the JSON that etcd writes to the `members` bucket and to a change's context.
     pub fn encode(&self) -> String {
         let list = |out: &mut String, urls: &[String]| {
             out.push('[');
-            for (place, url) in urls.iter().enumerate() {
-                if place > 0 {
+            for (position, url) in urls.iter().enumerate() {
+                if position > 0 {
                     out.push(',');
                 }
                 json_string(out, url);
@@ -70,18 +71,18 @@ impl Member {
     }
 }
 
-/// Bucket `cluster`, key `downgrade`: the job that 3.5 and later keep.
+/// The downgrade state, which etcd 3.5 and later store under `downgrade` in the `cluster` bucket.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default)]
 pub struct Downgrade {
-    /// `3.5.0`, or empty when none is enabled.
+    /// A version such as `3.5.0`, or empty if no downgrade is enabled.
     #[serde(rename = "target-version", deserialize_with = "null_is_default")]
     pub target_version: String,
     #[serde(deserialize_with = "null_is_default")]
     pub enabled: bool,
 }
 
-/// Bucket `meta`, key `confState`: raft's configuration as of the consistent index.
+/// The raft configuration at the consistent index, stored under `confState` in the `meta` bucket.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default)]
 pub struct ConfState {
@@ -102,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_member_of_etcd_reads() {
+    fn member_json_round_trips() {
         let text = r#"{"id":13744653612341234567,"peerURLs":["http://a:1?x=1\u0026y"],"name":"m","clientURLs":["http://b:2"]}"#;
         let member: Member = serde_json::from_str(text).unwrap();
         assert_eq!(member.id, 13_744_653_612_341_234_567);
@@ -116,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn the_other_records_read() {
+    fn conf_state_and_downgrade_json_decode() {
         let state: ConfState =
             serde_json::from_str(r#"{"voters":[17167934158220435842],"auto_leave":false}"#)
                 .unwrap();

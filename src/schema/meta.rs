@@ -1,4 +1,4 @@
-//! Bucket `meta`, and which version of etcd a database is written for.
+//! The `meta` bucket, and detection of a database's storage version.
 //!
 //! ```text
 //!  key                   value                          written by
@@ -13,36 +13,36 @@
 use super::{Bucket, ConfState, Row, Undecodable, Version, decode, keys};
 use crate::mvcc::{Bounds, RowKey};
 
-/// Everything bucket `meta` says, each part none if it is not there.
+/// The contents of the `meta` bucket. A field is `None` if its key is absent.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Meta {
-    /// Index of the last raft entry that this database reflects.
+    /// The index of the last raft entry that the database reflects.
     pub consistent_index: Option<u64>,
-    /// Raft term of that entry.
+    /// The raft term of the entry at the consistent index.
     pub term: Option<u64>,
     pub conf_state: Option<ConfState>,
     pub scheduled_compact: Option<RowKey>,
     pub finished_compact: Option<RowKey>,
-    /// As stored: text that is no version stays text here.
+    /// The stored version, or the raw text if it is not a valid version.
     pub storage_version: Option<Result<Version, String>>,
 }
 
-/// What the database says of the version it is written for.
+/// The etcd version whose format a database uses.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum StorageVersion {
-    /// 3.6 and later store it.
+    /// The version that etcd 3.6 and later store explicitly.
     Stored(Version),
-    /// None stored, but a term: 3.5.
+    /// The database has a term but no stored version, so it uses the format of etcd 3.5.
     V3_5,
-    /// Neither: 3.4, or a server that has not applied anything yet.
+    /// The database has no version and no term. It is from etcd 3.4, or no entry was applied yet.
     Unmarked,
 }
 
 impl Meta {
-    /// Takes a row of bucket `meta`; a key that nobody knows changes nothing.
+    /// Records a row of the `meta` bucket. Ignores unknown keys.
     ///
     /// # Errors
-    /// The value is not what the key should have. The rest of the bucket can still be taken.
+    /// Fails if the value is malformed. The caller can continue with the remaining rows.
     pub fn take(&mut self, key: &[u8], value: &[u8]) -> Result<(), Undecodable> {
         let row = decode(Bucket::Meta.name().as_bytes(), key, value).inspect_err(|_| {
             if key == keys::STORAGE_VERSION {
@@ -62,18 +62,21 @@ impl Meta {
         Ok(())
     }
 
-    /// As servers of 3.6 and 3.7 detect it. `Unmarked` is what they call missing term information.
+    /// Detects the storage version as etcd 3.6 and 3.7 do.
+    ///
+    /// etcd reports [`StorageVersion::Unmarked`] as "missing term information".
     pub fn version(&self) -> StorageVersion {
         match (&self.storage_version, self.consistent_index, self.term) {
             (Some(Ok(version)), _, _) => StorageVersion::Stored(version.clone()),
-            // As etcd: a term counts only beside a consistent index.
+            // etcd reads the term only if there is also a consistent index.
             (_, Some(_), Some(term)) if term > 0 => StorageVersion::V3_5,
             _ => StorageVersion::Unmarked,
         }
     }
 
-    /// The revisions that the database speaks for, `last` being the main revision of the last row
-    /// of bucket `key`.
+    /// Returns the range of revisions that the database can serve.
+    ///
+    /// `last` is the main revision of the last row in the `key` bucket.
     pub fn bounds(&self, last: Option<i64>) -> Bounds {
         let main = |mark: Option<RowKey>| mark.map(|row| row.revision.main);
         Bounds::new(main(self.finished_compact), main(self.scheduled_compact), last)
@@ -85,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_version_is_detected_as_etcd_does() {
+    fn version_detection_matches_etcd() {
         let mut meta = Meta::default();
         assert_eq!(meta.version(), StorageVersion::Unmarked);
         meta.take(b"term", &2u64.to_be_bytes()).unwrap();

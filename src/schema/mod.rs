@@ -31,5 +31,7 @@ pub use decode::{Row, Undecodable, decode};
 pub use membership::{ConfState, Downgrade, Member, MemberChange};
 pub use meta::{Meta, StorageVersion};
 pub(crate) use roster::replay::{LoggedChange, is_replayed};
-pub use roster::{Asked, MAX_LEARNERS, Refusal, Roster, Standing, judge};
+pub use roster::{ChangeRequest, MAX_LEARNERS, Membership, Refusal, Roster, validate_change};
+#[doc(hidden)]
+pub use roster::{ChangeRequest as Asked, Membership as Standing, validate_change as judge};
 pub use version::Version;

@@ -11,35 +11,34 @@ use crate::wal::ConfChangeType;
 
 use super::MemberChange;
 
-/// Learners that a cluster may have, if `--max-learners` says nothing else. Up to 3.5 there is no
-/// such flag.
+/// The default of `--max-learners`. In etcd 3.5 and earlier, the limit is fixed.
 pub const MAX_LEARNERS: usize = 1;
 
-/// What a change is refused for.
+/// The reason for which a membership change is rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Refusal {
-    /// A member of that id was removed.
+    /// A member with this ID was removed earlier.
     Removed,
     Exists,
     UrlExists,
     NotFound,
-    /// A voter is not to be promoted.
+    /// The member to promote is already a voter.
     NotLearner,
     TooManyLearners,
 }
 
-/// A change as its entry has it.
+/// A requested membership change.
 #[derive(Debug, Clone, Copy)]
-pub struct Asked<'a> {
+pub struct ChangeRequest<'a> {
     pub kind: ConfChangeType,
     pub node: u64,
     pub promote: bool,
-    /// Of the member in the context, if there is one.
+    /// Whether the change's context describes a learner.
     pub learner: bool,
     pub peer_urls: &'a [String],
 }
 
-impl<'a> Asked<'a> {
+impl<'a> ChangeRequest<'a> {
     pub fn new(kind: ConfChangeType, node: u64, context: &'a MemberChange) -> Self {
         Self {
             kind,
@@ -51,74 +50,79 @@ impl<'a> Asked<'a> {
     }
 }
 
-/// The members by which a change is judged.
-pub trait Standing {
-    /// Whether a member is a learner; none if there is no such member.
+/// The membership that a change is validated against.
+pub trait Membership {
+    /// Returns whether member `id` is a learner, or `None` if there is no such member.
     fn learner(&self, id: u64) -> Option<bool>;
     fn is_removed(&self, id: u64) -> bool;
-    /// Whether a member has this peer URL, other than `but`.
-    fn has_url(&self, url: &str, but: Option<u64>) -> bool;
+    /// Returns whether any member other than `except` has this peer URL.
+    fn has_url(&self, url: &str, except: Option<u64>) -> bool;
     fn learners(&self) -> usize;
 }
 
-/// Judges a change at its turn.
+/// Validates a change against the membership at the time that it is applied.
 ///
 /// # Errors
-/// It is refused. [`Refusal::TooManyLearners`] comes last: nothing else is wrong with it.
-pub fn judge(
-    members: &impl Standing,
-    asked: &Asked<'_>,
+/// Returns the reason for a rejection. [`Refusal::TooManyLearners`] is checked last, so it implies
+/// that the change is otherwise valid.
+pub fn validate_change(
+    members: &impl Membership,
+    request: &ChangeRequest<'_>,
     max_learners: usize,
 ) -> Result<(), Refusal> {
-    if members.is_removed(asked.node) {
+    if members.is_removed(request.node) {
         return Err(Refusal::Removed);
     }
-    let known = members.learner(asked.node);
-    let taken = |but| asked.peer_urls.iter().any(|url| members.has_url(url, but));
-    match asked.kind {
-        ConfChangeType::AddNode | ConfChangeType::AddLearnerNode if asked.promote => match known {
-            None => Err(Refusal::NotFound),
-            Some(false) => Err(Refusal::NotLearner),
-            Some(true) => Ok(()),
-        },
+    let is_learner = members.learner(request.node);
+    let url_in_use = |except| request.peer_urls.iter().any(|url| members.has_url(url, except));
+    match request.kind {
+        ConfChangeType::AddNode | ConfChangeType::AddLearnerNode if request.promote => {
+            match is_learner {
+                None => Err(Refusal::NotFound),
+                Some(false) => Err(Refusal::NotLearner),
+                Some(true) => Ok(()),
+            }
+        }
         ConfChangeType::AddNode | ConfChangeType::AddLearnerNode => {
-            if known.is_some() {
+            if is_learner.is_some() {
                 return Err(Refusal::Exists);
             }
-            if taken(None) {
+            if url_in_use(None) {
                 return Err(Refusal::UrlExists);
             }
-            if asked.learner && members.learners() >= max_learners {
+            if request.learner && members.learners() >= max_learners {
                 return Err(Refusal::TooManyLearners);
             }
             Ok(())
         }
-        ConfChangeType::RemoveNode => known.map(drop).ok_or(Refusal::NotFound),
-        ConfChangeType::UpdateNode if known.is_none() => Err(Refusal::NotFound),
-        ConfChangeType::UpdateNode if taken(Some(asked.node)) => Err(Refusal::UrlExists),
+        ConfChangeType::RemoveNode => is_learner.map(drop).ok_or(Refusal::NotFound),
+        ConfChangeType::UpdateNode if is_learner.is_none() => Err(Refusal::NotFound),
+        ConfChangeType::UpdateNode if url_in_use(Some(request.node)) => Err(Refusal::UrlExists),
         ConfChangeType::UpdateNode | ConfChangeType::Unknown(_) => Ok(()),
     }
 }
 
-/// Members as a log makes them, entry by entry. Each change costs little, however many there are.
+/// The membership that results from applying a WAL's changes in order.
 ///
-/// A log does not tell `--max-learners`. One more than [`MAX_LEARNERS`], or than there have been at
-/// once, is taken only if the database or a `.snap` has known that member: ids are made from the
-/// time, so that a refused one does not come again.
+/// The WAL does not record `--max-learners`. The roster assumes [`MAX_LEARNERS`], or the highest
+/// learner count so far if that is larger. It accepts a learner beyond that limit only if the
+/// database or a `.snap` file lists the ID. Member IDs are derived from the time, so a rejected ID
+/// never belongs to a later member.
 #[derive(Debug, Clone, Default)]
 pub struct Roster {
+    /// Maps each ID to whether the member is a learner, and to its peer URLs.
     members: BTreeMap<u64, (bool, Vec<String>)>,
     removed: BTreeSet<u64>,
-    /// Whose each peer URL is.
+    /// The members that use each peer URL.
     urls: BTreeMap<String, BTreeSet<u64>>,
     learners: usize,
-    /// The most there have been at once.
-    most_learners: usize,
+    /// The highest number of simultaneous learners so far.
+    peak_learners: usize,
     known: BTreeSet<u64>,
 }
 
 impl Roster {
-    /// A member, or what is new about it. Without its peer URLs no change is refused for one of them.
+    /// Adds or replaces a member. If `peer_urls` is empty, the member causes no URL conflicts.
     pub fn insert(&mut self, id: u64, learner: bool, peer_urls: &[String]) {
         self.drop_member(id);
         for url in peer_urls {
@@ -126,7 +130,7 @@ impl Roster {
         }
         self.members.insert(id, (learner, peer_urls.to_vec()));
         self.learners += usize::from(learner);
-        self.most_learners = self.most_learners.max(self.learners);
+        self.peak_learners = self.peak_learners.max(self.learners);
     }
 
     fn drop_member(&mut self, id: u64) {
@@ -139,46 +143,46 @@ impl Roster {
         }
     }
 
-    /// Members that are none any more.
+    /// Records the IDs of removed members.
     pub fn removed(&mut self, ids: impl IntoIterator<Item = u64>) {
         self.removed.extend(ids);
     }
 
-    /// Members, of now or once, by the database or a `.snap`.
+    /// Records the IDs of current and former members from the database or a `.snap` file.
     pub fn known(&mut self, ids: impl IntoIterator<Item = u64>) {
         self.known.extend(ids);
     }
 
-    /// By id.
+    /// Returns the voters' IDs in ascending order.
     pub fn voters(&self) -> impl Iterator<Item = u64> {
         self.members.iter().filter(|(_, (learner, _))| !learner).map(|(id, _)| *id)
     }
 
-    /// Makes a change.
+    /// Validates and applies a change.
     ///
     /// # Errors
-    /// It is refused, and nothing changes.
-    pub fn change(&mut self, asked: &Asked<'_>) -> Result<(), Refusal> {
-        match judge(self, asked, self.most_learners.max(MAX_LEARNERS)) {
-            Err(Refusal::TooManyLearners) if self.known.contains(&asked.node) => {}
-            judged => judged?,
+    /// Returns the reason for a rejection, and leaves the roster unchanged.
+    pub fn change(&mut self, request: &ChangeRequest<'_>) -> Result<(), Refusal> {
+        match validate_change(self, request, self.peak_learners.max(MAX_LEARNERS)) {
+            Err(Refusal::TooManyLearners) if self.known.contains(&request.node) => {}
+            result => result?,
         }
-        match asked.kind {
-            ConfChangeType::AddNode | ConfChangeType::AddLearnerNode if asked.promote => {
-                if let Some((learner, _)) = self.members.get_mut(&asked.node) {
+        match request.kind {
+            ConfChangeType::AddNode | ConfChangeType::AddLearnerNode if request.promote => {
+                if let Some((learner, _)) = self.members.get_mut(&request.node) {
                     self.learners -= usize::from(std::mem::replace(learner, false));
                 }
             }
             ConfChangeType::AddNode | ConfChangeType::AddLearnerNode => {
-                self.insert(asked.node, asked.learner, asked.peer_urls);
+                self.insert(request.node, request.learner, request.peer_urls);
             }
             ConfChangeType::RemoveNode => {
-                self.drop_member(asked.node);
-                self.removed.insert(asked.node);
+                self.drop_member(request.node);
+                self.removed.insert(request.node);
             }
             ConfChangeType::UpdateNode => {
-                let learner = self.learner(asked.node) == Some(true);
-                self.insert(asked.node, learner, asked.peer_urls);
+                let learner = self.learner(request.node) == Some(true);
+                self.insert(request.node, learner, request.peer_urls);
             }
             ConfChangeType::Unknown(_) => {}
         }
@@ -186,7 +190,7 @@ impl Roster {
     }
 }
 
-impl Standing for Roster {
+impl Membership for Roster {
     fn learner(&self, id: u64) -> Option<bool> {
         self.members.get(&id).map(|(learner, _)| *learner)
     }
@@ -195,8 +199,8 @@ impl Standing for Roster {
         self.removed.contains(&id)
     }
 
-    fn has_url(&self, url: &str, but: Option<u64>) -> bool {
-        self.urls.get(url).is_some_and(|owners| owners.iter().any(|id| Some(*id) != but))
+    fn has_url(&self, url: &str, except: Option<u64>) -> bool {
+        self.urls.get(url).is_some_and(|owners| owners.iter().any(|id| Some(*id) != except))
     }
 
     fn learners(&self) -> usize {
@@ -214,11 +218,11 @@ mod tests {
     fn step(roster: &mut Roster, (kind, node, promote, learner, url): Step) -> Result<(), Refusal> {
         let urls = [url.to_owned()];
         let peer_urls = if url.is_empty() { &[][..] } else { &urls };
-        roster.change(&Asked { kind, node, promote, learner, peer_urls })
+        roster.change(&ChangeRequest { kind, node, promote, learner, peer_urls })
     }
 
     #[test]
-    fn changes_are_judged_as_etcd_judges_them() {
+    fn changes_are_validated_as_in_etcd() {
         use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
         let mut roster = Roster::default();
         let steps: [(Step, Result<(), Refusal>); 20] = [
@@ -236,17 +240,17 @@ mod tests {
             ((UpdateNode, 3, false, false, "http://a:1"), Err(Refusal::UrlExists)),
             ((UpdateNode, 3, false, false, "http://c:1"), Ok(())),
             ((UpdateNode, 3, false, false, "http://c:2"), Ok(())),
-            // The URL it had is free again.
+            // The update released the old URL.
             ((AddLearnerNode, 4, false, true, "http://c:1"), Ok(())),
             ((RemoveNode, 7, false, false, ""), Err(Refusal::NotFound)),
             ((RemoveNode, 4, false, false, ""), Ok(())),
             ((RemoveNode, 4, false, false, ""), Err(Refusal::Removed)),
             ((AddNode, 4, false, false, "http://f:1"), Err(Refusal::Removed)),
-            // As are the URL and the place of one that was removed.
+            // The removal released the URL and the learner slot.
             ((AddLearnerNode, 5, false, true, "http://c:1"), Ok(())),
         ];
-        for (place, (asked, want)) in steps.into_iter().enumerate() {
-            assert_eq!(step(&mut roster, asked), want, "step {place}");
+        for (position, (request, want)) in steps.into_iter().enumerate() {
+            assert_eq!(step(&mut roster, request), want, "step {position}");
         }
         let members: Vec<_> = roster.members.into_iter().collect();
         let urls = |url: &str| vec![url.to_owned()];
@@ -260,9 +264,9 @@ mod tests {
         );
     }
 
-    /// A server with `--max-learners=2` has taken a second one.
+    /// This WAL could come from a server with `--max-learners=2`.
     #[test]
-    fn a_second_learner_that_others_know_was_taken() {
+    fn extra_learner_is_accepted_only_if_its_id_is_known() {
         use ConfChangeType::{AddLearnerNode, AddNode};
         let mut roster = Roster::default();
         roster.known([3]);
@@ -271,10 +275,10 @@ mod tests {
         assert_eq!(
             step(&mut roster, learner(4, "http://d:1")),
             Err(Refusal::TooManyLearners),
-            "nobody knows it"
+            "the ID is unknown"
         );
         assert_eq!(step(&mut roster, learner(3, "http://c:1")), Ok(()));
-        // What has been once may be again, and no more than that.
+        // The limit is now two, the highest count so far.
         assert_eq!(step(&mut roster, (AddNode, 3, true, false, "")), Ok(()));
         assert_eq!(step(&mut roster, learner(5, "http://e:1")), Ok(()));
         assert_eq!(step(&mut roster, learner(6, "http://f:1")), Err(Refusal::TooManyLearners));

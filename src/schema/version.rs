@@ -1,16 +1,16 @@
-//! Versions as buckets `meta` and `cluster` store them: `3.6.0`.
+//! The version strings in the `meta` and `cluster` buckets, such as `3.6.0`.
 
 use std::fmt;
 
-/// A semantic version, read as leniently as etcd reads it.
+/// A semantic version, parsed as leniently as etcd parses it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Version {
     pub major: i64,
     pub minor: i64,
     pub patch: i64,
-    /// What follows a `-`, empty if nothing does.
+    /// The text after `-`, or empty if there is none.
     pub pre_release: String,
-    /// What follows a `+`.
+    /// The text after `+`, or empty if there is none.
     pub build: String,
 }
 
@@ -19,7 +19,7 @@ impl Version {
         Self { major, minor, patch, pre_release: String::new(), build: String::new() }
     }
 
-    /// None if the text is no version.
+    /// Parses a version. Returns `None` if `text` is invalid.
     pub fn parse(text: &str) -> Option<Self> {
         let (text, build) = text.split_once('+').unwrap_or((text, ""));
         let (text, pre_release) = text.split_once('-').unwrap_or((text, ""));
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn versions_print_as_they_were_read() {
+    fn versions_round_trip() {
         for text in ["3.6.0", "3.8.0-alpha.0", "3.5.1+git", "3.5.1-rc.1+git-12"] {
             assert_eq!(Version::parse(text).unwrap().to_string(), text);
         }
@@ -68,10 +68,10 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_version_is_none() {
+    fn invalid_versions_are_rejected() {
         for text in ["", "3.6", "3.6.0.1", "3.x.0", "v3.6.0", "3.6.0-", "3.6.0-a_b", "3..0"] {
-            let read = Version::parse(text);
-            assert!(read.is_none() || text == "3.6.0-", "{text}: {read:?}");
+            let parsed = Version::parse(text);
+            assert!(parsed.is_none() || text == "3.6.0-", "{text}: {parsed:?}");
         }
     }
 }

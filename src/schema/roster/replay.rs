@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
-use super::{Asked, Roster};
+use super::{ChangeRequest, Roster};
 use crate::pb::raftpb::ConfState;
 use crate::schema::{Member, MemberChange};
 use crate::snap::Store;
@@ -23,7 +23,7 @@ pub(crate) struct LoggedChange {
 }
 
 impl LoggedChange {
-    /// `context` is the member in JSON. A removal has none.
+    /// Creates a change. `context` is the member in JSON, or empty for a removal.
     pub(crate) fn new(index: u64, kind: ConfChangeType, node: u64, context: &[u8]) -> Self {
         let mut context: MemberChange = serde_json::from_slice(context).unwrap_or_default();
         context.member.is_learner |= kind == ConfChangeType::AddLearnerNode;
@@ -92,7 +92,7 @@ impl Roster {
 
     /// Applies a change. Returns false if the server rejected it.
     pub(crate) fn apply(&mut self, change: &LoggedChange) -> bool {
-        self.change(&Asked::new(change.kind, change.node, &change.context)).is_ok()
+        self.change(&ChangeRequest::new(change.kind, change.node, &change.context)).is_ok()
     }
 
     /// Applies the committed `changes`, and returns the index of the last entry to replay.
