@@ -6,6 +6,7 @@
 
 mod hash;
 mod index;
+mod key_range;
 mod key_set;
 mod key_value;
 mod newest;
@@ -18,6 +19,7 @@ pub use hash::{Bounds, Checksum, HashKv, OutOfRange};
 #[doc(hidden)]
 pub use index::KeyState as At;
 pub use index::{Generation, KeyIndex, KeyState, OutOfOrder};
+pub use key_range::{End, KeyRange};
 #[doc(hidden)]
 pub use key_set::{KeyAt, KeySet};
 pub use key_value::{KeyValue, NotKeyValue};

@@ -10,11 +10,10 @@ use std::ops::ControlFlow;
 
 use bytes::Bytes;
 
-use super::range::KeyRange;
 use super::view::{View, Walked};
 use super::writer::{Txn, Writer};
 use super::{Error, load};
-use crate::mvcc::{KeyValue, OutOfRange};
+use crate::mvcc::{KeyRange, KeyValue, OutOfRange};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use crate::pb::etcdserverpb::request_op::Request;

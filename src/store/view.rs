@@ -18,10 +18,9 @@ use std::sync::{Arc, PoisonError, RwLock};
 use super::Error;
 use super::history::{At, History, RowId};
 use super::index::{Entry, Index};
-use super::range::{End, KeyRange};
 use super::rows::Rows;
 use crate::bolt::{self, Snapshot};
-use crate::mvcc::{Bounds, HashKv, KeyValue, OutOfRange, Revision, RowKey};
+use crate::mvcc::{Bounds, End, HashKv, KeyRange, KeyValue, OutOfRange, Revision, RowKey};
 use crate::schema;
 
 /// The first rows of a list, as many as are known.

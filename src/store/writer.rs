@@ -18,11 +18,10 @@ use super::history::{History, RowId};
 use super::index::{Entry, Index};
 use super::leases::{Lease, Leases};
 use super::pace::Pace;
-use super::range::{End, KeyRange};
 use super::rows::{Row, Rows};
 use super::view::{Known, View};
 use super::{Error, Shared};
-use crate::mvcc::{KeyValue, OutOfRange, Revision};
+use crate::mvcc::{End, KeyRange, KeyValue, OutOfRange, Revision};
 use crate::pb::leasepb;
 use crate::schema::{Bucket, keys};
 

@@ -1,6 +1,6 @@
 //! Key ranges in etcd's encoding of `key` and `range_end`.
 
-/// Keys from `start` on.
+/// A range of keys that begins at `start`, inclusive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct KeyRange<'a> {
     pub start: &'a [u8],
@@ -10,17 +10,18 @@ pub struct KeyRange<'a> {
 /// Where a range of keys ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End<'a> {
-    /// It is `start` alone.
+    /// The range contains only `start`.
     One,
-    /// Before this key.
+    /// The range ends before this key.
     Before(&'a [u8]),
-    /// With the last key.
+    /// The range has no upper bound.
     Open,
 }
 
 impl<'a> KeyRange<'a> {
-    /// Of the fields of a request: no range end is one key, a range end of one zero byte all keys
-    /// from `key` on.
+    /// Creates a range from the `key` and `range_end` fields of a request.
+    ///
+    /// An empty `range_end` selects only `key`. A single zero byte selects every key from `key` on.
     pub fn new(key: &'a [u8], range_end: &'a [u8]) -> Self {
         let end = match range_end {
             [] => End::One,
@@ -30,14 +31,17 @@ impl<'a> KeyRange<'a> {
         Self { start: key, end }
     }
 
+    /// Returns the range that contains only `key`.
     pub fn one(key: &'a [u8]) -> Self {
         Self { start: key, end: End::One }
     }
 
+    /// Returns the range of all keys.
     pub fn all() -> Self {
         Self { start: b"", end: End::Open }
     }
 
+    /// Returns whether the range contains `key`.
     pub fn holds(&self, key: &[u8]) -> bool {
         match self.end {
             End::One => key == self.start,
@@ -52,11 +56,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_range_holds_what_etcd_says() {
-        let holds = |key: &[u8], end: &[u8], asked: &[u8]| KeyRange::new(key, end).holds(asked);
+    fn range_end_is_interpreted_as_in_etcd() {
+        let holds = |key: &[u8], end: &[u8], probe: &[u8]| KeyRange::new(key, end).holds(probe);
         assert!(holds(b"a", b"", b"a") && !holds(b"a", b"", b"aa"));
         assert!(holds(b"a", b"b", b"a") && holds(b"a", b"b", b"az") && !holds(b"a", b"b", b"b"));
         assert!(holds(b"a", b"\0", b"\xff") && !holds(b"b", b"\0", b"a"));
-        assert!(!holds(b"b", b"a", b"b"), "an end before the start holds nothing");
+        assert!(!holds(b"b", b"a", b"b"), "an inverted range is empty");
     }
 }
