@@ -7,6 +7,7 @@
 //! tombstone has only field 1. The row that `snapshot restore --bump-revision` adds has no fields.
 
 use crate::disk::Fields;
+use crate::pb::wire::Wire;
 use crate::pb::write;
 
 /// A version of a key, borrowed from the row it was stored in.
@@ -60,18 +61,14 @@ impl<'a> Reader<'a> {
     }
 
     fn varint(&mut self) -> Result<u64, NotKeyValue> {
-        let mut value = 0;
-        for shift in (0..64).step_by(7) {
-            let byte = self.fields.u8().map_err(|_| self.error("the rest of a varint"))?;
-            if shift == 63 && byte > 1 {
-                return Err(self.error("a varint of 64 bits"));
-            }
-            value |= u64::from(byte & 0x7f) << shift;
-            if byte < 0x80 {
-                return Ok(value);
-            }
+        let mut wire = Wire::new(self.fields.rest());
+        let value = wire.varint();
+        let consumed = self.fields.take(wire.at()).unwrap_or_default();
+        // `Wire` drops bits beyond the 64th. In a stored row, such bits indicate corruption.
+        if consumed.get(9).is_some_and(|tenth| *tenth > 1) {
+            return Err(self.error("a varint of 64 bits"));
         }
-        Err(self.error("a varint of at most 10 bytes"))
+        value.map_err(|_| self.error("the rest of a varint"))
     }
 
     #[inline]
@@ -93,7 +90,7 @@ impl<'a> Reader<'a> {
 
     /// Skips an unknown field, including any groups nested in it.
     fn skip(&mut self, number: u64, wire_type: u64) -> Result<(), NotKeyValue> {
-        let mut open_groups = vec![number];
+        let mut groups = vec![number];
         let mut wire_type = wire_type;
         let mut number = number;
         loop {
@@ -102,13 +99,13 @@ impl<'a> Reader<'a> {
                 FIXED64 => drop(self.fields.take(8).map_err(|_| self.error("8 bytes"))?),
                 BYTES => drop(self.bytes()?),
                 FIXED32 => drop(self.fields.take(4).map_err(|_| self.error("4 bytes"))?),
-                GROUP if open_groups.len() <= MAX_GROUP_DEPTH as usize => open_groups.push(number),
-                GROUP_END if open_groups.len() > 1 && open_groups.last() == Some(&number) => {
-                    drop(open_groups.pop())
+                GROUP if groups.len() <= MAX_GROUP_DEPTH as usize => groups.push(number),
+                GROUP_END if groups.len() > 1 && groups.last() == Some(&number) => {
+                    groups.pop();
                 }
                 _ => return Err(self.error("a protobuf field")),
             }
-            if open_groups.len() == 1 {
+            if groups.len() == 1 {
                 return Ok(());
             }
             (number, wire_type) = self.tag()?;
@@ -139,7 +136,10 @@ impl<'a> KeyValue<'a> {
     /// The fast path for rows as etcd writes them: known fields, in order, with nonnegative numbers.
     #[inline]
     fn decode_in_order(mut rest: &'a [u8]) -> Option<Self> {
-        /// Reads a field's number or length. An absent field is 0.
+        /// Reads the varint after `tag`, which is a value or a length. An absent field is 0.
+        ///
+        /// This runs six times per row, so it avoids the offset tracking and error values of
+        /// [`Wire`]. It leaves ten-byte varints, such as negative numbers, to the slow path.
         #[inline(always)]
         fn field(rest: &mut &[u8], tag: u8) -> Option<i64> {
             if rest.first() != Some(&tag) {
