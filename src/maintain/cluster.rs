@@ -1,11 +1,10 @@
-//! A new cluster as flags describe it: members by name with their peer URLs, and the ids that etcd
-//! computes from them.
+//! Parses and validates `--initial-cluster`, and derives member and cluster IDs as etcd does.
 //!
 //! ```text
 //!  member id   = first 8 bytes, big-endian, of SHA-1( peer URLs sorted, joined ++ token )
 //!  cluster id  = first 8 bytes, big-endian, of SHA-1( member ids ascending, 8 bytes each )
 //! ```
-//! The checks and their texts are etcd's, in its order.
+//! The checks, their order and their messages match etcd's.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -16,7 +15,7 @@ use sha1::{Digest, Sha1};
 
 use super::peer_url::{PeerUrl, quoted, split_host_port};
 
-/// Why flags describe no cluster, in etcd's words.
+/// The cluster flags are invalid. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ClusterError {
     #[error("parse {}: {problem}", quoted(url))]
@@ -47,25 +46,25 @@ pub enum ClusterError {
     NoId,
 }
 
-/// How names are looked up.
+/// Resolves the host names in peer URLs.
 pub struct Resolver<'a> {
-    /// The first address of `host:port`, or why there is none.
+    /// Returns the first address of `host:port`, or an error message.
     pub lookup: &'a dyn Fn(&str) -> Result<SocketAddr, String>,
-    /// How long a name that is not known is asked for again, every second. etcd: 30 s.
+    /// How long to retry a failed lookup, at one attempt per second. etcd retries for 30 seconds.
     pub patience: Duration,
 }
 
 impl Resolver<'_> {
-    /// The URL with its host looked up; unix sockets and `localhost` stay as they are.
+    /// Replaces the URL's host with its address. Unix sockets and `localhost` are unchanged.
     fn resolve(&self, url: &PeerUrl) -> Result<PeerUrl, String> {
-        const PAUSE: Duration = Duration::from_secs(1);
+        const RETRY_INTERVAL: Duration = Duration::from_secs(1);
         let host = split_host_port(&url.host).map_or("", |(host, _)| host);
         if url.scheme.starts_with("unix") || host == "localhost" {
             return Ok(url.clone());
         }
-        let mut left = self.patience;
+        let mut remaining = self.patience;
         loop {
-            // An address is its own answer.
+            // An IP address needs no lookup.
             let address = url.host.parse::<SocketAddr>();
             match address.or_else(|_| (self.lookup)(&url.host)) {
                 Ok(address) => {
@@ -73,26 +72,26 @@ impl Resolver<'_> {
                     let text = url.text.replacen(&url.host, &host, 1);
                     return Ok(PeerUrl { text, host, ..url.clone() });
                 }
-                Err(reason) if left < PAUSE => {
+                Err(reason) if remaining < RETRY_INTERVAL => {
                     return Err(format!("failed to resolve {:?} ({reason})", url.text));
                 }
                 Err(_) => {
-                    std::thread::sleep(PAUSE);
-                    left -= PAUSE;
+                    std::thread::sleep(RETRY_INTERVAL);
+                    remaining -= RETRY_INTERVAL;
                 }
             }
         }
     }
 }
 
-/// Members by name, each with its peer URLs sorted.
+/// The members of a new cluster by name, each with its sorted peer URLs.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct InitialCluster {
     members: BTreeMap<String, Vec<PeerUrl>>,
 }
 
 impl fmt::Display for InitialCluster {
-    /// `name=url`, sorted, joined by commas.
+    /// Formats the members as sorted, comma-separated `name=url` pairs.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let pair = |(name, urls): (&String, &Vec<PeerUrl>)| -> Vec<String> {
             urls.iter().map(|url| format!("{name}={url}")).collect()
@@ -107,13 +106,13 @@ fn joined(urls: &[PeerUrl]) -> String {
     urls.iter().map(ToString::to_string).collect::<Vec<_>>().join(",")
 }
 
-fn listed(urls: &[PeerUrl]) -> String {
+fn go_list(urls: &[PeerUrl]) -> String {
     let quoted: Vec<String> = urls.iter().map(|url| format!("{:?}", url.text)).collect();
     format!("[{}]", quoted.join(" "))
 }
 
 impl InitialCluster {
-    /// `name=url,name=url`; a name that comes again has several URLs, empty pieces are nothing.
+    /// Parses `name=url,name=url`. A repeated name adds a URL, and empty items are ignored.
     pub fn parse(text: &str) -> Result<Self, ClusterError> {
         let mut named: BTreeMap<String, Vec<&str>> = BTreeMap::new();
         for piece in text.split(',').filter(|piece| !piece.is_empty()) {
@@ -133,13 +132,15 @@ impl InitialCluster {
         self.members.keys().map(String::as_str)
     }
 
-    /// Peer URLs of a member, sorted; none if there is no such name.
+    /// Returns a member's sorted peer URLs, or `None` if no member has this name.
     pub fn urls(&self, name: &str) -> Option<&[PeerUrl]> {
         self.members.get(name).map(Vec::as_slice)
     }
 
-    /// What etcd asks of a cluster before it begins: the member is in it, advertises the URLs that
-    /// it has there (as text, or once both are looked up), and no URL is used twice.
+    /// Runs etcd's bootstrap checks for the member `name`.
+    ///
+    /// The member must be in the cluster, and no URL may appear twice. The member's URLs must equal
+    /// the `advertised` ones, either literally or after name resolution.
     pub fn verify(
         &self,
         name: &str,
@@ -148,7 +149,7 @@ impl InitialCluster {
     ) -> Result<(), ClusterError> {
         let own =
             self.urls(name).ok_or_else(|| ClusterError::NoLocalName { name: name.to_owned() })?;
-        if let Err(reason) = agree(advertised, own, resolver) {
+        if let Err(reason) = check_same_endpoints(advertised, own, resolver) {
             let not_in = |list: &[PeerUrl], other: &[PeerUrl]| -> Vec<String> {
                 let missing = list.iter().filter(|url| !other.contains(url));
                 missing.map(ToString::to_string).collect()
@@ -184,7 +185,7 @@ impl InitialCluster {
         Ok(())
     }
 
-    /// Each member's name and id, by id ascending.
+    /// Returns each member's ID and name, sorted by ID.
     pub fn ids(&self, token: &str) -> Result<Vec<(u64, &str)>, ClusterError> {
         let mut ids = Vec::new();
         for (name, urls) in &self.members {
@@ -206,8 +207,9 @@ impl InitialCluster {
     }
 }
 
-/// A member's id, of its peer URLs sorted. Who is added to a cluster that runs has no token, and the
-/// time in unix seconds instead.
+/// Derives a member ID from its sorted peer URLs.
+///
+/// For a member that joins a running cluster, pass an empty `token` and the Unix time in seconds.
 pub fn member_id(urls: &[String], token: &str, now: Option<u64>) -> u64 {
     let mut hash = Sha1::new();
     for url in urls {
@@ -217,32 +219,36 @@ pub fn member_id(urls: &[String], token: &str, now: Option<u64>) -> u64 {
     if let Some(now) = now {
         hash.update(now.to_string());
     }
-    first_8(hash)
+    id_from_digest(hash)
 }
 
-/// The cluster's id, of member ids ascending.
+/// Derives the cluster ID from the member IDs, which must be in ascending order.
 pub fn cluster_id(members: impl IntoIterator<Item = u64>) -> u64 {
     let mut hash = Sha1::new();
     for id in members {
         hash.update(id.to_be_bytes());
     }
-    first_8(hash)
+    id_from_digest(hash)
 }
 
-fn first_8(hash: Sha1) -> u64 {
+fn id_from_digest(hash: Sha1) -> u64 {
     let [a, b, c, d, e, f, g, h, ..]: [u8; 20] = hash.finalize().into();
     u64::from_be_bytes([a, b, c, d, e, f, g, h])
 }
 
-/// Whether two sorted lists name the same places; else why not.
-fn agree(one: &[PeerUrl], other: &[PeerUrl], resolver: &Resolver<'_>) -> Result<(), String> {
+/// Checks that two sorted lists refer to the same endpoints. The error describes the difference.
+fn check_same_endpoints(
+    one: &[PeerUrl],
+    other: &[PeerUrl],
+    resolver: &Resolver<'_>,
+) -> Result<(), String> {
     if one.len() != other.len() {
-        return Err(format!("len({}) != len({})", listed(one), listed(other)));
+        return Err(format!("len({}) != len({})", go_list(one), go_list(other)));
     }
-    let same = |a: &[PeerUrl], b: &[PeerUrl]| {
-        a.iter().zip(b).find(|(a, b)| !a.same_place(b)).map(|(a, b)| (a.clone(), b.clone()))
+    let first_mismatch = |a: &[PeerUrl], b: &[PeerUrl]| {
+        a.iter().zip(b).find(|(a, b)| !a.same_endpoint(b)).map(|(a, b)| (a.clone(), b.clone()))
     };
-    if same(one, other).is_none() {
+    if first_mismatch(one, other).is_none() {
         return Ok(());
     }
     let resolve = |list: &[PeerUrl]| -> Result<Vec<PeerUrl>, String> {
@@ -252,7 +258,7 @@ fn agree(one: &[PeerUrl], other: &[PeerUrl], resolver: &Resolver<'_>) -> Result<
         Ok(found)
     };
     let (one, other) = (resolve(one)?, resolve(other)?);
-    match same(&one, &other) {
+    match first_mismatch(&one, &other) {
         None => Ok(()),
         Some((a, b)) => Err(format!("resolved urls: {:?} != {:?}", a.text, b.text)),
     }
@@ -263,7 +269,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_are_those_of_etcd() {
+    fn ids_match_etcd() {
         let cluster = InitialCluster::parse("m=http://127.0.0.1:21203").unwrap();
         for (token, member, id) in [
             ("etcd-cluster", 0xee40_c128_4406_2182, 0xd288_d18f_9512_f9bc),
@@ -297,19 +303,19 @@ mod tests {
     }
 
     #[test]
-    fn a_cluster_is_checked_in_etcds_words() {
-        let fine = "m=http://one:1,m=http://localhost:2,n=http://two:1";
-        assert_eq!(verify(fine, "m", "http://localhost:2,http://10.0.0.1:1"), Ok(()));
+    fn invalid_clusters_are_rejected_with_etcd_messages() {
+        let valid = "m=http://one:1,m=http://localhost:2,n=http://two:1";
+        assert_eq!(verify(valid, "m", "http://localhost:2,http://10.0.0.1:1"), Ok(()));
         assert_eq!(verify("m=http://[::0:1]:1", "m", "http://[::1]:1"), Ok(()));
         for (cluster, name, advertised, text) in [
             (
-                fine,
+                valid,
                 "x",
                 "http://a:1",
                 "couldn't find local name \"x\" in the initial cluster configuration",
             ),
             (
-                fine,
+                valid,
                 "m",
                 "http://one:1",
                 "--initial-cluster has m=http://localhost:2 but missing from \

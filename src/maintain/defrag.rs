@@ -1,10 +1,11 @@
 //! Rewrites a data directory's database without its free pages.
 //!
 //! ```text
-//!  lock db -> copy all buckets into db.tmp.defrag -> sync -> lock the copy -> rename -> sync the folder
+//!  lock db -> copy buckets to db.tmp.defrag -> sync -> lock the copy -> rename -> sync the directory
 //! ```
-//! Killed before the rename it leaves the old database and a file that etcd sweeps away; after it,
-//! the new one. The copy gets mode and owner of the old file. Unlike etcd: the folder is synced.
+//! A crash before the rename leaves the old database, and a temporary file that etcd removes. The
+//! copy gets the mode and owner of the old file. Unlike etcd, this syncs the directory after the
+//! rename.
 
 use std::io::ErrorKind;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
@@ -17,7 +18,7 @@ use crate::bolt::{self, Bulk, Reader};
 use crate::data_dir::DataDir;
 use crate::disk::{self, Handle, Lock, Open, Storage, beside, parent_of};
 
-/// Why a database was not defragmented. It is as it was, unless the error says otherwise.
+/// A defragmentation failed. The database is unchanged, except after [`DefragError::Unsynced`].
 #[derive(Debug, thiserror::Error)]
 pub enum DefragError {
     #[error(transparent)]
@@ -28,18 +29,18 @@ pub enum DefragError {
     Read(#[from] bolt::Error),
     #[error(transparent)]
     Write(#[from] bolt::WriteError),
-    /// The copy has the name, and nobody knows whether it will keep it.
+    /// The copy replaced the database, but the rename may not be durable.
     #[error("{}: defragmented, but a power loss may bring the old file back: {source}", file.display())]
     Unsynced { file: PathBuf, source: disk::Error },
 }
 
 impl DefragError {
-    /// Whether a server kept the lock for longer than the wait.
+    /// Returns whether waiting for the database's lock timed out.
     pub fn is_locked(&self) -> bool {
         matches!(self, Self::Lock(error) if error.is_locked())
     }
 
-    /// The operation that failed, if one did.
+    /// Returns the underlying disk error, if there is one.
     pub fn disk(&self) -> Option<&disk::Error> {
         match self {
             Self::Disk(error) | Self::Lock(LockError::Disk(error)) => Some(error),
@@ -50,19 +51,19 @@ impl DefragError {
     }
 }
 
-/// What it came to, in bytes.
+/// The file's length before and after a defragmentation, in bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Defragmented {
-    /// Length of the file before.
     pub before: u64,
     pub after: u64,
 }
 
-/// Defragments the database of `directory`, waiting so long for a server to let
-/// go of it; zero is without end.
+/// Defragments the database of `directory`.
+///
+/// `wait` is the timeout for the database's lock. Zero waits forever.
 ///
 /// # Errors
-/// The database is as it was, but for [`DefragError::Unsynced`].
+/// An error leaves the database unchanged, except for [`DefragError::Unsynced`].
 pub fn defrag(
     storage: &Arc<dyn Storage>,
     directory: &DataDir,
@@ -113,19 +114,20 @@ fn rewrite(
     let image = old.window(before)?;
     let reader = Reader::open(&*image)?;
     let copy = beside(&path, ".tmp.defrag");
+    // Remove a leftover copy. This fails for a directory, which no defragmentation creates.
     match storage.remove(&copy) {
-        // A folder is nothing that a defragmentation has left.
         Err(disk::Error::Failed { source, .. }) if source.kind() == ErrorKind::NotFound => {}
         removed => removed?,
     }
     let file = storage.open(&copy, Open::New(0o600))?;
     let written = (|| {
-        // Before the syncs: mode and owner are to last as long as the bytes.
-        like(&path, &copy)?;
+        // Set the mode and owner first, so that the syncs below make them durable too.
+        copy_mode_and_owner(&path, &copy)?;
         let mut bulk = Bulk::new(Arc::clone(&file), reader.page_size());
         bulk.copy(reader.tx())?;
-        // As etcd: the copy counts its transactions on.
+        // The copy's transaction IDs continue from those of the old file.
         bulk.finish(reader.tx().meta().txid)?;
+        // Lock the copy before the rename, so that the database is never unlocked.
         if !file.try_lock(Lock::Database)? {
             return Err(disk::Error::Locked { file: copy.clone() }.into());
         }
@@ -137,7 +139,7 @@ fn rewrite(
     let after = match written {
         Ok(after) => after,
         Err(error) => {
-            // What went wrong first is what is told.
+            // Report the original error, even if the cleanup also fails.
             let _ = storage.remove(&copy);
             return Err(error);
         }
@@ -148,9 +150,10 @@ fn rewrite(
     Ok(Defragmented { before, after })
 }
 
-/// Gives a file mode and owner of another, where that is a file of this machine.
-fn like(of: &Path, file: &Path) -> Result<(), disk::Error> {
-    let (Ok(old), Ok(new)) = (std::fs::metadata(of), std::fs::metadata(file)) else {
+/// Gives `file` the mode and owner of `original`. Does nothing if they are not on a real
+/// filesystem.
+fn copy_mode_and_owner(original: &Path, file: &Path) -> Result<(), disk::Error> {
+    let (Ok(old), Ok(new)) = (std::fs::metadata(original), std::fs::metadata(file)) else {
         return Ok(());
     };
     let failed = |operation| {

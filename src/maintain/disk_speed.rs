@@ -1,8 +1,8 @@
 //! Measures the latency of WAL-style appends and syncs on a disk.
 //!
 //! ```text
-//!  etcd-disk-check.tmp    64 MiB of space taken first, as for a segment
-//!    | record | record | ...     each: append `size` bytes, then fdatasync
+//!  etcd-disk-check.tmp    64 MiB, preallocated like a WAL segment
+//!    | record | record | ...     for each record: write `size` bytes, then fdatasync
 //! ```
 //!
 //! The scratch file is always removed. An existing file is never overwritten.
@@ -12,30 +12,30 @@ use std::time::{Duration, Instant};
 
 use crate::disk::{self, OnDisk, Open, Storage};
 
-/// What etcd allocates for a segment.
-const SEGMENT: u64 = 64 << 20;
+/// The size of the scratch file, which is about that of a WAL segment.
+const FILE_BYTES: u64 = 64 << 20;
 
-/// How much is written.
+/// The parameters of a measurement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Probe {
-    /// Bytes of each append: what a proposal or a batch of them takes.
+    /// The size of each append in bytes, which stands for one proposal or one batch.
     pub size: usize,
-    /// Appends, at most.
+    /// The maximum number of appends.
     pub count: u64,
-    /// Time, at most; the append that passes it is the last.
+    /// The time limit. No append starts after it has passed.
     pub time: Duration,
 }
 
-/// What was measured.
+/// The results of a measurement.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Pace {
-    /// Of each append: the time of the write, and that of the sync behind it.
+pub struct DiskTimings {
+    /// The duration of the write and of the sync, for each append.
     pub appends: Vec<(Duration, Duration)>,
-    /// Of all of them together.
+    /// The total duration.
     pub took: Duration,
 }
 
-/// Why there is no measurement.
+/// A measurement failed.
 #[derive(Debug, thiserror::Error)]
 pub enum SpeedError {
     #[error("{}: already exists; remove it if no other check is running", .0.display())]
@@ -44,8 +44,12 @@ pub enum SpeedError {
     Disk(#[from] disk::Error),
 }
 
-/// Measures in folder `dir`, which has to be there. `stop` is asked before each append.
-pub fn measure(dir: &Path, probe: Probe, stop: &dyn Fn() -> bool) -> Result<Pace, SpeedError> {
+/// Measures the disk of the existing directory `dir`. Ends early if `stop` returns true.
+pub fn measure(
+    dir: &Path,
+    probe: Probe,
+    stop: &dyn Fn() -> bool,
+) -> Result<DiskTimings, SpeedError> {
     measure_on(&OnDisk::default(), dir, probe, stop)
 }
 
@@ -54,28 +58,28 @@ fn measure_on(
     dir: &Path,
     probe: Probe,
     stop: &dyn Fn() -> bool,
-) -> Result<Pace, SpeedError> {
+) -> Result<DiskTimings, SpeedError> {
     let path = dir.join("etcd-disk-check.tmp");
     if storage.exists(&path)? {
         return Err(SpeedError::InTheWay(path));
     }
-    let result = fill(storage, &path, probe, stop);
+    let result = time_appends(storage, &path, probe, stop);
     let removed = if storage.exists(&path)? { storage.remove(&path) } else { Ok(()) };
-    let pace = result?;
+    let timings = result?;
     removed?;
-    Ok(pace)
+    Ok(timings)
 }
 
-fn fill(
+fn time_appends(
     storage: &dyn Storage,
     path: &Path,
     probe: Probe,
     stop: &dyn Fn() -> bool,
-) -> Result<Pace, SpeedError> {
+) -> Result<DiskTimings, SpeedError> {
     let file = storage.open(path, Open::New(0o600))?;
-    file.allocate(SEGMENT)?;
+    file.allocate(FILE_BYTES)?;
     file.sync_all()?;
-    // Not zeros: some disks take those for nothing.
+    // Write random bytes, because some disks optimize writes of zeros.
     let bytes: Vec<u8> = std::iter::repeat_with(|| fastrand::u8(..)).take(probe.size).collect();
     let size = u64::try_from(probe.size).unwrap_or(u64::MAX);
     let mut appends = Vec::new();
@@ -85,8 +89,8 @@ fn fill(
         if stop() || began.elapsed() >= probe.time {
             break;
         }
-        // A log goes on in a new segment; here the space of the one is used again.
-        if at + size > SEGMENT {
+        // A real WAL would start a new segment here. Wrap around to bound the file's size.
+        if at + size > FILE_BYTES {
             at = 0;
         }
         let start = Instant::now();
@@ -96,7 +100,7 @@ fn fill(
         appends.push((written - start, written.elapsed()));
         at += size;
     }
-    Ok(Pace { appends, took: began.elapsed() })
+    Ok(DiskTimings { appends, took: began.elapsed() })
 }
 
 #[cfg(test)]
@@ -107,16 +111,16 @@ mod tests {
     const PROBE: Probe = Probe { size: 100, count: 7, time: Duration::from_secs(3600) };
 
     #[test]
-    fn every_append_is_measured_and_nothing_is_left() {
+    fn every_append_is_timed_and_the_file_is_removed() {
         let storage = InMemory::new();
         storage.create_dir_all(Path::new("/d"), 0o700).unwrap();
-        let pace = measure_on(&storage, Path::new("/d"), PROBE, &|| false).unwrap();
-        assert_eq!(pace.appends.len(), 7);
+        let timings = measure_on(&storage, Path::new("/d"), PROBE, &|| false).unwrap();
+        assert_eq!(timings.appends.len(), 7);
         assert!(storage.list(Path::new("/d")).unwrap().is_empty());
     }
 
     #[test]
-    fn the_segment_is_used_again_when_it_is_full() {
+    fn writes_wrap_around_at_the_end_of_the_file() {
         let storage = InMemory::new();
         storage.create_dir_all(Path::new("/d"), 0o700).unwrap();
         let probe = Probe { size: 40 << 20, count: 3, ..PROBE };
@@ -127,16 +131,16 @@ mod tests {
     }
 
     #[test]
-    fn it_stops_when_told_and_cleans_up() {
+    fn stopped_measurement_removes_the_file() {
         let storage = InMemory::new();
         storage.create_dir_all(Path::new("/d"), 0o700).unwrap();
-        let pace = measure_on(&storage, Path::new("/d"), PROBE, &|| true).unwrap();
-        assert!(pace.appends.is_empty());
+        let timings = measure_on(&storage, Path::new("/d"), PROBE, &|| true).unwrap();
+        assert!(timings.appends.is_empty());
         assert!(storage.list(Path::new("/d")).unwrap().is_empty());
     }
 
     #[test]
-    fn somebody_elses_file_stays() {
+    fn existing_file_is_not_overwritten() {
         let storage = InMemory::new();
         storage.create_dir_all(Path::new("/d"), 0o700).unwrap();
         let path = Path::new("/d/etcd-disk-check.tmp");
@@ -147,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_that_is_not_there() {
+    fn missing_directory_is_named_in_the_error() {
         let error = measure_on(&InMemory::new(), Path::new("/no"), PROBE, &|| false).unwrap_err();
         assert!(error.to_string().contains("/no"), "{error}");
     }

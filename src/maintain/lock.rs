@@ -6,14 +6,14 @@ use std::time::{Duration, Instant};
 
 use crate::disk::{self, Handle, Lock, Open, Storage};
 
-/// What a database is opened for.
+/// Whether a database is opened for reading or for writing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Access {
     Read,
     Write,
 }
 
-/// Why a database was not had.
+/// A database could not be opened and locked.
 #[derive(Debug, thiserror::Error)]
 pub enum LockError {
     #[error("stat {}: no such file or directory", path.display())]
@@ -23,21 +23,22 @@ pub enum LockError {
 }
 
 impl LockError {
-    /// Whether somebody kept the lock for longer than the wait.
+    /// Returns whether waiting for the lock timed out.
     pub fn is_locked(&self) -> bool {
         matches!(self, Self::Disk(disk::Error::Locked { .. }))
     }
 }
 
-/// Opens the database at `path` and takes its lock, looking every 50 ms as bbolt does; a wait of zero is
-/// without end.
+/// Opens and locks the database at `path`.
+///
+/// Like bbolt, this tries the lock every 50 ms. A `wait` of zero waits forever.
 pub(super) fn lock_database(
     storage: &dyn Storage,
     path: &Path,
     access: Access,
     wait: Duration,
 ) -> Result<Arc<dyn Handle>, LockError> {
-    const PAUSE: Duration = Duration::from_millis(50);
+    const RETRY_INTERVAL: Duration = Duration::from_millis(50);
     let (open, lock) = match access {
         Access::Read => (Open::Read, Lock::DatabaseShared),
         Access::Write => (Open::Write, Lock::Database),
@@ -49,12 +50,12 @@ pub(super) fn lock_database(
         }
         let file = storage.open(path, open)?;
         while !file.try_lock(lock)? {
-            if !wait.is_zero() && start.elapsed() + PAUSE > wait {
+            if !wait.is_zero() && start.elapsed() + RETRY_INTERVAL > wait {
                 return Err(disk::Error::Locked { file: path.to_owned() }.into());
             }
-            std::thread::sleep(PAUSE);
+            std::thread::sleep(RETRY_INTERVAL);
         }
-        // A server that defragments puts another file in the place of the one it holds.
+        // A defragmentation may have replaced the file during the wait. If so, lock the new file.
         if file.is_current()? {
             return Ok(file);
         }

@@ -2,12 +2,12 @@
 //!
 //! ```text
 //!  bucket meta                3.5                3.6                    3.7
-//!  storageVersion             none               3.6.0                  3.7.0
-//!  term                       there              there                  there
+//!  storageVersion             absent             3.6.0                  3.7.0
+//!  term                       present            present                present
 //! ```
-//! Nothing else differs in the database. Lowering has to look at the log: entries after the newest
-//! snapshot record that the older server does not know stand in the way, and so does everything that
-//! no server of the target would start on. As etcdutl 3.7.
+//! Nothing else differs in the database. A downgrade also checks the WAL entries after the newest
+//! snapshot record, because the older server must be able to apply them. The rules are those of
+//! etcdutl 3.7.
 
 use std::convert::Infallible;
 use std::fmt;
@@ -23,11 +23,12 @@ use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::schema::{Bucket, Meta, StorageVersion, Undecodable, Version, keys};
 use crate::wal::{self, Entry, Payload, PayloadError, Start};
 
-/// The newest version that is known, and the oldest that can be asked for.
-const NEWEST: (i64, i64) = (3, 7);
-pub const OLDEST: (i64, i64) = (3, 5);
+/// The newest supported storage version.
+const NEWEST_VERSION: (i64, i64) = (3, 7);
+/// The oldest storage version that a migration can target, as major and minor version.
+pub const OLDEST_TARGET_VERSION: (i64, i64) = (3, 5);
 
-/// Why a migration was not made. The directory is as it was.
+/// A migration failed, and the directory is unchanged.
 #[derive(Debug, thiserror::Error)]
 pub enum MigrateError {
     #[error(transparent)]
@@ -40,19 +41,19 @@ pub enum MigrateError {
     Write(#[from] bolt::WriteError),
     #[error("{}: {source}", file.display())]
     Schema { file: PathBuf, source: Undecodable },
-    /// Neither a storage version nor a term: 3.4, or a server that has not applied anything yet.
+    /// The database has no storage version and no term. It is from etcd 3.4, or has no entry yet.
     #[error("missing term information")]
     Unmarked,
     #[error("{0}")]
     Obstacle(Box<Obstacle>),
     #[error("failed to open wal: {0}")]
     OpenLog(wal::Error),
-    /// By their names all segments begin above the snapshot that the log is read from.
+    /// According to their file names, all segments begin after the snapshot record to read from.
     #[error("failed to open wal: no WAL segment begins at or before index {index}")]
     NoSegment { index: u64 },
     #[error("failed to read wal: {}: byte {offset}: {problem}", file.display())]
     ReadLog { file: PathBuf, offset: u64, problem: String },
-    /// The log does not say where it begins.
+    /// The WAL lacks the snapshot record to read from.
     #[error(
         "failed to read wal: {}: the snapshot record at index {index} is missing", folder.display()
     )]
@@ -60,12 +61,12 @@ pub enum MigrateError {
 }
 
 impl MigrateError {
-    /// Whether a server kept the lock for longer than the wait.
+    /// Returns whether waiting for the database's lock timed out.
     pub fn is_locked(&self) -> bool {
         matches!(self, Self::Lock(error) if error.is_locked())
     }
 
-    /// The operation that failed, if one did.
+    /// Returns the underlying disk error, if there is one.
     pub fn disk(&self) -> Option<&disk::Error> {
         match self {
             Self::Disk(error) | Self::Lock(LockError::Disk(error)) => Some(error),
@@ -76,16 +77,16 @@ impl MigrateError {
     }
 }
 
-/// What stands in the way and `--force` passes over, in etcdutl's words where it has some.
+/// A problem that blocks a migration unless it is forced. The messages follow etcdutl's.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Obstacle {
-    /// The first step that is not known.
+    /// The migration involves an unknown version. `step` is the first such version.
     Unsupported { step: Version },
-    /// Another major version.
+    /// The migration would change the major version.
     Major,
-    /// The log needs a version above the target.
+    /// WAL entry `index` needs a newer version than the target.
     Log { needs: Version, target: Version, index: u64 },
-    /// An entry of the log that says nothing.
+    /// WAL entry `index` is not a valid request.
     NoRequest { index: u64 },
 }
 
@@ -109,20 +110,21 @@ impl fmt::Display for Obstacle {
     }
 }
 
-/// What a migration would do.
+/// The steps of a migration, and the problems that it would meet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
     pub current: Version,
     pub target: Version,
-    /// The versions it passes, the target last; empty if it is up to date.
+    /// The versions to pass through, ending with the target. Empty if no step is needed or
+    /// possible.
     pub steps: Vec<Version>,
-    /// What `--force` would pass over.
+    /// The problems that block the migration unless it is forced.
     pub obstacles: Vec<Obstacle>,
-    /// What no server of the target gets over, though etcdutl does not look: told, not refused.
+    /// Problems that etcdutl ignores, but that would stop a server of the target version.
     pub warnings: Vec<String>,
 }
 
-/// What has been done.
+/// The result of a migration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Migrated {
     pub plan: Plan,
@@ -130,7 +132,7 @@ pub struct Migrated {
     pub changed: bool,
 }
 
-/// What a migration of `directory` to `target` would do and what stands in its way. Reads only.
+/// Plans a migration of `directory` to `target` without changing anything.
 pub fn plan(
     storage: &Arc<dyn Storage>,
     directory: &DataDir,
@@ -140,10 +142,10 @@ pub fn plan(
     let file = lock_database(&**storage, &directory.database(), Access::Read, wait)?;
     let image = file.window(file.length()?)?;
     let current = current(Reader::open(&*image)?.tx())?;
-    made(&**storage, directory, current, target)
+    build_plan(&**storage, directory, current, target)
 }
 
-/// Migrates; what stands in the way is passed over if `force`.
+/// Migrates `directory` to `target`. With `force`, obstacles are ignored.
 pub fn migrate(
     storage: &Arc<dyn Storage>,
     directory: &DataDir,
@@ -155,7 +157,7 @@ pub fn migrate(
     let image = file.window(file.length()?)?;
     let current = current(Reader::open(&*image)?.tx())?;
     drop(image);
-    let plan = made(&**storage, directory, current, target)?;
+    let plan = build_plan(&**storage, directory, current, target)?;
     if plan.steps.is_empty() && plan.obstacles.is_empty() {
         return Ok(Migrated { plan, changed: false });
     }
@@ -174,7 +176,7 @@ pub fn migrate(
     Ok(Migrated { plan, changed: true })
 }
 
-/// The version that the database is of.
+/// Returns the database's storage version.
 fn current(tx: Tx<'_>) -> Result<Version, MigrateError> {
     let mut meta = Meta::default();
     if let Some(bucket) = tx.bucket(Bucket::Meta.name().as_bytes())? {
@@ -197,7 +199,7 @@ fn current(tx: Tx<'_>) -> Result<Version, MigrateError> {
     }
 }
 
-fn made(
+fn build_plan(
     storage: &dyn Storage,
     directory: &DataDir,
     current: Version,
@@ -210,21 +212,21 @@ fn made(
     if from == to {
         return Ok(plan);
     }
-    // As etcdutl: the log is read before the plan is made, whichever way it leads.
-    let log = Log::read(storage, directory.wal())?;
+    // Like etcdutl, read the WAL before planning, for upgrades as well as downgrades.
+    let requirements = WalRequirements::read(storage, directory.wal())?;
     if from.0 != to.0 {
         plan.obstacles.push(Obstacle::Major);
         return Ok(plan);
     }
     let mut minor = from.1;
     while minor != to.1 {
-        let left = minor;
+        let previous = minor;
         minor += if to.1 > minor { 1 } else { -1 };
         let step = Version::new(from.0, minor, 0);
-        // As etcdutl: of a step either way the higher version has to be known.
-        let higher = left.max(minor);
-        if (from.0, higher) > NEWEST {
-            // What lies beyond is not known either: `--force` goes there in one.
+        // As in etcdutl, the higher version of each step must be known, in either direction.
+        let higher = previous.max(minor);
+        if (from.0, higher) > NEWEST_VERSION {
+            // Plan no further steps. A forced migration goes straight to the target.
             let step = Version::new(from.0, higher, 0);
             plan.obstacles.push(Obstacle::Unsupported { step });
             plan.steps.push(plan.target.clone());
@@ -233,19 +235,19 @@ fn made(
         plan.steps.push(step);
     }
     if to < from
-        && let Some((needs, index)) = log.needs
+        && let Some((needs, index)) = requirements.needs
         && (needs.major, needs.minor) > to
     {
         let target = plan.target.clone();
         plan.obstacles.push(Obstacle::Log { needs, target, index });
     }
-    // As etcdutl: what the log asks for counts on the way down.
-    match log.no_request {
+    // As in etcdutl, the WAL's contents can only block a downgrade.
+    match requirements.invalid_request {
         Some(index) if to < from => plan.obstacles.push(Obstacle::NoRequest { index }),
         Some(index) => plan.warnings.push(Obstacle::NoRequest { index }.to_string()),
         None => {}
     }
-    if let Some(index) = log.v2_request.filter(|_| to >= (3, 7)) {
+    if let Some(index) = requirements.v2_request.filter(|_| to >= (3, 7)) {
         plan.warnings.push(format!(
             "WAL entry {index} is a v2 request, which etcd 3.7 cannot apply; run etcd 3.6 with \
              --snapshot-count 1 first"
@@ -254,18 +256,18 @@ fn made(
     Ok(plan)
 }
 
-/// What the log after its newest snapshot record asks of a server.
+/// What a server must support to apply the WAL entries after the newest snapshot record.
 #[derive(Default)]
-struct Log {
-    /// The highest version that an entry needs, and which one.
+struct WalRequirements {
+    /// The highest version that any entry needs, and the index of the first entry that needs it.
     needs: Option<(Version, u64)>,
-    /// A request of the v2 API.
+    /// The index of the first v2 request.
     v2_request: Option<u64>,
-    /// What is no request at all.
-    no_request: Option<u64>,
+    /// The index of the first entry that is not a valid request.
+    invalid_request: Option<u64>,
 }
 
-impl Log {
+impl WalRequirements {
     fn read(storage: &dyn Storage, folder: &Path) -> Result<Self, MigrateError> {
         let all = wal::look_at_all(storage, folder).map_err(MigrateError::OpenLog)?;
         let failed = |error: &wal::ReadAllError, wal: &wal::Wal, start| {
@@ -277,7 +279,7 @@ impl Log {
             wal::valid_snapshots(&all).map_err(|error| failed(&error, &all, Start::default()))?;
         let newest = snapshots.last().cloned().unwrap_or_default();
         let start = Start { index: newest.index, term: newest.term };
-        // As etcd: the segments are taken by their names.
+        // Like etcd, select the segments by their file names.
         let wal = wal::look_from(storage, folder, start.index).map_err(|error| match error {
             wal::Error::NotFound { index, .. } => MigrateError::NoSegment { index },
             error => MigrateError::OpenLog(error),
@@ -287,13 +289,13 @@ impl Log {
             let (folder, index) = (folder.to_owned(), start.index);
             return Err(MigrateError::NoStart { folder, index });
         }
-        let mut log = Self::default();
+        let mut requirements = Self::default();
         let each: Result<(), Infallible> = summary.each_entry(&wal, |entry| {
-            log.entry(entry);
+            requirements.entry(entry);
             Ok(())
         });
         let Ok(()) = each;
-        Ok(log)
+        Ok(requirements)
     }
 
     fn entry(&mut self, entry: &Entry<'_>) {
@@ -305,7 +307,7 @@ impl Log {
                 return;
             }
             Ok(Payload::V2(_)) | Err(PayloadError::Decode(_)) => {
-                self.no_request.get_or_insert(entry.index);
+                self.invalid_request.get_or_insert(entry.index);
                 return;
             }
         };
@@ -316,7 +318,7 @@ impl Log {
     }
 }
 
-/// The version whose servers first knew a request.
+/// Returns the oldest etcd version that understands `request`.
 fn needed_by(request: &InternalRaftRequest) -> (i64, i64) {
     if let Some(test) = &request.downgrade_version_test {
         let carried = Version::parse(&test.ver).map(|version| (version.major, version.minor));

@@ -26,9 +26,15 @@ pub use crate::schema::Version;
 pub use cluster::{ClusterError, InitialCluster, Resolver, cluster_id, member_id};
 pub(crate) use defrag::defrag_measured;
 pub use defrag::{DefragError, Defragmented, defrag};
-pub use disk_speed::{Pace, Probe, SpeedError, measure};
+pub use disk_speed::{DiskTimings, Probe, SpeedError, measure};
 pub use lock::LockError;
-pub use migrate::{MigrateError, Migrated, OLDEST, Obstacle, Plan, migrate, plan};
+pub use migrate::{MigrateError, Migrated, OLDEST_TARGET_VERSION, Obstacle, Plan, migrate, plan};
 pub use peer_url::PeerUrl;
 pub(crate) use restore::RestoreOptions;
-pub use restore::{Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_place, restore};
+pub use restore::{
+    Occupant, Restore, RestoreError, Restored, SEGMENT_BYTES, check_target, restore,
+};
+
+// Earlier names of released items.
+#[doc(hidden)]
+pub use self::{DiskTimings as Pace, OLDEST_TARGET_VERSION as OLDEST, check_target as check_place};

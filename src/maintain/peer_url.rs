@@ -1,5 +1,7 @@
-//! A peer URL as etcd takes one: what Go's `net/url` parses, and then a scheme, a host with a port and no
-//! path. The checks and their texts are Go 1.26's, in its order.
+//! Parses peer URLs as etcd does.
+//!
+//! A URL must first pass the syntax checks of Go's `net/url`, whose order and messages here match
+//! Go 1.26. An HTTP URL must then have a host and a port, and no path.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -7,7 +9,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use super::cluster::ClusterError;
 use crate::pb::quote::quote;
 
-/// Ordered by its text.
+/// A valid peer URL. URLs are ordered by their text.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PeerUrl {
     pub(super) text: String,
@@ -22,14 +24,14 @@ impl fmt::Display for PeerUrl {
     }
 }
 
-/// As Go quotes it.
+/// Quotes `text` like Go's `%q`.
 pub(super) fn quoted(text: &str) -> String {
     let mut out = Vec::new();
     quote(&mut out, text.as_bytes());
     String::from_utf8_lossy(&out).into_owned()
 }
 
-/// Host and port of `host:port` or `[host]:port`; none where there is no port, or more than one.
+/// Splits `host:port` or `[host]:port`. Returns `None` if there is no port or an extra colon.
 pub(super) fn split_host_port(address: &str) -> Option<(&str, &str)> {
     let (host, port) = if let Some(rest) = address.strip_prefix('[') {
         let (host, rest) = rest.split_once(']')?;
@@ -47,7 +49,7 @@ pub(super) fn split_host_port(address: &str) -> Option<(&str, &str)> {
     Some((host, port))
 }
 
-/// Digits behind a colon, or nothing.
+/// Accepts an empty string, or a colon followed by any number of digits.
 fn check_port(port: &str) -> Result<(), String> {
     let digits = |port: &str| port.bytes().all(|digit| digit.is_ascii_digit());
     match port.is_empty() || port.strip_prefix(':').is_some_and(digits) {
@@ -56,25 +58,25 @@ fn check_port(port: &str) -> Result<(), String> {
     }
 }
 
-/// What a host or a path may hold.
+/// Checks the percent escapes of a host or path, and the characters of a host.
 fn check_bytes(text: &str, is_host: bool) -> Result<(), String> {
     for (at, byte) in text.bytes().enumerate() {
         if byte == b'%' {
             let hex = text.as_bytes().get(at + 1..at + 3);
             let hex = hex.filter(|hex| hex.iter().all(u8::is_ascii_hexdigit));
-            // In a host only what is no ASCII may be escaped, and the sign of a zone.
+            // A host may escape only non-ASCII bytes and the `%` that starts an IPv6 zone.
             if hex.is_none_or(|hex| is_host && hex[0] < b'8' && hex != b"25") {
                 let end = (at + 3).min(text.len());
-                let wrong = String::from_utf8_lossy(&text.as_bytes()[at..end]);
-                return Err(format!("invalid URL escape {}", quoted(&wrong)));
+                let invalid = String::from_utf8_lossy(&text.as_bytes()[at..end]);
+                return Err(format!("invalid URL escape {}", quoted(&invalid)));
             }
         } else if is_host
             && byte.is_ascii()
             && !byte.is_ascii_alphanumeric()
             && !b"-_.~!$&'()*+,;=:[]<>\"".contains(&byte)
         {
-            let wrong = char::from(byte).to_string();
-            return Err(format!("invalid character {} in host name", quoted(&wrong)));
+            let invalid = char::from(byte).to_string();
+            return Err(format!("invalid character {} in host name", quoted(&invalid)));
         }
     }
     Ok(())
@@ -82,7 +84,7 @@ fn check_bytes(text: &str, is_host: bool) -> Result<(), String> {
 
 fn check_host(scheme: &str, host: &str) -> Result<(), String> {
     let Some(open) = host.rfind('[') else {
-        // Of these two a host has one colon at most.
+        // An HTTP host may have only one colon, so its port starts at the first.
         let colon = match scheme {
             "http" | "https" => host.find(':'),
             _ => host.rfind(':'),
@@ -95,7 +97,7 @@ fn check_host(scheme: &str, host: &str) -> Result<(), String> {
         return Err(problem.to_owned());
     };
     check_port(&host[close + 1..])?;
-    // A zone is behind an escaped %.
+    // `%25` starts the IPv6 zone.
     let address = host[1..close].split("%25").next().unwrap_or_default();
     check_bytes(address, true)?;
     if address.parse::<Ipv4Addr>().is_ok() {
@@ -107,8 +109,8 @@ fn check_host(scheme: &str, host: &str) -> Result<(), String> {
     }
 }
 
-/// Scheme, host and path, as `net/url` takes them apart.
-fn take_apart(url: &str) -> Result<(String, &str, &str), String> {
+/// Splits a URL into scheme, host and path as `net/url` does.
+fn split_url(url: &str) -> Result<(String, &str, &str), String> {
     if url.bytes().any(|byte| byte.is_ascii_control()) {
         return Err("net/url: invalid control character in URL".to_owned());
     }
@@ -143,12 +145,12 @@ fn take_apart(url: &str) -> Result<(String, &str, &str), String> {
 }
 
 impl PeerUrl {
-    /// As etcd: spaces around it are dropped, the scheme is lowered, nothing else is changed.
+    /// Parses a URL. Like etcd, this only trims whitespace and converts the scheme to lowercase.
     pub fn parse(input: &str) -> Result<Self, ClusterError> {
         let url = input.trim();
         let own = || url.to_owned();
         let bare = url.split('#').next().unwrap_or_default();
-        let (scheme, host, path) = take_apart(bare)
+        let (scheme, host, path) = split_url(bare)
             .map_err(|problem| ClusterError::Unparsable { url: bare.to_owned(), problem })?;
         match scheme.as_str() {
             "http" | "https" => {
@@ -166,7 +168,7 @@ impl PeerUrl {
         Ok(Self { text, scheme, host: host.to_owned(), path: path.to_owned() })
     }
 
-    /// Several, sorted by their text.
+    /// Parses several URLs and sorts them by their text.
     pub fn parse_all<'a>(
         list: impl IntoIterator<Item = &'a str>,
     ) -> Result<Vec<Self>, ClusterError> {
@@ -175,8 +177,8 @@ impl PeerUrl {
         Ok(urls)
     }
 
-    /// The host with an IP address in its one form.
-    fn normal_host(&self) -> String {
+    /// Returns the host and port, with any IP address in canonical form.
+    fn canonical_host(&self) -> String {
         let (host, port) = split_host_port(&self.host).unwrap_or((&self.host, ""));
         let port = if port.is_empty() { String::new() } else { format!(":{port}") };
         match host.trim_matches(['[', ']']).parse::<IpAddr>() {
@@ -189,8 +191,8 @@ impl PeerUrl {
         }
     }
 
-    pub(super) fn same_place(&self, other: &Self) -> bool {
-        let key = |url: &Self| (url.scheme.clone(), url.normal_host(), url.path.clone());
+    pub(super) fn same_endpoint(&self, other: &Self) -> bool {
+        let key = |url: &Self| (url.scheme.clone(), url.canonical_host(), url.path.clone());
         key(self) == key(other)
     }
 }
@@ -204,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn urls_are_taken_as_etcd_takes_them() {
+    fn urls_are_accepted_and_rejected_as_in_etcd() {
         for url in [
             "http://localhost:2380",
             "https://[::1]:1",

@@ -1,19 +1,20 @@
 //! Creates one member of a new cluster from a snapshot, as `etcdutl snapshot restore` does.
 //!
 //! ```text
-//!  snapshot --copy, SHA-256 on the way--> <data-dir>/member.unfinished/snap/db      (place, copy)
-//!     members of the old cluster out, of the new one in; index = number of members, term 1
-//!     [key row and mark of a compaction, if the revision is to be lifted]
-//!  member.unfinished/wal/0..0-0..0.wal     conf changes 1..n, state (1, smallest id, n), snapshot (n, 1)
-//!  member.unfinished/snap/..1-..n.snap
-//!  all synced, then member.unfinished -> member
+//!  1. Copy the snapshot to <data-dir>/member.unfinished/snap/db, and verify its SHA-256.
+//!  2. Replace the members. Set the consistent index to n, their number, and the term to 1.
+//!     With --bump-revision, add an empty row at the new revision and schedule a compaction there.
+//!  3. Write the WAL: n conf changes, a hard state (term 1, vote for the lowest ID, commit n)
+//!     and a snapshot record (index n, term 1). Write the matching .snap file.
+//!  4. Sync everything, and rename member.unfinished to member.
 //! ```
 //!
-//! Unlike etcd's, what is interrupted is called unfinished, and what fails is taken away again.
+//! Unlike etcdutl, a failed restore removes its files, and a killed one leaves only `.unfinished`
+//! data.
 
 mod copy;
 mod owner;
-mod place;
+mod target;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -32,34 +33,34 @@ use crate::wal::{
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
 
 use copy::{SnapshotFile, Source};
-pub use place::Occupant;
-use place::Place;
+pub use target::Occupant;
+use target::Target;
 
-/// What is to be restored, and as what.
+/// The source and the target of a restore.
 #[derive(Debug, Clone)]
 pub struct Restore<'a> {
     /// The saved snapshot, or a database copied from a data directory.
     pub snapshot: &'a Path,
-    /// This member, one of the cluster's.
+    /// The name of the member to create, which must be in `cluster`.
     pub name: &'a str,
-    /// A verified one.
+    /// The new cluster. The caller must check it with [`InitialCluster::verify`].
     pub cluster: &'a InitialCluster,
-    /// What makes the ids differ from those of another cluster with the same URLs.
+    /// The cluster token, which gives clusters with the same URLs different IDs.
     pub token: &'a str,
-    /// Must not be there, or be empty.
+    /// The data directory, which must be empty or not exist.
     pub data_dir: &'a Path,
-    /// Must not be there; `<data-dir>/member/wal` if none.
+    /// The WAL directory, which must not exist. The default is `<data-dir>/member/wal`.
     pub wal_dir: Option<&'a Path>,
-    /// Take a file without a SHA-256, and do not compare one that is there.
+    /// Whether to skip verifying the SHA-256, and to accept a file without one.
     pub skip_hash_check: bool,
-    /// The database lies at `<data-dir>/member.unfinished/snap/db` already, as a storage of one's own
-    /// shows it: it is not copied.
+    /// Whether to skip the copy, because the [`Storage`] already presents the database at
+    /// `<data-dir>/member.unfinished/snap/db`.
     pub placed: bool,
-    /// Lift the revision by this much and mark all below as compacted; 0: leave it.
+    /// If not 0, raises the revision by this amount and marks all earlier revisions as compacted.
     pub bump_revision: u64,
-    /// Whose log and `.snap` are written.
+    /// The etcd release whose WAL and `.snap` encodings are written.
     pub release: Release,
-    /// Space claimed for the log.
+    /// The number of bytes to preallocate for the WAL segment.
     pub segment_bytes: u64,
 }
 
@@ -74,13 +75,13 @@ pub(crate) struct RestoreOptions {
 }
 
 impl RestoreOptions {
-    /// Like [`check_place`], with these options.
+    /// Like [`check_target`], with these options.
     pub(crate) fn check_place(
         &self,
         storage: &dyn Storage,
         plan: &Restore<'_>,
     ) -> Result<(), RestoreError> {
-        Place::find(storage, plan, self.adopt_directory).map(drop)
+        Target::check(storage, plan, self.adopt_directory).map(drop)
     }
 
     /// Like [`restore`], with these options.
@@ -89,43 +90,43 @@ impl RestoreOptions {
         storage: &Arc<dyn Storage>,
         plan: &Restore<'_>,
     ) -> Result<Restored, RestoreError> {
-        let mut place = Place::find(&**storage, plan, self.adopt_directory)?;
+        let mut target = Target::check(&**storage, plan, self.adopt_directory)?;
         let source = match &self.image {
             _ if plan.placed => None,
             Some(image) => Some(Source::Image(image.clone())),
             None => Some(Source::File(SnapshotFile::open(&**storage, plan)?)),
         };
-        make(storage, plan, source.as_ref(), &mut place).inspect_err(|_| place.undo())
+        build_member(storage, plan, source.as_ref(), &mut target).inspect_err(|_| target.undo())
     }
 }
 
-/// What etcd claims for a segment of its log.
+/// The size that etcd preallocates for a WAL segment, in bytes.
 pub const SEGMENT_BYTES: u64 = 64_000_000;
 
-/// What was made.
+/// The result of a restore.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Restored {
     pub member_id: u64,
     pub cluster_id: u64,
-    /// Ids and names of all members, by id.
+    /// The ID and name of each member, sorted by ID.
     pub members: Vec<(u64, String)>,
-    /// The newest revision; 0 if there is no row.
+    /// The revision of the newest row, or 0 if there are no rows.
     pub revision: i64,
 }
 
-/// Why nothing was restored. The words are etcdutl's where it has some.
+/// A restore failed. The messages match etcdutl's where it has the same error.
 #[derive(Debug, thiserror::Error)]
 pub enum RestoreError {
     #[error("data-dir {:?} not empty or could not be read", data_dir.display().to_string())]
     Occupied { data_dir: PathBuf, occupant: Occupant },
     #[error("wal-dir {:?} exists", wal_dir.display().to_string())]
     WalExists { wal_dir: PathBuf },
-    /// The log would be made under a name that is taken.
+    /// The temporary directory for the WAL already exists.
     #[error(
         "wal-dir {:?}: {:?} exists", wal_dir.display().to_string(), unfinished.display().to_string()
     )]
     WalUnfinished { wal_dir: PathBuf, unfinished: PathBuf },
-    /// Only the place that it has by itself is one there.
+    /// The WAL directory is inside the member directory, but is not the default `member/wal`.
     #[error(
         "wal-dir {:?} is inside {:?}; choose a path outside it, or omit --wal-dir",
         wal_dir.display().to_string(), member.display().to_string()
@@ -143,17 +144,17 @@ pub enum RestoreError {
     Source(disk::Error),
     #[error("{}: a server has it open", file.display())]
     InUse { file: PathBuf },
-    /// No longer than a SHA-256.
+    /// The file is too short to hold anything but a SHA-256.
     #[error("{}: expected a snapshot, found {length} bytes", file.display())]
     Short { file: PathBuf, length: u64 },
     #[error("snapshot missing hash but --skip-hash-check=false")]
     NoHash,
     #[error("{}: expected SHA-256 {}, found {}", file.display(), hex::encode(expected), hex::encode(found))]
     Hash { file: PathBuf, expected: Vec<u8>, found: Vec<u8> },
-    /// A server would take the data for new, and what was compacted for there.
+    /// A server would treat the data as new, or serve revisions that were compacted.
     #[error("{}: the required bucket {bucket} is missing", file.display())]
     NoBucket { file: PathBuf, bucket: &'static str },
-    /// A key of bucket `key` that is none; found where the newest revision was looked for.
+    /// The last key of the `key` bucket is not a valid revision.
     #[error("{}: cannot parse revision key: {key:02x?} err: {source}", file.display())]
     RowKey { file: PathBuf, key: Vec<u8>, source: BadRowKey },
     #[error("--bump-revision {bump}: revision {revision} would overflow")]
@@ -172,25 +173,23 @@ impl From<bolt::Error> for RestoreError {
     }
 }
 
-/// Looks whether the place of a restore is free, as [`restore`] does before anything else.
-///
-/// # Errors
-/// It is not.
-pub fn check_place(storage: &dyn Storage, plan: &Restore<'_>) -> Result<(), RestoreError> {
+/// Checks that the target directories are available. [`restore`] also does this first.
+pub fn check_target(storage: &dyn Storage, plan: &Restore<'_>) -> Result<(), RestoreError> {
     RestoreOptions::default().check_place(storage, plan)
 }
 
-/// Makes the data directory. When it returns, all of it is durable; after an error nothing is left
-/// that was not there before.
+/// Creates a data directory from a snapshot.
+///
+/// On success, all files are durable. On failure, the unfinished files are removed.
 pub fn restore(storage: &Arc<dyn Storage>, plan: &Restore<'_>) -> Result<Restored, RestoreError> {
     RestoreOptions::default().restore(storage, plan)
 }
 
-fn make(
+fn build_member(
     storage: &Arc<dyn Storage>,
     plan: &Restore<'_>,
     source: Option<&Source>,
-    place: &mut Place<'_>,
+    target: &mut Target<'_>,
 ) -> Result<Restored, RestoreError> {
     let ids = plan.cluster.ids(plan.token)?;
     let members: Vec<Member> = ids
@@ -207,25 +206,27 @@ fn make(
     };
     let cluster_id = cluster_id(ids.iter().map(|(id, _)| *id));
 
-    // Kept to the end, and with it the lock.
-    let copy = place.make(plan.placed)?;
+    // This handle holds the database's lock until the restore ends.
+    let copy = target.create(plan.placed)?;
     if let Some((copy, source)) = copy.as_ref().zip(source) {
         source.copy_to(&**copy)?;
     }
-    let revision = change(&**storage, copy.clone(), &place.db(), &members, plan)
-        .map_err(|error| of_snapshot(error, plan.snapshot))?;
+    let revision = update_database(&**storage, copy.clone(), &target.db(), &members, plan)
+        .map_err(|error| blame_snapshot(error, plan.snapshot))?;
 
     let metadata = Metadata { node_id: member_id, cluster_id };
-    log(storage, &place.log(), &place.snap(), metadata, &members, plan)?;
-    storage.sync_dir(&place.snap())?;
-    storage.sync_dir(parent_of(&place.snap()))?;
-    place.name()?;
+    write_wal_and_snap(storage, &target.wal(), &target.snap(), metadata, &members, plan)?;
+    storage.sync_dir(&target.snap())?;
+    storage.sync_dir(parent_of(&target.snap()))?;
+    target.publish()?;
     let members = ids.into_iter().map(|(id, name)| (id, name.to_owned())).collect();
     Ok(Restored { member_id, cluster_id, members, revision })
 }
 
-/// What is wrong in the copy is wrong at the same byte of the snapshot, which is there still.
-fn of_snapshot(mut error: RestoreError, snapshot: &Path) -> RestoreError {
+/// Makes an error about the copy name the snapshot instead.
+///
+/// The copy is about to be removed, and the snapshot has the same damage at the same offset.
+fn blame_snapshot(mut error: RestoreError, snapshot: &Path) -> RestoreError {
     use bolt::Error::{Corrupt, Disk, Empty, NoMeta, Outside};
     let file = match &mut error {
         RestoreError::Db(bolt::WriteError::Read(read)) => match read {
@@ -242,8 +243,8 @@ fn of_snapshot(mut error: RestoreError, snapshot: &Path) -> RestoreError {
     error
 }
 
-/// Puts the new cluster into the database: members, index and term; lifts the revision. The newest.
-fn change(
+/// Writes the new members, index and term, and bumps the revision. Returns the newest revision.
+fn update_database(
     storage: &dyn Storage,
     copy: Option<Arc<dyn Handle>>,
     path: &Path,
@@ -256,7 +257,7 @@ fn change(
         None => Db::open(storage, path, &options)?,
     };
     let bump = plan.bump_revision;
-    let mut newest = newest(&mut db, path)?;
+    let mut newest = newest_revision(&mut db, path)?;
     let mut tx = db.begin()?;
     for bucket in [Bucket::Members, Bucket::MembersRemoved] {
         let id = tx.bucket_or_create(bucket.name().as_bytes())?;
@@ -265,15 +266,15 @@ fn change(
         }
     }
     tx.bucket_or_create(Bucket::Cluster.name().as_bytes())?;
-    let vital = |tx: &mut bolt::WriteTx<'_>, bucket: Bucket| {
+    let required = |tx: &mut bolt::WriteTx<'_>, bucket: Bucket| {
         let missing = || RestoreError::NoBucket { file: path.to_owned(), bucket: bucket.name() };
         tx.bucket(bucket.name().as_bytes())?.ok_or_else(missing)
     };
-    let (rows, meta) = (vital(&mut tx, Bucket::Key)?, vital(&mut tx, Bucket::Meta)?);
+    let (rows, meta) = (required(&mut tx, Bucket::Key)?, required(&mut tx, Bucket::Meta)?);
     if bump > 0 {
         let too_far = RestoreError::TooFar { bump, revision: newest.main };
         let main = i64::try_from(bump).ok().and_then(|bump| newest.main.checked_add(bump));
-        // There has to be room for more.
+        // Leave room for future revisions.
         let main = main.filter(|main| *main <= Revision::LAST);
         newest = Revision::new(main.ok_or(too_far)?, 0);
         tx.put(rows, &newest.encode(), &[])?;
@@ -289,8 +290,8 @@ fn change(
     Ok(newest.main)
 }
 
-/// The newest revision of a database.
-fn newest(db: &mut Db, path: &Path) -> Result<Revision, RestoreError> {
+/// Returns the revision of the last row, or revision 0 if there are no rows.
+fn newest_revision(db: &mut Db, path: &Path) -> Result<Revision, RestoreError> {
     let snapshot = db.snapshot()?;
     let Some(rows) = snapshot.tx().bucket(Bucket::Key.name().as_bytes())? else {
         return Ok(Revision::default());
@@ -307,18 +308,18 @@ fn newest(db: &mut Db, path: &Path) -> Result<Revision, RestoreError> {
     }
 }
 
-/// Writes the log that begins the cluster, and the `.snap` that stands at its end.
-fn log(
+/// Writes the new cluster's WAL, and the `.snap` file for its last entry.
+fn write_wal_and_snap(
     storage: &Arc<dyn Storage>,
-    wal_folder: &Path,
-    snap_folder: &Path,
+    wal_dir: &Path,
+    snap_dir: &Path,
     metadata: Metadata,
     members: &[Member],
     plan: &Restore<'_>,
 ) -> Result<(), RestoreError> {
     let (release, segment_bytes) = (plan.release, plan.segment_bytes);
     let options = wal::Options { release, ahead: Ahead::Never, segment_bytes };
-    let mut writer = wal::create(storage, wal_folder, metadata, &options)?;
+    let mut writer = wal::create(storage, wal_dir, metadata, &options)?;
     let changes: Vec<Vec<u8>> = members
         .iter()
         .map(|member| {
@@ -337,7 +338,7 @@ fn log(
     writer.append(entries, Some(state))?;
 
     let voters = members.iter().map(|member| member.id).collect();
-    // As etcdutl: up to 3.6 it writes a false, later it leaves the field out.
+    // etcdutl 3.6 and earlier write an explicit false. Later releases omit the field.
     let auto_leave = release.writes_unset().then_some(false);
     let conf_state = ConfState { voters, auto_leave, ..ConfState::default() };
     let stored: Vec<snap::Member> = members
@@ -353,9 +354,9 @@ fn log(
     let json = snap::generate(&membership, release);
     let name = SnapName { term: 1, index: count };
     let bytes = snap::encode(name, &json, &conf_state, release);
-    snap::save(&**storage, snap_folder, name, &bytes)?;
+    snap::save(&**storage, snap_dir, name, &bytes)?;
     let mark = SnapshotRecord { index: count, term: 1, conf_state: Some(conf_state) };
     writer.append_snapshot(&mark)?;
-    storage.sync_dir(parent_of(wal_folder))?;
+    storage.sync_dir(parent_of(wal_dir))?;
     Ok(())
 }

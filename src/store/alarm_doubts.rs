@@ -12,7 +12,7 @@ use crate::schema::Version;
 /// The skipped requests whose outcome is unknown.
 #[derive(Debug, Default)]
 pub(crate) struct AlarmDoubts {
-    /// The indexes of the first and the last one.
+    /// The indexes of the first and the last such request.
     span: Option<(u64, u64)>,
     count: u64,
     /// CORRUPT was active during the current NOSPACE alarm.

@@ -10,7 +10,7 @@ use std::ops::ControlFlow;
 
 use bytes::Bytes;
 
-use super::view::{View, Walked};
+use super::view::{View, WalkOutcome};
 use super::writer::{Txn, Writer};
 use super::{Error, load};
 use crate::mvcc::{KeyRange, KeyValue, OutOfRange};
@@ -27,7 +27,7 @@ use crate::pb::etcdserverpb::{
 use crate::pb::mvccpb;
 use crate::schema::{Bucket, Row};
 
-/// Why a request is answered with an error, in etcd's words.
+/// The reason for which a request is rejected. The messages are etcd's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Refusal {
     #[error("{}", errors::KEY_NOT_FOUND)]
@@ -49,29 +49,29 @@ pub enum Refusal {
 /// Why a request could not be applied.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
-    /// It is answered with an error; nothing has changed.
+    /// The request was rejected, and nothing changed.
     #[error(transparent)]
     Refused(#[from] Refusal),
-    /// The key space itself has failed.
+    /// The store failed, and the caller must stop applying requests.
     #[error(transparent)]
     Broken(#[from] Error),
 }
 
-/// What a request has come to.
+/// The result of an applied request.
 #[derive(Debug)]
 pub enum Applied {
     Put(PutResponse),
     DeleteRange(DeleteRangeResponse),
     Txn(TxnResponse),
-    /// The alarms that the request was about: asked for, raised, or lowered.
+    /// The alarms that the request listed, activated or deactivated.
     Alarm(Vec<AlarmMember>),
-    /// Compaction and leases: done, and there is nothing to say but the revision.
+    /// A compaction or lease request succeeded. These have no result besides the revision.
     Done,
-    /// Not of the key space: membership, versions, auth.
+    /// The request changes membership, versions or auth, which the caller handles.
     Elsewhere,
 }
 
-/// A request of the log that is about the key space, wherever it is kept.
+/// The operation in a logged request.
 #[derive(Debug, Clone, Copy)]
 pub enum Op<'r> {
     Put(&'r PutRequest),
@@ -82,12 +82,12 @@ pub enum Op<'r> {
     LeaseRevoke(&'r LeaseRevokeRequest),
     LeaseCheckpoint(&'r LeaseCheckpointRequest),
     Alarm(&'r AlarmRequest),
-    /// Not of the key space: membership, versions, auth.
+    /// A membership, version or auth request, which does not affect the key space.
     Elsewhere,
 }
 
 impl<'r> Op<'r> {
-    /// What a request of the log asks; if it asks several things, the first, as etcd takes it.
+    /// Returns the operation in `request`. If several fields are set, the first wins, as in etcd.
     pub fn of(request: &'r InternalRaftRequest) -> Self {
         None.or(request.put.as_ref().map(Self::Put))
             .or(request.delete_range.as_ref().map(Self::DeleteRange))
@@ -101,20 +101,21 @@ impl<'r> Op<'r> {
     }
 }
 
-/// Answers the ranges of a transaction; their headers are made here. Where none is given no answers
-/// are made at all.
+/// A callback that serves the range operations of a transaction. The transaction sets the headers.
+///
+/// With `None`, range operations are skipped and their responses stay empty.
 pub type Ranges<'r> =
     Option<&'r mut dyn FnMut(&View, &RangeRequest) -> Result<RangeResponse, Error>>;
 
-/// As etcd: seconds that a lease may be granted at most.
-const TTL_MOST: i64 = 9_000_000_000;
+/// etcd's maximum lease TTL, in seconds.
+const MAX_LEASE_TTL: i64 = 9_000_000_000;
 
-/// The alarms that are raised, by member and kind.
+/// The active alarms, as pairs of member ID and alarm type.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Alarms(BTreeSet<(u64, i32)>);
 
 impl Alarms {
-    /// Those that a database holds.
+    /// Reads the alarms from the database.
     pub fn load(view: &View) -> Result<Self, Error> {
         let (tx, mut alarms) = (view.base().tx(), BTreeSet::new());
         load::each(tx, Bucket::Alarm, |key, value| {
@@ -134,22 +135,24 @@ impl Alarms {
         self.0.iter().map(|&(member_id, alarm)| AlarmMember { member_id, alarm })
     }
 
-    /// Raises, lowers or lists: those that the answer names. As etcd: raising none does nothing;
-    /// what is raised already is named again, what was not raised is not.
+    /// Lists (action 0), activates (1) or deactivates (2) alarms, and returns those to report.
+    ///
+    /// As in etcd, activating type NONE does nothing. Activating an active alarm reports it again,
+    /// but deactivating an inactive alarm reports nothing.
     fn apply(&mut self, writer: &mut Writer, request: &AlarmRequest) -> Vec<AlarmMember> {
         use prost::Message;
         let alarm = AlarmMember { member_id: request.member_id, alarm: request.alarm };
-        let place = (request.member_id, request.alarm);
+        let alarm_id = (request.member_id, request.alarm);
         let none = AlarmType::None as i32;
-        let (changed, named) = match request.action {
+        let (changed, reported) = match request.action {
             0 => {
-                let asked = |alarm: &AlarmMember| [none, alarm.alarm].contains(&request.alarm);
-                return self.iter().filter(asked).collect();
+                let requested = |alarm: &AlarmMember| [none, alarm.alarm].contains(&request.alarm);
+                return self.iter().filter(requested).collect();
             }
-            1 if request.alarm != none => (self.0.insert(place), true),
+            1 if request.alarm != none => (self.0.insert(alarm_id), true),
             2 => {
-                let lowered = self.0.remove(&place);
-                (lowered, lowered)
+                let removed = self.0.remove(&alarm_id);
+                (removed, removed)
             }
             _ => (false, false),
         };
@@ -157,35 +160,39 @@ impl Alarms {
             let value = (request.action == 1).then(Vec::new);
             writer.set(Bucket::Alarm, alarm.encode_to_vec(), value);
         }
-        if named { vec![alarm] } else { Vec::new() }
+        if reported { vec![alarm] } else { Vec::new() }
     }
 
-    /// What the raised alarms forbid; `nested` is whether puts of nested transactions count.
+    /// Rejects `op` if an active alarm forbids it.
+    ///
+    /// If `nested` is true, NOSPACE also applies to puts in nested transactions.
     pub(super) fn allow(&self, op: Op<'_>, nested: bool) -> Result<(), Refusal> {
         if self.0.is_empty() {
             return Ok(());
         }
-        let free = matches!(op, Op::LeaseCheckpoint(_) | Op::Alarm(_) | Op::Elsewhere);
-        if !free && self.raised(AlarmType::Corrupt) {
+        let exempt = matches!(op, Op::LeaseCheckpoint(_) | Op::Alarm(_) | Op::Elsewhere);
+        if !exempt && self.raised(AlarmType::Corrupt) {
             return Err(Refusal::Corrupt);
         }
-        let costs = match op {
+        let uses_space = match op {
             Op::Put(_) | Op::LeaseGrant(_) => true,
-            Op::Txn(txn) => puts(txn, nested),
+            Op::Txn(txn) => contains_put(txn, nested),
             _ => false,
         };
-        if costs && self.raised(AlarmType::Nospace) {
+        if uses_space && self.raised(AlarmType::Nospace) {
             return Err(Refusal::NoSpace);
         }
         Ok(())
     }
 }
 
-/// Applies a request. What it changes is visible from the next [`Writer::publish`] on. `as_3_6` is
-/// whether the cluster is 3.6 or later: checkpoints of leases are stored then.
+/// Applies a request. Its changes become visible at the next [`Writer::publish`].
+///
+/// `as_3_6` selects the rules of etcd 3.6 and later, which store lease checkpoints and enforce
+/// NOSPACE in nested transactions.
 ///
 /// # Errors
-/// Refused, with nothing changed; or the key space has failed.
+/// Fails if the request is rejected or the store fails. See [`Failure`].
 pub fn apply(
     writer: &mut Writer,
     alarms: &mut Alarms,
@@ -210,7 +217,7 @@ pub fn apply(
         }
         Op::LeaseCheckpoint(checkpoint) => {
             for each in &checkpoint.checkpoints {
-                // As etcd: one whose lease has gone meanwhile is passed over.
+                // As in etcd, a checkpoint for a lease that no longer exists is ignored.
                 writer.checkpoint(each.id, each.remaining_ttl, as_3_6);
             }
         }
@@ -220,13 +227,12 @@ pub fn apply(
     Ok(Applied::Done)
 }
 
-/// Whether a transaction puts anything, in either branch. As etcd: up to 3.5 what is nested in it did
-/// not count.
-fn puts(txn: &TxnRequest, nested: bool) -> bool {
-    // Nesting is bounded where the request is decoded.
+/// Returns whether either branch contains a put. etcd 3.5 and earlier ignore nested transactions.
+fn contains_put(txn: &TxnRequest, nested: bool) -> bool {
+    // The request decoder bounds the recursion.
     txn.success.iter().chain(&txn.failure).any(|op| match &op.request {
         Some(Request::RequestPut(_)) => true,
-        Some(Request::RequestTxn(inside)) => nested && puts(inside, nested),
+        Some(Request::RequestTxn(nested_txn)) => nested && contains_put(nested_txn, nested),
         _ => false,
     })
 }
@@ -236,7 +242,7 @@ pub(crate) fn check_grant(grant: &LeaseGrantRequest) -> Result<(), Refusal> {
     if grant.id == 0 {
         return Err(Refusal::LeaseNotFound);
     }
-    if grant.ttl > TTL_MOST { Err(Refusal::LeaseTtl) } else { Ok(()) }
+    if grant.ttl > MAX_LEASE_TTL { Err(Refusal::LeaseTtl) } else { Ok(()) }
 }
 
 fn lease_grant(writer: &mut Writer, grant: &LeaseGrantRequest) -> Result<(), Refusal> {
@@ -244,19 +250,19 @@ fn lease_grant(writer: &mut Writer, grant: &LeaseGrantRequest) -> Result<(), Ref
     if writer.grant(grant.id, grant.ttl) { Ok(()) } else { Err(Refusal::LeaseExists) }
 }
 
-/// A put on its own.
+/// Applies a put as its own transaction.
 pub fn put(writer: &mut Writer, request: &PutRequest) -> Result<PutResponse, Failure> {
     let mut txn = writer.txn();
     if request.lease != 0 && txn.leases().get(request.lease).is_none() {
         return Err(Refusal::LeaseNotFound.into());
     }
-    let response = put_in(&mut txn, request)?;
+    let response = put_in_txn(&mut txn, request)?;
     txn.finish();
     Ok(response)
 }
 
-/// The record of a key as a message.
-fn message(record: &KeyValue<'_>) -> mvccpb::KeyValue {
+/// Copies a stored record into a response message.
+fn to_message(record: &KeyValue<'_>) -> mvccpb::KeyValue {
     mvccpb::KeyValue {
         key: Bytes::copy_from_slice(record.key),
         create_revision: record.create,
@@ -267,17 +273,17 @@ fn message(record: &KeyValue<'_>) -> mvccpb::KeyValue {
     }
 }
 
-/// A put whose lease is known to be there.
-fn put_in(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, Failure> {
-    let keeps = request.ignore_value || request.ignore_lease;
-    if !keeps && !request.prev_kv {
+/// Applies a put within `txn`. The caller must check that the lease exists.
+fn put_in_txn(txn: &mut Txn<'_>, request: &PutRequest) -> Result<PutResponse, Failure> {
+    let reuses_previous = request.ignore_value || request.ignore_lease;
+    if !reuses_previous && !request.prev_kv {
         txn.put(&request.key, &request.value, request.lease);
         return Ok(PutResponse::default());
     }
-    let before = txn.record(&request.key, |record| message(&record))?;
+    let before = txn.record(&request.key, |record| to_message(&record))?;
     let (mut value, mut lease) = (&request.value, request.lease);
     match &before {
-        None if keeps => return Err(Refusal::KeyNotFound.into()),
+        None if reuses_previous => return Err(Refusal::KeyNotFound.into()),
         Some(before) => {
             if request.ignore_value {
                 value = &before.value;
@@ -300,7 +306,7 @@ fn delete_range(
     let mut prev_kvs = Vec::new();
     if request.prev_kv {
         txn.now().range(range, 0, 0, |found| {
-            prev_kvs.push(found.record(|record| message(&record))?);
+            prev_kvs.push(found.record(|record| to_message(&record))?);
             Ok(ControlFlow::Continue(()))
         })?;
     }
@@ -308,38 +314,39 @@ fn delete_range(
     Ok(DeleteRangeResponse { deleted, prev_kvs, ..DeleteRangeResponse::default() })
 }
 
-/// Which branch is taken, and of each transaction nested in it the same.
-struct Path {
+/// The outcome of the comparisons of a transaction, and of the nested ones in its chosen branch.
+struct Branches {
     succeeded: bool,
-    nested: Vec<Path>,
+    nested: Vec<Branches>,
 }
 
-fn taken(request: &TxnRequest, succeeded: bool) -> &[RequestOp] {
+fn chosen_ops(request: &TxnRequest, succeeded: bool) -> &[RequestOp] {
     if succeeded { &request.success } else { &request.failure }
 }
 
-/// A transaction.
+/// Applies a transaction.
 pub fn txn(
     writer: &mut Writer,
     request: &TxnRequest,
     mut ranges: Ranges<'_>,
 ) -> Result<TxnResponse, Failure> {
     let mut txn = writer.txn();
-    let path = choose(&txn, request)?;
-    check(&txn, request, &path, &mut None)?;
-    let response = run(&mut txn, request, &path, &mut ranges).map_err(|failure| match failure {
-        // Half a transaction is in the key space: nothing may follow it.
-        Failure::Refused(refusal) => {
-            let reason = format!("a transaction was refused after it had written: {refusal}");
-            Failure::Broken(Error::Stopped { reason })
-        }
-        broken @ Failure::Broken(_) => broken,
-    })?;
+    let branches = choose_branches(&txn, request)?;
+    check(&txn, request, &branches, &mut None)?;
+    let response =
+        run(&mut txn, request, &branches, &mut ranges).map_err(|failure| match failure {
+            // The transaction is partly applied and cannot be rolled back, so the store must stop.
+            Failure::Refused(refusal) => {
+                let reason = format!("a transaction failed after its first write: {refusal}");
+                Failure::Broken(Error::Stopped { reason })
+            }
+            broken @ Failure::Broken(_) => broken,
+        })?;
     txn.finish();
     Ok(response)
 }
 
-fn choose(txn: &Txn<'_>, request: &TxnRequest) -> Result<Path, Error> {
+fn choose_branches(txn: &Txn<'_>, request: &TxnRequest) -> Result<Branches, Error> {
     let mut succeeded = true;
     for compare in &request.compare {
         if !holds(txn, compare)? {
@@ -348,15 +355,15 @@ fn choose(txn: &Txn<'_>, request: &TxnRequest) -> Result<Path, Error> {
         }
     }
     let mut nested = Vec::new();
-    for op in taken(request, succeeded) {
-        if let Some(Request::RequestTxn(inside)) = &op.request {
-            nested.push(choose(txn, inside)?);
+    for op in chosen_ops(request, succeeded) {
+        if let Some(Request::RequestTxn(nested_txn)) = &op.request {
+            nested.push(choose_branches(txn, nested_txn)?);
         }
     }
-    Ok(Path { succeeded, nested })
+    Ok(Branches { succeeded, nested })
 }
 
-/// Whether every key of a comparison compares as it says.
+/// Returns whether a comparison is true for every key in its range.
 fn holds(txn: &Txn<'_>, compare: &Compare) -> Result<bool, Error> {
     if !compare.range_end.is_empty() {
         return all_hold(&txn.now(), compare);
@@ -374,54 +381,57 @@ fn all_hold(view: &View, compare: &Compare) -> Result<bool, Error> {
     }
 }
 
-/// A comparison outside a transaction, of one key or of a range's, piece by piece.
+/// Evaluates a comparison on a view in bounded steps, so that a large range can yield.
 #[derive(Debug)]
 pub struct Comparing<'c> {
     compare: &'c Compare,
-    /// Where it goes on.
+    /// The key at which the next step resumes.
     next: Vec<u8>,
-    any: bool,
+    found_any: bool,
 }
 
 impl<'c> Comparing<'c> {
     pub fn begin(compare: &'c Compare) -> Self {
-        Self { compare, next: compare.key.to_vec(), any: false }
+        Self { compare, next: compare.key.to_vec(), found_any: false }
     }
 
-    /// Compares so many keys more; whether it holds, once that is known.
-    pub fn step(&mut self, view: &View, most: usize) -> Result<Option<bool>, Error> {
+    /// Compares up to `max_keys` more keys. Returns the result, or `None` if keys remain.
+    pub fn step(&mut self, view: &View, max_keys: usize) -> Result<Option<bool>, Error> {
         let (compare, start) = (self.compare, std::mem::take(&mut self.next));
         let end = KeyRange::new(&compare.key, &compare.range_end).end;
-        let (mut looked, mut holds) = (0, true);
+        let (mut examined, mut holds) = (0, true);
         let ended = view.walk(KeyRange { start: &start, end }, 0, |found| {
-            looked += 1;
+            examined += 1;
             holds = found.record(|record| compares(compare, &record))?;
-            if holds && looked < most {
+            if holds && examined < max_keys {
                 return Ok(ControlFlow::Continue(()));
             }
             self.next.extend_from_slice(found.key);
             self.next.push(0);
             Ok(ControlFlow::Break(()))
         })?;
-        self.any |= looked > 0;
+        self.found_any |= examined > 0;
         Ok(match (holds, ended) {
             (false, _) => Some(false),
-            (true, Walked::Broken) => None,
-            (true, Walked::Paused(key)) => {
+            (true, WalkOutcome::Broken) => None,
+            (true, WalkOutcome::Paused(key)) => {
                 self.next = key;
                 None
             }
-            (true, Walked::Ended) => Some(self.any || missing_holds(compare)),
+            (true, WalkOutcome::Ended) => Some(self.found_any || missing_holds(compare)),
         })
     }
 }
 
-/// As etcd: a value that is not there equals nothing; every number of it is 0.
+/// Evaluates a comparison for a missing key.
+///
+/// As in etcd, every value comparison is false, and the numeric fields count as 0.
 pub(crate) fn missing_holds(compare: &Compare) -> bool {
     let value = compare.target == CompareTarget::Value as i32;
     !value && compares(compare, &KeyValue::default())
 }
 
+/// Evaluates a comparison for one existing key.
 pub(crate) fn compares(compare: &Compare, record: &KeyValue<'_>) -> bool {
     let target = compare.target_union.as_ref();
     let number = |own: i64, pick: fn(&TargetUnion) -> Option<i64>| {
@@ -448,7 +458,7 @@ pub(crate) fn compares(compare: &Compare, record: &KeyValue<'_>) -> bool {
             Some(TargetUnion::Value(value)) => record.value.cmp(value),
             _ => record.value.cmp(&[]),
         },
-        // As etcd: what it does not know compares as equal.
+        // etcd treats an unknown target as equal.
         Err(_) => std::cmp::Ordering::Equal,
     };
     match CompareResult::try_from(compare.result) {
@@ -460,30 +470,34 @@ pub(crate) fn compares(compare: &Compare, record: &KeyValue<'_>) -> bool {
     }
 }
 
-/// Everything that could fail, before anything is written. `gone`: from where on an operation before
-/// deletes all keys. (Other ranges that are deleted and then put into are refused as duplicates; a
-/// range end of one zero byte passes there, as in etcd, which dies of what comes of it.)
+/// Rejects the transaction if any chosen operation would fail. Runs before the first write.
+///
+/// `deleted_from` is the lowest start key of the open-ended deletes so far. Request validation
+/// rejects a put into any other deleted range as a duplicate key. Like etcd, it misses deletes
+/// whose `range_end` is `\0`, and etcd then crashes if such a put reuses the deleted value or
+/// lease.
 fn check<'r>(
     txn: &Txn<'_>,
     request: &'r TxnRequest,
-    path: &Path,
-    gone: &mut Option<&'r [u8]>,
+    branches: &Branches,
+    deleted_from: &mut Option<&'r [u8]>,
 ) -> Result<(), Failure> {
-    let mut nested = path.nested.iter();
-    for op in taken(request, path.succeeded) {
+    let mut nested = branches.nested.iter();
+    for op in chosen_ops(request, branches.succeeded) {
         match &op.request {
             Some(Request::RequestPut(put)) => {
                 if put.lease != 0 && txn.leases().get(put.lease).is_none() {
                     return Err(Refusal::LeaseNotFound.into());
                 }
-                let keeps = put.ignore_value || put.ignore_lease;
-                let deleted = gone.is_some_and(|from| from <= &put.key[..]);
-                if keeps && (deleted || txn.record(&put.key, |_| ())?.is_none()) {
+                let reuses_previous = put.ignore_value || put.ignore_lease;
+                let deleted = deleted_from.is_some_and(|from| from <= &put.key[..]);
+                if reuses_previous && (deleted || txn.record(&put.key, |_| ())?.is_none()) {
                     return Err(Refusal::KeyNotFound.into());
                 }
             }
             Some(Request::RequestDeleteRange(delete)) if *delete.range_end == [0] => {
-                *gone = Some(gone.map_or(&delete.key[..], |from| from.min(&delete.key)));
+                *deleted_from =
+                    Some(deleted_from.map_or(&delete.key[..], |from| from.min(&delete.key)));
             }
             Some(Request::RequestRange(range)) if range.revision != 0 => {
                 if range.revision > txn.revision() {
@@ -493,9 +507,9 @@ fn check<'r>(
                     return Err(Refusal::from(OutOfRange::Compacted).into());
                 }
             }
-            Some(Request::RequestTxn(inside)) => {
-                if let Some(path) = nested.next() {
-                    check(txn, inside, path, gone)?;
+            Some(Request::RequestTxn(nested_txn)) => {
+                if let Some(branches) = nested.next() {
+                    check(txn, nested_txn, branches, deleted_from)?;
                 }
             }
             _ => {}
@@ -507,18 +521,18 @@ fn check<'r>(
 fn run(
     txn: &mut Txn<'_>,
     request: &TxnRequest,
-    path: &Path,
+    branches: &Branches,
     ranges: &mut Ranges<'_>,
 ) -> Result<TxnResponse, Failure> {
-    let mut response = TxnResponse { succeeded: path.succeeded, ..TxnResponse::default() };
-    let mut nested = path.nested.iter();
-    // As etcd: the header of an operation has the revision and nothing else, that of a nested
-    // transaction is there and empty.
+    let mut response = TxnResponse { succeeded: branches.succeeded, ..TxnResponse::default() };
+    let mut nested = branches.nested.iter();
+    // As in etcd, an operation's header has only the revision, and a nested transaction has an
+    // empty header.
     let header = |revision| Some(ResponseHeader { revision, ..ResponseHeader::default() });
-    for op in taken(request, path.succeeded) {
-        let answer = match &op.request {
+    for op in chosen_ops(request, branches.succeeded) {
+        let op_response = match &op.request {
             Some(Request::RequestPut(put)) => {
-                let mut put = put_in(txn, put)?;
+                let mut put = put_in_txn(txn, put)?;
                 put.header = header(txn.revision());
                 Some(Response::ResponsePut(put))
             }
@@ -527,11 +541,11 @@ fn run(
                 deleted.header = header(txn.revision());
                 Some(Response::ResponseDeleteRange(deleted))
             }
-            Some(Request::RequestTxn(inside)) => match nested.next() {
-                Some(path) => {
-                    let mut inside = run(txn, inside, path, ranges)?;
-                    inside.header = header(0);
-                    Some(Response::ResponseTxn(inside))
+            Some(Request::RequestTxn(nested_txn)) => match nested.next() {
+                Some(branches) => {
+                    let mut nested_txn = run(txn, nested_txn, branches, ranges)?;
+                    nested_txn.header = header(0);
+                    Some(Response::ResponseTxn(nested_txn))
                 }
                 None => None,
             },
@@ -545,7 +559,7 @@ fn run(
             },
             None => None,
         };
-        response.responses.push(ResponseOp { response: answer });
+        response.responses.push(ResponseOp { response: op_response });
     }
     Ok(response)
 }

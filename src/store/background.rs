@@ -11,31 +11,31 @@ use super::committer::{Committer, Defrag, Job};
 use super::{Error, Shared};
 use crate::disk::Storage;
 
-enum Order {
+enum Command {
     Job(Job),
-    /// Copies the file anew; the answer goes to the sender.
-    Defrag(Arc<dyn Storage>, Answer),
+    /// Starts a defragmentation, and sends the result when it ends.
+    Defrag(Arc<dyn Storage>, ResultSender),
     Stop,
 }
 
-type Answer = SyncSender<Result<(), Error>>;
+type ResultSender = SyncSender<Result<(), Error>>;
 
-/// The thread that writes the file. It ends at the first error, which [`Background::stop`] gives.
+/// The commit thread. It exits at the first error, which [`Background::stop`] returns.
 #[derive(Debug)]
 pub struct Background {
     commits: Commits,
     thread: JoinHandle<Result<Committer, Error>>,
 }
 
-/// Gives orders to the thread that writes the file. It may outlive it.
+/// A handle for sending work to the commit thread. Its calls fail after the thread exits.
 #[derive(Debug, Clone)]
 pub struct Commits {
-    orders: SyncSender<Order>,
+    commands: SyncSender<Command>,
     failed: Arc<Mutex<Option<String>>>,
     shared: Arc<Shared>,
 }
 
-impl std::fmt::Debug for Order {
+impl std::fmt::Debug for Command {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
             Self::Job(_) => "Job",
@@ -46,29 +46,31 @@ impl std::fmt::Debug for Order {
 }
 
 impl Background {
-    /// Starts it. `failed` hears why it has ended, if it was not asked to.
+    /// Starts the thread. It calls `failed` if it exits because of an error or a panic.
     pub fn start(
         committer: Committer,
         failed: impl FnOnce(&Error) + Send + 'static,
     ) -> std::io::Result<Self> {
         let shared = Arc::clone(&committer.shared);
-        let (orders, receiver) = sync_channel(2);
+        let (commands, receiver) = sync_channel(2);
         let reason = Arc::new(Mutex::new(None));
-        let note = Arc::clone(&reason);
+        let thread_reason = Arc::clone(&reason);
         let thread = std::thread::Builder::new().name("commit".to_owned()).spawn(move || {
             let outcome = catch_unwind(AssertUnwindSafe(|| run(committer, &receiver)));
-            let panicked = |_| Err(Error::Stopped { reason: "it panicked".to_owned() });
+            let panicked =
+                |_| Err(Error::Stopped { reason: "the commit thread panicked".to_owned() });
             let outcome = outcome.unwrap_or_else(panicked);
             if let Err(error) = &outcome {
-                *note.lock().unwrap_or_else(PoisonError::into_inner) = Some(error.to_string());
+                *thread_reason.lock().unwrap_or_else(PoisonError::into_inner) =
+                    Some(error.to_string());
                 failed(error);
             }
             outcome
         })?;
-        Ok(Self { commits: Commits { orders, failed: reason, shared }, thread })
+        Ok(Self { commits: Commits { commands, failed: reason, shared }, thread })
     }
 
-    /// A handle for others.
+    /// Returns a new handle to the thread.
     pub fn commits(&self) -> Commits {
         self.commits.clone()
     }
@@ -77,30 +79,29 @@ impl Background {
         self.commits.shared()
     }
 
-    /// See [`Commits::hand`].
+    /// Queues a job. See [`Commits::hand`].
     pub fn hand(&self, job: Job) -> Result<(), Error> {
         self.commits.hand(job)
     }
 
-    /// Whether it still runs.
-    ///
-    /// # Errors
-    /// It has ended.
+    /// Returns an error if the thread has exited.
     pub fn check(&self) -> Result<(), Error> {
-        if self.thread.is_finished() { Err(self.commits.ended()) } else { Ok(()) }
+        if self.thread.is_finished() { Err(self.commits.stop_reason()) } else { Ok(()) }
     }
 
-    /// See [`Commits::defrag`].
+    /// Defragments the database. See [`Commits::defrag`].
     pub fn defrag(&self, storage: Arc<dyn Storage>) -> Result<(), Error> {
         self.commits.defrag(storage)
     }
 
-    /// Ends it when its orders are done: the committer, or why it had ended.
+    /// Stops the thread after the queued jobs, and returns the committer or the thread's error.
     pub fn stop(self) -> Result<Committer, Error> {
         let Self { commits, thread } = self;
-        // It has ended already where this fails, and says why.
-        let _ = commits.orders.send(Order::Stop);
-        thread.join().unwrap_or_else(|_| Err(Error::Stopped { reason: "it panicked".to_owned() }))
+        // Sending fails only if the thread already exited, and `join` then returns the reason.
+        let _ = commits.commands.send(Command::Stop);
+        thread.join().unwrap_or_else(|_| {
+            Err(Error::Stopped { reason: "the commit thread panicked".to_owned() })
+        })
     }
 }
 
@@ -109,68 +110,71 @@ impl Commits {
         &self.shared
     }
 
-    /// Gives it a job. [`super::Writer::freeze`] makes the next one only when this one is done.
+    /// Queues a job. [`super::Writer::freeze`] creates no other job until this one is committed.
     ///
     /// # Errors
-    /// The thread has ended.
+    /// Fails if the thread has exited.
     pub fn hand(&self, job: Job) -> Result<(), Error> {
-        self.orders.send(Order::Job(job)).map_err(|_| self.ended())
+        self.commands.send(Command::Job(job)).map_err(|_| self.stop_reason())
     }
 
-    /// Defragments the file while jobs go on being committed; waits until it is done. One that is
-    /// asked for meanwhile begins after it.
+    /// Defragments the database, and blocks until that is done.
+    ///
+    /// Jobs continue to commit in the meantime. Concurrent calls run one after another.
     pub fn defrag(&self, storage: Arc<dyn Storage>) -> Result<(), Error> {
-        let (answer, receiver) = sync_channel(1);
-        self.orders.send(Order::Defrag(storage, answer)).map_err(|_| self.ended())?;
-        receiver.recv().unwrap_or_else(|_| Err(self.ended()))
+        let (reply, receiver) = sync_channel(1);
+        self.commands.send(Command::Defrag(storage, reply)).map_err(|_| self.stop_reason())?;
+        receiver.recv().unwrap_or_else(|_| Err(self.stop_reason()))
     }
 
-    fn ended(&self) -> Error {
+    fn stop_reason(&self) -> Error {
         let failed = self.failed.lock().unwrap_or_else(PoisonError::into_inner);
-        Error::Stopped { reason: failed.clone().unwrap_or_else(|| "it was stopped".to_owned()) }
+        Error::Stopped {
+            reason: failed.clone().unwrap_or_else(|| "the commit thread was shut down".to_owned()),
+        }
     }
 }
 
-/// Time after which a copy that is under way is looked at again.
-const LOOK: Duration = Duration::from_millis(5);
+/// How often the commit thread checks whether the defragmentation copy has finished.
+const DEFRAG_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// A copy under way, and who waits for it.
-struct Copying {
+/// The thread that copies the database, and the channel to the waiting caller.
+struct DefragThread {
     thread: JoinHandle<(Defrag, Result<(), Error>)>,
-    answer: Answer,
+    reply: ResultSender,
 }
 
-fn run(mut committer: Committer, orders: &Receiver<Order>) -> Result<Committer, Error> {
-    let mut copying: Option<Copying> = None;
-    let mut asked: VecDeque<(Arc<dyn Storage>, Answer)> = VecDeque::new();
-    let mut compacted = Instant::now();
+fn run(mut committer: Committer, commands: &Receiver<Command>) -> Result<Committer, Error> {
+    let mut copying: Option<DefragThread> = None;
+    let mut pending_defrags: VecDeque<(Arc<dyn Storage>, ResultSender)> = VecDeque::new();
+    let mut last_compaction = Instant::now();
     let pause = committer.pace.compact_pause;
     loop {
         let wait = match (&copying, committer.compacts()) {
-            (Some(_), _) => LOOK,
+            (Some(_), _) => DEFRAG_POLL_INTERVAL,
             (None, true) => pause,
             (None, false) => Duration::from_secs(3600),
         };
-        match orders.recv_timeout(wait) {
-            Ok(Order::Job(job)) => {
-                let begun = Instant::now();
+        match commands.recv_timeout(wait) {
+            Ok(Command::Job(job)) => {
+                let start = Instant::now();
                 committer.commit(job)?;
-                committer.shared.commits.record(begun.elapsed());
+                committer.shared.commits.record(start.elapsed());
             }
-            Ok(Order::Defrag(storage, answer)) => asked.push_back((storage, answer)),
+            Ok(Command::Defrag(storage, reply)) => pending_defrags.push_back((storage, reply)),
             Err(RecvTimeoutError::Timeout) => {}
-            Ok(Order::Stop) | Err(RecvTimeoutError::Disconnected) => break,
+            Ok(Command::Stop) | Err(RecvTimeoutError::Disconnected) => break,
         }
-        // Also between jobs that come without a pause, or it would never end.
-        if committer.compacts() && compacted.elapsed() >= pause {
+        // Run this after jobs too, not only after a timeout, so that writes cannot starve it.
+        if committer.compacts() && last_compaction.elapsed() >= pause {
             committer.compact()?;
-            compacted = Instant::now();
+            last_compaction = Instant::now();
         }
         if let Some(done) = copying.take_if(|copying| copying.thread.is_finished()) {
             finish(&mut committer, done)?;
         }
         while copying.is_none()
-            && let Some((storage, answer)) = asked.pop_front()
+            && let Some((storage, reply)) = pending_defrags.pop_front()
         {
             match committer.defrag(storage) {
                 Ok(defrag) => {
@@ -179,14 +183,17 @@ fn run(mut committer: Committer, orders: &Receiver<Order>) -> Result<Committer, 
                         (defrag, outcome)
                     };
                     let thread = std::thread::Builder::new().name("defrag".to_owned());
-                    copying = Some(Copying { thread: thread.spawn(copy).map_err(busy)?, answer });
+                    copying = Some(DefragThread {
+                        thread: thread.spawn(copy).map_err(spawn_error)?,
+                        reply,
+                    });
                 }
-                // Who no longer waits needs no answer.
-                Err(error) => drop(answer.send(Err(error))),
+                // Sending fails only if the caller stopped waiting.
+                Err(error) => drop(reply.send(Err(error))),
             }
         }
     }
-    if let Some(Copying { thread, .. }) = copying
+    if let Some(DefragThread { thread, .. }) = copying
         && let Ok((defrag, _)) = thread.join()
     {
         committer.abandon_defrag(&defrag)?;
@@ -194,26 +201,26 @@ fn run(mut committer: Committer, orders: &Receiver<Order>) -> Result<Committer, 
     Ok(committer)
 }
 
-/// Takes the copy for the file, and tells who waits.
-fn finish(committer: &mut Committer, done: Copying) -> Result<(), Error> {
-    let Copying { thread, answer } = done;
+/// Replaces the database with the finished copy, and sends the result to the caller.
+fn finish(committer: &mut Committer, done: DefragThread) -> Result<(), Error> {
+    let DefragThread { thread, reply } = done;
     let outcome = match thread.join() {
         Ok((defrag, copied)) => match copied.and_then(|()| committer.carry_over(&defrag)) {
             Ok(new) => committer.take_over(defrag, new),
             Err(error) => {
                 committer.abandon_defrag(&defrag)?;
-                // The old file is untouched: it is the copy that failed.
-                drop(answer.send(Err(error)));
+                // Only the copy failed. The database is intact, so the thread continues.
+                drop(reply.send(Err(error)));
                 return Ok(());
             }
         },
-        Err(_) => Err(Error::Stopped { reason: "the copying panicked".to_owned() }),
+        Err(_) => Err(Error::Stopped { reason: "the defragmentation thread panicked".to_owned() }),
     };
-    let told = outcome.as_ref().map_err(|error| Error::Stopped { reason: error.to_string() });
-    drop(answer.send(told.copied()));
+    let result = outcome.as_ref().map_err(|error| Error::Stopped { reason: error.to_string() });
+    drop(reply.send(result.copied()));
     outcome
 }
 
-fn busy(source: std::io::Error) -> Error {
-    Error::Stopped { reason: format!("no thread to copy with: {source}") }
+fn spawn_error(source: std::io::Error) -> Error {
+    Error::Stopped { reason: format!("cannot start the defragmentation thread: {source}") }
 }

@@ -1,34 +1,35 @@
 //! Iterates over changes in revision order, for watchers.
 //!
 //! ```text
-//!  from ---> base ........ | frozen .... | active ...... revision
-//!            cursor seek     half search   half search
+//!  from ---> base ........ | frozen ...... | active ...... revision
+//!            cursor seek     binary search   binary search
 //! ```
 //! A watcher that keeps up reads only rows in memory and never touches the file.
 
 use std::ops::ControlFlow;
 
 use super::Error;
-use super::view::{Known, View};
+use super::view::{RowsSnapshot, View};
 use crate::mvcc::{Revision, RowKey};
 
-/// One row: a key set, or deleted.
+/// A put or a deletion of one key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Change<'v> {
     pub revision: Revision,
-    /// The key was deleted; `record` has its name alone.
+    /// Whether the key was deleted. If so, `record` contains only the key.
     pub tombstone: bool,
     /// The encoded `KeyValue`.
     pub record: &'v [u8],
 }
 
 impl View {
-    /// Shows every row from main revision `from` on, in order, until `visit` breaks off. Rows that a
-    /// compaction has deleted are not there: `from` at or above [`View::compacted`] misses nothing but
-    /// what that revision itself replaced.
+    /// Calls `visit` with each row from main revision `from` on, in order, until it breaks.
+    ///
+    /// Compacted rows are absent. If `from` is at least [`View::compacted`], the only rows that can
+    /// be missing are those that a later change in the compaction revision itself replaced.
     ///
     /// # Errors
-    /// The file cannot be read, or `visit` says so.
+    /// Fails if the database cannot be read or `visit` returns an error.
     pub fn changes(
         &self,
         from: i64,
@@ -36,13 +37,14 @@ impl View {
     ) -> Result<(), Error> {
         let from = from.max(0);
         let memory = [self.frozen.as_ref(), Some(&self.active)];
-        let in_memory = memory.into_iter().flatten().any(|known| known.begins_by_main(from));
+        let in_memory =
+            memory.into_iter().flatten().any(|buffer| buffer.starts_at_or_before_main(from));
         if !in_memory && self.base_changes(from, &mut visit)?.is_break() {
             return Ok(());
         }
-        for known in memory.into_iter().flatten() {
-            for at in known.rows.first_of(known.length, from)..known.length {
-                let Some(row) = known.rows.get(at) else { break };
+        for buffer in memory.into_iter().flatten() {
+            for at in buffer.rows.first_of(buffer.length, from)..buffer.length {
+                let Some(row) = buffer.rows.get(at) else { break };
                 let change = Change {
                     revision: Revision::new(row.id.main, row.id.sub.into()),
                     tombstone: row.id.tombstone,
@@ -68,10 +70,11 @@ impl View {
     }
 }
 
-impl Known {
-    /// Whether all rows from this revision on are here or in a later list: those of one revision
-    /// never lie in two.
-    fn begins_by_main(&self, main: i64) -> bool {
+impl RowsSnapshot {
+    /// Returns whether the first row is at or before revision `main`.
+    ///
+    /// If so, the database holds no row from `main` on, because a commit never splits a revision.
+    fn starts_at_or_before_main(&self, main: i64) -> bool {
         let first = if self.length == 0 { None } else { self.rows.get(0) };
         first.is_some_and(|first| first.id.main <= main)
     }

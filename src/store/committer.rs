@@ -1,10 +1,10 @@
 //! The only writer of the database file: commits, compaction and defragmentation.
 //!
 //! ```text
-//!  commit(job)     rows, other buckets, consistent index and term: one transaction
-//!  compact()       a batch of deletions, each its own transaction; the last one writes the mark
-//!  defrag          copy a pinned snapshot into db.tmp.defrag, meanwhile commit on;
-//!                  then carry over what has changed since, sync, rename, go on in the new file
+//!  commit(job)     write rows, other buckets, consistent index and term in one transaction
+//!  compact()       delete one batch of rows; the last batch also writes finishedCompactRev
+//!  defrag()        copy a pinned snapshot to db.tmp.defrag while commits continue,
+//!                  then apply the later changes to the copy, sync it and rename it
 //! ```
 //! A write error is final. The owner must stop and not touch the file again.
 
@@ -17,59 +17,60 @@ use std::time::Instant;
 
 use super::history::RowId;
 use super::pace::Pace;
-use super::view::{Known, View, tombstone_key};
-use super::writer::Side;
+use super::view::{RowsSnapshot, View, tombstone_key};
+use super::writer::OtherRows;
 use super::{Error, Shared};
 use crate::bolt::{Bulk, Db, Options, Snapshot, WriteTx};
 use crate::disk::{Handle, Lock, Open, Storage, beside, parent_of};
 use crate::mvcc::{KeyValue, Revision};
 use crate::schema::{Bucket, keys};
 
-/// What one commit is to carry into the file.
+/// The changes that one commit writes to the database.
 #[derive(Debug)]
 pub struct Job {
-    pub(super) rows: Known,
-    pub(super) side: Side,
+    pub(super) rows: RowsSnapshot,
+    pub(super) other_rows: OtherRows,
     pub(super) applied: (u64, u64),
     pub(super) compaction: Option<i64>,
 }
 
 impl Job {
-    /// Rows of bucket `key`.
+    /// Returns the number of rows for the `key` bucket.
     pub fn rows(&self) -> usize {
         self.rows.length
     }
 
-    /// Raft index that the file will stand for.
+    /// Returns the consistent index that the database will have after the commit.
     pub fn applied(&self) -> u64 {
         self.applied.0
     }
 }
 
-/// A compaction under way.
+/// A compaction in progress.
 #[derive(Debug)]
 struct Compaction {
     at: i64,
+    /// The rows that remain to be deleted.
     dead: VecDeque<RowId>,
-    /// How many there were, and since when they are being deleted.
+    /// The total number of rows to delete.
     rows: usize,
-    begun: Instant,
+    started: Instant,
 }
 
-/// Changes the file; there is one.
+/// The only writer of the database file.
 #[derive(Debug)]
 pub struct Committer {
     pub(super) db: Db,
     pub(super) shared: Arc<Shared>,
-    /// Compactions ordered and not begun.
-    pub(super) ordered: VecDeque<i64>,
+    /// The revisions of the compactions that are scheduled but not started.
+    pub(super) scheduled: VecDeque<i64>,
     compaction: Option<Compaction>,
     pub(super) pace: Pace,
-    /// While a defragmentation copies: what has changed since, bucket and key.
+    /// During a defragmentation, the bucket and key of each row that changed since the copy began.
     changed: Option<BTreeSet<(Vec<u8>, Vec<u8>)>>,
-    /// 3.5 and later store the term beside the consistent index.
+    /// Whether to store the term with the consistent index, as etcd 3.5 and later do.
     pub(super) stores_term: bool,
-    /// What the file says of the last entry it stands for.
+    /// The consistent index and term in the database.
     pub(super) applied: (u64, u64),
     options: Options,
 }
@@ -79,7 +80,7 @@ impl Committer {
         Self {
             db,
             shared,
-            ordered: VecDeque::new(),
+            scheduled: VecDeque::new(),
             compaction: None,
             pace: Pace::default(),
             changed: None,
@@ -89,7 +90,7 @@ impl Committer {
         }
     }
 
-    /// Bytes of the file, and of its pages in use.
+    /// Returns the database's total size and its size in use, in bytes.
     pub fn sizes(&self) -> (u64, u64) {
         self.db.sizes()
     }
@@ -98,10 +99,11 @@ impl Committer {
         self.db.path()
     }
 
-    /// Makes a job durable, and the rows it carried part of the base of the next view.
+    /// Commits a job durably, and publishes a view that reads the job's rows from the database.
     pub fn commit(&mut self, job: Job) -> Result<(), Error> {
         let mut tx = self.db.begin()?;
         let key = tx.bucket_or_create(Bucket::Key.name().as_bytes())?;
+        // Rows are only appended to this bucket, so its pages can be nearly full.
         tx.set_fill(key, 0.9);
         for index in 0..job.rows.length {
             let Some(row) = job.rows.rows.get(index) else { break };
@@ -116,7 +118,7 @@ impl Committer {
                 changed.insert((name, row_key(row.id)));
             }
         }
-        for ((bucket, name), value) in &job.side {
+        for ((bucket, name), value) in &job.other_rows {
             let id = tx.bucket_or_create(bucket.name().as_bytes())?;
             match value {
                 Some(value) => tx.put(id, name, value)?,
@@ -139,46 +141,47 @@ impl Committer {
         tx.commit()?;
         self.applied = job.applied;
         let base = Arc::new(self.db.snapshot()?);
-        self.shared.note_sizes(self.db.sizes());
-        self.shared.publish(|shown| View { frozen: None, base, ..shown.clone() });
-        self.ordered.extend(job.compaction);
+        self.shared.set_sizes(self.db.sizes());
+        self.shared.publish(|current| View { frozen: None, base, ..current.clone() });
+        // Deletions may start only now that `scheduledCompactRev` is durable.
+        self.scheduled.extend(job.compaction);
         Ok(())
     }
 
-    /// Whether the term is stored beside the consistent index: not for 3.4, whose servers would take
-    /// the database for one of 3.5.
+    /// Sets whether commits store the term.
+    ///
+    /// Disable this for an etcd 3.4 database, because a term marks a database as 3.5.
     pub fn set_stores_term(&mut self, stores: bool) {
         self.stores_term = stores;
     }
 
-    /// How much a compaction deletes at a time, and how often.
+    /// Sets the size of compaction batches and the delay between them.
     pub fn set_pace(&mut self, pace: Pace) {
         self.pace = pace;
     }
 
-    /// Whether a compaction is to go on.
+    /// Returns whether a compaction is running or scheduled.
     pub fn compacts(&self) -> bool {
-        self.compaction.is_some() || !self.ordered.is_empty()
+        self.compaction.is_some() || !self.scheduled.is_empty()
     }
 
-    /// Deletes the next batch of rows that a compaction has left unreachable. The revision of the
-    /// compaction when it is done.
+    /// Deletes one batch of compacted rows. Returns the compaction's revision after its last batch.
     pub fn compact(&mut self) -> Result<Option<i64>, Error> {
         if self.compaction.is_none() {
-            let Some(at) = self.ordered.pop_front() else { return Ok(None) };
-            let finding = Instant::now();
+            let Some(at) = self.scheduled.pop_front() else { return Ok(None) };
+            let search_start = Instant::now();
             let dead = self.dead_rows(at);
-            let begun = Instant::now();
-            self.shared.compactions.found.record(begun - finding);
-            self.compaction = Some(Compaction { at, rows: dead.len(), dead, begun });
+            let started = Instant::now();
+            self.shared.compactions.found.record(started - search_start);
+            self.compaction = Some(Compaction { at, rows: dead.len(), dead, started });
         }
-        let begun = Instant::now();
+        let started = Instant::now();
         let Some(compaction) = &mut self.compaction else { return Ok(None) };
         let count = compaction.dead.len().min(self.pace.compact_rows.max(1));
         let batch: Vec<_> = compaction.dead.drain(..count).collect();
         let (at, done) = (compaction.at, compaction.dead.is_empty());
-        let (rows, since) = (compaction.rows, compaction.begun);
-        let mut gone = Vec::new();
+        let (rows, since) = (compaction.rows, compaction.started);
+        let mut deleted_tombstones = Vec::new();
         let mut tx = self.db.begin()?;
         let key = tx.bucket_or_create(Bucket::Key.name().as_bytes())?;
         tx.set_fill(key, 0.9);
@@ -188,7 +191,7 @@ impl Committer {
                 && let Some(value) = tx.get(key, &name)?
                 && let Ok(record) = KeyValue::decode(&value)
             {
-                gone.push((record.key.into(), row));
+                deleted_tombstones.push((record.key.into(), row));
             }
             tx.delete(key, &name)?;
             if let Some(changed) = &mut self.changed {
@@ -204,18 +207,18 @@ impl Committer {
         }
         tx.commit()?;
         let base = Arc::new(self.db.snapshot()?);
-        self.shared.note_sizes(self.db.sizes());
-        self.shared.publish(|shown| View { base, ..shown.clone() });
-        self.shared.dead.lock().unwrap_or_else(PoisonError::into_inner).extend(gone);
+        self.shared.set_sizes(self.db.sizes());
+        self.shared.publish(|current| View { base, ..current.clone() });
+        self.shared.dead.lock().unwrap_or_else(PoisonError::into_inner).extend(deleted_tombstones);
         self.shared.compactions.deleted(count);
-        self.shared.compactions.pauses.record(begun.elapsed());
+        self.shared.compactions.pauses.record(started.elapsed());
         if done {
             self.compaction = None;
             let view = self.shared.view();
-            view.history.write().unwrap_or_else(PoisonError::into_inner).forget(at);
+            view.history.write().unwrap_or_else(PoisonError::into_inner).drop_before(at);
             self.shared.compacted.store(at, Ordering::Relaxed);
             let took = since.elapsed();
-            self.shared.compactions.ended(took);
+            self.shared.compactions.finished(took);
             let (size, in_use) = self.db.sizes();
             tracing::info!(
                 compact_revision = at,
@@ -229,8 +232,10 @@ impl Committer {
         Ok(done.then_some(at))
     }
 
-    /// The rows that no read at `at` or later can show: each that another row up to `at` has
-    /// followed, and tombstones below `at`. As etcd since 3.4.34 and 3.5.16, one at `at` stays.
+    /// Returns the rows that a compaction at `at` deletes.
+    ///
+    /// These are the rows that were superseded at or before `at`, and the tombstones before `at`.
+    /// As in etcd since 3.4.34 and 3.5.16, a tombstone exactly at `at` remains.
     fn dead_rows(&self, at: i64) -> VecDeque<RowId> {
         let view = self.shared.view();
         let (mut dead, mut from) = (Vec::new(), Some(0));
@@ -239,24 +244,25 @@ impl Committer {
             let (links, next) = history.up_to(position, at);
             drop(history);
             for link in links {
-                dead.extend(link.before().map(|(row, _)| row));
+                dead.extend(link.previous().map(|(row, _)| row));
                 if link.row().tombstone && link.row().main < at {
                     dead.push(link.row());
                 }
             }
             from = next;
         }
-        // A tombstone that was followed is named twice.
+        // A superseded tombstone was added twice.
         dead.sort_unstable();
         dead.dedup();
         dead.into()
     }
 
-    /// Begins to copy the file into a new one, without its free pages. The copy is made by
-    /// [`Defrag::copy`], on another thread if wanted, while commits go on.
+    /// Starts a defragmentation by creating the new file and pinning a snapshot.
+    ///
+    /// Call [`Defrag::copy`] next. It can run on another thread while commits continue.
     ///
     /// # Errors
-    /// The new file cannot be made. Nothing has changed then.
+    /// Fails without changing the database if the new file cannot be created.
     pub fn defrag(&mut self, storage: Arc<dyn Storage>) -> Result<Defrag, Error> {
         let path = beside(self.db.path(), ".tmp.defrag");
         storage.remove_all(&path)?;
@@ -267,28 +273,29 @@ impl Committer {
         Ok(Defrag { storage, path, file, snapshot, page_size })
     }
 
-    /// Gives a defragmentation up.
+    /// Cancels a defragmentation and removes its file.
     pub fn abandon_defrag(&mut self, defrag: &Defrag) -> Result<(), Error> {
         self.changed = None;
         Ok(defrag.storage.remove_all(&defrag.path)?)
     }
 
-    /// Carries over what has changed since the copy began, and puts the copy in the place of the
-    /// file. Readers go on in the old one until they take the next view.
+    /// Updates the copy and replaces the database with it. Existing views keep reading the old
+    /// file.
     pub fn finish_defrag(&mut self, defrag: Defrag) -> Result<(), Error> {
         let new = self.carry_over(&defrag)?;
         self.take_over(defrag, new)
     }
 
-    /// Brings the copy up to what the file is now. Only the copy is written to: after an error the
-    /// defragmentation can be given up, and the file goes on.
+    /// Applies the changes since the copy began to the copy.
+    ///
+    /// This writes only to the copy, so the caller can abandon the defragmentation after an error.
     pub fn carry_over(&mut self, defrag: &Defrag) -> Result<Db, Error> {
-        let place = self.db.path().to_owned();
-        // Locked before it has the name, so that nobody else ever holds the database.
+        let db_path = self.db.path().to_owned();
+        // Lock the copy before the rename, so that the database is never unlocked.
         if !defrag.file.try_lock(Lock::Database)? {
             return Err(crate::disk::Error::Locked { file: defrag.path.clone() }.into());
         }
-        let mut new = Db::of_handle(defrag.file.named(&place), &self.options)?;
+        let mut new = Db::of_handle(defrag.file.named(&db_path), &self.options)?;
         if let Some(changed) = self.changed.take().filter(|changed| !changed.is_empty()) {
             let old = self.db.snapshot()?;
             let mut tx = new.begin()?;
@@ -310,22 +317,22 @@ impl Committer {
         Ok(new)
     }
 
-    /// Gives the copy the file's name, and goes on in it.
+    /// Renames the copy over the database, and uses it for all later commits.
     pub fn take_over(&mut self, defrag: Defrag, mut new: Db) -> Result<(), Error> {
-        let place = self.db.path().to_owned();
-        defrag.storage.rename(&defrag.path, &place)?;
-        defrag.storage.sync_dir(parent_of(&place))?;
+        let db_path = self.db.path().to_owned();
+        defrag.storage.rename(&defrag.path, &db_path)?;
+        defrag.storage.sync_dir(parent_of(&db_path))?;
         let base = Arc::new(new.snapshot()?);
-        // All of it was looked at when it was opened.
+        // Opening the copy read all its pages. Release them from this process's resident memory.
         base.forget();
         self.db = new;
-        self.shared.note_sizes(self.db.sizes());
-        self.shared.publish(|shown| View { base, ..shown.clone() });
+        self.shared.set_sizes(self.db.sizes());
+        self.shared.publish(|current| View { base, ..current.clone() });
         Ok(())
     }
 }
 
-/// A defragmentation that copies.
+/// A defragmentation in progress.
 #[derive(Debug)]
 pub struct Defrag {
     storage: Arc<dyn Storage>,
@@ -354,7 +361,7 @@ fn row_key(row: RowId) -> Vec<u8> {
 fn put_applied(tx: &mut WriteTx<'_>, applied: (u64, u64), term: bool) -> Result<(), Error> {
     let meta = tx.bucket_or_create(Bucket::Meta.name().as_bytes())?;
     tx.put(meta, keys::CONSISTENT_INDEX, &applied.0.to_be_bytes())?;
-    // As etcd: a term of 0 is not stored.
+    // As in etcd, a term of 0 is not stored.
     if term && applied.1 > 0 {
         tx.put(meta, keys::TERM, &applied.1.to_be_bytes())?;
     }

@@ -5,21 +5,21 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use super::durations::Durations;
 
-/// Counts of compactions, written by the commit thread.
+/// Compaction metrics, which the commit thread updates.
 #[derive(Debug)]
 pub struct Compactions {
-    /// Finding out which rows go.
+    /// The time to find the rows to delete.
     pub found: Durations,
-    /// Deleting a batch of them.
+    /// The time to delete one batch of rows.
     pub pauses: Durations,
-    /// Deleting all of them, pauses included.
+    /// The time to delete all rows of a compaction, including the delays between batches.
     pub totals: Durations,
     keys: AtomicU64,
     last: AtomicU64,
 }
 
 impl Default for Compactions {
-    /// With etcd's classes.
+    /// Uses the bucket bounds of etcd's histograms.
     fn default() -> Self {
         Self {
             found: Durations::new(Duration::from_micros(500), 14),
@@ -36,18 +36,18 @@ impl Compactions {
         self.keys.fetch_add(rows as u64, Ordering::Relaxed);
     }
 
-    pub(super) fn ended(&self, took: Duration) {
+    pub(super) fn finished(&self, took: Duration) {
         self.totals.record(took);
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         self.last.store(now.as_secs(), Ordering::Relaxed);
     }
 
-    /// Rows that were deleted.
+    /// Returns the number of rows deleted so far.
     pub fn keys(&self) -> u64 {
         self.keys.load(Ordering::Relaxed)
     }
 
-    /// Unix time of the end of the last one; 0 if there was none since the start.
+    /// Returns the Unix time at which the last compaction finished, or 0 if none has since startup.
     pub fn last(&self) -> u64 {
         self.last.load(Ordering::Relaxed)
     }

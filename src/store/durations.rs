@@ -3,23 +3,23 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// Counts of durations, by classes whose bounds double. Recorded without a lock, from any thread.
+/// A lock-free histogram of durations with exponential buckets.
 #[derive(Debug)]
 pub struct Durations {
-    /// Upper bounds, inclusive, in nanoseconds.
+    /// The inclusive upper bound of each bucket, in nanoseconds.
     bounds: Box<[u64]>,
-    /// One more than bounds: what is above the last.
+    /// The count of each bucket, followed by the count above the last bound.
     counts: Box<[AtomicU64]>,
     nanoseconds: AtomicU64,
 }
 
 impl Durations {
-    /// `classes` classes, the first up to `first`, each of the next up to twice as much.
-    pub fn new(first: Duration, classes: u32) -> Self {
+    /// Creates a histogram whose bucket bounds start at `first` and then double.
+    pub fn new(first: Duration, buckets: u32) -> Self {
         let first = nanoseconds(first);
         let bounds: Box<[u64]> =
-            (0..classes).map(|class| first.saturating_mul(1 << class.min(63))).collect();
-        let counts = (0..=classes).map(|_| AtomicU64::new(0)).collect();
+            (0..buckets).map(|bucket| first.saturating_mul(1 << bucket.min(63))).collect();
+        let counts = (0..=buckets).map(|_| AtomicU64::new(0)).collect();
         Self { bounds, counts, nanoseconds: AtomicU64::new(0) }
     }
 
@@ -27,15 +27,15 @@ impl Durations {
         self.record_many(duration, 1);
     }
 
-    /// As many of the same duration.
+    /// Records the same duration `count` times.
     pub fn record_many(&self, duration: Duration, count: u64) {
         let nanoseconds = nanoseconds(duration);
-        let class = self.bounds.partition_point(|bound| *bound < nanoseconds);
-        self.counts[class].fetch_add(count, Ordering::Relaxed);
+        let bucket = self.bounds.partition_point(|bound| *bound < nanoseconds);
+        self.counts[bucket].fetch_add(count, Ordering::Relaxed);
         self.nanoseconds.fetch_add(nanoseconds.saturating_mul(count), Ordering::Relaxed);
     }
 
-    /// Adds what another of the same classes has counted.
+    /// Adds the counts of `other`, which must have the same buckets.
     pub fn add(&self, other: &Self) {
         debug_assert_eq!(self.bounds, other.bounds);
         for (own, count) in self.counts.iter().zip(&other.counts) {
@@ -45,7 +45,7 @@ impl Durations {
         self.nanoseconds.fetch_add(nanoseconds, Ordering::Relaxed);
     }
 
-    /// Upper bounds, and how many there are up to each: the last has no bound and counts all.
+    /// Returns each upper bound with its cumulative count. The last bound is `None`, for infinity.
     pub fn cumulative(&self) -> Vec<(Option<Duration>, u64)> {
         let bounds = self.bounds.iter().map(|bound| Some(Duration::from_nanos(*bound)));
         let mut sum = 0;
@@ -56,7 +56,7 @@ impl Durations {
         bounds.chain([None]).zip(self.counts.iter()).map(add).collect()
     }
 
-    /// All of them together.
+    /// Returns the sum of all recorded durations.
     pub fn total(&self) -> Duration {
         Duration::from_nanos(self.nanoseconds.load(Ordering::Relaxed))
     }
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_duration_falls_into_the_class_that_it_bounds() {
+    fn bucket_bounds_are_inclusive_and_histograms_add_up() {
         let durations = Durations::new(Duration::from_millis(1), 3);
         for milliseconds in [0, 1, 2, 3, 4, 5, 500] {
             durations.record(Duration::from_millis(milliseconds));

@@ -6,7 +6,7 @@ use crate::bolt;
 use crate::disk;
 use crate::mvcc::{BadRowKey, OutOfRange, Revision};
 
-/// Why the key space could not answer, or could not be changed.
+/// An error from reading or writing the store.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
@@ -17,8 +17,8 @@ pub enum Error {
     Disk(#[from] disk::Error),
     #[error(transparent)]
     OutOfRange(#[from] OutOfRange),
-    /// The index knows a row that the file does not have.
-    #[error("{}: bucket key has no row {}.{}", file.display(), row.main, row.sub)]
+    /// The index refers to a row that the database does not contain.
+    #[error("{}: the key bucket has no row for revision {}.{}", file.display(), row.main, row.sub)]
     Missing { file: PathBuf, row: Revision },
     #[error("{}: bucket key: {source}: {}", file.display(), key.escape_ascii())]
     RowKey { file: PathBuf, key: Vec<u8>, source: BadRowKey },
@@ -26,7 +26,7 @@ pub enum Error {
     Row { row: Revision, reason: String },
     #[error("{}: {source}", file.display())]
     Schema { file: PathBuf, source: crate::schema::Undecodable },
-    /// The thread that writes the file has ended.
+    /// The store accepts no more writes, usually because the commit thread has exited.
     #[error("database writes have stopped: {reason}")]
     Stopped { reason: String },
 }

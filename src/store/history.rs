@@ -1,21 +1,21 @@
-//! Older rows: for each row that has one before it of the same key, which one that is.
+//! Links each row to the previous row of the same key, for reads at older revisions.
 //!
 //! ```text
 //!  position   first        ...                              end
 //!             +------------+------------+------------+------+
 //!             | 4096 Links | 4096 Links | ...        | ...  |   in revision order
 //!             +------------+------------+------------+------+
-//!  index: key "a" -> row 9.0, link 7 -> Link 7: 9.0, before it 5.0, link 3 -> Link 3: 5.0, before ..
+//!  index: key "a" -> row 9.0, link 7 -> Link 7: previous row 5.0, link 3 -> Link 3: ...
 //! ```
-//! Rows of a key that was written once have no link, so they cost nothing here; tombstones always
-//! have one. A link does not change; compaction forgets the oldest ones. It is read by those who ask
-//! for an old revision and by compaction, under a lock held for a few steps.
+//! A key's first put has no link, so a key that was written once uses no memory here. Every
+//! tombstone has a link. Links are immutable, and compaction drops the oldest chunks. Readers hold
+//! the lock only briefly, because the writer needs it to append.
 
 use std::collections::VecDeque;
 
 use super::index::Entry;
 
-/// A row: which, and whether it is a tombstone.
+/// Identifies a row by its revision and tombstone flag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct RowId {
     pub(super) main: i64,
@@ -32,16 +32,16 @@ impl RowId {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Link {
     main: i64,
-    before_main: i64,
-    before_link: u64,
-    /// Bit 31: tombstone.
+    previous_main: i64,
+    previous_link: u64,
+    /// The sub revision, with the tombstone flag in bit 31.
     sub: u32,
-    before_sub: u32,
+    previous_sub: u32,
 }
 
 const TOMBSTONE: u32 = 1 << 31;
-/// In `before_main`: there is none.
-const NOTHING: i64 = i64::MIN;
+/// The value of `previous_main` if the key has no previous row.
+const NO_PREVIOUS: i64 = i64::MIN;
 
 fn pack(row: RowId) -> u32 {
     row.sub | if row.tombstone { TOMBSTONE } else { 0 }
@@ -53,108 +53,110 @@ fn unpack(main: i64, sub: u32) -> RowId {
 
 impl Link {
     /// Links `row` to the previous row of its key and that row's link.
-    pub(super) fn new(row: RowId, before: Option<(RowId, u64)>) -> Self {
-        let (before_main, before_sub, before_link) =
-            before.map_or((NOTHING, 0, Entry::NO_LINK), |(row, link)| (row.main, pack(row), link));
-        Self { main: row.main, sub: pack(row), before_main, before_sub, before_link }
+    pub(super) fn new(row: RowId, previous: Option<(RowId, u64)>) -> Self {
+        let (previous_main, previous_sub, previous_link) = previous
+            .map_or((NO_PREVIOUS, 0, Entry::NO_LINK), |(row, link)| (row.main, pack(row), link));
+        Self { main: row.main, sub: pack(row), previous_main, previous_sub, previous_link }
     }
 
     pub(super) fn row(&self) -> RowId {
         unpack(self.main, self.sub)
     }
 
-    /// The row before, and its own link.
-    pub(super) fn before(&self) -> Option<(RowId, u64)> {
-        let row = unpack(self.before_main, self.before_sub);
-        (self.before_main != NOTHING).then_some((row, self.before_link))
+    /// Returns the previous row of the key, and the position of that row's link.
+    pub(super) fn previous(&self) -> Option<(RowId, u64)> {
+        let row = unpack(self.previous_main, self.previous_sub);
+        (self.previous_main != NO_PREVIOUS).then_some((row, self.previous_link))
     }
 }
 
-/// What a key was at some revision.
+/// The result of looking up a key at a revision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum At {
+pub(super) enum Lookup {
     Row(RowId),
-    /// It had no row yet.
-    Nothing,
-    /// Compaction has forgotten the way there.
-    Forgotten,
+    /// The key had no row at that revision.
+    Absent,
+    /// Compaction dropped a link that the lookup needs.
+    Compacted,
 }
 
-const CHUNK: usize = 4096;
+const LINKS_PER_CHUNK: usize = 4096;
 
 #[derive(Debug, Default)]
 pub(super) struct History {
     chunks: VecDeque<Vec<Link>>,
-    /// Position of the first link that is kept.
+    /// The position of the oldest remaining link.
     first: u64,
 }
 
 impl History {
     /// Creates `len` blank links. The caller must [`set`](Self::set) each one.
     pub(super) fn with_len(len: usize) -> Self {
-        let chunk = |start| vec![Link::default(); CHUNK.min(len - start)];
-        Self { chunks: (0..len).step_by(CHUNK).map(chunk).collect(), first: 0 }
+        let chunk = |start| vec![Link::default(); LINKS_PER_CHUNK.min(len - start)];
+        Self { chunks: (0..len).step_by(LINKS_PER_CHUNK).map(chunk).collect(), first: 0 }
     }
 
     pub(super) fn set(&mut self, position: u64, link: Link) {
         let at = (position - self.first) as usize;
-        self.chunks[at / CHUNK][at % CHUNK] = link;
+        self.chunks[at / LINKS_PER_CHUNK][at % LINKS_PER_CHUNK] = link;
     }
 
-    /// Notes that `before`, if any, is the row before `row`; the link.
-    pub(super) fn push(&mut self, row: RowId, before: Option<(RowId, u64)>) -> u64 {
-        if self.chunks.back().is_none_or(|chunk| chunk.len() == CHUNK) {
+    /// Appends a link from `row` to the `previous` row of its key, and returns its position.
+    pub(super) fn push(&mut self, row: RowId, previous: Option<(RowId, u64)>) -> u64 {
+        if self.chunks.back().is_none_or(|chunk| chunk.len() == LINKS_PER_CHUNK) {
             self.chunks.push_back(Vec::with_capacity(if self.chunks.is_empty() {
                 0
             } else {
-                CHUNK
+                LINKS_PER_CHUNK
             }));
         }
         let position = self.end();
-        self.chunks.back_mut().expect("pushed above").push(Link::new(row, before));
+        self.chunks.back_mut().expect("pushed above").push(Link::new(row, previous));
         position
     }
 
     fn end(&self) -> u64 {
         let last = self.chunks.back().map_or(0, Vec::len);
-        self.first + (self.chunks.len().saturating_sub(1) * CHUNK + last) as u64
+        self.first + (self.chunks.len().saturating_sub(1) * LINKS_PER_CHUNK + last) as u64
     }
 
     pub(super) fn get(&self, position: u64) -> Option<&Link> {
         let at = usize::try_from(position.checked_sub(self.first)?).ok()?;
-        self.chunks.get(at / CHUNK)?.get(at % CHUNK)
+        self.chunks.get(at / LINKS_PER_CHUNK)?.get(at % LINKS_PER_CHUNK)
     }
 
-    /// The newest row of a key whose main is not above `at`, given its newest row.
-    pub(super) fn at(&self, newest: &Entry, at: i64) -> At {
+    /// Follows a key's links from its `newest` row to the newest row at or before revision `at`.
+    pub(super) fn at(&self, newest: &Entry, at: i64) -> Lookup {
         let (mut row, mut link) = (RowId::of(newest), newest.link);
         while row.main > at {
             if link == Entry::NO_LINK {
-                return At::Nothing;
+                return Lookup::Absent;
             }
-            let Some(found) = self.get(link) else { return At::Forgotten };
-            match found.before() {
-                Some(before) => (row, link) = before,
-                None => return At::Nothing,
+            let Some(found) = self.get(link) else { return Lookup::Compacted };
+            match found.previous() {
+                Some(previous) => (row, link) = previous,
+                None => return Lookup::Absent,
             }
         }
-        At::Row(row)
+        Lookup::Row(row)
     }
 
-    /// Positions from `from` on, at most one chunk of them, of rows up to `main`; and where to go on,
-    /// if not at the end.
+    /// Returns the links from position `from` on whose rows are at or before revision `main`.
+    ///
+    /// One call reads at most one chunk. It also returns the position to resume at, if more may
+    /// follow.
     pub(super) fn up_to(&self, from: u64, main: i64) -> (Vec<Link>, Option<u64>) {
         let from = from.max(self.first);
-        let at = usize::try_from(from - self.first).expect("positions of memory");
-        let Some(chunk) = self.chunks.get(at / CHUNK) else { return (Vec::new(), None) };
-        let rest = &chunk[at % CHUNK..];
+        let at = usize::try_from(from - self.first).expect("an in-memory position fits in usize");
+        let Some(chunk) = self.chunks.get(at / LINKS_PER_CHUNK) else { return (Vec::new(), None) };
+        let rest = &chunk[at % LINKS_PER_CHUNK..];
         let count = rest.partition_point(|link| link.main <= main);
-        let more = count == rest.len() && self.chunks.len() > at / CHUNK + 1;
+        let more = count == rest.len() && self.chunks.len() > at / LINKS_PER_CHUNK + 1;
         (rest[..count].to_vec(), more.then_some(from + count as u64))
     }
 
-    /// Forgets rows below `main`, chunk by chunk.
-    pub(super) fn forget(&mut self, main: i64) {
+    /// Drops the chunks whose rows are all before revision `main`. Always keeps the last chunk.
+    pub(super) fn drop_before(&mut self, main: i64) {
         while let Some(chunk) = self.chunks.front() {
             if self.chunks.len() < 2 || chunk.last().is_some_and(|last| last.main >= main) {
                 break;
@@ -174,27 +176,27 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_followed_back_to_any_revision_until_that_is_forgotten() {
+    fn lookup_follows_links_until_they_are_compacted() {
         let mut history = History::default();
-        let (mut before, mut link) = (row(1, false), Entry::NO_LINK);
+        let (mut previous, mut link) = (row(1, false), Entry::NO_LINK);
         for main in 2..20_000 {
             let next = row(main, main % 10 == 0);
-            link = history.push(next, Some((before, link)));
-            before = next;
+            link = history.push(next, Some((previous, link)));
+            previous = next;
         }
         let newest = Entry {
-            modified: before.main,
+            modified: previous.main,
             sub: 0,
-            tombstone: before.tombstone,
+            tombstone: previous.tombstone,
             created: 1,
             version: 1,
             link,
         };
         for at in [1, 2, 10, 4095, 4096, 4097, 12_345, 19_999, 50_000] {
             let expected = row(at.min(19_999), at % 10 == 0 && at < 20_000);
-            assert_eq!(history.at(&newest, at), At::Row(expected));
+            assert_eq!(history.at(&newest, at), Lookup::Row(expected));
         }
-        assert_eq!(history.at(&newest, 0), At::Nothing);
+        assert_eq!(history.at(&newest, 0), Lookup::Absent);
         let (mut seen, mut from) = (0, Some(0));
         while let Some(position) = from {
             let (links, next) = history.up_to(position, 9000);
@@ -202,9 +204,9 @@ mod tests {
             from = next;
         }
         assert_eq!(seen, 8999);
-        history.forget(9000);
-        assert_eq!(history.at(&newest, 8999), At::Row(row(8999, false)));
-        assert_eq!(history.at(&newest, 5), At::Forgotten);
-        assert_eq!(history.at(&newest, 19_000), At::Row(row(19_000, true)));
+        history.drop_before(9000);
+        assert_eq!(history.at(&newest, 8999), Lookup::Row(row(8999, false)));
+        assert_eq!(history.at(&newest, 5), Lookup::Compacted);
+        assert_eq!(history.at(&newest, 19_000), Lookup::Row(row(19_000, true)));
     }
 }

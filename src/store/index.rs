@@ -1,18 +1,16 @@
-//! The key index: an ordered tree of every user key, which knows how many of them are alive.
+//! The key index: a copy-on-write B+tree of all user keys, with live counts in its inner nodes.
 //!
 //! ```text
-//!                   Inner: separators, children; of each how many keys below are alive, and
-//!                          the newest revision of any
-//!                  /      |       \
-//!              Leaf     Leaf      Leaf      keys one behind the other, a Slot each
+//!                   Inner       separators and children; for each child, its number of
+//!                  /  |  \      live keys and its newest revision
+//!              Leaf  Leaf  Leaf     concatenated keys, and one Slot per key
 //! ```
-//! A clone is one reference: what it shares with the original is copied when the original is
-//! changed, node by node on the way down, and only while the clone lives. A leaf is two blocks of
-//! plain bytes, so that copying one touches nothing else; inner nodes are narrow, because copying
-//! one touches every child (its count of owners).
+//! Cloning the index clones one `Arc`. A later update copies the nodes on its path that a clone
+//! still shares. A leaf is two flat buffers, so copying it is cheap. Inner nodes have few children,
+//! because copying one updates the reference count of every child.
 //!
-//! A key is here as long as any row of it is: a deleted one as the tombstone that is its newest
-//! row. Older rows of a key are in the history (`history`), found through [`Entry::link`].
+//! A key stays in the index while any of its rows exists, so the entry of a deleted key is a
+//! tombstone. [`Entry::link`] leads to the key's older rows in the `history` module.
 
 mod bulk;
 
@@ -24,16 +22,15 @@ pub(super) use bulk::SortedLeaves;
 /// The newest row of a key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Entry {
-    /// Revision of the row: main, and sub.
+    /// The main revision of the row.
     pub(super) modified: i64,
     pub(super) sub: u32,
-    /// The row is a tombstone.
     pub(super) tombstone: bool,
-    /// Main revision of the put that began this life of the key.
+    /// The main revision of the put that created the key.
     pub(super) created: i64,
-    /// Puts in this life of the key.
+    /// The key's version. A tombstone also increments it.
     pub(super) version: i64,
-    /// Where the history has the row before this one; [`Entry::NO_LINK`] if there is none.
+    /// The position of this row's link in the history, or [`Entry::NO_LINK`] if it has none.
     pub(super) link: u64,
 }
 
@@ -45,14 +42,14 @@ impl Entry {
     }
 }
 
-/// An entry, packed, and where its key ends in the leaf.
+/// A packed [`Entry`], with the offset at which its key ends in [`Leaf::keys`].
 #[derive(Debug, Clone, Copy)]
 struct Slot {
     modified: i64,
     created: i64,
     version: i64,
     link: u64,
-    /// Bit 31: tombstone.
+    /// The sub revision, with the tombstone flag in bit 31.
     sub: u32,
     end: u32,
 }
@@ -82,19 +79,17 @@ impl Slot {
     }
 }
 
-/// More keys than this and a leaf is cut.
-const LEAF: usize = 64;
-/// More bytes of keys than this and a leaf of several is cut.
-const LEAF_BYTES: usize = 4096;
-/// More children than this and an inner node is cut.
-const FAN: usize = 16;
+const MAX_LEAF_KEYS: usize = 64;
+/// A leaf splits above this many key bytes, unless it has only one key.
+const MAX_LEAF_BYTES: usize = 4096;
+const MAX_CHILDREN: usize = 16;
 
-/// Places for slots that a leaf gets at a time, and bytes for keys: it is small, and doubling it would
-/// leave half of every leaf empty.
-const ROOM: usize = 8;
-const ROOM_BYTES: usize = 128;
+/// A leaf's buffers grow by these fixed steps, because doubling would waste up to half of each
+/// leaf.
+const SLOT_GROWTH: usize = 8;
+const KEY_BYTES_GROWTH: usize = 128;
 
-/// Keys in order, one behind the other, and their slots.
+/// Sorted keys, concatenated in one buffer, and their slots.
 #[derive(Debug, Default)]
 struct Leaf {
     keys: Vec<u8>,
@@ -102,10 +97,10 @@ struct Leaf {
 }
 
 impl Clone for Leaf {
-    /// A leaf is copied to be changed: with room for another key, so that it does not move again.
+    /// Reserves spare capacity, because a leaf is cloned only just before it is modified.
     fn clone(&self) -> Self {
-        let slots = (self.slots.len() + 1).next_multiple_of(ROOM);
-        let keys = (self.keys.len() + self.keys.len() / 16).next_multiple_of(ROOM_BYTES);
+        let slots = (self.slots.len() + 1).next_multiple_of(SLOT_GROWTH);
+        let keys = (self.keys.len() + self.keys.len() / 16).next_multiple_of(KEY_BYTES_GROWTH);
         let mut copy = Self { keys: Vec::with_capacity(keys), slots: Vec::with_capacity(slots) };
         copy.keys.extend_from_slice(&self.keys);
         copy.slots.extend_from_slice(&self.slots);
@@ -122,7 +117,7 @@ impl Leaf {
         &self.keys[self.start(at)..self.slots[at].end as usize]
     }
 
-    /// Where `key` is, or would be.
+    /// Returns the position of `key`, or its insertion position as the error.
     fn search(&self, key: &[u8]) -> Result<usize, usize> {
         let (mut low, mut high) = (0, self.slots.len());
         while low < high {
@@ -137,12 +132,12 @@ impl Leaf {
     }
 
     fn insert(&mut self, at: usize, key: &[u8], entry: &Entry) {
-        let (start, length) = (self.start(at), narrow(key.len()));
+        let (start, length) = (self.start(at), to_u32(key.len()));
         if self.slots.len() == self.slots.capacity() {
-            self.slots.reserve_exact(ROOM);
+            self.slots.reserve_exact(SLOT_GROWTH);
         }
         if self.keys.capacity() - self.keys.len() < key.len() {
-            self.keys.reserve_exact(key.len().next_multiple_of(ROOM_BYTES));
+            self.keys.reserve_exact(key.len().next_multiple_of(KEY_BYTES_GROWTH));
         }
         if at == self.slots.len() {
             self.keys.extend_from_slice(key);
@@ -150,28 +145,28 @@ impl Leaf {
             self.keys.splice(start..start, key.iter().copied());
             self.slots[at..].iter_mut().for_each(|slot| slot.end += length);
         }
-        self.slots.insert(at, Slot::of(entry, narrow(start) + length));
+        self.slots.insert(at, Slot::of(entry, to_u32(start) + length));
     }
 
     fn remove(&mut self, at: usize) {
         let (start, end) = (self.start(at), self.slots[at].end);
         self.keys.drain(start..end as usize);
         self.slots.remove(at);
-        let length = end - narrow(start);
+        let length = end - to_u32(start);
         self.slots[at..].iter_mut().for_each(|slot| slot.end -= length);
     }
 
-    /// Takes what is from `at` on into a new leaf.
+    /// Moves the keys from position `at` on into a new leaf.
     fn split_off(&mut self, at: usize) -> Self {
         let start = self.start(at);
         let keys = self.keys.split_off(start);
         let mut slots = self.slots.split_off(at);
-        slots.iter_mut().for_each(|slot| slot.end -= narrow(start));
+        slots.iter_mut().for_each(|slot| slot.end -= to_u32(start));
         Self { keys, slots }
     }
 
     fn append(&mut self, other: &Self) {
-        let start = narrow(self.keys.len());
+        let start = to_u32(self.keys.len());
         self.keys.extend_from_slice(&other.keys);
         self.slots.extend(other.slots.iter().map(|slot| Slot { end: slot.end + start, ..*slot }));
     }
@@ -185,15 +180,15 @@ impl Leaf {
     }
 }
 
-fn narrow(length: usize) -> u32 {
-    u32::try_from(length).expect("keys of one leaf are below 4 GiB: a request is smaller")
+fn to_u32(length: usize) -> u32 {
+    u32::try_from(length).expect("the request size limit keeps a node's keys below 4 GiB")
 }
 
 #[derive(Debug, Clone)]
 struct Child {
     node: Arc<Node>,
     alive: u64,
-    /// No key below has a row newer than this main revision.
+    /// An upper bound on the main revision of every entry in this subtree.
     newest: i64,
 }
 
@@ -203,11 +198,11 @@ impl Child {
     }
 }
 
-/// Children, and between two of them the smallest key that the right one may hold.
+/// An inner node. Separator `i` is the smallest key that child `i + 1` may contain.
 #[derive(Debug, Clone, Default)]
 struct Inner {
     children: Vec<Child>,
-    /// Of child 1 on.
+    /// The concatenated separators. `ends` has the end offset of each.
     keys: Vec<u8>,
     ends: Vec<u32>,
 }
@@ -218,7 +213,7 @@ impl Inner {
         &self.keys[start..self.ends[at] as usize]
     }
 
-    /// The child that holds `key`, or would.
+    /// Returns the position of the child whose range includes `key`.
     fn search(&self, key: &[u8]) -> usize {
         let (mut low, mut high) = (0, self.ends.len());
         while low < high {
@@ -232,13 +227,12 @@ impl Inner {
         low
     }
 
-    /// Separators as they are after a change of the list.
     fn set_separators(&mut self, separators: &[Vec<u8>]) {
         self.keys.clear();
         self.ends.clear();
         for separator in separators {
             self.keys.extend_from_slice(separator);
-            self.ends.push(narrow(self.keys.len()));
+            self.ends.push(to_u32(self.keys.len()));
         }
     }
 
@@ -257,7 +251,8 @@ impl Inner {
         self.children.insert(at, child);
     }
 
-    /// Takes the children from `at` on into a new node; the separator that stood before them.
+    /// Moves the children from position `at` on into a new node. Also returns their lower
+    /// separator.
     fn split_off(&mut self, at: usize) -> (Vec<u8>, Self) {
         let mut separators = self.separators();
         let right = separators.split_off(at);
@@ -277,12 +272,12 @@ impl Inner {
         self.set_separators(&separators);
     }
 
-    /// Joins child `at` with the next one if both are small leaves.
-    fn join(&mut self, at: usize) {
+    /// Merges child `at` with the next child if both are small leaves.
+    fn merge_leaves(&mut self, at: usize) {
         let Some([left, right]) = self.children.get(at..at + 2) else { return };
         let (Node::Leaf(one), Node::Leaf(two)) = (&*left.node, &*right.node) else { return };
-        if one.slots.len() + two.slots.len() > LEAF / 2
-            || one.keys.len() + two.keys.len() > LEAF_BYTES / 2
+        if one.slots.len() + two.slots.len() > MAX_LEAF_KEYS / 2
+            || one.keys.len() + two.keys.len() > MAX_LEAF_BYTES / 2
         {
             return;
         }
@@ -317,10 +312,10 @@ impl Node {
     }
 }
 
-/// A right part that a node was cut into, and the smallest key it may hold.
-type Cut = Option<(Vec<u8>, Child)>;
+/// The separator and the new right sibling, if a node was split.
+type Split = Option<(Vec<u8>, Child)>;
 
-/// All keys. Cloning takes one reference.
+/// The index of all keys. Cloning it takes constant time.
 #[derive(Debug, Clone)]
 pub(super) struct Index {
     root: Arc<Node>,
@@ -335,17 +330,17 @@ impl Default for Index {
 }
 
 impl Index {
-    /// Keys that are alive.
+    /// Returns the number of live keys.
     pub(super) fn alive(&self) -> u64 {
         self.alive
     }
 
-    /// Keys with any row.
+    /// Returns the number of keys, including deleted keys whose tombstone remains.
     pub(super) fn len(&self) -> u64 {
         self.keys
     }
 
-    /// The newest row of a key, a tombstone included.
+    /// Returns the newest row of a key, which may be a tombstone.
     pub(super) fn get(&self, key: &[u8]) -> Option<Entry> {
         let mut node = &*self.root;
         loop {
@@ -358,9 +353,9 @@ impl Index {
         }
     }
 
-    /// Puts what `next` makes of the key's entry in its place; the entry before.
+    /// Replaces a key's entry with the result of `next`, and returns the previous entry.
     ///
-    /// Nothing is changed if `next` answers none.
+    /// If `next` returns `None`, the entry is unchanged.
     pub(super) fn update(
         &mut self,
         key: &[u8],
@@ -378,10 +373,10 @@ impl Index {
             }
             new
         };
-        let cut = update(&mut self.root, key, true, &mut decide);
+        let split = update(&mut self.root, key, true, &mut decide);
         self.alive = self.alive.wrapping_add_signed(delta.0);
         self.keys += delta.1;
-        if let Some((separator, right)) = cut {
+        if let Some((separator, right)) = split {
             let left = std::mem::replace(&mut self.root, Arc::clone(&right.node));
             let left = Child { alive: left.alive(), newest: left.newest(), node: left };
             let mut inner = Inner { children: vec![left, right], ..Inner::default() };
@@ -391,7 +386,7 @@ impl Index {
         before
     }
 
-    /// Forgets a key.
+    /// Removes a key and returns its entry.
     pub(super) fn remove(&mut self, key: &[u8]) -> Option<Entry> {
         let found = self.get(key)?;
         remove(&mut self.root, key);
@@ -407,29 +402,28 @@ impl Index {
         }
     }
 
-    /// Every key from `start` on and before `end`, in order, until `visit` breaks off.
+    /// Calls `visit` with each key in `start..end`, in order, until it breaks.
     pub(super) fn visit<'i, B>(
         &'i self,
         start: &[u8],
         end: Option<&[u8]>,
         mut visit: impl FnMut(&'i [u8], Entry) -> ControlFlow<B>,
     ) -> ControlFlow<B> {
-        visit_node(&self.root, Some(start), end, Which::All, &mut visit)
+        visit_node(&self.root, Some(start), end, Filter::All, &mut visit)
     }
 
-    /// Of those keys the ones that are alive: parts of the tree that have none are passed over, so
-    /// that a range of nothing but tombstones costs next to nothing.
+    /// Like [`Self::visit`], but only for live keys. Skips subtrees that have only tombstones.
     pub(super) fn visit_alive<'i, B>(
         &'i self,
         start: &[u8],
         end: Option<&[u8]>,
         mut visit: impl FnMut(&'i [u8], Entry) -> ControlFlow<B>,
     ) -> ControlFlow<B> {
-        visit_node(&self.root, Some(start), end, Which::Alive, &mut visit)
+        visit_node(&self.root, Some(start), end, Filter::Alive, &mut visit)
     }
 
-    /// Of those keys the ones whose newest row is of a later main revision than `since`: parts of
-    /// the tree that have none are passed over.
+    /// Like [`Self::visit`], but only for keys that changed after main revision `since`. Skips
+    /// subtrees without such keys.
     pub(super) fn visit_since<'i, B>(
         &'i self,
         start: &[u8],
@@ -437,10 +431,10 @@ impl Index {
         since: i64,
         mut visit: impl FnMut(&'i [u8], Entry) -> ControlFlow<B>,
     ) -> ControlFlow<B> {
-        visit_node(&self.root, Some(start), end, Which::Since(since), &mut visit)
+        visit_node(&self.root, Some(start), end, Filter::Since(since), &mut visit)
     }
 
-    /// How many keys from `start` on and before `end` are alive: a way down for each end.
+    /// Counts the live keys in `start..end` with one descent per bound.
     pub(super) fn count(&self, start: &[u8], end: Option<&[u8]>) -> u64 {
         let below = |key: &[u8]| {
             let (mut node, mut count) = (&*self.root, 0);
@@ -462,12 +456,13 @@ impl Index {
     }
 }
 
+/// Updates `key` in a subtree. `rightmost` is true if the subtree holds the index's last key.
 fn update(
     node: &mut Arc<Node>,
     key: &[u8],
-    last: bool,
+    rightmost: bool,
     decide: &mut dyn FnMut(Option<Entry>) -> Option<Entry>,
-) -> Cut {
+) -> Split {
     match Arc::make_mut(node) {
         Node::Leaf(leaf) => match leaf.search(key) {
             Ok(at) => {
@@ -479,14 +474,16 @@ fn update(
             Err(at) => {
                 let entry = decide(None)?;
                 let count = leaf.slots.len();
-                let full = count >= LEAF || (leaf.keys.len() + key.len() > LEAF_BYTES && count > 0);
+                let full = count >= MAX_LEAF_KEYS
+                    || (leaf.keys.len() + key.len() > MAX_LEAF_BYTES && count > 0);
                 if !full {
                     leaf.insert(at, key, &entry);
                     return None;
                 }
-                // Keys that only grow leave full leaves behind; others are cut in the middle.
+                // Appending to the rightmost leaf starts a new leaf, so ascending inserts fill
+                // their leaves completely. Other inserts split the leaf in the middle.
                 let middle = match (at, count) {
-                    (at, count) if last && at == count => count,
+                    (at, count) if rightmost && at == count => count,
                     (0, 1) => 0,
                     _ => count.div_ceil(2),
                 };
@@ -502,9 +499,9 @@ fn update(
         },
         Node::Inner(inner) => {
             let at = inner.search(key);
-            let last = last && at + 1 == inner.children.len();
+            let rightmost = rightmost && at + 1 == inner.children.len();
             let (mut delta, mut newest) = (0i64, i64::MIN);
-            let mut watch = |entry: Option<Entry>| {
+            let mut track_delta = |entry: Option<Entry>| {
                 let new = decide(entry);
                 if let Some(new) = &new {
                     let was = entry.as_ref().map_or(0, Entry::alive);
@@ -514,27 +511,27 @@ fn update(
                 new
             };
             let child = &mut inner.children[at];
-            let cut = update(&mut child.node, key, last, &mut watch);
+            let split = update(&mut child.node, key, rightmost, &mut track_delta);
             child.alive = child.alive.wrapping_add_signed(delta);
             child.newest = child.newest.max(newest);
-            let (separator, right) = cut?;
+            let (separator, right) = split?;
             child.alive -= right.alive;
             inner.insert(at + 1, separator, right);
             let count = inner.children.len();
-            if count <= FAN {
+            if count <= MAX_CHILDREN {
                 return None;
             }
-            let (between, right) = inner.split_off(if last { count - 1 } else { count / 2 });
+            let (between, right) = inner.split_off(if rightmost { count - 1 } else { count / 2 });
             Some((between, Child::of(Node::Inner(right))))
         }
     }
 }
 
-/// The key is there.
+/// Removes `key`, which must exist, from a subtree. Returns 1 if the key was live, and 0 otherwise.
 fn remove(node: &mut Arc<Node>, key: &[u8]) -> u64 {
     match Arc::make_mut(node) {
         Node::Leaf(leaf) => {
-            let at = leaf.search(key).expect("`Index::remove` has found it");
+            let at = leaf.search(key).expect("`Index::remove` checked that the key exists");
             let alive = leaf.slots[at].entry().alive();
             leaf.remove(at);
             alive
@@ -551,9 +548,9 @@ fn remove(node: &mut Arc<Node>, key: &[u8]) -> u64 {
             if empty {
                 inner.remove(at);
             } else {
-                inner.join(at);
+                inner.merge_leaves(at);
                 if let Some(before) = at.checked_sub(1) {
-                    inner.join(before);
+                    inner.merge_leaves(before);
                 }
             }
             alive
@@ -561,17 +558,17 @@ fn remove(node: &mut Arc<Node>, key: &[u8]) -> u64 {
     }
 }
 
-/// Which keys of a range are visited.
+/// Selects the keys of a range to visit.
 #[derive(Clone, Copy)]
-enum Which {
+enum Filter {
     All,
     Alive,
-    /// Whose newest row is of a later main revision.
+    /// Keys that changed after this main revision.
     Since(i64),
 }
 
-impl Which {
-    fn takes(self, slot: &Slot) -> bool {
+impl Filter {
+    fn matches(self, slot: &Slot) -> bool {
         match self {
             Self::All => true,
             Self::Alive => !slot.tombstone(),
@@ -579,8 +576,8 @@ impl Which {
         }
     }
 
-    /// Whether there may be one below.
-    fn enters(self, child: &Child) -> bool {
+    /// Returns whether the subtree may contain a matching key.
+    fn may_match(self, child: &Child) -> bool {
         match self {
             Self::All => true,
             Self::Alive => child.alive > 0,
@@ -593,7 +590,7 @@ fn visit_node<'i, B>(
     node: &'i Node,
     start: Option<&[u8]>,
     end: Option<&[u8]>,
-    which: Which,
+    filter: Filter,
     visit: &mut dyn FnMut(&'i [u8], Entry) -> ControlFlow<B>,
 ) -> ControlFlow<B> {
     match node {
@@ -601,7 +598,7 @@ fn visit_node<'i, B>(
             let from = start.map_or(0, |key| leaf.search(key).unwrap_or_else(|at| at));
             let to = end.map_or(leaf.slots.len(), |key| leaf.search(key).unwrap_or_else(|at| at));
             for at in from..to {
-                if which.takes(&leaf.slots[at]) {
+                if filter.matches(&leaf.slots[at]) {
                     visit(leaf.key(at), leaf.slots[at].entry())?;
                 }
             }
@@ -609,14 +606,14 @@ fn visit_node<'i, B>(
         Node::Inner(inner) => {
             let from = start.map_or(0, |key| inner.search(key));
             for at in from..inner.children.len() {
-                let beyond = at.checked_sub(1).map(|before| inner.separator(before));
-                if end.zip(beyond).is_some_and(|(end, first)| at > from && first >= end) {
+                let lower_bound = at.checked_sub(1).map(|before| inner.separator(before));
+                if end.zip(lower_bound).is_some_and(|(end, first)| at > from && first >= end) {
                     break;
                 }
                 let child = &inner.children[at];
-                if which.enters(child) {
+                if filter.may_match(child) {
                     let start = if at == from { start } else { None };
-                    visit_node(&child.node, start, end, which, visit)?;
+                    visit_node(&child.node, start, end, filter, visit)?;
                 }
             }
         }
@@ -644,12 +641,12 @@ mod tests {
                     assert!(low.is_none_or(|low| low <= leaf.key(at)));
                     assert!(high.is_none_or(|high| leaf.key(at) < high));
                 }
-                assert!(leaf.slots.len() <= LEAF);
+                assert!(leaf.slots.len() <= MAX_LEAF_KEYS);
                 leaf.alive(0, leaf.slots.len())
             }
             Node::Inner(inner) => {
                 assert_eq!(inner.ends.len() + 1, inner.children.len());
-                assert!(inner.children.len() <= FAN);
+                assert!(inner.children.len() <= MAX_CHILDREN);
                 for (at, child) in inner.children.iter().enumerate() {
                     let low = at.checked_sub(1).map_or(low, |before| Some(inner.separator(before)));
                     let high = if at < inner.ends.len() { Some(inner.separator(at)) } else { high };
@@ -705,12 +702,12 @@ mod tests {
         #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
 
         #[test]
-        fn it_answers_as_a_map_and_a_clone_keeps_what_it_had(
+        fn index_matches_a_btree_map_and_clones_are_unaffected(
             steps in prop::collection::vec((key(), 0u8..8), 1..900),
             ends in prop::collection::vec((key(), prop::option::of(key())), 1..8),
         ) {
             let (mut index, mut model) = (Index::default(), Model::new());
-            let mut kept: Vec<(Index, Model)> = Vec::new();
+            let mut snapshots: Vec<(Index, Model)> = Vec::new();
             for (at, (key, what)) in steps.iter().enumerate() {
                 let before = match what {
                     0 => index.remove(key),
@@ -725,11 +722,11 @@ mod tests {
                 prop_assert_eq!(before, expected);
                 prop_assert_eq!(index.get(key), model.get(key).copied());
                 if at % 150 == 0 {
-                    kept.push((index.clone(), model.clone()));
+                    snapshots.push((index.clone(), model.clone()));
                 }
             }
-            kept.push((index, model));
-            for (index, model) in &kept {
+            snapshots.push((index, model));
+            for (index, model) in &snapshots {
                 prop_assert_eq!(check(&index.root, None, None), index.alive());
                 prop_assert_eq!(index.len(), model.len() as u64);
                 for (start, end) in &ends {
@@ -741,7 +738,7 @@ mod tests {
     }
 
     #[test]
-    fn what_changed_late_is_found_without_looking_at_the_rest() {
+    fn visit_since_skips_unchanged_subtrees() {
         let mut index = Index::default();
         for at in 0..100_000u32 {
             index.update(&at.to_be_bytes(), |_| Some(entry(i64::from(at), false)));
@@ -766,9 +763,9 @@ mod tests {
     }
 
     #[test]
-    fn keys_that_grow_leave_full_leaves() {
+    fn ascending_inserts_fill_their_leaves() {
         let mut index = Index::default();
-        for at in 0..LEAF as u32 * 100 {
+        for at in 0..MAX_LEAF_KEYS as u32 * 100 {
             index.update(&at.to_be_bytes(), |_| Some(entry(1, false)));
         }
         let mut leaves = 0;

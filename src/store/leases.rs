@@ -2,18 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-/// A lease.
+/// A lease and its attached keys.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Lease {
     pub id: i64,
-    /// As granted, in seconds.
+    /// The granted TTL, in seconds.
     pub ttl: i64,
-    /// As last checkpointed, in seconds; 0 if it was not.
+    /// The remaining seconds at the last checkpoint, or 0 if there was no checkpoint.
     pub remaining: i64,
     pub keys: BTreeSet<Box<[u8]>>,
 }
 
-/// All leases.
+/// All leases, with an index from each attached key to its lease.
 #[derive(Debug, Clone, Default)]
 pub struct Leases {
     by_id: BTreeMap<i64, Lease>,
@@ -45,12 +45,12 @@ impl Leases {
         self.by_id.is_empty()
     }
 
-    /// The lease that a key hangs on; 0 is none.
+    /// Returns the ID of the lease that `key` is attached to, or 0 if there is none.
     pub fn of_key(&self, key: &[u8]) -> i64 {
         self.of_key.get(key).copied().unwrap_or(0)
     }
 
-    /// False, and nothing done, if there is one of this id.
+    /// Adds a lease. Returns false, and changes nothing, if the ID is in use.
     pub(super) fn grant(&mut self, id: i64, ttl: i64, remaining: i64) -> bool {
         if self.by_id.contains_key(&id) {
             return false;
@@ -59,7 +59,7 @@ impl Leases {
         true
     }
 
-    /// The lease, which is gone; its keys are still attached to it until they are deleted.
+    /// Removes and returns a lease. Its keys still map to its ID until the caller deletes them.
     pub(super) fn revoke(&mut self, id: i64) -> Option<Lease> {
         self.by_id.remove(&id)
     }
@@ -70,8 +70,10 @@ impl Leases {
         Some(lease)
     }
 
-    /// Hangs a key on a lease instead of the one it hung on; 0 is none. Whether there is that lease:
-    /// if not the key hangs on none.
+    /// Attaches `key` to lease `id` instead of its current lease. An `id` of 0 only detaches the
+    /// key.
+    ///
+    /// Returns false, and leaves the key detached, if the lease does not exist.
     pub(super) fn attach(&mut self, key: &[u8], id: i64) -> bool {
         if id == 0 && self.of_key.is_empty() {
             return true;
@@ -102,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_hangs_on_one_lease_at_a_time() {
+    fn key_is_attached_to_at_most_one_lease() {
         let mut leases = Leases::default();
         assert!(leases.grant(1, 60, 0) && leases.grant(2, 60, 0) && !leases.grant(2, 5, 0));
         assert!(leases.attach(b"a", 0));
@@ -114,8 +116,8 @@ mod tests {
         assert_eq!((leases.of_key(b"a"), leases.get(2).unwrap().keys.len()), (0, 0));
         assert!(leases.attach(b"b", 0));
         assert!(leases.get(1).unwrap().keys.is_empty());
-        let gone = leases.revoke(1).unwrap();
-        assert_eq!((gone.ttl, leases.len(), leases.checkpoint(1, 4)), (60, 1, None));
+        let revoked = leases.revoke(1).unwrap();
+        assert_eq!((revoked.ttl, leases.len(), leases.checkpoint(1, 4)), (60, 1, None));
         assert_eq!(leases.checkpoint(2, 4).unwrap().remaining, 4);
     }
 }

@@ -10,28 +10,28 @@ use super::committer::Committer;
 use super::leases::Leases;
 use super::pace::Pace;
 use super::rows::Rows;
-use super::view::{Known, View};
+use super::view::{RowsSnapshot, View};
 use super::writer::Writer;
 use super::{Error, Shared};
 use crate::bolt::{Db, Options, Tx};
 use crate::mvcc::Revision;
 use crate::schema::{self, Bucket, Row};
 
-/// A key space, ready to be changed.
+/// A loaded store, ready for writes.
 #[derive(Debug)]
 pub struct Loaded {
     pub writer: Writer,
     pub committer: Committer,
-    /// What bucket `meta` says.
+    /// The contents of the `meta` bucket.
     pub meta: schema::Meta,
     /// Problems that etcd also tolerates: keys attached to a missing lease.
     pub warnings: Vec<String>,
 }
 
-/// Builds the index of a database. A compaction that was scheduled and not finished goes on.
+/// Builds the index of a database, and reschedules any interrupted compaction.
 ///
 /// # Errors
-/// Damage of the file; rows that are no rows of etcd's.
+/// Fails if the database is corrupt or contains malformed rows.
 pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
     let base = Arc::new(db.snapshot()?);
     let tx = base.tx();
@@ -47,6 +47,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         None => Vec::new(),
     };
     let last = stripes.iter().rev().find_map(|stripe| stripe.last_revision);
+    // The scan read the whole bucket. Release its pages from this process's resident memory.
     base.forget();
     let bounds = meta.bounds(last);
     if bounds.current > Revision::LAST {
@@ -69,7 +70,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         revision: bounds.current,
         compacted: bounds.compact,
         index: index.clone(),
-        active: Known { rows: Arc::clone(&rows), length: 0 },
+        active: RowsSnapshot { rows: Arc::clone(&rows), length: 0 },
         frozen: None,
         base: Arc::clone(&base),
         history: Arc::clone(&history),
@@ -83,7 +84,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         compactions: super::Compactions::default(),
         commits: super::Durations::new(std::time::Duration::from_millis(1), 14),
     });
-    shared.note_sizes(db.sizes());
+    shared.set_sizes(db.sizes());
     let applied = (meta.consistent_index.unwrap_or(0), meta.term.unwrap_or(0));
     let writer = Writer {
         shared: Arc::clone(&shared),
@@ -92,25 +93,25 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         revision: bounds.current,
         compacted: bounds.compact,
         rows,
-        side: BTreeMap::new(),
+        other_rows: BTreeMap::new(),
         leases,
         applied,
         compaction: None,
-        since: None,
+        pending_since: None,
         scratch: Vec::new(),
         published: 0,
-        least_ttl: 0,
+        min_lease_ttl: 0,
         pace: Pace::default(),
     };
     let mut committer = Committer::new(db, shared, options);
     committer.applied = applied;
     if bounds.compact > finished {
-        committer.ordered.push_back(bounds.compact);
+        committer.scheduled.push_back(bounds.compact);
     }
     Ok(Loaded { writer, committer, meta, warnings })
 }
 
-/// Shows every row of a bucket, typed.
+/// Decodes each row of a bucket and passes it to `visit`.
 pub fn each_row(tx: Tx<'_>, bucket: Bucket, mut visit: impl FnMut(Row<'_>)) -> Result<(), Error> {
     each(tx, bucket, |key, value| {
         visit(decode(tx, bucket, key, value)?);
@@ -118,11 +119,11 @@ pub fn each_row(tx: Tx<'_>, bucket: Bucket, mut visit: impl FnMut(Row<'_>)) -> R
     })
 }
 
-/// Everything bucket `meta` says.
+/// Reads the `meta` bucket.
 pub fn read_meta(tx: Tx<'_>) -> Result<schema::Meta, Error> {
     let mut meta = schema::Meta::default();
     each(tx, Bucket::Meta, |key, value| {
-        // As etcd: a storage version that is none is an unknown one.
+        // Like etcd, treat an invalid storage version as absent.
         match meta.take(key, value) {
             Err(_) if key == schema::keys::STORAGE_VERSION => Ok(()),
             Err(source) => Err(schema_error(tx, source)),
@@ -132,7 +133,7 @@ pub fn read_meta(tx: Tx<'_>) -> Result<schema::Meta, Error> {
     Ok(meta)
 }
 
-/// Every key and value of a bucket, none if there is no such bucket.
+/// Calls `visit` with each key and value of a bucket. A missing bucket counts as empty.
 pub(super) fn each(
     tx: Tx<'_>,
     bucket: Bucket,

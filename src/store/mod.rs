@@ -29,7 +29,6 @@ mod committer;
 mod compactions;
 mod durations;
 mod error;
-mod fresh;
 mod history;
 mod index;
 mod leases;
@@ -37,6 +36,7 @@ mod load;
 mod overlay;
 mod overlay_fs;
 mod pace;
+mod published;
 mod rows;
 mod shared;
 mod view;
@@ -53,15 +53,22 @@ pub use committer::{Committer, Defrag, Job};
 pub use compactions::Compactions;
 pub use durations::Durations;
 pub use error::Error;
-pub use fresh::{Fresh, FreshRow};
 pub use leases::{Lease, Leases};
 pub use load::{Loaded, each_row, load, read_meta};
 pub(crate) use overlay::Overlay;
-pub use overlay_fs::Beside;
+pub use overlay_fs::OverlayFs;
 pub use pace::Pace;
+pub use published::{PublishedRow, PublishedRows};
 pub use shared::Shared;
-pub use view::{Answer, Counting, Found, View, Walked};
+pub use view::{Counting, RangeItem, RangeSummary, View, WalkOutcome};
 pub(crate) use wal_replay::replay_live;
 pub(crate) use wal_replay::replayer::Replayer;
-pub use wal_replay::{Opening, ReplayError, Replayed, replay};
+pub use wal_replay::{ReplayError, ReplayOptions, Replayed, replay};
 pub use writer::{BATCH_BYTES, Txn, Writer};
+
+// Earlier names of released items.
+#[doc(hidden)]
+pub use self::{
+    OverlayFs as Beside, PublishedRow as FreshRow, PublishedRows as Fresh, RangeItem as Found,
+    RangeSummary as Answer, ReplayOptions as Opening, WalkOutcome as Walked,
+};

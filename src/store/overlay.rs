@@ -20,7 +20,7 @@ struct Layers {
     length: AtomicU64,
 }
 
-/// The file and what was written over it. Clones are the same one.
+/// A read-only file with in-memory writes on top. Clones share the writes.
 #[derive(Clone)]
 pub(crate) struct Overlay {
     path: PathBuf,
@@ -40,26 +40,29 @@ impl Overlay {
         Self { path, layers: Arc::new(layers) }
     }
 
-    /// Fills `buffer` with the file's bytes from `offset` on, and zeros behind its end.
-    fn below(&self, offset: u64, buffer: &mut [u8]) -> Result<(), Error> {
+    /// Fills `buffer` from the underlying file at `offset`, with zeros past the end of the file.
+    fn read_base(&self, offset: u64, buffer: &mut [u8]) -> Result<(), Error> {
         let file = &self.layers.file;
-        let has = file.len().saturating_sub(offset).min(buffer.len() as u64);
-        let (own, behind) = buffer.split_at_mut(usize::try_from(has).expect("below a length"));
+        let available = file.len().saturating_sub(offset).min(buffer.len() as u64);
+        let (own, past_end) = buffer
+            .split_at_mut(usize::try_from(available).expect("bounded by the buffer's length"));
         if !own.is_empty() {
             own.copy_from_slice(&file.bytes(offset, own.len())?);
         }
-        behind.fill(0);
+        past_end.fill(0);
         Ok(())
     }
 
     fn read(&self, offset: u64, buffer: &mut [u8]) -> Result<(), Error> {
-        self.below(offset, buffer)?;
+        self.read_base(offset, buffer)?;
         let end = offset + buffer.len() as u64;
         let blocks = self.layers.blocks.read().unwrap_or_else(PoisonError::into_inner);
         for (&number, block) in blocks.range(offset / BLOCK..end.div_ceil(BLOCK)) {
             let start = number * BLOCK;
             let (from, to) = (start.max(offset), (start + BLOCK).min(end));
-            let at = |place: u64, base: u64| usize::try_from(place - base).expect("of a buffer");
+            let at = |position: u64, base: u64| {
+                usize::try_from(position - base).expect("bounded by the buffer's length")
+            };
             buffer[at(from, offset)..at(to, offset)]
                 .copy_from_slice(&block[at(from, start)..at(to, start)]);
         }
@@ -117,35 +120,36 @@ impl Handle for Overlay {
     }
 
     fn read_at(&self, buffer: &mut [u8], offset: u64) -> Result<usize, Error> {
-        let has = self.len().saturating_sub(offset).min(buffer.len() as u64);
-        let has = usize::try_from(has).expect("of a buffer");
-        self.read(offset, &mut buffer[..has])?;
-        Ok(has)
+        let available = self.len().saturating_sub(offset).min(buffer.len() as u64);
+        let available = usize::try_from(available).expect("bounded by the buffer's length");
+        self.read(offset, &mut buffer[..available])?;
+        Ok(available)
     }
 
     fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), Error> {
         let mut blocks = self.layers.blocks.write().unwrap_or_else(PoisonError::into_inner);
         let (mut rest, mut at) = (bytes, offset);
         while !rest.is_empty() {
-            let (number, inside) = (at / BLOCK, usize::try_from(at % BLOCK).expect("below 4096"));
-            let count = rest.len().min(BLOCK as usize - inside);
-            let (now, later) = rest.split_at(count);
+            let (number, block_offset) =
+                (at / BLOCK, usize::try_from(at % BLOCK).expect("below 4096"));
+            let count = rest.len().min(BLOCK as usize - block_offset);
+            let (chunk, remainder) = rest.split_at(count);
             let block = match blocks.entry(number) {
                 std::collections::btree_map::Entry::Occupied(block) => block.into_mut(),
-                std::collections::btree_map::Entry::Vacant(place) => {
+                std::collections::btree_map::Entry::Vacant(vacant) => {
                     let mut block = vec![0; BLOCK as usize];
-                    self.below(number * BLOCK, &mut block)?;
-                    place.insert(block.into())
+                    self.read_base(number * BLOCK, &mut block)?;
+                    vacant.insert(block.into())
                 }
             };
-            block[inside..inside + count].copy_from_slice(now);
-            (rest, at) = (later, at + count as u64);
+            block[block_offset..block_offset + count].copy_from_slice(chunk);
+            (rest, at) = (remainder, at + count as u64);
         }
         self.layers.length.fetch_max(at, Ordering::AcqRel);
         Ok(())
     }
 
-    /// Only ever longer: a database is not shortened.
+    /// Only grows the overlay, because a database never shrinks.
     fn set_length(&self, length: u64) -> Result<(), Error> {
         self.layers.length.fetch_max(length, Ordering::AcqRel);
         Ok(())
@@ -155,7 +159,7 @@ impl Handle for Overlay {
         self.set_length(length)
     }
 
-    /// Nothing here outlives the process.
+    /// Does nothing, because the writes stay in memory.
     fn sync_data(&self) -> Result<(), Error> {
         Ok(())
     }
@@ -164,7 +168,7 @@ impl Handle for Overlay {
         Ok(())
     }
 
-    /// The lock is that of the file below, which its opener holds.
+    /// Always succeeds. The code that opened the underlying file holds its lock.
     fn try_lock(&self, _: Lock) -> Result<bool, Error> {
         Ok(true)
     }
@@ -180,7 +184,7 @@ mod tests {
     use crate::disk::Memory;
 
     #[test]
-    fn writes_lie_over_the_file_and_leave_it() {
+    fn writes_are_visible_but_do_not_modify_the_file() {
         let content: Vec<u8> = (0..10_000u32).map(|at| at.to_le_bytes()[0]).collect();
         let file = Arc::new(Memory { name: "db".into(), content: content.clone() });
         let overlay = Overlay::new(Arc::clone(&file) as Arc<dyn Image>);

@@ -10,14 +10,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use super::overlay::Overlay;
 use crate::disk::{Error, Handle, Image, Lock, Name, Open, Storage};
 
-/// The first bytes of a file.
-struct Head {
+/// An image of the first `length` bytes of a file.
+struct Prefix {
     file: Arc<dyn Handle>,
     image: Arc<dyn Image>,
     length: u64,
 }
 
-impl Image for Head {
+impl Image for Prefix {
     fn path(&self) -> &Path {
         self.file.path()
     }
@@ -36,87 +36,88 @@ impl Image for Head {
     }
 }
 
-/// A filesystem with one file of another.
+/// A [`Storage`] in which one path is an in-memory overlay of another file.
 #[derive(Debug)]
-pub struct Beside<S> {
-    below: S,
-    /// Where the file is to be seen, while it is.
-    shown: Mutex<Option<(PathBuf, Overlay)>>,
+pub struct OverlayFs<S> {
+    inner: S,
+    /// The overlay and its current path, or `None` after it was removed or replaced.
+    mount: Mutex<Option<(PathBuf, Overlay)>>,
 }
 
-impl<S: Storage> Beside<S> {
-    /// Shows the first `length` bytes of `file`, a database, as `place`. The file is held under a
-    /// shared lock as long as this lives: no server can write it meanwhile.
+impl<S: Storage> OverlayFs<S> {
+    /// Presents the first `length` bytes of the database `file` at `mount_path`.
+    ///
+    /// The overlay holds a shared lock on `file`, so no server can write to it.
     ///
     /// # Errors
-    /// It cannot be opened, or a server holds it.
-    pub fn new(below: S, file: &Path, length: u64, place: &Path) -> Result<Self, Error> {
-        let handle = below.open(file, Open::Read)?;
+    /// Fails if `file` cannot be opened or a server has locked it.
+    pub fn new(inner: S, file: &Path, length: u64, mount_path: &Path) -> Result<Self, Error> {
+        let handle = inner.open(file, Open::Read)?;
         if !handle.try_lock(Lock::DatabaseShared)? {
             return Err(Error::Locked { file: file.to_owned() });
         }
         let image: Arc<dyn Image> = handle.window(length)?;
-        let head = Head { image, length, file: handle };
-        let overlay = Overlay::new(Arc::new(head));
-        Ok(Self { below, shown: Mutex::new(Some((place.to_owned(), overlay))) })
+        let prefix = Prefix { image, length, file: handle };
+        let overlay = Overlay::new(Arc::new(prefix));
+        Ok(Self { inner, mount: Mutex::new(Some((mount_path.to_owned(), overlay))) })
     }
 
-    fn shown(&self) -> MutexGuard<'_, Option<(PathBuf, Overlay)>> {
-        self.shown.lock().unwrap_or_else(PoisonError::into_inner)
+    fn mount(&self) -> MutexGuard<'_, Option<(PathBuf, Overlay)>> {
+        self.mount.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl<S: Storage> Storage for Beside<S> {
+impl<S: Storage> Storage for OverlayFs<S> {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error> {
-        if let Some((place, overlay)) = &*self.shown()
-            && place == path
+        if let Some((mount_path, overlay)) = &*self.mount()
+            && mount_path == path
             && !matches!(open, Open::New(_))
         {
             return Ok(overlay.named(path));
         }
-        self.below.open(path, open)
+        self.inner.open(path, open)
     }
 
     fn rename(&self, from: &Path, to: &Path) -> Result<(), Error> {
-        let mut shown = self.shown();
-        match shown.take() {
-            Some((place, overlay)) if place == from => {
-                *shown = Some((to.to_owned(), overlay));
+        let mut mount = self.mount();
+        match mount.take() {
+            Some((mount_path, overlay)) if mount_path == from => {
+                *mount = Some((to.to_owned(), overlay));
                 return Ok(());
             }
-            // What is renamed over it takes its place.
-            Some((place, _)) if place == to => {}
-            Some((place, overlay)) => {
-                let moved = place.strip_prefix(from).map(|rest| to.join(rest)).ok();
-                *shown = Some((moved.unwrap_or(place), overlay));
+            // The renamed file replaces the overlay.
+            Some((mount_path, _)) if mount_path == to => {}
+            Some((mount_path, overlay)) => {
+                let moved = mount_path.strip_prefix(from).map(|rest| to.join(rest)).ok();
+                *mount = Some((moved.unwrap_or(mount_path), overlay));
             }
             None => {}
         }
-        self.below.rename(from, to)
+        self.inner.rename(from, to)
     }
 
     fn remove(&self, path: &Path) -> Result<(), Error> {
-        let mut shown = self.shown();
-        if shown.as_ref().is_some_and(|(place, _)| place == path) {
-            *shown = None;
+        let mut mount = self.mount();
+        if mount.as_ref().is_some_and(|(mount_path, _)| mount_path == path) {
+            *mount = None;
             return Ok(());
         }
-        self.below.remove(path)
+        self.inner.remove(path)
     }
 
     fn remove_dir(&self, path: &Path) -> Result<(), Error> {
-        self.below.remove_dir(path)
+        self.inner.remove_dir(path)
     }
 
     fn create_dir(&self, path: &Path, mode: u32) -> Result<(), Error> {
-        self.below.create_dir(path, mode)
+        self.inner.create_dir(path, mode)
     }
 
     fn list(&self, path: &Path) -> Result<Vec<Name>, Error> {
-        let mut names = self.below.list(path)?;
-        if let Some((place, _)) = &*self.shown()
-            && place.parent() == Some(path)
-            && let Some(name) = place.file_name()
+        let mut names = self.inner.list(path)?;
+        if let Some((mount_path, _)) = &*self.mount()
+            && mount_path.parent() == Some(path)
+            && let Some(name) = mount_path.file_name()
             && names.iter().all(|own| own.name != name)
         {
             names.push(Name { name: name.to_owned(), is_dir: false });
@@ -126,14 +127,14 @@ impl<S: Storage> Storage for Beside<S> {
     }
 
     fn sync_dir(&self, path: &Path) -> Result<(), Error> {
-        self.below.sync_dir(path)
+        self.inner.sync_dir(path)
     }
 
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error> {
-        if self.shown().as_ref().is_some_and(|(place, _)| place == path) {
+        if self.mount().as_ref().is_some_and(|(mount_path, _)| mount_path == path) {
             return Ok(Some(false));
         }
-        self.below.kind(path)
+        self.inner.kind(path)
     }
 }
 
@@ -143,40 +144,40 @@ mod tests {
     use crate::disk::OnDisk;
 
     #[test]
-    fn the_file_is_seen_written_and_never_touched() {
-        let folder = tempfile::tempdir().unwrap();
-        let (given, place) = (folder.path().join("given"), folder.path().join("a/db"));
-        std::fs::write(&given, [7; 5000]).unwrap();
-        std::fs::create_dir(folder.path().join("a")).unwrap();
-        let beside = Beside::new(OnDisk::default(), &given, 4096, &place).unwrap();
-        assert_eq!(beside.kind(&place).unwrap(), Some(false));
-        assert_eq!(beside.list(&folder.path().join("a")).unwrap().len(), 1);
-        let file = beside.open(&place, Open::Write).unwrap();
+    fn overlay_follows_renames_and_never_modifies_its_source() {
+        let dir = tempfile::tempdir().unwrap();
+        let (source, mount_path) = (dir.path().join("given"), dir.path().join("a/db"));
+        std::fs::write(&source, [7; 5000]).unwrap();
+        std::fs::create_dir(dir.path().join("a")).unwrap();
+        let fs = OverlayFs::new(OnDisk::default(), &source, 4096, &mount_path).unwrap();
+        assert_eq!(fs.kind(&mount_path).unwrap(), Some(false));
+        assert_eq!(fs.list(&dir.path().join("a")).unwrap().len(), 1);
+        let file = fs.open(&mount_path, Open::Write).unwrap();
         assert_eq!(file.length().unwrap(), 4096);
         file.write_at(b"new", 10).unwrap();
         let mut bytes = [0; 4];
-        let again = beside.open(&place, Open::Read).unwrap();
+        let again = fs.open(&mount_path, Open::Read).unwrap();
         again.read_at(&mut bytes, 10).unwrap();
         assert_eq!(&bytes, b"new\x07");
-        // A folder above it, then itself, then another over it.
-        let (moved, other) = (folder.path().join("b"), folder.path().join("b/other"));
-        beside.rename(&folder.path().join("a"), &moved).unwrap();
-        assert_eq!(beside.kind(&moved.join("db")).unwrap(), Some(false));
-        assert_eq!(beside.kind(&place).unwrap(), None);
+        // Rename the parent directory, and then rename another file over the overlay.
+        let (moved, other) = (dir.path().join("b"), dir.path().join("b/other"));
+        fs.rename(&dir.path().join("a"), &moved).unwrap();
+        assert_eq!(fs.kind(&moved.join("db")).unwrap(), Some(false));
+        assert_eq!(fs.kind(&mount_path).unwrap(), None);
         std::fs::write(&other, b"other").unwrap();
-        beside.rename(&other, &moved.join("db")).unwrap();
-        assert_eq!(beside.open(&moved.join("db"), Open::Read).unwrap().length().unwrap(), 5);
-        assert_eq!(std::fs::read(&given).unwrap(), [7; 5000]);
+        fs.rename(&other, &moved.join("db")).unwrap();
+        assert_eq!(fs.open(&moved.join("db"), Open::Read).unwrap().length().unwrap(), 5);
+        assert_eq!(std::fs::read(&source).unwrap(), [7; 5000]);
     }
 
     #[test]
-    fn a_file_that_a_server_writes_is_refused() {
-        let folder = tempfile::tempdir().unwrap();
-        let given = folder.path().join("db");
-        std::fs::write(&given, [7; 5000]).unwrap();
-        let held = OnDisk::default().open(&given, Open::Write).unwrap();
+    fn locked_database_is_rejected() {
+        let dir = tempfile::tempdir().unwrap();
+        let source = dir.path().join("db");
+        std::fs::write(&source, [7; 5000]).unwrap();
+        let held = OnDisk::default().open(&source, Open::Write).unwrap();
         assert!(held.try_lock(Lock::Database).unwrap());
-        let error = Beside::new(OnDisk::default(), &given, 4096, Path::new("x")).unwrap_err();
+        let error = OverlayFs::new(OnDisk::default(), &source, 4096, Path::new("x")).unwrap_err();
         assert!(matches!(error, Error::Locked { .. }), "{error}");
     }
 }

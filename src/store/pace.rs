@@ -2,21 +2,21 @@
 
 use std::time::Duration;
 
-/// Bounds of a commit and of a step of a compaction.
+/// The batch limits for commits and compactions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Pace {
-    /// Rows after which a batch is committed: `--backend-batch-limit`.
+    /// The number of pending rows that triggers a commit (`--backend-batch-limit`).
     pub rows: usize,
-    /// Time after which it is: `--backend-batch-interval`.
+    /// The age of the oldest pending change that triggers a commit (`--backend-batch-interval`).
     pub time: Duration,
-    /// Rows that a compaction deletes in one transaction: `--compaction-batch-limit`.
+    /// The number of rows that a compaction deletes per transaction (`--compaction-batch-limit`).
     pub compact_rows: usize,
-    /// Pause between two of these, which leaves the disk to clients: `--compaction-sleep-interval`.
+    /// The delay between compaction batches (`--compaction-sleep-interval`).
     pub compact_pause: Duration,
 }
 
 impl Default for Pace {
-    /// As etcd without flags.
+    /// Returns etcd's defaults.
     fn default() -> Self {
         Self {
             rows: 10_000,

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::history::RowId;
 
-/// One row of bucket `key`.
+/// A row of the `key` bucket.
 #[derive(Debug)]
 pub(super) struct Row {
     pub(super) id: RowId,
@@ -16,8 +16,7 @@ pub(super) struct Row {
     pub(super) value: Box<[u8]>,
 }
 
-/// Places of the first block.
-const FIRST: usize = 64;
+const FIRST_BLOCK_ROWS: usize = 64;
 
 #[derive(Debug, Default)]
 pub(super) struct Rows {
@@ -26,20 +25,22 @@ pub(super) struct Rows {
     bytes: AtomicUsize,
 }
 
-fn place(at: usize) -> (usize, usize) {
-    let block = ((at / FIRST + 1).ilog2()) as usize;
-    (block, at - FIRST * ((1 << block) - 1))
+/// Returns the block of row `at`, and the row's offset within the block.
+fn locate(at: usize) -> (usize, usize) {
+    let block = ((at / FIRST_BLOCK_ROWS + 1).ilog2()) as usize;
+    (block, at - FIRST_BLOCK_ROWS * ((1 << block) - 1))
 }
 
 impl Rows {
-    /// By the one thread that lengthens it.
+    /// Appends a row. Only the writer thread may call this.
     pub(super) fn push(&self, row: Row) {
         let at = self.length.load(Ordering::Relaxed);
-        let (block, offset) = place(at);
-        let make = || std::iter::repeat_with(OnceLock::new).take(FIRST << block).collect();
+        let (block, offset) = locate(at);
+        let make =
+            || std::iter::repeat_with(OnceLock::new).take(FIRST_BLOCK_ROWS << block).collect();
         self.bytes.fetch_add(row.value.len(), Ordering::Relaxed);
         let filled = self.blocks[block].get_or_init(make)[offset].set(row);
-        assert!(filled.is_ok(), "one thread alone pushes");
+        assert!(filled.is_ok(), "only the writer thread may push rows");
         self.length.store(at + 1, Ordering::Release);
     }
 
@@ -47,17 +48,18 @@ impl Rows {
         self.length.load(Ordering::Acquire)
     }
 
-    /// Of the values.
+    /// Returns the total size of the values.
     pub(super) fn bytes(&self) -> usize {
         self.bytes.load(Ordering::Relaxed)
     }
 
     pub(super) fn get(&self, at: usize) -> Option<&Row> {
-        let (block, offset) = place(at);
+        let (block, offset) = locate(at);
         self.blocks[block].get()?.get(offset)?.get()
     }
 
-    /// Where rows of this main revision and later ones begin among the first `length`.
+    /// Returns the position of the first row at or after revision `main` in the first `length`
+    /// rows.
     pub(super) fn first_of(&self, length: usize, main: i64) -> usize {
         let (mut low, mut high) = (0, length);
         while low < high {
@@ -71,7 +73,7 @@ impl Rows {
         low
     }
 
-    /// The row of a revision among the first `length`. Rows stand in revision order.
+    /// Finds a revision in the first `length` rows, which are sorted by revision.
     pub(super) fn find(&self, length: usize, main: i64, sub: u32) -> Option<&Row> {
         let (mut low, mut high) = (0, length);
         while low < high {
@@ -92,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_pushed_is_found_and_nothing_else() {
+    fn lookups_find_only_rows_within_the_given_length() {
         let rows = Rows::default();
         for at in 0..5000i64 {
             let id = RowId { main: 10 + at / 3, sub: (at % 3) as u32, tombstone: false };
@@ -104,7 +106,7 @@ mod tests {
             assert_eq!(*found.value, at.to_be_bytes());
         }
         assert!(rows.find(5000, 9, 0).is_none() && rows.find(5000, 10, 3).is_none());
-        assert!(rows.find(100, 10 + 100 / 3, 2).is_none(), "beyond what a view knows");
+        assert!(rows.find(100, 10 + 100 / 3, 2).is_none(), "the row is beyond the given length");
         assert!(rows.get(5000).is_none());
         assert_eq!((rows.first_of(5000, 9), rows.first_of(5000, 11)), (0, 3));
         assert_eq!((rows.first_of(5000, 9999), rows.first_of(2, 11)), (5000, 2));

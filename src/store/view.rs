@@ -2,10 +2,10 @@
 //!
 //! ```text
 //!  View --- revision, compacted
-//!       --- index       which rows there are                     a shared tree
-//!       --- active      the newest rows: as many of them as the view knows
+//!       --- index       the newest row of each key, in a shared tree
+//!       --- active      the newest rows, up to the length when the view was created
 //!       --- frozen      the rows being committed, if any
-//!       --- base        all rows before those: a pinned snapshot of the file
+//!       --- base        all older rows, in a pinned snapshot of the database
 //! ```
 //! Taking a view clones one `Arc` and never waits for a commit or a write. Values are read in place,
 //! from the memory map or the uncommitted rows.
@@ -16,109 +16,111 @@ use std::ops::ControlFlow;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use super::Error;
-use super::history::{At, History, RowId};
+use super::history::{History, Lookup, RowId};
 use super::index::{Entry, Index};
 use super::rows::Rows;
 use crate::bolt::{self, Snapshot};
 use crate::mvcc::{Bounds, End, HashKv, KeyRange, KeyValue, OutOfRange, Revision, RowKey};
 use crate::schema;
 
-/// The first rows of a list, as many as are known.
+/// The first `length` rows of an append-only list. Later appends do not affect it.
 #[derive(Debug, Clone)]
-pub(super) struct Known {
+pub(super) struct RowsSnapshot {
     pub(super) rows: Arc<Rows>,
     pub(super) length: usize,
 }
 
-impl Known {
-    /// Whether a row of this or a later revision would be here.
-    fn begins_by(&self, main: i64, sub: u32) -> bool {
+impl RowsSnapshot {
+    /// Returns whether the first row is at or before this revision.
+    fn starts_at_or_before(&self, main: i64, sub: u32) -> bool {
         let first = if self.length == 0 { None } else { self.rows.get(0) };
         first.is_some_and(|first| (first.id.main, first.id.sub) <= (main, sub))
     }
 }
 
-/// A state of the key space.
+/// An immutable snapshot of the key space.
 #[derive(Debug, Clone)]
 pub struct View {
     pub(super) revision: i64,
-    /// -1 if nothing ever was.
+    /// The compaction revision, or -1 if there was no compaction.
     pub(super) compacted: i64,
     pub(super) index: Index,
-    pub(super) active: Known,
-    pub(super) frozen: Option<Known>,
+    pub(super) active: RowsSnapshot,
+    pub(super) frozen: Option<RowsSnapshot>,
     pub(super) base: Arc<Snapshot>,
     pub(super) history: Arc<RwLock<History>>,
 }
 
-/// A key at some revision, as [`View::range`] shows it.
+/// A key from [`View::range`] or [`View::walk`]. Its value is read only on demand.
 #[derive(Debug, Clone, Copy)]
-pub struct Found<'v> {
+pub struct RangeItem<'v> {
     pub key: &'v [u8],
     pub modified: Revision,
     view: &'v View,
-    /// None is a row of the file, which is not read yet.
+    /// The encoded row if it is uncommitted, or `None` if it is in the database.
     memory: Option<&'v [u8]>,
 }
 
-impl Found<'_> {
-    /// Hands the encoded `KeyValue` to `use_it`. Here a value in the file is read.
-    pub fn encoded<T>(&self, use_it: impl FnOnce(&[u8]) -> T) -> Result<T, Error> {
+impl RangeItem<'_> {
+    /// Calls `read` with the encoded `KeyValue`, which may need a database lookup.
+    pub fn encoded<T>(&self, read: impl FnOnce(&[u8]) -> T) -> Result<T, Error> {
         match self.memory {
-            Some(bytes) => Ok(use_it(bytes)),
-            None => {
-                self.view.stored(self.modified, &self.modified.encode()).map(|row| use_it(&row))
-            }
+            Some(bytes) => Ok(read(bytes)),
+            None => self
+                .view
+                .read_committed(self.modified, &self.modified.encode())
+                .map(|row| read(&row)),
         }
     }
 
-    /// Hands the key's record to `use_it`.
-    pub fn record<T>(&self, use_it: impl FnOnce(KeyValue<'_>) -> T) -> Result<T, Error> {
+    /// Calls `read` with the decoded `KeyValue`.
+    pub fn record<T>(&self, read: impl FnOnce(KeyValue<'_>) -> T) -> Result<T, Error> {
         let modified = self.modified;
-        self.encoded(|bytes| KeyValue::decode(bytes).map(use_it))?
+        self.encoded(|bytes| KeyValue::decode(bytes).map(read))?
             .map_err(|source| Error::Row { row: modified, reason: source.to_string() })
     }
 }
 
-/// What [`View::range`] has found.
+/// The totals of a [`View::range`] call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Answer {
-    /// Keys in the range, shown or not.
+pub struct RangeSummary {
+    /// The number of keys in the range, including those that were not visited.
     pub count: u64,
-    /// Whether there are more than were shown.
+    /// Whether some keys were not visited.
     pub more: bool,
 }
 
-/// Keys looked at under one lock of the history, at most.
-const SLICE: usize = 256;
-const FIRST_SLICE: usize = 16;
+/// The maximum number of keys to resolve while holding the history's lock.
+const MAX_BATCH_KEYS: usize = 256;
+const FIRST_BATCH_KEYS: usize = 16;
 
-/// Keys that a walk at an older revision looks at before it pauses: a millisecond or two.
-const LOOKED: usize = 8192;
+/// A walk at an older revision pauses after examining this many keys, which takes 1 to 2 ms.
+const PAUSE_AFTER_KEYS: usize = 8192;
 
-/// How a walk came to its end.
+/// The reason for which [`View::walk`] returned.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Walked {
-    /// All keys have been shown.
+pub enum WalkOutcome {
+    /// All keys were visited.
     Ended,
-    /// It was broken off.
+    /// The visitor stopped the walk.
     Broken,
-    /// Others are to have a turn; it goes on from this key on.
+    /// The walk paused so that the caller can yield. It should resume at this key.
     Paused(Vec<u8>),
 }
 
-/// A count at an older revision: that of the newest, put right key by key for those that changed
-/// since. It is made in steps, between which others can run.
+/// Counts the keys of a range at an older revision, in bounded steps.
+///
+/// It starts from the current count, and corrects it for each key that changed since that revision.
 #[derive(Debug)]
 pub struct Counting {
     at: i64,
     count: u64,
-    /// Where the next step goes on; none when it is done.
+    /// The key at which the next step resumes, or `None` if the count is complete.
     next: Option<Vec<u8>>,
 }
 
 impl Counting {
-    /// Of keys of a range, alive at `at`: a revision that [`View::at`] has answered.
+    /// Starts counting the keys of `range` at revision `at`, which must come from [`View::at`].
     pub fn begin(view: &View, range: KeyRange<'_>, at: i64) -> Self {
         let (count, next) = match range.end {
             End::One => {
@@ -131,13 +133,13 @@ impl Counting {
         Self { at, count, next: next.then(|| range.start.to_vec()) }
     }
 
-    /// Puts the count right for some more keys. Whether that were the last.
+    /// Corrects the count for one batch of changed keys. Returns true if the count is complete.
     ///
     /// # Errors
-    /// The revision has been compacted meanwhile.
+    /// Fails if the revision was compacted in the meantime.
     pub fn step(&mut self, view: &View, range: KeyRange<'_>) -> Result<bool, Error> {
         let Some(start) = self.next.take() else { return Ok(true) };
-        let mut changed: Vec<(&[u8], Entry)> = Vec::with_capacity(FIRST_SLICE);
+        let mut changed: Vec<(&[u8], Entry)> = Vec::with_capacity(FIRST_BATCH_KEYS);
         let end = match range.end {
             End::One => {
                 let entry = view.index.get(range.start);
@@ -150,7 +152,7 @@ impl Counting {
         if range.end != End::One {
             let _full = view.index.visit_since(&start, end, self.at, |key, entry| {
                 changed.push((key, entry));
-                if changed.len() < SLICE {
+                if changed.len() < MAX_BATCH_KEYS {
                     ControlFlow::Continue(())
                 } else {
                     ControlFlow::Break(())
@@ -160,57 +162,59 @@ impl Counting {
         let history = view.history.read().unwrap_or_else(PoisonError::into_inner);
         for (_, now) in &changed {
             let then = match history.at(now, self.at) {
-                At::Row(row) => !row.tombstone,
-                At::Nothing => false,
-                At::Forgotten => return Err(OutOfRange::Compacted.into()),
+                Lookup::Row(row) => !row.tombstone,
+                Lookup::Absent => false,
+                Lookup::Compacted => return Err(OutOfRange::Compacted.into()),
             };
             self.count = self.count + u64::from(then) - u64::from(!now.tombstone);
         }
         drop(history);
-        if changed.len() == SLICE {
+        if changed.len() == MAX_BATCH_KEYS {
             self.next = changed.last().map(|(key, _)| [key, &b"\0"[..]].concat());
         }
         Ok(self.next.is_none())
     }
 
-    /// The count; the right one once a step has said that it was the last.
+    /// Returns the count, which is valid only after [`Counting::step`] has returned true.
     pub fn count(&self) -> u64 {
         self.count
     }
 }
 
 impl View {
-    /// The revision of the last change it shows.
+    /// Returns the revision of the newest change in this view.
     pub fn revision(&self) -> i64 {
         self.revision
     }
 
-    /// The last compaction; -1 if there was none.
+    /// Returns the compaction revision, or -1 if there was no compaction.
     pub fn compacted(&self) -> i64 {
         self.compacted
     }
 
-    /// Keys that are alive, and keys with any row.
+    /// Returns the number of live keys, and the number of keys including uncompacted deletions.
     pub fn keys(&self) -> (u64, u64) {
         (self.index.alive(), self.index.len())
     }
 
-    /// The snapshot of the file behind it: all that was committed when the view was made.
+    /// Returns the database snapshot, which holds what was committed when the view was created.
     pub fn base(&self) -> &Arc<Snapshot> {
         &self.base
     }
 
-    /// The revision to read at: 0 or less is the newest.
-    pub fn at(&self, asked: i64) -> Result<i64, OutOfRange> {
-        self.bounds().read_at(asked)
+    /// Resolves the revision of a read. 0 or less means the view's revision.
+    pub fn at(&self, requested: i64) -> Result<i64, OutOfRange> {
+        self.bounds().read_at(requested)
     }
 
     pub(super) fn bounds(&self) -> Bounds {
         Bounds { compact: self.compacted, current: self.revision }
     }
 
-    /// How many keys of a range are alive at a revision. At the newest one no key is looked at; at
-    /// an older one, those that changed since.
+    /// Counts the keys of `range` that exist at revision `at`.
+    ///
+    /// This takes logarithmic time at the view's revision. At an older revision, it also examines
+    /// each key that changed since.
     pub fn count(&self, range: KeyRange<'_>, at: i64) -> Result<u64, Error> {
         let at = self.at(at)?;
         if at >= self.revision {
@@ -225,75 +229,79 @@ impl View {
         Ok(counting.count())
     }
 
-    /// Shows the keys of a range that are alive at a revision, in order, at most `limit` of them (0:
-    /// all), until `visit` breaks off. `at` as in [`View::at`].
+    /// Calls `visit` with each key of `range` that exists at revision `at`, in order.
+    ///
+    /// Stops after `limit` keys, unless `limit` is 0, or when `visit` breaks. [`View::at`] resolves
+    /// `at`.
     pub fn range<'v>(
         &'v self,
         range: KeyRange<'v>,
         at: i64,
         limit: u64,
-        mut visit: impl FnMut(Found<'v>) -> Result<ControlFlow<()>, Error>,
-    ) -> Result<Answer, Error> {
+        mut visit: impl FnMut(RangeItem<'v>) -> Result<ControlFlow<()>, Error>,
+    ) -> Result<RangeSummary, Error> {
         let at = self.at(at)?;
-        let mut shown = 0;
+        let mut visited = 0;
         self.rows(range, at, usize::MAX, |key, row| {
-            if limit > 0 && shown >= limit {
+            if limit > 0 && visited >= limit {
                 return Ok(ControlFlow::Break(()));
             }
-            shown += 1;
+            visited += 1;
             visit(self.found(key, row))
         })?;
         let count = self.count(range, at)?;
-        Ok(Answer { count, more: count > shown })
+        Ok(RangeSummary { count, more: count > visited })
     }
 
-    /// Shows the keys of a range that are alive at a revision, in order, until `visit` breaks off.
-    /// Nothing is counted, so a long walk can be made in pieces; where few of many keys are as old
-    /// as the revision it pauses by itself. `at` as in [`View::at`].
+    /// Like [`View::range`], but does not count the keys, so a long range can be read in parts.
+    ///
+    /// At an older revision, the walk pauses after a bounded number of keys, even if it visited
+    /// none.
     pub fn walk<'v>(
         &'v self,
         range: KeyRange<'v>,
         at: i64,
-        mut visit: impl FnMut(Found<'v>) -> Result<ControlFlow<()>, Error>,
-    ) -> Result<Walked, Error> {
+        mut visit: impl FnMut(RangeItem<'v>) -> Result<ControlFlow<()>, Error>,
+    ) -> Result<WalkOutcome, Error> {
         let at = self.at(at)?;
-        let mut broken = ControlFlow::Continue(());
-        let paused = self.rows(range, at, LOOKED, |key, row| {
-            broken = visit(self.found(key, row))?;
-            Ok(broken)
+        let mut flow = ControlFlow::Continue(());
+        let paused = self.rows(range, at, PAUSE_AFTER_KEYS, |key, row| {
+            flow = visit(self.found(key, row))?;
+            Ok(flow)
         })?;
         Ok(match paused {
-            Some(key) => Walked::Paused(key),
-            None if broken.is_break() => Walked::Broken,
-            None => Walked::Ended,
+            Some(key) => WalkOutcome::Paused(key),
+            None if flow.is_break() => WalkOutcome::Broken,
+            None => WalkOutcome::Ended,
         })
     }
 
-    /// A key with its row, which is not read yet if it is in the file.
-    fn found<'v>(&'v self, key: &'v [u8], row: RowId) -> Found<'v> {
+    fn found<'v>(&'v self, key: &'v [u8], row: RowId) -> RangeItem<'v> {
         let modified = Revision::new(row.main, row.sub.into());
-        Found { key, modified, view: self, memory: self.in_memory(row) }
+        RangeItem { key, modified, view: self, memory: self.in_memory(row) }
     }
 
-    /// Hands the encoded `KeyValue` of each of some keys, as [`View::walk`] of this view has shown them, to
-    /// `use_it`, in their order, until it breaks off. Those in the file are looked for together, which
-    /// takes half the time of one after the other.
+    /// Calls `read` with the encoded `KeyValue` of each of `keys`, in order, until it breaks.
+    ///
+    /// The keys must come from this view. Rows in the database are looked up as one batch, which
+    /// takes half the time of separate lookups.
     ///
     /// # Errors
-    /// As [`Found::encoded`], for the first key it fails for; and what `use_it` answers.
+    /// Returns the first error from reading a row or from `read`.
     pub fn encoded_each<'v>(
         &self,
-        keys: &[Found<'v>],
-        mut use_it: impl FnMut(&Found<'v>, &[u8]) -> Result<ControlFlow<()>, Error>,
+        keys: &[RangeItem<'v>],
+        mut read: impl FnMut(&RangeItem<'v>, &[u8]) -> Result<ControlFlow<()>, Error>,
     ) -> Result<(), Error> {
         let in_file = keys.iter().filter(|found| found.memory.is_none());
-        let names: Vec<_> = in_file.map(|found| found.modified.encode()).collect();
-        let bucket = if names.len() > 1 { self.file_rows()? } else { None };
-        let mut lent = bucket.map(|bucket| bucket.lend(&names)).unwrap_or_default().into_iter();
+        let row_keys: Vec<_> = in_file.map(|found| found.modified.encode()).collect();
+        let bucket = if row_keys.len() > 1 { self.key_bucket()? } else { None };
+        let mut borrowed =
+            bucket.map(|bucket| bucket.lend(&row_keys)).unwrap_or_default().into_iter();
         for found in keys {
-            let used = match found.memory.or_else(|| lent.next().flatten()) {
-                Some(row) => use_it(found, row),
-                None => found.encoded(|row| use_it(found, row))?,
+            let used = match found.memory.or_else(|| borrowed.next().flatten()) {
+                Some(row) => read(found, row),
+                None => found.encoded(|row| read(found, row))?,
             };
             if used?.is_break() {
                 break;
@@ -302,15 +310,14 @@ impl View {
         Ok(())
     }
 
-    /// A row of the file.
-    fn stored(&self, row: Revision, name: &[u8]) -> Result<Cow<'_, [u8]>, Error> {
-        let bucket = self.file_rows()?;
-        let found = bucket.map_or(Ok(None), |bucket| bucket.get(name))?;
+    /// Reads a row from the database.
+    fn read_committed(&self, row: Revision, row_key: &[u8]) -> Result<Cow<'_, [u8]>, Error> {
+        let bucket = self.key_bucket()?;
+        let found = bucket.map_or(Ok(None), |bucket| bucket.get(row_key))?;
         found.ok_or_else(|| self.missing(row))
     }
 
-    /// The bucket of the rows.
-    fn file_rows(&self) -> Result<Option<bolt::Bucket<'_>>, bolt::Error> {
+    fn key_bucket(&self) -> Result<Option<bolt::Bucket<'_>>, bolt::Error> {
         self.base.bucket(schema::Bucket::Key.name().as_bytes())
     }
 
@@ -318,59 +325,58 @@ impl View {
         Error::Missing { file: self.base.image().path().to_owned(), row }
     }
 
-    /// The record of one key, if it is alive at a revision.
+    /// Calls `read` with the encoded `KeyValue` of `key`, if the key exists at revision `at`.
     pub fn get<T>(
         &self,
         key: &[u8],
         at: i64,
-        use_it: impl FnOnce(&[u8]) -> T,
+        read: impl FnOnce(&[u8]) -> T,
     ) -> Result<Option<T>, Error> {
         let at = self.at(at)?;
         let Some(entry) = self.index.get(key) else { return Ok(None) };
         let row = if entry.modified <= at {
-            At::Row(RowId::of(&entry))
+            Lookup::Row(RowId::of(&entry))
         } else {
             self.history.read().unwrap_or_else(PoisonError::into_inner).at(&entry, at)
         };
         match row {
-            At::Row(row) if !row.tombstone => self.encoded(row, use_it).map(Some),
-            At::Row(_) | At::Nothing => Ok(None),
-            At::Forgotten => Err(OutOfRange::Compacted.into()),
+            Lookup::Row(row) if !row.tombstone => self.encoded(row, read).map(Some),
+            Lookup::Row(_) | Lookup::Absent => Ok(None),
+            Lookup::Compacted => Err(OutOfRange::Compacted.into()),
         }
     }
 
-    /// The bytes of a row that is not in the file yet.
+    /// Returns the value of a row if it is uncommitted.
     fn in_memory(&self, row: RowId) -> Option<&[u8]> {
-        let known = [Some(&self.active), self.frozen.as_ref()].into_iter().flatten();
-        let known = known.into_iter().find(|known| known.begins_by(row.main, row.sub))?;
-        known.rows.find(known.length, row.main, row.sub).map(|row| &*row.value)
+        let buffer = [Some(&self.active), self.frozen.as_ref()].into_iter().flatten();
+        let buffer =
+            buffer.into_iter().find(|buffer| buffer.starts_at_or_before(row.main, row.sub))?;
+        buffer.rows.find(buffer.length, row.main, row.sub).map(|row| &*row.value)
     }
 
-    /// The encoded `KeyValue` of a row.
-    pub(super) fn encoded<T>(
-        &self,
-        row: RowId,
-        use_it: impl FnOnce(&[u8]) -> T,
-    ) -> Result<T, Error> {
+    /// Calls `read` with the encoded `KeyValue` of a row.
+    pub(super) fn encoded<T>(&self, row: RowId, read: impl FnOnce(&[u8]) -> T) -> Result<T, Error> {
         if let Some(bytes) = self.in_memory(row) {
-            return Ok(use_it(bytes));
+            return Ok(read(bytes));
         }
         let revision = Revision::new(row.main, row.sub.into());
         let found = if row.tombstone {
-            self.stored(revision, &tombstone_key(revision))
+            self.read_committed(revision, &tombstone_key(revision))
         } else {
-            self.stored(revision, &revision.encode())
+            self.read_committed(revision, &revision.encode())
         };
-        found.map(|row| use_it(&row))
+        found.map(|row| read(&row))
     }
 
-    /// Every key of a range that is alive at a revision, with its row. At an older revision, where
-    /// to go on when about `most` keys have been looked at.
+    /// Calls `visit` with each key of `range` that exists at revision `at`, and with its row.
+    ///
+    /// At an older revision, this stops after about `max_keys` keys and returns the key to resume
+    /// at.
     fn rows<'v>(
         &'v self,
         range: KeyRange<'v>,
         at: i64,
-        most: usize,
+        max_keys: usize,
         mut visit: impl FnMut(&'v [u8], RowId) -> Result<ControlFlow<()>, Error>,
     ) -> Result<Option<Vec<u8>>, Error> {
         let end: Option<&[u8]> = match range.end {
@@ -399,95 +405,99 @@ impl View {
                 ControlFlow::Break(outcome) => outcome.map(|()| None),
             };
         }
-        // Slice by slice, so that the history is locked for a moment only; small ones first, for
-        // a reader of a few keys.
-        let (mut start, mut size) = (range.start, FIRST_SLICE);
-        let (mut after, mut looked) = (Vec::new(), 0);
-        let mut slice: Vec<(&'v [u8], Entry)> = Vec::with_capacity(size);
+        // Resolve the keys in batches, so that the history's lock is held only briefly. Start with
+        // small batches, because many readers want only a few keys.
+        let (mut start, mut size) = (range.start, FIRST_BATCH_KEYS);
+        let (mut after, mut examined) = (Vec::new(), 0);
+        let mut batch: Vec<(&'v [u8], Entry)> = Vec::with_capacity(size);
         loop {
-            slice.clear();
+            batch.clear();
             let _full = self.index.visit(start, end, |key, entry| {
-                slice.push((key, entry));
-                if slice.len() < size { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+                batch.push((key, entry));
+                if batch.len() < size { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             });
-            if self.resolve(&slice, at, &mut visit)?.is_break() || slice.len() < size {
+            if self.resolve(&batch, at, &mut visit)?.is_break() || batch.len() < size {
                 return Ok(None);
             }
-            let Some((last, _)) = slice.last() else { return Ok(None) };
+            let Some((last, _)) = batch.last() else { return Ok(None) };
             after.clear();
             after.extend_from_slice(last);
             after.push(0);
-            looked += slice.len();
-            if looked >= most {
+            examined += batch.len();
+            if examined >= max_keys {
                 return Ok(Some(after));
             }
             start = &after;
-            size = (size * 2).min(SLICE);
+            size = (size * 2).min(MAX_BATCH_KEYS);
         }
     }
 
     fn resolve<'v>(
         &self,
-        slice: &[(&'v [u8], Entry)],
+        batch: &[(&'v [u8], Entry)],
         at: i64,
         visit: &mut impl FnMut(&'v [u8], RowId) -> Result<ControlFlow<()>, Error>,
     ) -> Result<ControlFlow<()>, Error> {
-        let rows: Vec<At> = {
+        let rows: Vec<Lookup> = {
             let history = self.history.read().unwrap_or_else(PoisonError::into_inner);
-            slice.iter().map(|(_, entry)| history.at(entry, at)).collect()
+            batch.iter().map(|(_, entry)| history.at(entry, at)).collect()
         };
-        for ((key, _), row) in slice.iter().zip(rows) {
+        for ((key, _), row) in batch.iter().zip(rows) {
             match row {
-                At::Row(row) if !row.tombstone => {
+                Lookup::Row(row) if !row.tombstone => {
                     if visit(key, row)?.is_break() {
                         return Ok(ControlFlow::Break(()));
                     }
                 }
-                At::Row(_) | At::Nothing => {}
-                At::Forgotten => return Err(OutOfRange::Compacted.into()),
+                Lookup::Row(_) | Lookup::Absent => {}
+                Lookup::Compacted => return Err(OutOfRange::Compacted.into()),
             }
         }
         Ok(ControlFlow::Continue(()))
     }
 
-    /// What etcd's HashKV says at a revision (0: the newest): the sum, and the revision it is of.
-    pub fn hash_kv(&self, asked: i64) -> Result<(u32, i64), Error> {
-        let at = self.bounds().hashed_at(asked)?;
-        let buried = self.buried(at)?;
-        // Nothing is at or below a negative revision.
-        let all_kept = self.compacted >= 0 && at >= 0 && self.keeps_nothing(at, &buried)?;
-        Ok((self.hash_rows(self.compacted, at, &buried, all_kept)?, at))
+    /// Returns etcd's HashKV at a revision, and the revision that was hashed. 0 means the newest.
+    pub fn hash_kv(&self, requested: i64) -> Result<(u32, i64), Error> {
+        let at = self.bounds().hashed_at(requested)?;
+        let deleted_at = self.deleted_at(at)?;
+        // No row is at or before a negative revision.
+        let all_kept = self.compacted >= 0 && at >= 0 && self.keeps_nothing(at, &deleted_at)?;
+        Ok((self.hash_rows(self.compacted, at, &deleted_at, all_kept)?, at))
     }
 
-    /// The same of the last compaction as it found the rows, `before` being the one before it: as
-    /// long as none of them is deleted yet.
+    /// Returns the hash that etcd computes during a compaction, for the latest compaction.
+    ///
+    /// `before` is the previous compaction revision. The result is valid only if the latest
+    /// compaction has not yet deleted any row in this view.
     pub fn hash_compaction(&self, before: i64) -> Result<u32, Error> {
         let at = self.compacted;
-        let buried = self.buried(at)?;
-        // As etcd: a compaction keeps the tombstones of its own revision.
-        let all_kept = buried.is_empty() && self.keeps_nothing(at, &buried)?;
-        self.hash_rows(before, at, &buried, all_kept)
+        let deleted_at = self.deleted_at(at)?;
+        // As in etcd, a compaction keeps the tombstones at its own revision.
+        let all_kept = deleted_at.is_empty() && self.keeps_nothing(at, &deleted_at)?;
+        self.hash_rows(before, at, &deleted_at, all_kept)
     }
 
-    /// `all_kept`: where a compaction would keep nothing, etcd's hash passes over nothing.
+    /// Hashes the rows up to `at`. Set `all_kept` if the keep set is empty: etcd then includes the
+    /// rows at or before `compact` instead of skipping them.
     fn hash_rows(
         &self,
         compact: i64,
         at: i64,
-        buried: &HashSet<Vec<u8>>,
+        deleted_at: &HashSet<Vec<u8>>,
         all_kept: bool,
     ) -> Result<u32, Error> {
         let rule = HashKv { compact, revision: at };
         let mut hash = HashKv::start();
-        let mut walked = 0;
+        let mut bytes_read = 0;
         self.each_row(at, |row, key, value| {
-            walked += value.len();
-            if walked >= bolt::WALKED {
+            bytes_read += value.len();
+            // Release the pages read so far, to bound this process's resident memory.
+            if bytes_read >= bolt::WALKED {
                 self.base.forget();
-                walked = 0;
+                bytes_read = 0;
             }
             let mut failed = None;
-            let mut kept = || match self.keeps(row, value, at, buried) {
+            let mut kept = || match self.keeps(row, value, at, deleted_at) {
                 Ok(kept) => kept,
                 Err(error) => {
                     failed = Some(error);
@@ -504,54 +514,57 @@ impl View {
         Ok(hash.value())
     }
 
-    /// Keys that were deleted in the transaction of a revision. As etcd, whose index looks no further than
-    /// the tombstone: if they were put again in it, that does not count as kept.
-    fn buried(&self, at: i64) -> Result<HashSet<Vec<u8>>, Error> {
-        let mut buried = HashSet::new();
+    /// Returns the keys that revision `at` deleted.
+    ///
+    /// etcd's index lookup stops at the tombstone. Such a key is therefore not in the keep set,
+    /// even if the same transaction put it again.
+    fn deleted_at(&self, at: i64) -> Result<HashSet<Vec<u8>>, Error> {
+        let mut deleted_at = HashSet::new();
         self.changes(at, |change| {
             if change.revision.main > at {
                 return Ok(ControlFlow::Break(()));
             }
             if change.tombstone {
-                buried.insert(key_of(change.revision, change.record)?.to_vec());
+                deleted_at.insert(key_of(change.revision, change.record)?.to_vec());
             }
             Ok(ControlFlow::Continue(()))
         })?;
-        Ok(buried)
+        Ok(deleted_at)
     }
 
-    /// Whether a row is the newest of its key at a revision, and no tombstone.
+    /// Returns whether `row` is in HashKV's keep set: it is a put, and its key's newest row at
+    /// `at`.
     fn keeps(
         &self,
         row: RowKey,
         value: &[u8],
         at: i64,
-        buried: &HashSet<Vec<u8>>,
+        deleted_at: &HashSet<Vec<u8>>,
     ) -> Result<bool, Error> {
         let key = key_of(row.revision, value)?;
-        if row.revision.main == at && buried.contains(key) {
+        if row.revision.main == at && deleted_at.contains(key) {
             return Ok(false);
         }
         let Some(entry) = self.index.get(key) else { return Ok(false) };
         match self.history.read().unwrap_or_else(PoisonError::into_inner).at(&entry, at) {
-            At::Row(id) => Ok(!id.tombstone
+            Lookup::Row(id) => Ok(!id.tombstone
                 && (id.main, i64::from(id.sub)) == (row.revision.main, row.revision.sub)),
-            At::Nothing => Ok(false),
-            At::Forgotten => Err(OutOfRange::Compacted.into()),
+            Lookup::Absent => Ok(false),
+            Lookup::Compacted => Err(OutOfRange::Compacted.into()),
         }
     }
 
-    /// Whether no key is kept at a revision.
-    fn keeps_nothing(&self, at: i64, buried: &HashSet<Vec<u8>>) -> Result<bool, Error> {
+    /// Returns whether HashKV's keep set at revision `at` is empty.
+    fn keeps_nothing(&self, at: i64, deleted_at: &HashSet<Vec<u8>>) -> Result<bool, Error> {
         let mut nothing = true;
         self.rows(KeyRange::all(), at, usize::MAX, |key, _| {
-            nothing = buried.contains(key);
+            nothing = deleted_at.contains(key);
             Ok(if nothing { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
         })?;
         Ok(nothing)
     }
 
-    /// The rows of the file from a key on, in order, until it is enough.
+    /// Calls `visit` with each committed row from row key `from` on, in order, until it breaks.
     pub(super) fn base_rows(
         &self,
         from: &[u8],
@@ -577,7 +590,9 @@ impl View {
         Ok(ControlFlow::Continue(()))
     }
 
-    /// Every row up to a revision, in order: of the file, then of the memory.
+    /// Calls `visit` with the row key and the raw key and value of each row up to revision `at`.
+    ///
+    /// The rows come in revision order, and include the uncommitted ones.
     pub fn each_row(
         &self,
         at: i64,
@@ -593,9 +608,9 @@ impl View {
         if beyond.is_break() {
             return Ok(());
         }
-        for known in [self.frozen.as_ref(), Some(&self.active)].into_iter().flatten() {
-            for index in 0..known.length {
-                let Some(row) = known.rows.get(index) else { break };
+        for buffer in [self.frozen.as_ref(), Some(&self.active)].into_iter().flatten() {
+            for index in 0..buffer.length {
+                let Some(row) = buffer.rows.get(index) else { break };
                 if row.id.main > at {
                     return Ok(());
                 }
@@ -610,14 +625,14 @@ impl View {
     }
 }
 
-/// The key that a row is of.
+/// Returns the user key of an encoded row.
 fn key_of(row: Revision, record: &[u8]) -> Result<&[u8], Error> {
     let record = KeyValue::decode(record);
     let record = record.map_err(|error| Error::Row { row, reason: error.to_string() })?;
     Ok(record.key)
 }
 
-/// The key of a tombstone's row.
+/// Returns the row key of a tombstone at `revision`.
 pub(super) fn tombstone_key(revision: Revision) -> [u8; Revision::LENGTH + 1] {
     let mut key = [b't'; Revision::LENGTH + 1];
     key[..Revision::LENGTH].copy_from_slice(&revision.encode());

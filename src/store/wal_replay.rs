@@ -10,7 +10,8 @@
 //! `Roster::replay` decides whether the entries above the commit index are replayed.
 //!
 //! If the database is older than the newest snapshot record, a matching `.snap.db` replaces it.
-//! Without one, the WAL must hold every entry in between. A copy of a live directory can look so.
+//! Without that file, the WAL must hold every entry in between. This happens in a copy of a running
+//! member's directory.
 
 pub(super) mod replayer;
 mod tail;
@@ -57,12 +58,12 @@ pub enum ReplayError {
     #[error("{}: byte {offset}: {problem}", file.display())]
     Log { file: PathBuf, offset: u64, problem: String },
     #[error(
-        "{}: its consistent index is {found}, the WAL's newest snapshot is at entry {snapshot}, \
+        "{}: the consistent index is {found}, the WAL's newest snapshot is at entry {snapshot}, \
          and there is no {}; run `ekutl doctor` on the data directory", file.display(), wanted.display()
     )]
     BehindSnapshot { file: PathBuf, found: u64, snapshot: u64, wanted: PathBuf },
     #[error(
-        "{}: its consistent index is {found}, but the WAL ends at entry {last}: the WAL is truncated \
+        "{}: the consistent index is {found}, but the WAL ends at entry {last}: the WAL is truncated \
          or belongs to another member; run `ekutl doctor` on the data directory", file.display()
     )]
     BeyondLog { file: PathBuf, found: u64, last: u64 },
@@ -92,23 +93,26 @@ impl From<wal::Error> for ReplayError {
     }
 }
 
-/// A directory, replayed.
+/// The result of replaying a data directory.
 pub struct Replayed {
-    /// The database as it would be: a file for any reader.
+    /// The database with the replayed entries applied, readable like any database file.
     pub image: Arc<dyn Window>,
     pub view: Arc<View>,
-    /// Raft index that the file stands for, and the one that is reached.
+    /// The consistent index before the replay.
     pub from: u64,
+    /// The index of the last replayed entry.
     pub to: u64,
-    /// Requests applied to the key space, and those that were refused, as the server had them.
+    /// The number of requests that took effect.
     pub applied: u64,
+    /// The number of requests that the server rejected when it applied them.
     pub refused: u64,
-    /// Entries above the last commit index in the log: replayed for one voter, left out for several.
+    /// The number of entries above the WAL's commit index. They are replayed only for a sole voter.
     pub uncommitted: u64,
     pub voters: BTreeSet<u64>,
-    /// Who wrote the log, and the term that it has come to.
+    /// The member that wrote the WAL.
     pub member_id: u64,
     pub cluster_id: u64,
+    /// The term in the WAL's last hard state.
     pub term: u64,
     /// Damage that was skipped, and requests whose outcome is unknown.
     pub warnings: Vec<String>,
@@ -116,7 +120,7 @@ pub struct Replayed {
     pub(crate) last: u64,
     /// The corruption that ended the replay early. It is also among the warnings.
     pub(crate) corruption: Option<String>,
-    /// Holds the lock against writers for as long as the image is read.
+    /// Keeps writers out of the database while the image is in use.
     _locked: Option<Lockable>,
 }
 
@@ -135,20 +139,26 @@ impl fmt::Debug for Replayed {
     }
 }
 
-/// Whether the files are mapped, and how long to wait for a writer to let go: none is not at all,
-/// zero is without end.
+/// Options for opening the files of a data directory.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Opening {
+pub struct ReplayOptions {
+    /// Whether to read the files with `pread` instead of mapping them.
     pub no_mmap: bool,
+    /// How long to wait for the database's lock. `None` does not wait, and zero waits forever.
     pub wait: Option<Duration>,
 }
 
-/// Replays a directory in memory, with its log from `wal` if it lies elsewhere. Nothing is written.
+/// Replays a data directory in memory. `wal` is the WAL directory, if it is not the default.
 ///
 /// # Errors
-/// A server has it open; damage of database or log; the two do not belong together.
-pub fn replay(path: &Path, wal: Option<&Path>, opening: Opening) -> Result<Replayed, ReplayError> {
-    replay_onto(path, wal, None, opening)
+/// Fails if a server has locked the database, if the database or the WAL is corrupt, or if they do
+/// not belong together.
+pub fn replay(
+    path: &Path,
+    wal: Option<&Path>,
+    options: ReplayOptions,
+) -> Result<Replayed, ReplayError> {
+    replay_onto(path, wal, None, options)
 }
 
 /// Like [`replay`], for a running member. `database` is a copy of its `member/snap/db`.
@@ -156,26 +166,26 @@ pub(crate) fn replay_live(
     path: &Path,
     wal: Option<&Path>,
     database: Arc<dyn Image>,
-    opening: Opening,
+    options: ReplayOptions,
 ) -> Result<Replayed, ReplayError> {
-    replay_onto(path, wal, Some(database), opening)
+    replay_onto(path, wal, Some(database), options)
 }
 
 fn replay_onto(
     path: &Path,
     wal: Option<&Path>,
     database: Option<Arc<dyn Image>>,
-    opening: Opening,
+    options: ReplayOptions,
 ) -> Result<Replayed, ReplayError> {
     let directory = &DataDir::open(path)?.with_wal_in(wal);
-    let access = if opening.no_mmap { Access::Positioned } else { Access::Mapped };
-    let wal = open_log(directory, access)?;
-    let snapshots = log(&wal, wal::valid_snapshots(&wal), Start::default())?;
+    let access = if options.no_mmap { Access::Positioned } else { Access::Mapped };
+    let wal = open_wal(directory, access)?;
+    let snapshots = with_wal_position(&wal, wal::valid_snapshots(&wal), Start::default())?;
     let live = database.is_some();
     let mut path = directory.database();
     let (mut locked, mut loaded, mut overlay) = match database {
         Some(image) => load_image(None, image)?,
-        None => open(&path, opening)?,
+        None => open(&path, options)?,
     };
     let newest = snapshots.last().cloned().unwrap_or_default();
     let index = loaded.writer.applied().0;
@@ -183,7 +193,7 @@ fn replay_onto(
         let wanted = directory.snap().join(format!("{:016x}.snap.db", newest.index));
         if wanted.is_file() {
             path = wanted;
-            (locked, loaded, overlay) = open(&path, opening)?;
+            (locked, loaded, overlay) = open(&path, options)?;
         } else if wal_bridges(&wal, &snapshots, index, &newest) {
             // A running server often takes a snapshot after its database was copied.
             loaded.warnings.extend((!live).then(|| {
@@ -200,11 +210,11 @@ fn replay_onto(
     }
     let from = loaded.writer.applied().0;
 
-    // The last snapshot that the database has passed: the log is whole from there on.
+    // Start at the newest snapshot record that the database covers. The WAL is complete after it.
     let begin = snapshots.iter().rfind(|snapshot| snapshot.index <= from).cloned();
     let begin = begin.unwrap_or_default();
     let start = Start { index: begin.index, term: begin.term };
-    let summary = log(&wal, wal::read_all(&wal, start), start)?;
+    let summary = with_wal_position(&wal, wal::read_all(&wal, start), start)?;
     let tail = Tail::check(directory, &wal, &summary, live)?;
     if let Tail::Torn(message) | Tail::Corrupt(message) = &tail {
         loaded.warnings.push(message.clone());
@@ -277,9 +287,9 @@ fn wal_bridges(
     read.is_ok() && bridged
 }
 
-fn open_log(directory: &DataDir, access: Access) -> Result<Wal, ReplayError> {
+fn open_wal(directory: &DataDir, access: Access) -> Result<Wal, ReplayError> {
     let listing = Listing::read(directory.wal())?;
-    // All of it, to know the snapshot records; the first segment kept need not be number 0.
+    // Open every segment, to find all snapshot records. Older segments may have been purged.
     let first = listing.segments.first().map_or(0, |(name, _)| name.index);
     let part = listing.select(first)?;
     Ok(Wal::open(&listing, part, access)?)
@@ -289,16 +299,16 @@ fn open_log(directory: &DataDir, access: Access) -> Result<Wal, ReplayError> {
 type Database = (Option<Lockable>, Loaded, Overlay);
 
 /// Opens a database and locks it against writers.
-fn open(path: &Path, opening: Opening) -> Result<Database, ReplayError> {
+fn open(path: &Path, options: ReplayOptions) -> Result<Database, ReplayError> {
     let file = disk::open_read_only(path)?;
-    match opening.wait {
+    match options.wait {
         Some(wait) => file.lock_shared_within(path, wait)?,
         None if !file.try_lock_shared(path)? => {
             return Err(disk::Error::Locked { file: path.to_owned() }.into());
         }
         None => {}
     }
-    let image: Arc<dyn Image> = if opening.no_mmap {
+    let image: Arc<dyn Image> = if options.no_mmap {
         let again = disk::open_read_only(path)?;
         Arc::new(Positioned::new(path, again)?)
     } else {
@@ -315,7 +325,7 @@ fn load_image(lock: Option<Lockable>, image: Arc<dyn Image>) -> Result<Database,
     Ok((lock, loaded, overlay))
 }
 
-fn log<T>(
+fn with_wal_position<T>(
     wal: &Wal,
     outcome: Result<T, wal::ReadAllError>,
     start: Start,
@@ -358,7 +368,7 @@ fn roster(
 }
 
 impl Replayed {
-    /// Keys alive.
+    /// Returns the number of live keys.
     pub fn count(&self) -> Result<u64, Error> {
         self.view.count(KeyRange::all(), 0)
     }

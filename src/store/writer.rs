@@ -1,10 +1,10 @@
 //! The store's single writer.
 //!
 //! ```text
-//!  txn(): main = revision + 1                   put, delete: a row each, sub 0, 1, 2 ...
-//!  finish(): revision = main, if it changed anything
-//!  publish(): all of it becomes visible, in one step
-//!  freeze(): the active rows become a job for the committer
+//!  txn()       starts main revision `revision + 1`; each change adds a row with sub 0, 1, 2 ...
+//!  finish()    advances the revision, if the transaction changed anything
+//!  publish()   makes all changes visible to readers at once
+//!  freeze()    turns the active rows into a job for the committer
 //! ```
 
 use std::collections::BTreeMap;
@@ -13,35 +13,36 @@ use std::sync::{Arc, PoisonError, RwLock};
 use std::time::{Duration, Instant};
 
 use super::committer::Job;
-use super::fresh::Fresh;
 use super::history::{History, RowId};
 use super::index::{Entry, Index};
 use super::leases::{Lease, Leases};
 use super::pace::Pace;
+use super::published::PublishedRows;
 use super::rows::{Row, Rows};
-use super::view::{Known, View};
+use super::view::{RowsSnapshot, View};
 use super::{Error, Shared};
 use crate::mvcc::{End, KeyRange, KeyValue, OutOfRange, Revision};
 use crate::pb::leasepb;
 use crate::schema::{Bucket, keys};
 
-/// Bytes of values after which a batch is committed: bounds the memory of a flood of large ones.
+/// The total size of pending values that triggers a commit. It bounds memory use for large values.
 pub const BATCH_BYTES: usize = 32 << 20;
 
-/// Tombstones taken out of the index with each batch: an eighth of what waits, so that a load that
-/// deletes faster than batches come cannot pile them up, within these bounds, so that no batch waits
-/// for long.
-const SWEEP: std::ops::Range<usize> = 512..8192;
+/// The bounds on the number of compacted tombstones that one batch removes from the index.
+///
+/// A batch removes an eighth of the backlog, so that the removal keeps up with heavy deletion. The
+/// upper bound limits the delay for each batch.
+const SWEEP_BATCH: std::ops::Range<usize> = 512..8192;
 
-/// How soon a writer that has nothing else to do sweeps on, and how soon it looks for what a
-/// compaction under way has left.
-const SWEEP_AGAIN: Duration = Duration::from_millis(10);
-const SWEEP_NEXT: Duration = Duration::from_millis(100);
+/// The delay between sweeps while the writer is idle and has a backlog.
+const SWEEP_INTERVAL: Duration = Duration::from_millis(10);
+/// How often an idle writer checks whether a running compaction has produced a backlog.
+const COMPACTION_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// A row of another bucket than `key`, by bucket and key; none deletes it.
-pub(super) type Side = BTreeMap<(Bucket, Vec<u8>), Option<Vec<u8>>>;
+/// Pending changes to the buckets other than `key`. A value of `None` deletes the row.
+pub(super) type OtherRows = BTreeMap<(Bucket, Vec<u8>), Option<Vec<u8>>>;
 
-/// Changes the key space; there is one.
+/// The only writer of the key space.
 #[derive(Debug)]
 pub struct Writer {
     pub(super) shared: Arc<Shared>,
@@ -50,19 +51,19 @@ pub struct Writer {
     pub(super) revision: i64,
     pub(super) compacted: i64,
     pub(super) rows: Arc<Rows>,
-    pub(super) side: Side,
+    pub(super) other_rows: OtherRows,
     pub(super) leases: Leases,
-    /// Raft index and term of the last entry applied.
+    /// The raft index and term of the last applied entry.
     pub(super) applied: (u64, u64),
-    /// A compaction whose mark is in `side`.
+    /// The revision of a compaction that is scheduled in `other_rows`.
     pub(super) compaction: Option<i64>,
-    /// When the first change came that no job has yet.
-    pub(super) since: Option<Instant>,
+    /// The time of the oldest change that is not yet in a job.
+    pub(super) pending_since: Option<Instant>,
     pub(super) scratch: Vec<u8>,
-    /// How many of `rows` have been published.
+    /// The number of `rows` that are published.
     pub(super) published: usize,
-    /// Seconds that a lease is granted at least.
-    pub(super) least_ttl: i64,
+    /// The minimum lease TTL, in seconds.
+    pub(super) min_lease_ttl: i64,
     pub(super) pace: Pace,
 }
 
@@ -71,12 +72,12 @@ impl Writer {
         &self.shared
     }
 
-    /// The revision of the last change, published or not.
+    /// Returns the revision of the last change, even if it is not yet published.
     pub fn revision(&self) -> i64 {
         self.revision
     }
 
-    /// The last compaction; -1 if there was none.
+    /// Returns the compaction revision, or -1 if there was no compaction.
     pub fn compacted(&self) -> i64 {
         self.compacted
     }
@@ -85,102 +86,103 @@ impl Writer {
         &self.leases
     }
 
-    /// Raft index and term of the last entry applied.
+    /// Returns the raft index and term of the last applied entry.
     pub fn applied(&self) -> (u64, u64) {
         self.applied
     }
 
-    /// Notes that an entry has been applied: the next job carries its index and term.
+    /// Records the last applied entry. The next job stores it as the consistent index and term.
     pub fn set_applied(&mut self, index: u64, term: u64) {
         self.applied = (index, term);
     }
 
-    /// Sets or deletes a row of another bucket than `key`, to be committed with the next job.
+    /// Sets a row of a bucket other than `key` in the next job. `None` deletes the row.
     pub fn set(&mut self, bucket: Bucket, key: impl Into<Vec<u8>>, value: Option<Vec<u8>>) {
-        debug_assert_ne!(bucket, Bucket::Key, "those rows are made by `txn`");
-        self.side.insert((bucket, key.into()), value);
+        debug_assert_ne!(bucket, Bucket::Key, "only a transaction writes to the key bucket");
+        self.other_rows.insert((bucket, key.into()), value);
     }
 
-    /// Begins a transaction of the key space.
+    /// Begins a transaction.
     pub fn txn(&mut self) -> Txn<'_> {
         Txn { main: self.revision + 1, sub: 0, writer: self }
     }
 
-    /// The state with all changes, published or not. Holding it makes the next changes copy: for a
-    /// look at values, not for keeping.
+    /// Returns a view that includes the unpublished changes.
+    ///
+    /// Drop it soon, because writes must copy the index nodes that it shares.
     pub fn now(&self) -> View {
-        let shown = self.shared.view();
-        self.look(&shown)
+        let current = self.shared.view();
+        self.view_over(&current)
     }
 
-    fn look(&self, shown: &View) -> View {
+    fn view_over(&self, current: &View) -> View {
         View {
             revision: self.revision,
             compacted: self.compacted,
             index: self.index.clone(),
-            active: Known { rows: Arc::clone(&self.rows), length: self.rows.len() },
-            frozen: shown.frozen.clone(),
-            base: Arc::clone(&shown.base),
+            active: RowsSnapshot { rows: Arc::clone(&self.rows), length: self.rows.len() },
+            frozen: current.frozen.clone(),
+            base: Arc::clone(&current.base),
             history: Arc::clone(&self.history),
         }
     }
 
-    /// A key that is alive: what the index knows of it, and its record.
+    /// Calls `read` with the current encoded `KeyValue` of `key`, if the key exists.
     pub(super) fn record<T>(
         &self,
         key: &[u8],
-        use_it: impl FnOnce(&[u8]) -> T,
+        read: impl FnOnce(&[u8]) -> T,
     ) -> Result<Option<T>, Error> {
         let Some(entry) = self.index.get(key).filter(|entry| !entry.tombstone) else {
             return Ok(None);
         };
         let (length, row) = (self.rows.len(), RowId::of(&entry));
         if let Some(row) = self.rows.find(length, row.main, row.sub) {
-            return Ok(Some(use_it(&row.value)));
+            return Ok(Some(read(&row.value)));
         }
-        self.shared.view().encoded(row, use_it).map(Some)
+        self.shared.view().encoded(row, read).map(Some)
     }
 
-    /// Makes all changes visible. The rows that no publication had shown before.
-    pub fn publish(&mut self) -> Fresh {
+    /// Makes all changes visible to readers, and returns the newly published rows.
+    pub fn publish(&mut self) -> PublishedRows {
         self.sweep();
-        self.shared.publish(|shown| self.look(shown));
+        self.shared.publish(|current| self.view_over(current));
         let (from, to) = (self.published, self.rows.len());
         self.published = to;
-        Fresh { rows: Arc::clone(&self.rows), from, to }
+        PublishedRows { rows: Arc::clone(&self.rows), from, to }
     }
 
-    /// Rows that no job has yet.
+    /// Returns the number of rows that are not yet in a job.
     pub fn pending(&self) -> usize {
         self.rows.len()
     }
 
-    /// Bytes of their values.
+    /// Returns the total size of the pending rows' values.
     pub fn pending_bytes(&self) -> usize {
         self.rows.bytes()
     }
 
-    /// Whether the committer still has a job.
+    /// Returns whether the previous job is still being committed.
     pub fn commits(&self) -> bool {
         self.shared.view().frozen.is_some()
     }
 
-    /// Seconds that a lease is granted at least, whatever is asked for; 0 unless said.
+    /// Sets the minimum lease TTL, to which shorter grants are raised. The default is 0.
     pub fn set_least_ttl(&mut self, seconds: i64) {
-        self.least_ttl = seconds;
+        self.min_lease_ttl = seconds;
     }
 
-    /// How much goes into a commit, and when.
+    /// Sets the limits that trigger a commit.
     pub fn set_pace(&mut self, pace: Pace) {
         self.pace = pace;
     }
 
-    /// Takes keys out of the index whose last row, a tombstone, compaction has deleted. Whether
-    /// there were any.
+    /// Removes keys from the index whose tombstones compaction has deleted. Returns false if the
+    /// backlog was empty.
     fn sweep(&mut self) -> bool {
         let dead = {
             let mut list = self.shared.dead.lock().unwrap_or_else(PoisonError::into_inner);
-            let count = (list.len() / 8).clamp(SWEEP.start, SWEEP.end);
+            let count = (list.len() / 8).clamp(SWEEP_BATCH.start, SWEEP_BATCH.end);
             let from = list.len().saturating_sub(count);
             let dead = list.split_off(from);
             if list.is_empty() {
@@ -189,6 +191,7 @@ impl Writer {
             dead
         };
         for (key, row) in &dead {
+            // Keep a key that was written again after the tombstone.
             if self.index.get(key).is_some_and(|entry| RowId::of(&entry) == *row) {
                 self.index.remove(key);
             }
@@ -196,23 +199,22 @@ impl Writer {
         !dead.is_empty()
     }
 
-    /// How soon [`Writer::tidy`] is wanted where no batch comes; none if nothing is to be done.
+    /// Returns how soon an idle writer should call [`Writer::tidy`], or `None` if it need not.
     pub fn untidy(&self) -> Option<Duration> {
         if !self.shared.dead.lock().unwrap_or_else(PoisonError::into_inner).is_empty() {
-            return Some(SWEEP_AGAIN);
+            return Some(SWEEP_INTERVAL);
         }
-        (self.shared.finished_compaction() < self.compacted).then_some(SWEEP_NEXT)
+        (self.shared.finished_compaction() < self.compacted).then_some(COMPACTION_POLL_INTERVAL)
     }
 
-    /// Takes keys out of the index that compaction has left nothing of, between two batches: what
-    /// is visible stays the same.
+    /// Removes fully compacted keys from the index. Does nothing while rows are unpublished.
     pub fn tidy(&mut self) {
         if self.published == self.rows.len() && self.sweep() {
-            self.shared.publish(|shown| self.look(shown));
+            self.shared.publish(|current| self.view_over(current));
         }
     }
 
-    /// How long until a job is due; none if there is nothing to commit.
+    /// Returns the time until the next commit is due, or `None` if none is scheduled.
     pub fn due(&self, now: Instant) -> Option<Duration> {
         if self.compaction.is_some()
             || self.rows.len() >= self.pace.rows
@@ -220,18 +222,22 @@ impl Writer {
         {
             return Some(Duration::ZERO);
         }
-        self.since.map(|since| self.pace.time.saturating_sub(now.saturating_duration_since(since)))
+        self.pending_since.map(|pending_since| {
+            self.pace.time.saturating_sub(now.saturating_duration_since(pending_since))
+        })
     }
 
-    /// Notes at which time changes were made, for [`Writer::due`].
+    /// Starts the commit timer of [`Writer::due`] if changes are pending and it is not running.
     pub fn touch(&mut self, now: Instant) {
-        if self.since.is_none() && (self.rows.len() > 0 || !self.side.is_empty()) {
-            self.since = Some(now);
+        if self.pending_since.is_none() && (self.rows.len() > 0 || !self.other_rows.is_empty()) {
+            self.pending_since = Some(now);
         }
     }
 
-    /// Publishes, and makes a job of all that no job has yet, an empty one included. None while the
-    /// committer still has the one before: both lists of rows are in use then.
+    /// Publishes all pending changes and moves them into a job, which may be empty.
+    ///
+    /// Returns `None` while the previous job is being committed, because both row buffers are in
+    /// use.
     pub fn freeze(&mut self) -> Option<Job> {
         if self.shared.view().frozen.is_some() {
             return None;
@@ -240,22 +246,25 @@ impl Writer {
         let rows = std::mem::take(&mut self.rows);
         self.published = 0;
         let length = rows.len();
-        let frozen = Known { rows, length };
-        self.shared.publish(|shown| View { frozen: Some(frozen.clone()), ..self.look(shown) });
-        self.since = None;
+        let frozen = RowsSnapshot { rows, length };
+        self.shared
+            .publish(|current| View { frozen: Some(frozen.clone()), ..self.view_over(current) });
+        self.pending_since = None;
         Some(Job {
             rows: frozen,
-            side: std::mem::take(&mut self.side),
+            other_rows: std::mem::take(&mut self.other_rows),
             applied: self.applied,
             compaction: self.compaction.take(),
         })
     }
 
-    /// Orders a compaction: reads below `at` are refused from the next publication on, and the rows
-    /// that only they could show are deleted once the job with its mark is committed.
+    /// Schedules a compaction at revision `at`.
+    ///
+    /// Reads below `at` fail from the next publish on. The committer deletes the obsolete rows
+    /// after it commits the job that records the compaction.
     ///
     /// # Errors
-    /// `at` is not above the last compaction, or above the last revision.
+    /// Fails if `at` is already compacted or is a future revision.
     pub fn compact(&mut self, at: i64) -> Result<(), OutOfRange> {
         if at <= self.compacted {
             return Err(OutOfRange::Compacted);
@@ -270,9 +279,9 @@ impl Writer {
         Ok(())
     }
 
-    /// Grants a lease; false if there is one of this id.
+    /// Grants a lease. Returns false if the ID is in use.
     pub fn grant(&mut self, id: i64, ttl: i64) -> bool {
-        let ttl = ttl.max(self.least_ttl);
+        let ttl = ttl.max(self.min_lease_ttl);
         if !self.leases.grant(id, ttl, 0) {
             return false;
         }
@@ -280,7 +289,7 @@ impl Writer {
         true
     }
 
-    /// Revokes a lease and deletes its keys in one transaction: the lease as it was.
+    /// Revokes a lease and deletes its keys in one transaction. Returns the lease, if it existed.
     pub fn revoke(&mut self, id: i64) -> Option<Lease> {
         let lease = self.leases.revoke(id)?;
         let mut txn = self.txn();
@@ -292,7 +301,7 @@ impl Writer {
         Some(lease)
     }
 
-    /// Notes what is left of a lease, and stores it if `store`; false if there is no such lease.
+    /// Records a lease's remaining TTL, and persists it if `store` is true. Ignores unknown leases.
     pub fn checkpoint(&mut self, id: i64, remaining: i64, store: bool) {
         let Some(lease) = self.leases.checkpoint(id, remaining) else { return };
         let ttl = lease.ttl;
@@ -308,7 +317,10 @@ impl Writer {
     }
 }
 
-/// A transaction. All its rows have one main revision; it counts once [`Txn::finish`] is called.
+/// A write transaction, whose rows share one main revision.
+///
+/// There is no rollback. After a write, the caller must call [`Txn::finish`] to advance the
+/// revision.
 #[derive(Debug)]
 pub struct Txn<'w> {
     writer: &'w mut Writer,
@@ -317,7 +329,7 @@ pub struct Txn<'w> {
 }
 
 impl Txn<'_> {
-    /// Rows made so far.
+    /// Returns the number of rows written so far.
     pub fn changes(&self) -> u32 {
         self.sub
     }
@@ -326,17 +338,18 @@ impl Txn<'_> {
         &self.writer.leases
     }
 
-    /// The last compaction; -1 if there was none.
+    /// Returns the compaction revision, or -1 if there was no compaction.
     pub fn compacted(&self) -> i64 {
         self.writer.compacted
     }
 
-    /// The revision that a read inside the transaction sees: its own rows included.
+    /// Returns the revision for reads within the transaction, which see its earlier writes.
     pub fn revision(&self) -> i64 {
         if self.sub == 0 { self.main - 1 } else { self.main }
     }
 
-    /// Sets a key. `lease` 0 is none; that it exists is for the caller to check.
+    /// Puts a key. A `lease` of 0 means no lease. The caller must check that any other lease
+    /// exists.
     pub fn put(&mut self, key: &[u8], value: &[u8], lease: i64) {
         let (main, sub) = (self.main, self.sub);
         let writer = &mut *self.writer;
@@ -362,15 +375,20 @@ impl Txn<'_> {
         self.sub += 1;
     }
 
-    /// Deletes the keys of a range that are alive; `gone` is told each, with its last revision. How
-    /// many there were.
-    pub fn delete(&mut self, range: KeyRange<'_>, mut gone: impl FnMut(&[u8], Revision)) -> u64 {
+    /// Deletes the live keys in `range`, and returns their number.
+    ///
+    /// Calls `on_delete` with each key and the revision of its last put.
+    pub fn delete(
+        &mut self,
+        range: KeyRange<'_>,
+        mut on_delete: impl FnMut(&[u8], Revision),
+    ) -> u64 {
         let end = match range.end {
             End::One => {
                 let alive = self.writer.index.get(range.start).filter(|entry| !entry.tombstone);
                 if let Some(entry) = alive {
-                    gone(range.start, Revision::new(entry.modified, entry.sub.into()));
-                    self.bury(range.start);
+                    on_delete(range.start, Revision::new(entry.modified, entry.sub.into()));
+                    self.write_tombstone(range.start);
                 }
                 return u64::from(alive.is_some());
             }
@@ -379,16 +397,16 @@ impl Txn<'_> {
         };
         let mut keys: Vec<Box<[u8]>> = Vec::new();
         let _ = self.writer.index.visit_alive(range.start, end, |key, entry| {
-            gone(key, Revision::new(entry.modified, entry.sub.into()));
+            on_delete(key, Revision::new(entry.modified, entry.sub.into()));
             keys.push(key.into());
             ControlFlow::<()>::Continue(())
         });
-        keys.iter().for_each(|key| self.bury(key));
+        keys.iter().for_each(|key| self.write_tombstone(key));
         keys.len() as u64
     }
 
-    /// Writes the tombstone of a key that is alive.
-    fn bury(&mut self, key: &[u8]) {
+    /// Writes a tombstone for a live key.
+    fn write_tombstone(&mut self, key: &[u8]) {
         let (main, sub) = (self.main, self.sub);
         let writer = &mut *self.writer;
         let row = RowId { main, sub, tombstone: true };
@@ -407,28 +425,28 @@ impl Txn<'_> {
         self.sub += 1;
     }
 
-    /// The record of a key as it is now, if it is alive.
+    /// Calls `read` with the current record of `key`, if the key exists.
     pub fn record<T>(
         &self,
         key: &[u8],
-        use_it: impl FnOnce(KeyValue<'_>) -> T,
+        read: impl FnOnce(KeyValue<'_>) -> T,
     ) -> Result<Option<T>, Error> {
         let entry = self.writer.index.get(key);
         let row = entry.map_or(Revision::default(), |e| Revision::new(e.modified, e.sub.into()));
         self.writer
-            .record(key, |bytes| KeyValue::decode(bytes).map(use_it))?
+            .record(key, |bytes| KeyValue::decode(bytes).map(read))?
             .transpose()
             .map_err(|source| Error::Row { row, reason: source.to_string() })
     }
 
-    /// All as it is now; see [`Writer::now`].
+    /// Returns a view that includes this transaction's writes. See [`Writer::now`].
     pub fn now(&self) -> View {
         let mut view = self.writer.now();
         view.revision = self.revision();
         view
     }
 
-    /// Ends it: the revision of the key space from now on.
+    /// Finishes the transaction, and returns the store's new revision.
     pub fn finish(self) -> i64 {
         let revision = self.revision();
         self.writer.revision = revision;

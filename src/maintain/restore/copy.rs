@@ -7,7 +7,7 @@ use super::{Restore, RestoreError};
 use crate::bolt::{Reader, trailer};
 use crate::disk::{self, Handle, Image, Lock, Open, Storage};
 
-/// Copied at a time, and then hashed.
+/// The number of bytes to copy before handing them to the hashing thread.
 const COPY_CHUNK: u64 = 4 << 20;
 
 /// The most unused space after the last page that is copied. etcd grows its file by 16 MiB.
@@ -44,16 +44,16 @@ fn useful_length(image: &dyn Image) -> Result<u64, RestoreError> {
 
 #[derive(Debug)]
 pub(super) struct SnapshotFile {
-    /// Under a shared lock: no server can write it meanwhile.
+    /// The snapshot. Its shared lock keeps servers from writing to it.
     file: Arc<dyn Handle>,
-    /// Where the database ends.
+    /// The offset at which copying stops.
     end: u64,
-    /// Whether there is a SHA-256 behind it to compare.
-    compare: bool,
+    /// Whether to verify the SHA-256 that is stored at `end`.
+    verify_hash: bool,
 }
 
 impl SnapshotFile {
-    /// Opens it, and looks whether it may be restored at all.
+    /// Opens and locks the snapshot, and checks that its length is plausible.
     pub(super) fn open(storage: &dyn Storage, plan: &Restore<'_>) -> Result<Self, RestoreError> {
         let file = storage.open(plan.snapshot, Open::Read).map_err(RestoreError::Source)?;
         if !file.try_lock(Lock::DatabaseShared).map_err(RestoreError::Source)? {
@@ -68,20 +68,20 @@ impl SnapshotFile {
             return Err(RestoreError::NoHash);
         }
         let mut end = hash_offset.unwrap_or(length);
-        let compare = !plan.skip_hash_check;
-        if !compare {
+        let verify_hash = !plan.skip_hash_check;
+        if !verify_hash {
             end = end.min(useful_length(&file.window(length)?)?);
         }
-        Ok(Self { file, end, compare })
+        Ok(Self { file, end, verify_hash })
     }
 
-    /// Copies it to an empty file, durably.
+    /// Copies the database to an empty file, syncs it, and verifies the hash.
     pub(super) fn copy_to(&self, target: &dyn Handle) -> Result<(), RestoreError> {
         let found = thread::scope(|scope| {
-            // Hashing takes longer than the copy: it gets a thread, and follows. As etcdutl, of what
-            // the copy has.
+            // Hashing is slower than copying, so it runs concurrently on its own thread. Like
+            // etcdutl, hash the copy and not the source.
             let (copied, progress) = mpsc::channel::<u64>();
-            let hashing = self.compare.then(|| {
+            let hashing = self.verify_hash.then(|| {
                 thread::Builder::new().spawn_scoped(scope, move || hash(target, progress))
             });
             let mut at = 0;
@@ -92,15 +92,15 @@ impl SnapshotFile {
                     return Err(RestoreError::Source(past_end(&*self.file, at, count, wanted)));
                 }
                 at += count;
-                // Where hashing has failed its error comes below.
+                // Sending fails if no thread is hashing. Any hashing error is reported below.
                 let _ = copied.send(at);
             }
             drop(copied);
-            // The disk writes while the rest is hashed; what changes after it is little.
+            // Sync while the hashing continues, so that the later commit has little to write.
             target.sync_data()?;
             Ok(hashing.map(|hashing| match hashing {
                 Ok(thread) => thread.join().expect("hashing does not panic"),
-                // No thread is to be had: then after the copy.
+                // The thread could not be started, so hash on this thread.
                 Err(_) => hash(target, [self.end]),
             }))
         })?;
@@ -115,13 +115,13 @@ impl SnapshotFile {
     }
 }
 
-/// A file had `count` bytes from `offset` on where it was to have `wanted`.
+/// Returns the error for a read at `offset` that got only `count` of `wanted` bytes.
 fn past_end(file: &dyn Handle, offset: u64, count: u64, wanted: u64) -> disk::Error {
     let length = offset + count;
     disk::Error::PastEnd { file: file.path().to_owned(), length, offset, wanted }
 }
 
-/// The SHA-256 of a file that grows to each length that comes, in turn.
+/// Returns the SHA-256 of a growing file. `progress` yields the file's successive lengths.
 fn hash(
     file: &dyn Handle,
     progress: impl IntoIterator<Item = u64>,

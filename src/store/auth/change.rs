@@ -19,7 +19,7 @@ use crate::pb::etcdserverpb::{self as pb, InternalRaftRequest};
 use crate::schema::{Bucket, keys};
 use crate::store::{KeyRange, Writer};
 
-/// Names are database keys, and bbolt accepts no longer key.
+/// Names are database keys, so bbolt's maximum key size applies.
 const MAX_NAME_BYTES: usize = 32_768;
 
 /// Declares [`AuthChange`] and the field of [`InternalRaftRequest`] that carries each variant.

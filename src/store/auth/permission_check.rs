@@ -96,7 +96,8 @@ impl AuthState {
             Op::LeaseRevoke(revoke) => {
                 self.check_lease(who, Access::Write, leases.and_then(|all| all.get(revoke.id)))
             }
-            // A server checks these before it logs them. etcd logs its own without a user.
+            // A server checks these before it logs them. When etcd itself issues one, the entry has
+            // no user.
             Op::Compact(_)
             | Op::LeaseGrant(_)
             | Op::LeaseCheckpoint(_)

@@ -1,19 +1,22 @@
 //! Builds an index bottom-up from sorted keys.
 
-use super::{Child, Entry, FAN, Index, Inner, LEAF, LEAF_BYTES, Leaf, Node};
+use super::{Child, Entry, Index, Inner, Leaf, MAX_CHILDREN, MAX_LEAF_BYTES, MAX_LEAF_KEYS, Node};
 
 /// The leaves of one contiguous key range.
 #[derive(Debug, Default)]
 pub(in crate::store) struct SortedLeaves {
     full: Vec<Leaf>,
-    /// Its buffers are reused, so that each full leaf is allocated once at its exact size.
+    /// The leaf being filled. Reusing its buffers lets each full leaf be allocated at its exact
+    /// size.
     open: Leaf,
 }
 
 impl SortedLeaves {
     /// Appends a key, which must be greater than all earlier ones.
     pub(in crate::store) fn push(&mut self, key: &[u8], entry: &Entry) {
-        if self.open.slots.len() == LEAF || self.open.keys.len() + key.len() > LEAF_BYTES {
+        if self.open.slots.len() == MAX_LEAF_KEYS
+            || self.open.keys.len() + key.len() > MAX_LEAF_BYTES
+        {
             self.close_leaf();
         }
         self.open.insert(self.open.slots.len(), key, entry);
@@ -49,7 +52,8 @@ impl Index {
         while level.len() > 1 {
             let mut nodes = std::mem::take(&mut level).into_iter();
             while nodes.len() > 0 {
-                let (mut first_keys, children): (Vec<_>, _) = nodes.by_ref().take(FAN).unzip();
+                let (mut first_keys, children): (Vec<_>, _) =
+                    nodes.by_ref().take(MAX_CHILDREN).unzip();
                 let mut inner = Inner { children, ..Inner::default() };
                 inner.set_separators(&first_keys[1..]);
                 level.push((first_keys.swap_remove(0), Child::of(Node::Inner(inner))));

@@ -3,7 +3,7 @@
 //! A link is a position in the history, which is unknown until all partitions are sorted. Until
 //! then a link holds its row's ordinal in the file, which has the same order.
 
-use super::scan::{Record, Stripe, head};
+use super::scan::{Record, Stripe, sort_prefix};
 use crate::parallel;
 use crate::store::history::{History, Link, RowId};
 use crate::store::index::{Entry, Index, SortedLeaves};
@@ -38,8 +38,8 @@ pub(super) fn build(stripes: Vec<Stripe>) -> KeySpace {
     let (mut leaves, mut leased) = (Vec::new(), Vec::new());
     for partition in partitions {
         for (ordinal, link) in partition.links {
-            let before = link.before().map(|(row, ordinal)| (row, relink(ordinal)));
-            history.set(relink(ordinal), Link::new(link.row(), before));
+            let previous_row = link.previous().map(|(row, ordinal)| (row, relink(ordinal)));
+            history.set(relink(ordinal), Link::new(link.row(), previous_row));
         }
         leaves.push(partition.leaves);
         leased.extend(partition.leased);
@@ -60,8 +60,8 @@ impl Partition {
         let mut records = sorted(runs).peekable();
         let mut previous = None;
         while let Some(record) = records.next() {
-            let entry = next_entry(previous.take(), &record, |before| {
-                partition.links.push((record.ordinal, Link::new(record.row, before)));
+            let entry = next_entry(previous.take(), &record, |previous_row| {
+                partition.links.push((record.ordinal, Link::new(record.row, previous_row)));
                 record.ordinal
             });
             if records.peek().is_some_and(|next| next.key == record.key) {
@@ -94,7 +94,7 @@ fn sorted(runs: &[Run]) -> impl Iterator<Item = Record<'_>> {
     }
     let skip = common_prefix.map_or(0, <[u8]>::len);
     for (rank, packed, _) in &mut order {
-        *rank = head(&key_of(*packed)[skip..]);
+        *rank = sort_prefix(&key_of(*packed)[skip..]);
     }
     // Both sorts are stable, which keeps each key's rows in revision order.
     order.sort_by_key(|item| item.0);
@@ -184,7 +184,8 @@ mod tests {
                     Record { key: &key, ordinal: 0, row, created: main, version: 7, lease };
                 stripes.last_mut().unwrap().push(&boundaries, record);
                 let previous = entries.get(&key).map(|(entry, _)| *entry);
-                let entry = next_entry(previous, &record, |before| history.push(row, before));
+                let entry =
+                    next_entry(previous, &record, |previous_row| history.push(row, previous_row));
                 entries.insert(key, (entry, lease));
             }
 

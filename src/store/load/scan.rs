@@ -69,8 +69,8 @@ impl<'a> Record<'a> {
     }
 }
 
-/// Returns the first eight bytes of a key. If two heads differ, the keys compare as the heads do.
-pub(super) fn head(key: &[u8]) -> u64 {
+/// Returns a key's first eight bytes as a number. If two such numbers differ, they order the keys.
+pub(super) fn sort_prefix(key: &[u8]) -> u64 {
     u64::from_be_bytes(key.first_chunk().copied().unwrap_or_else(|| {
         let mut padded = [0; 8];
         padded[..key.len()].copy_from_slice(key);
@@ -101,7 +101,7 @@ impl Stripe {
     }
 }
 
-/// The first key of every partition but the first, with its [`head`].
+/// The first key of every partition but the first, with its [`sort_prefix`].
 #[derive(Debug)]
 pub(super) struct Boundaries(Vec<(u64, Vec<u8>)>);
 
@@ -109,14 +109,14 @@ impl Boundaries {
     pub(super) fn from_sample(mut sample: Vec<Vec<u8>>) -> Self {
         sample.sort_unstable();
         let keys = sample.into_iter().step_by(SAMPLES_PER_PARTITION).skip(1);
-        Self(keys.map(|key| (head(&key), key)).collect())
+        Self(keys.map(|key| (sort_prefix(&key), key)).collect())
     }
 
     fn partition_of(&self, key: &[u8]) -> usize {
-        let own = head(key);
-        self.0.partition_point(
-            |(head, first)| if *head == own { **first <= *key } else { *head < own },
-        )
+        let own = sort_prefix(key);
+        self.0.partition_point(|(sort_prefix, first)| {
+            if *sort_prefix == own { **first <= *key } else { *sort_prefix < own }
+        })
     }
 }
 

@@ -31,7 +31,7 @@ pub(crate) struct Replayer {
 }
 
 impl Replayer {
-    /// `path` names the database in errors.
+    /// Creates a replayer. `path` names the database in errors.
     pub(crate) fn new(mut loaded: Loaded, path: PathBuf) -> Result<Self, Error> {
         let view = loaded.writer.shared().view();
         let (auth, damaged) = AuthState::load(view.base().tx())?;

@@ -15,7 +15,7 @@ pub(super) enum Tail {
 }
 
 impl Tail {
-    /// `live` means that a server may be appending to the WAL.
+    /// Classifies the end of the WAL. `live` means that a server may be appending to it.
     pub(super) fn check(
         directory: &DataDir,
         wal: &Wal,

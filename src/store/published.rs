@@ -5,26 +5,27 @@ use std::sync::Arc;
 
 use super::rows::Rows;
 
-/// The rows that a publication added, in revision order. Cheap to share; it holds the list they are
-/// in, so it is not for keeping.
+/// The rows that one [`Writer::publish`](super::Writer::publish) call added, in revision order.
+///
+/// Cloning is cheap. Drop the value soon, because it keeps the whole row buffer alive.
 #[derive(Clone)]
-pub struct Fresh {
+pub struct PublishedRows {
     pub(super) rows: Arc<Rows>,
     pub(super) from: usize,
     pub(super) to: usize,
 }
 
-/// A row as it is stored.
+/// A row in its stored encoding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct FreshRow<'f> {
+pub struct PublishedRow<'f> {
     pub main: i64,
     pub sub: u32,
     pub tombstone: bool,
-    /// The encoded `mvccpb.KeyValue`; of a tombstone it has the key alone.
+    /// The encoded `mvccpb.KeyValue`. For a tombstone, it contains only the key.
     pub encoded: &'f [u8],
 }
 
-impl Fresh {
+impl PublishedRows {
     pub fn len(&self) -> usize {
         self.to - self.from
     }
@@ -33,8 +34,8 @@ impl Fresh {
         self.to == self.from
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = FreshRow<'_>> {
-        (self.from..self.to).filter_map(|at| self.rows.get(at)).map(|row| FreshRow {
+    pub fn iter(&self) -> impl Iterator<Item = PublishedRow<'_>> {
+        (self.from..self.to).filter_map(|at| self.rows.get(at)).map(|row| PublishedRow {
             main: row.id.main,
             sub: row.id.sub,
             tombstone: row.id.tombstone,
@@ -43,7 +44,7 @@ impl Fresh {
     }
 }
 
-impl fmt::Debug for Fresh {
+impl fmt::Debug for PublishedRows {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_list().entries(self.iter().map(|row| (row.main, row.sub, row.tombstone))).finish()
     }

@@ -1,0 +1,279 @@
+//! Validates, creates and cleans up the target directories of a restore.
+//!
+//! ```text
+//!  <data-dir>/member.unfinished/snap/db      locked while the restore runs
+//!                              /wal/         the WAL, by default
+//!  <wal-dir>.unfinished/log/                 the WAL, with --wal-dir
+//! ```
+//!
+//! The WAL is renamed first and `member.unfinished` last. A restore fails if an `.unfinished`
+//! directory already exists, so its cleanup removes only what it created.
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::owner::Owner;
+use super::{Restore, RestoreError};
+use crate::disk::{self, Handle, Lock, Open, Storage, beside, clean, parent_of};
+
+const DIR_MODE: u32 = 0o700;
+const DB_MODE: u32 = 0o600;
+
+/// The reason for which a data directory is not available for a restore.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Occupant {
+    /// The path holds something other than an unfinished restore.
+    Other,
+    /// Another restore is running.
+    Running,
+    /// An earlier restore was interrupted.
+    Interrupted,
+    /// Another restore has not written any data yet. It may be running or interrupted.
+    Begun,
+}
+
+/// Returns the temporary name under which the directory `path` is built.
+fn unfinished(path: &Path) -> PathBuf {
+    beside(path, ".unfinished")
+}
+
+fn is_already_exists(error: &disk::Error) -> bool {
+    matches!(error, disk::Error::Failed { source, .. } if source.kind() == ErrorKind::AlreadyExists)
+}
+
+/// Locks a newly created database.
+fn lock(file: &dyn Handle) -> Result<(), disk::Error> {
+    for _ in 0..100 {
+        if file.try_lock(Lock::Database)? {
+            return Ok(());
+        }
+        // Another restore may hold the lock briefly to find out whether this one is running.
+        std::thread::sleep(Duration::from_millis(1));
+    }
+    Err(disk::Error::Locked { file: file.path().to_owned() })
+}
+
+/// The directories that one restore creates.
+#[derive(Debug)]
+pub(super) struct Target<'s> {
+    storage: &'s dyn Storage,
+    /// The data directory as the caller spelled it, for error messages.
+    requested: PathBuf,
+    data_dir: PathBuf,
+    member: PathBuf,
+    /// `member.unfinished`, which is renamed to `member` at the end.
+    staging: PathBuf,
+    /// The WAL directory, if it is not the default.
+    wal_dir: Option<PathBuf>,
+    /// The missing directories that this restore created on the way to its targets, outermost
+    /// first.
+    created_parents: Vec<PathBuf>,
+    /// The unfinished directories that this restore created. A failure removes them recursively.
+    unfinished_dirs: Vec<PathBuf>,
+    /// The user who receives the new files, if that is not the current one.
+    owner: Option<Owner>,
+}
+
+impl<'s> Target<'s> {
+    /// Checks that the target directories are available, without changing anything.
+    pub(super) fn check(
+        storage: &'s dyn Storage,
+        plan: &Restore<'_>,
+        adopt: bool,
+    ) -> Result<Self, RestoreError> {
+        // An overlay matches the exact path that it was given, so do not normalize that path.
+        let data_dir = if plan.placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
+        let member = data_dir.join("member");
+        let staging = unfinished(&member);
+        let mut target = Self {
+            storage,
+            requested: plan.data_dir.to_owned(),
+            data_dir,
+            member,
+            staging,
+            wal_dir: None,
+            created_parents: Vec::new(),
+            unfinished_dirs: Vec::new(),
+            owner: if adopt { Owner::of_target(plan.data_dir) } else { None },
+        };
+        let is_ignored = |entry: &disk::Name| adopt && entry.is_dir && entry.name == "lost+found";
+        let empty = match storage.kind(&target.data_dir)? {
+            Some(true) => plan.placed || storage.list(&target.data_dir)?.iter().all(is_ignored),
+            Some(false) => false,
+            None => true,
+        };
+        if !empty {
+            return Err(target.occupied());
+        }
+        if let Some(requested) = plan.wal_dir {
+            let wal_dir = clean(requested);
+            let at = |path: &Path| storage.resolve(path);
+            if at(&wal_dir) != at(&target.member.join("wal")) {
+                target.check_wal_dir(requested, &wal_dir)?;
+                target.wal_dir = Some(wal_dir);
+            }
+        }
+        Ok(target)
+    }
+
+    fn check_wal_dir(&self, requested: &Path, path: &Path) -> Result<(), RestoreError> {
+        let wal_dir = requested.to_owned();
+        if self.storage.exists(path).unwrap_or(true) {
+            return Err(RestoreError::WalExists { wal_dir });
+        }
+        let at = self.storage.resolve(path);
+        for member in [&self.member, &self.staging] {
+            if at.starts_with(self.storage.resolve(member)) {
+                return Err(RestoreError::WalInside { wal_dir, member: member.clone() });
+            }
+        }
+        if self.storage.resolve(&self.data_dir).starts_with(&at) {
+            return Err(RestoreError::WalAbove { wal_dir, data_dir: self.requested.clone() });
+        }
+        let unfinished = unfinished(path);
+        if self.storage.exists(&unfinished).unwrap_or(true) {
+            return Err(RestoreError::WalUnfinished { wal_dir, unfinished });
+        }
+        Ok(())
+    }
+
+    fn occupied(&self) -> RestoreError {
+        let data_dir = self.requested.clone();
+        RestoreError::Occupied { data_dir, occupant: self.occupant() }
+    }
+
+    /// Finds out what occupies the data directory. A running restore holds its database's lock.
+    fn occupant(&self) -> Occupant {
+        let staging_exists = || self.storage.exists(&self.staging).unwrap_or(false);
+        if !staging_exists() {
+            return Occupant::Other;
+        }
+        match self.storage.open(&self.db(), Open::Read) {
+            Ok(db) => match db.try_lock(Lock::DatabaseShared) {
+                Ok(false) => Occupant::Running,
+                // A restore writes nothing before it has the lock.
+                Ok(true) if db.length().is_ok_and(|length| length == 0) => Occupant::Begun,
+                Ok(true) if db.is_current().unwrap_or(false) => Occupant::Interrupted,
+                // The other restore just finished or cleaned up.
+                _ => Occupant::Other,
+            },
+            Err(_) if staging_exists() => Occupant::Begun,
+            Err(_) => Occupant::Other,
+        }
+    }
+
+    pub(super) fn snap(&self) -> PathBuf {
+        self.staging.join("snap")
+    }
+
+    pub(super) fn db(&self) -> PathBuf {
+        self.snap().join("db")
+    }
+
+    /// Returns the directory in which the WAL is built.
+    pub(super) fn wal(&self) -> PathBuf {
+        match &self.wal_dir {
+            Some(wal_dir) => unfinished(wal_dir).join("log"),
+            None => self.staging.join("wal"),
+        }
+    }
+
+    /// Creates the directories and, unless `placed` is true, an empty locked database.
+    ///
+    /// Keep the returned handle open. Its lock shows other processes that this restore is running.
+    pub(super) fn create(&mut self, placed: bool) -> Result<Option<Arc<dyn Handle>>, RestoreError> {
+        self.create_dirs(&self.data_dir.clone())?;
+        self.create_unfinished(&self.staging.clone(), |target| target.occupied())?;
+        self.storage.create_dir(&self.snap(), DIR_MODE)?;
+        let mut db = None;
+        if !placed {
+            let file = self.storage.open(&self.db(), Open::New(DB_MODE))?;
+            lock(&*file)?;
+            db = Some(file);
+        }
+        self.storage.sync_dir(&self.data_dir)?;
+        if let Some(wal_dir) = self.wal_dir.clone() {
+            let staging = unfinished(&wal_dir);
+            self.create_dirs(parent_of(&wal_dir))?;
+            self.create_unfinished(&staging, |_| RestoreError::WalUnfinished {
+                wal_dir: wal_dir.clone(),
+                unfinished: staging.clone(),
+            })?;
+            self.storage.sync_dir(parent_of(&staging))?;
+        }
+        Ok(db)
+    }
+
+    /// Creates an `.unfinished` directory. Returns the error from `taken` if it already exists.
+    fn create_unfinished(
+        &mut self,
+        dir: &Path,
+        taken: impl Fn(&Self) -> RestoreError,
+    ) -> Result<(), RestoreError> {
+        match self.storage.create_dir(dir, DIR_MODE) {
+            Err(error) if is_already_exists(&error) => Err(taken(self)),
+            created => {
+                created?;
+                self.unfinished_dirs.push(dir.to_owned());
+                Ok(())
+            }
+        }
+    }
+
+    /// Creates a directory and its missing parents, and syncs the parent of each.
+    fn create_dirs(&mut self, path: &Path) -> Result<(), disk::Error> {
+        if path.as_os_str().is_empty() || self.storage.kind(path)? == Some(true) {
+            return Ok(());
+        }
+        if let Some(parent) = path.parent() {
+            self.create_dirs(parent)?;
+        }
+        match self.storage.create_dir(path, DIR_MODE) {
+            // Another process created it concurrently.
+            Err(error) if is_already_exists(&error) && self.storage.kind(path)? == Some(true) => {
+                Ok(())
+            }
+            created => {
+                created?;
+                self.created_parents.push(path.to_owned());
+                self.storage.sync_dir(parent_of(path))
+            }
+        }
+    }
+
+    /// Renames the directories to their final names. Their contents must already be durable.
+    pub(super) fn publish(&mut self) -> Result<(), disk::Error> {
+        if let Some(owner) = self.owner {
+            self.unfinished_dirs
+                .iter()
+                .chain(&self.created_parents)
+                .try_for_each(|created| owner.take_over(created))?;
+        }
+        if let Some(wal_dir) = self.wal_dir.clone() {
+            self.storage.rename(&self.wal(), &wal_dir)?;
+            self.unfinished_dirs.push(wal_dir.clone());
+            self.storage.remove_dir(&unfinished(&wal_dir))?;
+            self.storage.sync_above(&wal_dir, 1)?;
+        }
+        self.storage.rename(&self.staging, &self.member)?;
+        self.unfinished_dirs.clear();
+        self.created_parents.clear();
+        self.storage.sync_above(&self.member, 1)
+    }
+
+    /// Removes what this restore created, ignoring errors.
+    ///
+    /// `member.unfinished` is the last unfinished directory to go, so it marks an incomplete
+    /// cleanup.
+    pub(super) fn undo(&mut self) {
+        for dir in self.unfinished_dirs.drain(..).rev() {
+            let _ = self.storage.remove_all(&dir);
+            let _ = self.storage.sync_dir(parent_of(&dir));
+        }
+        for dir in self.created_parents.drain(..).rev() {
+            let _ = self.storage.remove_dir(&dir);
+        }
+    }
+}
