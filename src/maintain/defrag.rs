@@ -1,7 +1,7 @@
 //! Rewrites a data directory's database without its free pages.
 //!
 //! ```text
-//!  lock db -> copy buckets to db.tmp.defrag -> sync -> lock the copy -> rename -> sync the directory
+//!  lock db -> copy to db.tmp.defrag -> sync -> lock the copy -> rename -> sync the directory
 //! ```
 //! A crash before the rename leaves the old database, and a temporary file that etcd removes. The
 //! copy gets the mode and owner of the old file. Unlike etcd, this syncs the directory after the

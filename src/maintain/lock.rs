@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 
 use crate::disk::{self, Handle, Lock, Open, Storage};
 
-/// Whether a database is opened for reading or for writing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Access {
     Read,

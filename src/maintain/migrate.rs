@@ -23,7 +23,6 @@ use crate::pb::etcdserverpb::InternalRaftRequest;
 use crate::schema::{Bucket, Meta, StorageVersion, Undecodable, Version, keys};
 use crate::wal::{self, Entry, Payload, PayloadError, Start};
 
-/// The newest supported storage version.
 const NEWEST_VERSION: (i64, i64) = (3, 7);
 /// The oldest storage version that a migration can target, as major and minor version.
 pub const OLDEST_TARGET_VERSION: (i64, i64) = (3, 5);
@@ -141,7 +140,7 @@ pub fn plan(
 ) -> Result<Plan, MigrateError> {
     let file = lock_database(&**storage, &directory.database(), Access::Read, wait)?;
     let image = file.window(file.length()?)?;
-    let current = current(Reader::open(&*image)?.tx())?;
+    let current = storage_version(Reader::open(&*image)?.tx())?;
     build_plan(&**storage, directory, current, target)
 }
 
@@ -155,7 +154,7 @@ pub fn migrate(
 ) -> Result<Migrated, MigrateError> {
     let file = lock_database(&**storage, &directory.database(), Access::Write, wait)?;
     let image = file.window(file.length()?)?;
-    let current = current(Reader::open(&*image)?.tx())?;
+    let current = storage_version(Reader::open(&*image)?.tx())?;
     drop(image);
     let plan = build_plan(&**storage, directory, current, target)?;
     if plan.steps.is_empty() && plan.obstacles.is_empty() {
@@ -176,8 +175,7 @@ pub fn migrate(
     Ok(Migrated { plan, changed: true })
 }
 
-/// Returns the database's storage version.
-fn current(tx: Tx<'_>) -> Result<Version, MigrateError> {
+fn storage_version(tx: Tx<'_>) -> Result<Version, MigrateError> {
     let mut meta = Meta::default();
     if let Some(bucket) = tx.bucket(Bucket::Meta.name().as_bytes())? {
         let mut cursor = bucket.cursor();
@@ -263,7 +261,7 @@ struct WalRequirements {
     needs: Option<(Version, u64)>,
     /// The index of the first v2 request.
     v2_request: Option<u64>,
-    /// The index of the first entry that is not a valid request.
+    /// The index of the first invalid request.
     invalid_request: Option<u64>,
 }
 

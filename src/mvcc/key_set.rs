@@ -54,7 +54,7 @@ impl<S: BuildHasher> KeySet<S> {
         Self { slots, bits: INITIAL_BITS, location_bits, limit, used: 0, hasher }
     }
 
-    /// Returns the number of keys in the set.
+    /// Returns the number of keys.
     pub fn len(&self) -> usize {
         self.used
     }

@@ -1,8 +1,10 @@
 //! A zero-copy codec for the protobuf `KeyValue` that each row of the `key` bucket holds.
 //!
 //! ```text
-//!  0a len key   10 create   18 mod   20 version   2a len value   30 lease     each may be absent
+//!  0a len key | 10 create | 18 mod | 20 version | 2a len value | 30 lease
 //! ```
+//! Tags are in hex, and any field may be absent.
+//!
 //! Decoding borrows from the row, because commands that scan a database decode millions of rows. A
 //! tombstone has only field 1. The row that `snapshot restore --bump-revision` adds has no fields.
 
@@ -34,7 +36,6 @@ pub struct NotKeyValue {
     pub expected: &'static str,
 }
 
-/// The maximum nesting depth of protobuf groups in an unknown field.
 const MAX_GROUP_DEPTH: u32 = 64;
 
 const VARINT: u64 = 0;

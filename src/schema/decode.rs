@@ -92,7 +92,6 @@ fn undecodable(bucket: Bucket, key: &[u8], expected: String, found: String) -> U
     Undecodable { bucket: bucket.name(), key: key.escape_ascii().to_string(), expected, found }
 }
 
-/// The expected and the actual content of a malformed key or value.
 struct Mismatch {
     expected: String,
     found: String,

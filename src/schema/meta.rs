@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  key                   value                          written by
-//!  consistent_index      u64 big-endian, raft index     all; 3.4 lazily
+//!  consistent_index      u64 big-endian, raft index     all; 3.4 updates it lazily
 //!  term                  u64 big-endian, raft term      3.5 and later
 //!  confState             JSON, raft's ConfState         3.5 and later
 //!  scheduledCompactRev   a revision, 17 bytes           all, before a compaction starts

@@ -212,7 +212,7 @@ impl Membership for Roster {
 mod tests {
     use super::*;
 
-    /// `kind`, id, promote, learner, peer URL.
+    /// The kind, member ID, promote flag, learner flag and peer URL of a change.
     type Step = (ConfChangeType, u64, bool, bool, &'static str);
 
     fn step(roster: &mut Roster, (kind, node, promote, learner, url): Step) -> Result<(), Refusal> {

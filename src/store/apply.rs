@@ -261,7 +261,6 @@ pub fn put(writer: &mut Writer, request: &PutRequest) -> Result<PutResponse, Fai
     Ok(response)
 }
 
-/// Copies a stored record into a response message.
 fn to_message(record: &KeyValue<'_>) -> mvccpb::KeyValue {
     mvccpb::KeyValue {
         key: Bytes::copy_from_slice(record.key),
@@ -333,15 +332,15 @@ pub fn txn(
     let mut txn = writer.txn();
     let branches = choose_branches(&txn, request)?;
     check(&txn, request, &branches, &mut None)?;
-    let response =
-        run(&mut txn, request, &branches, &mut ranges).map_err(|failure| match failure {
-            // The transaction is partly applied and cannot be rolled back, so the store must stop.
-            Failure::Refused(refusal) => {
-                let reason = format!("a transaction failed after its first write: {refusal}");
-                Failure::Broken(Error::Stopped { reason })
-            }
-            broken @ Failure::Broken(_) => broken,
-        })?;
+    let outcome = run(&mut txn, request, &branches, &mut ranges);
+    let response = outcome.map_err(|failure| match failure {
+        // The transaction is partly applied and cannot be rolled back, so the store must stop.
+        Failure::Refused(refusal) => {
+            let reason = format!("a transaction failed after its first write: {refusal}");
+            Failure::Broken(Error::Stopped { reason })
+        }
+        broken @ Failure::Broken(_) => broken,
+    })?;
     txn.finish();
     Ok(response)
 }

@@ -54,15 +54,12 @@ impl Background {
         let shared = Arc::clone(&committer.shared);
         let (commands, receiver) = sync_channel(2);
         let reason = Arc::new(Mutex::new(None));
-        let thread_reason = Arc::clone(&reason);
+        let failure = Arc::clone(&reason);
         let thread = std::thread::Builder::new().name("commit".to_owned()).spawn(move || {
             let outcome = catch_unwind(AssertUnwindSafe(|| run(committer, &receiver)));
-            let panicked =
-                |_| Err(Error::Stopped { reason: "the commit thread panicked".to_owned() });
-            let outcome = outcome.unwrap_or_else(panicked);
+            let outcome = outcome.unwrap_or_else(|_| Err(stopped("the commit thread panicked")));
             if let Err(error) = &outcome {
-                *thread_reason.lock().unwrap_or_else(PoisonError::into_inner) =
-                    Some(error.to_string());
+                *failure.lock().unwrap_or_else(PoisonError::into_inner) = Some(error.to_string());
                 failed(error);
             }
             outcome
@@ -99,9 +96,7 @@ impl Background {
         let Self { commits, thread } = self;
         // Sending fails only if the thread already exited, and `join` then returns the reason.
         let _ = commits.commands.send(Command::Stop);
-        thread.join().unwrap_or_else(|_| {
-            Err(Error::Stopped { reason: "the commit thread panicked".to_owned() })
-        })
+        thread.join().unwrap_or_else(|_| Err(stopped("the commit thread panicked")))
     }
 }
 
@@ -129,9 +124,7 @@ impl Commits {
 
     fn stop_reason(&self) -> Error {
         let failed = self.failed.lock().unwrap_or_else(PoisonError::into_inner);
-        Error::Stopped {
-            reason: failed.clone().unwrap_or_else(|| "the commit thread was shut down".to_owned()),
-        }
+        stopped(failed.as_deref().unwrap_or("the commit thread was shut down"))
     }
 }
 
@@ -183,10 +176,8 @@ fn run(mut committer: Committer, commands: &Receiver<Command>) -> Result<Committ
                         (defrag, outcome)
                     };
                     let thread = std::thread::Builder::new().name("defrag".to_owned());
-                    copying = Some(DefragThread {
-                        thread: thread.spawn(copy).map_err(spawn_error)?,
-                        reply,
-                    });
+                    let thread = thread.spawn(copy).map_err(spawn_error)?;
+                    copying = Some(DefragThread { thread, reply });
                 }
                 // Sending fails only if the caller stopped waiting.
                 Err(error) => drop(reply.send(Err(error))),
@@ -214,11 +205,15 @@ fn finish(committer: &mut Committer, done: DefragThread) -> Result<(), Error> {
                 return Ok(());
             }
         },
-        Err(_) => Err(Error::Stopped { reason: "the defragmentation thread panicked".to_owned() }),
+        Err(_) => Err(stopped("the defragmentation thread panicked")),
     };
     let result = outcome.as_ref().map_err(|error| Error::Stopped { reason: error.to_string() });
     drop(reply.send(result.copied()));
     outcome
+}
+
+fn stopped(reason: &str) -> Error {
+    Error::Stopped { reason: reason.to_owned() }
 }
 
 fn spawn_error(source: std::io::Error) -> Error {

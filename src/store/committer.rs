@@ -46,7 +46,6 @@ impl Job {
     }
 }
 
-/// A compaction in progress.
 #[derive(Debug)]
 struct Compaction {
     at: i64,
@@ -216,7 +215,7 @@ impl Committer {
             self.compaction = None;
             let view = self.shared.view();
             view.history.write().unwrap_or_else(PoisonError::into_inner).drop_before(at);
-            self.shared.compacted.store(at, Ordering::Relaxed);
+            self.shared.finished_compaction.store(at, Ordering::Relaxed);
             let took = since.elapsed();
             self.shared.compactions.finished(took);
             let (size, in_use) = self.db.sizes();

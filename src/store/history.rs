@@ -15,7 +15,6 @@ use std::collections::VecDeque;
 
 use super::index::Entry;
 
-/// Identifies a row by its revision and tombstone flag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct RowId {
     pub(super) main: i64,

@@ -330,7 +330,6 @@ impl Default for Index {
 }
 
 impl Index {
-    /// Returns the number of live keys.
     pub(super) fn alive(&self) -> u64 {
         self.alive
     }
@@ -386,7 +385,6 @@ impl Index {
         before
     }
 
-    /// Removes a key and returns its entry.
     pub(super) fn remove(&mut self, key: &[u8]) -> Option<Entry> {
         let found = self.get(key)?;
         remove(&mut self.root, key);
@@ -558,7 +556,6 @@ fn remove(node: &mut Arc<Node>, key: &[u8]) -> u64 {
     }
 }
 
-/// Selects the keys of a range to visit.
 #[derive(Clone, Copy)]
 enum Filter {
     All,

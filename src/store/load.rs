@@ -80,7 +80,7 @@ pub fn load(mut db: Db, options: Options) -> Result<Loaded, Error> {
         view: Mutex::new(Arc::new(view)),
         dead: Mutex::default(),
         sizes: Default::default(),
-        compacted: finished.into(),
+        finished_compaction: finished.into(),
         compactions: super::Compactions::default(),
         commits: super::Durations::new(std::time::Duration::from_millis(1), 14),
     });

@@ -1,12 +1,12 @@
 //! The live key space: an index in memory, rows in the database file, and batched commits.
 //!
 //! ```text
-//!                 one thread                                      another
+//!                 apply thread                                 commit thread
 //!   apply ->  Writer: index, history, active rows  -- Job -->  Committer: the file
 //!                 |                                               |
 //!                 +------- publishes ------> View <---- publishes-+
 //!                                             |
-//!   readers  <------- one reference ----------+
+//!   readers  <------- clone one Arc ----------+
 //! ```
 //! Only [`Writer`] changes the key space, and only [`Committer`] changes the file. Readers see a
 //! change once its batch is published as a [`View`]. A later [`Job`] commits it to the file. Until

@@ -44,8 +44,8 @@ impl Overlay {
     fn read_base(&self, offset: u64, buffer: &mut [u8]) -> Result<(), Error> {
         let file = &self.layers.file;
         let available = file.len().saturating_sub(offset).min(buffer.len() as u64);
-        let (own, past_end) = buffer
-            .split_at_mut(usize::try_from(available).expect("bounded by the buffer's length"));
+        let (own, past_end) =
+            buffer.split_at_mut(usize::try_from(available).expect("fits in usize"));
         if !own.is_empty() {
             own.copy_from_slice(&file.bytes(offset, own.len())?);
         }
@@ -60,9 +60,8 @@ impl Overlay {
         for (&number, block) in blocks.range(offset / BLOCK..end.div_ceil(BLOCK)) {
             let start = number * BLOCK;
             let (from, to) = (start.max(offset), (start + BLOCK).min(end));
-            let at = |position: u64, base: u64| {
-                usize::try_from(position - base).expect("bounded by the buffer's length")
-            };
+            let at =
+                |position: u64, base: u64| usize::try_from(position - base).expect("fits in usize");
             buffer[at(from, offset)..at(to, offset)]
                 .copy_from_slice(&block[at(from, start)..at(to, start)]);
         }
@@ -121,7 +120,7 @@ impl Handle for Overlay {
 
     fn read_at(&self, buffer: &mut [u8], offset: u64) -> Result<usize, Error> {
         let available = self.len().saturating_sub(offset).min(buffer.len() as u64);
-        let available = usize::try_from(available).expect("bounded by the buffer's length");
+        let available = usize::try_from(available).expect("fits in usize");
         self.read(offset, &mut buffer[..available])?;
         Ok(available)
     }
@@ -130,9 +129,8 @@ impl Handle for Overlay {
         let mut blocks = self.layers.blocks.write().unwrap_or_else(PoisonError::into_inner);
         let (mut rest, mut at) = (bytes, offset);
         while !rest.is_empty() {
-            let (number, block_offset) =
-                (at / BLOCK, usize::try_from(at % BLOCK).expect("below 4096"));
-            let count = rest.len().min(BLOCK as usize - block_offset);
+            let (number, within) = (at / BLOCK, usize::try_from(at % BLOCK).expect("below 4096"));
+            let count = rest.len().min(BLOCK as usize - within);
             let (chunk, remainder) = rest.split_at(count);
             let block = match blocks.entry(number) {
                 std::collections::btree_map::Entry::Occupied(block) => block.into_mut(),
@@ -142,7 +140,7 @@ impl Handle for Overlay {
                     vacant.insert(block.into())
                 }
             };
-            block[block_offset..block_offset + count].copy_from_slice(chunk);
+            block[within..within + count].copy_from_slice(chunk);
             (rest, at) = (remainder, at + count as u64);
         }
         self.layers.length.fetch_max(at, Ordering::AcqRel);

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use super::overlay::Overlay;
 use crate::disk::{Error, Handle, Image, Lock, Name, Open, Storage};
 
-/// An image of the first `length` bytes of a file.
+/// The first `length` bytes of a file.
 struct Prefix {
     file: Arc<dyn Handle>,
     image: Arc<dyn Image>,

@@ -1,6 +1,6 @@
 //! An append-only list of uncommitted rows, with one writer and lock-free readers.
 //!
-//! Rows are stored in blocks of doubling size and never move. Each view remembers the list's length.
+//! Rows are stored in blocks of doubling size and never move. Each view stores the list's length.
 //! The store has two lists: one accepts rows while the other is being committed.
 
 use std::sync::OnceLock;
@@ -8,7 +8,6 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::history::RowId;
 
-/// A row of the `key` bucket.
 #[derive(Debug)]
 pub(super) struct Row {
     pub(super) id: RowId,

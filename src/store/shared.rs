@@ -13,8 +13,7 @@ pub struct Shared {
     pub(super) dead: Mutex<Vec<(Box<[u8]>, history::RowId)>>,
     /// The total size and the size in use at the last commit, in bytes.
     pub(super) sizes: [AtomicU64; 2],
-    /// The revision of the last finished compaction, or -1 if there is none.
-    pub(super) compacted: AtomicI64,
+    pub(super) finished_compaction: AtomicI64,
     pub(super) commits: Durations,
     pub(super) compactions: Compactions,
 }
@@ -48,7 +47,7 @@ impl Shared {
 
     /// Returns the revision of the last finished compaction, or -1 if there is none.
     pub fn finished_compaction(&self) -> i64 {
-        self.compacted.load(Ordering::Relaxed)
+        self.finished_compaction.load(Ordering::Relaxed)
     }
 
     /// Replaces the current view with one that `change` derives from it.

@@ -7,8 +7,8 @@
 //!       --- frozen      the rows being committed, if any
 //!       --- base        all older rows, in a pinned snapshot of the database
 //! ```
-//! Taking a view clones one `Arc` and never waits for a commit or a write. Values are read in place,
-//! from the memory map or the uncommitted rows.
+//! Taking a view clones one `Arc` and never waits for a commit or a write. Values are read in
+//! place, from the memory map or the uncommitted rows.
 
 use std::borrow::Cow;
 use std::collections::HashSet;
@@ -42,7 +42,6 @@ impl RowsSnapshot {
 #[derive(Debug, Clone)]
 pub struct View {
     pub(super) revision: i64,
-    /// The compaction revision, or -1 if there was no compaction.
     pub(super) compacted: i64,
     pub(super) index: Index,
     pub(super) active: RowsSnapshot,
@@ -66,10 +65,9 @@ impl RangeItem<'_> {
     pub fn encoded<T>(&self, read: impl FnOnce(&[u8]) -> T) -> Result<T, Error> {
         match self.memory {
             Some(bytes) => Ok(read(bytes)),
-            None => self
-                .view
-                .read_committed(self.modified, &self.modified.encode())
-                .map(|row| read(&row)),
+            None => {
+                self.view.read_row(self.modified, &self.modified.encode()).map(|row| read(&row))
+            }
         }
     }
 
@@ -247,7 +245,7 @@ impl View {
                 return Ok(ControlFlow::Break(()));
             }
             visited += 1;
-            visit(self.found(key, row))
+            visit(self.item(key, row))
         })?;
         let count = self.count(range, at)?;
         Ok(RangeSummary { count, more: count > visited })
@@ -266,7 +264,7 @@ impl View {
         let at = self.at(at)?;
         let mut flow = ControlFlow::Continue(());
         let paused = self.rows(range, at, PAUSE_AFTER_KEYS, |key, row| {
-            flow = visit(self.found(key, row))?;
+            flow = visit(self.item(key, row))?;
             Ok(flow)
         })?;
         Ok(match paused {
@@ -276,7 +274,7 @@ impl View {
         })
     }
 
-    fn found<'v>(&'v self, key: &'v [u8], row: RowId) -> RangeItem<'v> {
+    fn item<'v>(&'v self, key: &'v [u8], row: RowId) -> RangeItem<'v> {
         let modified = Revision::new(row.main, row.sub.into());
         RangeItem { key, modified, view: self, memory: self.in_memory(row) }
     }
@@ -293,15 +291,15 @@ impl View {
         keys: &[RangeItem<'v>],
         mut read: impl FnMut(&RangeItem<'v>, &[u8]) -> Result<ControlFlow<()>, Error>,
     ) -> Result<(), Error> {
-        let in_file = keys.iter().filter(|found| found.memory.is_none());
-        let row_keys: Vec<_> = in_file.map(|found| found.modified.encode()).collect();
+        let in_file = keys.iter().filter(|item| item.memory.is_none());
+        let row_keys: Vec<_> = in_file.map(|item| item.modified.encode()).collect();
         let bucket = if row_keys.len() > 1 { self.key_bucket()? } else { None };
-        let mut borrowed =
+        let mut values =
             bucket.map(|bucket| bucket.lend(&row_keys)).unwrap_or_default().into_iter();
-        for found in keys {
-            let used = match found.memory.or_else(|| borrowed.next().flatten()) {
-                Some(row) => read(found, row),
-                None => found.encoded(|row| read(found, row))?,
+        for item in keys {
+            let used = match item.memory.or_else(|| values.next().flatten()) {
+                Some(row) => read(item, row),
+                None => item.encoded(|row| read(item, row))?,
             };
             if used?.is_break() {
                 break;
@@ -310,11 +308,10 @@ impl View {
         Ok(())
     }
 
-    /// Reads a row from the database.
-    fn read_committed(&self, row: Revision, row_key: &[u8]) -> Result<Cow<'_, [u8]>, Error> {
+    fn read_row(&self, row: Revision, row_key: &[u8]) -> Result<Cow<'_, [u8]>, Error> {
         let bucket = self.key_bucket()?;
-        let found = bucket.map_or(Ok(None), |bucket| bucket.get(row_key))?;
-        found.ok_or_else(|| self.missing(row))
+        let value = bucket.map_or(Ok(None), |bucket| bucket.get(row_key))?;
+        value.ok_or_else(|| self.missing(row))
     }
 
     fn key_bucket(&self) -> Result<Option<bolt::Bucket<'_>>, bolt::Error> {
@@ -354,18 +351,17 @@ impl View {
         buffer.rows.find(buffer.length, row.main, row.sub).map(|row| &*row.value)
     }
 
-    /// Calls `read` with the encoded `KeyValue` of a row.
     pub(super) fn encoded<T>(&self, row: RowId, read: impl FnOnce(&[u8]) -> T) -> Result<T, Error> {
         if let Some(bytes) = self.in_memory(row) {
             return Ok(read(bytes));
         }
         let revision = Revision::new(row.main, row.sub.into());
-        let found = if row.tombstone {
-            self.read_committed(revision, &tombstone_key(revision))
+        let value = if row.tombstone {
+            self.read_row(revision, &tombstone_key(revision))
         } else {
-            self.read_committed(revision, &revision.encode())
+            self.read_row(revision, &revision.encode())
         };
-        found.map(|row| read(&row))
+        value.map(|row| read(&row))
     }
 
     /// Calls `visit` with each key of `range` that exists at revision `at`, and with its row.
@@ -459,10 +455,10 @@ impl View {
     /// Returns etcd's HashKV at a revision, and the revision that was hashed. 0 means the newest.
     pub fn hash_kv(&self, requested: i64) -> Result<(u32, i64), Error> {
         let at = self.bounds().hashed_at(requested)?;
-        let deleted_at = self.deleted_at(at)?;
+        let deleted = self.keys_deleted_at(at)?;
         // No row is at or before a negative revision.
-        let all_kept = self.compacted >= 0 && at >= 0 && self.keeps_nothing(at, &deleted_at)?;
-        Ok((self.hash_rows(self.compacted, at, &deleted_at, all_kept)?, at))
+        let all_kept = self.compacted >= 0 && at >= 0 && self.keeps_nothing(at, &deleted)?;
+        Ok((self.hash_rows(self.compacted, at, &deleted, all_kept)?, at))
     }
 
     /// Returns the hash that etcd computes during a compaction, for the latest compaction.
@@ -471,10 +467,10 @@ impl View {
     /// compaction has not yet deleted any row in this view.
     pub fn hash_compaction(&self, before: i64) -> Result<u32, Error> {
         let at = self.compacted;
-        let deleted_at = self.deleted_at(at)?;
+        let deleted = self.keys_deleted_at(at)?;
         // As in etcd, a compaction keeps the tombstones at its own revision.
-        let all_kept = deleted_at.is_empty() && self.keeps_nothing(at, &deleted_at)?;
-        self.hash_rows(before, at, &deleted_at, all_kept)
+        let all_kept = deleted.is_empty() && self.keeps_nothing(at, &deleted)?;
+        self.hash_rows(before, at, &deleted, all_kept)
     }
 
     /// Hashes the rows up to `at`. Set `all_kept` if the keep set is empty: etcd then includes the
@@ -483,7 +479,7 @@ impl View {
         &self,
         compact: i64,
         at: i64,
-        deleted_at: &HashSet<Vec<u8>>,
+        deleted: &HashSet<Vec<u8>>,
         all_kept: bool,
     ) -> Result<u32, Error> {
         let rule = HashKv { compact, revision: at };
@@ -497,7 +493,7 @@ impl View {
                 bytes_read = 0;
             }
             let mut failed = None;
-            let mut kept = || match self.keeps(row, value, at, deleted_at) {
+            let mut kept = || match self.keeps(row, value, at, deleted) {
                 Ok(kept) => kept,
                 Err(error) => {
                     failed = Some(error);
@@ -518,18 +514,18 @@ impl View {
     ///
     /// etcd's index lookup stops at the tombstone. Such a key is therefore not in the keep set,
     /// even if the same transaction put it again.
-    fn deleted_at(&self, at: i64) -> Result<HashSet<Vec<u8>>, Error> {
-        let mut deleted_at = HashSet::new();
+    fn keys_deleted_at(&self, at: i64) -> Result<HashSet<Vec<u8>>, Error> {
+        let mut deleted = HashSet::new();
         self.changes(at, |change| {
             if change.revision.main > at {
                 return Ok(ControlFlow::Break(()));
             }
             if change.tombstone {
-                deleted_at.insert(key_of(change.revision, change.record)?.to_vec());
+                deleted.insert(key_of(change.revision, change.record)?.to_vec());
             }
             Ok(ControlFlow::Continue(()))
         })?;
-        Ok(deleted_at)
+        Ok(deleted)
     }
 
     /// Returns whether `row` is in HashKV's keep set: it is a put, and its key's newest row at
@@ -539,10 +535,10 @@ impl View {
         row: RowKey,
         value: &[u8],
         at: i64,
-        deleted_at: &HashSet<Vec<u8>>,
+        deleted: &HashSet<Vec<u8>>,
     ) -> Result<bool, Error> {
         let key = key_of(row.revision, value)?;
-        if row.revision.main == at && deleted_at.contains(key) {
+        if row.revision.main == at && deleted.contains(key) {
             return Ok(false);
         }
         let Some(entry) = self.index.get(key) else { return Ok(false) };
@@ -555,10 +551,10 @@ impl View {
     }
 
     /// Returns whether HashKV's keep set at revision `at` is empty.
-    fn keeps_nothing(&self, at: i64, deleted_at: &HashSet<Vec<u8>>) -> Result<bool, Error> {
+    fn keeps_nothing(&self, at: i64, deleted: &HashSet<Vec<u8>>) -> Result<bool, Error> {
         let mut nothing = true;
         self.rows(KeyRange::all(), at, usize::MAX, |key, _| {
-            nothing = deleted_at.contains(key);
+            nothing = deleted.contains(key);
             Ok(if nothing { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
         })?;
         Ok(nothing)
@@ -625,14 +621,12 @@ impl View {
     }
 }
 
-/// Returns the user key of an encoded row.
 fn key_of(row: Revision, record: &[u8]) -> Result<&[u8], Error> {
     let record = KeyValue::decode(record);
     let record = record.map_err(|error| Error::Row { row, reason: error.to_string() })?;
     Ok(record.key)
 }
 
-/// Returns the row key of a tombstone at `revision`.
 pub(super) fn tombstone_key(revision: Revision) -> [u8; Revision::LENGTH + 1] {
     let mut key = [b't'; Revision::LENGTH + 1];
     key[..Revision::LENGTH].copy_from_slice(&revision.encode());

@@ -53,7 +53,6 @@ pub struct Writer {
     pub(super) rows: Arc<Rows>,
     pub(super) other_rows: OtherRows,
     pub(super) leases: Leases,
-    /// The raft index and term of the last applied entry.
     pub(super) applied: (u64, u64),
     /// The revision of a compaction that is scheduled in `other_rows`.
     pub(super) compaction: Option<i64>,
@@ -62,7 +61,6 @@ pub struct Writer {
     pub(super) scratch: Vec<u8>,
     /// The number of `rows` that are published.
     pub(super) published: usize,
-    /// The minimum lease TTL, in seconds.
     pub(super) min_lease_ttl: i64,
     pub(super) pace: Pace,
 }
@@ -111,18 +109,18 @@ impl Writer {
     ///
     /// Drop it soon, because writes must copy the index nodes that it shares.
     pub fn now(&self) -> View {
-        let current = self.shared.view();
-        self.view_over(&current)
+        let view = self.shared.view();
+        self.view_over(&view)
     }
 
-    fn view_over(&self, current: &View) -> View {
+    fn view_over(&self, view: &View) -> View {
         View {
             revision: self.revision,
             compacted: self.compacted,
             index: self.index.clone(),
             active: RowsSnapshot { rows: Arc::clone(&self.rows), length: self.rows.len() },
-            frozen: current.frozen.clone(),
-            base: Arc::clone(&current.base),
+            frozen: view.frozen.clone(),
+            base: Arc::clone(&view.base),
             history: Arc::clone(&self.history),
         }
     }
@@ -146,7 +144,7 @@ impl Writer {
     /// Makes all changes visible to readers, and returns the newly published rows.
     pub fn publish(&mut self) -> PublishedRows {
         self.sweep();
-        self.shared.publish(|current| self.view_over(current));
+        self.shared.publish(|view| self.view_over(view));
         let (from, to) = (self.published, self.rows.len());
         self.published = to;
         PublishedRows { rows: Arc::clone(&self.rows), from, to }
@@ -167,7 +165,7 @@ impl Writer {
         self.shared.view().frozen.is_some()
     }
 
-    /// Sets the minimum lease TTL, to which shorter grants are raised. The default is 0.
+    /// Sets the minimum lease TTL in seconds, to which shorter grants are raised. The default is 0.
     pub fn set_least_ttl(&mut self, seconds: i64) {
         self.min_lease_ttl = seconds;
     }
@@ -210,7 +208,7 @@ impl Writer {
     /// Removes fully compacted keys from the index. Does nothing while rows are unpublished.
     pub fn tidy(&mut self) {
         if self.published == self.rows.len() && self.sweep() {
-            self.shared.publish(|current| self.view_over(current));
+            self.shared.publish(|view| self.view_over(view));
         }
     }
 
@@ -222,9 +220,8 @@ impl Writer {
         {
             return Some(Duration::ZERO);
         }
-        self.pending_since.map(|pending_since| {
-            self.pace.time.saturating_sub(now.saturating_duration_since(pending_since))
-        })
+        let age = now.saturating_duration_since(self.pending_since?);
+        Some(self.pace.time.saturating_sub(age))
     }
 
     /// Starts the commit timer of [`Writer::due`] if changes are pending and it is not running.
@@ -247,8 +244,7 @@ impl Writer {
         self.published = 0;
         let length = rows.len();
         let frozen = RowsSnapshot { rows, length };
-        self.shared
-            .publish(|current| View { frozen: Some(frozen.clone()), ..self.view_over(current) });
+        self.shared.publish(|view| View { frozen: Some(frozen.clone()), ..self.view_over(view) });
         self.pending_since = None;
         Some(Job {
             rows: frozen,
@@ -377,17 +373,13 @@ impl Txn<'_> {
 
     /// Deletes the live keys in `range`, and returns their number.
     ///
-    /// Calls `on_delete` with each key and the revision of its last put.
-    pub fn delete(
-        &mut self,
-        range: KeyRange<'_>,
-        mut on_delete: impl FnMut(&[u8], Revision),
-    ) -> u64 {
+    /// Calls `visit` with each key and the revision of its last put.
+    pub fn delete(&mut self, range: KeyRange<'_>, mut visit: impl FnMut(&[u8], Revision)) -> u64 {
         let end = match range.end {
             End::One => {
                 let alive = self.writer.index.get(range.start).filter(|entry| !entry.tombstone);
                 if let Some(entry) = alive {
-                    on_delete(range.start, Revision::new(entry.modified, entry.sub.into()));
+                    visit(range.start, Revision::new(entry.modified, entry.sub.into()));
                     self.write_tombstone(range.start);
                 }
                 return u64::from(alive.is_some());
@@ -397,7 +389,7 @@ impl Txn<'_> {
         };
         let mut keys: Vec<Box<[u8]>> = Vec::new();
         let _ = self.writer.index.visit_alive(range.start, end, |key, entry| {
-            on_delete(key, Revision::new(entry.modified, entry.sub.into()));
+            visit(key, Revision::new(entry.modified, entry.sub.into()));
             keys.push(key.into());
             ControlFlow::<()>::Continue(())
         });
@@ -405,7 +397,6 @@ impl Txn<'_> {
         keys.len() as u64
     }
 
-    /// Writes a tombstone for a live key.
     fn write_tombstone(&mut self, key: &[u8]) {
         let (main, sub) = (self.main, self.sub);
         let writer = &mut *self.writer;

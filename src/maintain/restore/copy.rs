@@ -10,7 +10,7 @@ use crate::disk::{self, Handle, Image, Lock, Open, Storage};
 /// The number of bytes to copy before handing them to the hashing thread.
 const COPY_CHUNK: u64 = 4 << 20;
 
-/// The most unused space after the last page that is copied. etcd grows its file by 16 MiB.
+/// The limit on unused bytes to copy after the last page. etcd grows its file 16 MiB at a time.
 const MAX_UNUSED: u64 = 32 << 20;
 
 /// The database to restore.

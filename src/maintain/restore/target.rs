@@ -43,8 +43,7 @@ fn is_already_exists(error: &disk::Error) -> bool {
     matches!(error, disk::Error::Failed { source, .. } if source.kind() == ErrorKind::AlreadyExists)
 }
 
-/// Locks a newly created database.
-fn lock(file: &dyn Handle) -> Result<(), disk::Error> {
+fn lock_new_database(file: &dyn Handle) -> Result<(), disk::Error> {
     for _ in 0..100 {
         if file.try_lock(Lock::Database)? {
             return Ok(());
@@ -172,7 +171,6 @@ impl<'s> Target<'s> {
         self.snap().join("db")
     }
 
-    /// Returns the directory in which the WAL is built.
     pub(super) fn wal(&self) -> PathBuf {
         match &self.wal_dir {
             Some(wal_dir) => unfinished(wal_dir).join("log"),
@@ -190,7 +188,7 @@ impl<'s> Target<'s> {
         let mut db = None;
         if !placed {
             let file = self.storage.open(&self.db(), Open::New(DB_MODE))?;
-            lock(&*file)?;
+            lock_new_database(&*file)?;
             db = Some(file);
         }
         self.storage.sync_dir(&self.data_dir)?;
