@@ -2,6 +2,8 @@
 
 use std::collections::HashSet;
 
+use serde_json::Value;
+
 use super::Object;
 use crate::kubernetes::ObjectKey;
 
@@ -123,14 +125,25 @@ fn is_default_account(object: &Object) -> bool {
         && settings.iter().all(|pointer| object.0.pointer(pointer).is_none())
 }
 
+/// Add-ons such as CoreDNS copy the label and the annotation, and administrators add subjects to
+/// default bindings. The API server recreates neither, so every field manager must be its own.
+fn is_default_rbac(object: &Object) -> bool {
+    let is_control_plane = |entry: &Value| {
+        matches!(
+            entry["manager"].as_str(),
+            Some("kube-apiserver" | "k3s" | "clusterrole-aggregation-controller")
+        )
+    };
+    object.label("kubernetes.io/bootstrapping") == Some("rbac-defaults")
+        && object.annotation("rbac.authorization.kubernetes.io/autoupdate") == Some("true")
+        && object.items("/metadata/managedFields").iter().all(is_control_plane)
+}
+
 fn is_generated(object: &Object) -> bool {
     let (name, annotated) = (object.name(), |name| object.annotation(name).is_some());
     match object.built_in_kind() {
         "APIService" => object.label("kube-aggregator.kubernetes.io/automanaged").is_some(),
-        "ClusterRole" | "ClusterRoleBinding" | "Role" | "RoleBinding" => {
-            object.label("kubernetes.io/bootstrapping") == Some("rbac-defaults")
-                && object.annotation("rbac.authorization.kubernetes.io/autoupdate") == Some("true")
-        }
+        "ClusterRole" | "ClusterRoleBinding" | "Role" | "RoleBinding" => is_default_rbac(object),
         "ConfigMap" => matches!(
             (object.namespace(), name),
             (_, "kube-root-ca.crt" | "openshift-service-ca.crt")

@@ -129,3 +129,26 @@ fn unserved_versions_and_unknown_fields_are_not_printed() {
         json!({"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "a"}, "spec": {}})
     );
 }
+
+#[test]
+fn default_rbac_is_left_out_only_if_no_client_wrote_it() {
+    let binding = |name: &str, managers: &[&str]| {
+        let managers: Vec<_> = managers.iter().map(|name| json!({"manager": name})).collect();
+        let metadata = json!({
+            "name": name, "managedFields": managers,
+            "labels": {"kubernetes.io/bootstrapping": "rbac-defaults"},
+            "annotations": {"rbac.authorization.kubernetes.io/autoupdate": "true"},
+        });
+        let version = "rbac.authorization.k8s.io/v1";
+        json!({"apiVersion": version, "kind": "ClusterRoleBinding", "metadata": metadata})
+            .to_string()
+            .into_bytes()
+    };
+    let sandbox = serving(&[
+        ("clusterrolebindings/add-on", binding("add-on", &["kubectl-client-side-apply"])),
+        ("clusterrolebindings/default", binding("default", &["kube-apiserver"])),
+        ("clusterrolebindings/edited", binding("edited", &["kube-apiserver", "kubectl-patch"])),
+    ]);
+    let printed = names(&sandbox.ctl("k8s manifests -w json").ok());
+    assert_eq!(printed, "ClusterRoleBinding/add-on ClusterRoleBinding/edited");
+}
