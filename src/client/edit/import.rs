@@ -7,13 +7,12 @@ use std::collections::HashMap;
 
 use bytes::Bytes;
 
-use super::writer::next_batch;
+use super::batches::batches;
 use super::{Action, Change, EditError, Plan, Writer};
 use crate::analysis::OnProgress;
 use crate::analysis::seed::KeyFile;
 use crate::client::rpc_errors::LEASE_EXISTS;
 use crate::client::{Client, Error};
-use crate::kubernetes::in_restore_order;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseTimeToLiveRequest};
 
 const MAX_ATTEMPTS: u32 = 32;
@@ -39,12 +38,15 @@ pub(crate) async fn import(
     let (writer, leases) = (Writer::new(client), HashMap::new());
     let mut importer = Importer { client, file, options, report, writer, leases };
     let lease = |lease| if options.ignore_leases { 0 } else { lease };
-    let puts = in_restore_order(|| file.puts(), |put| [&put.key[..], &put.value[..]])?;
-    let mut changes =
-        puts.map(|put| put.map(|put| Change::put(put.key, put.value, lease(put.lease), None)));
+    let read = || {
+        file.puts().map(|puts| {
+            puts.map(|put| put.map(|put| Change::put(put.key, put.value, lease(put.lease), None)))
+        })
+    };
+    let mut changes = batches(read, options.dry_run)?;
     let mut done = 0;
     loop {
-        let batch = next_batch(&mut changes)?;
+        let batch = changes.next().await?;
         if batch.is_empty() {
             return Ok(());
         }

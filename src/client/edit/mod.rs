@@ -3,6 +3,7 @@
 //! `copy` and `revert` read one revision and produce a [`Plan`]. Each [`Change`] in it records the
 //! mod revisions that it expects, and the [`Writer`] applies it only while they hold.
 
+mod batches;
 mod change;
 mod copy;
 mod cutoff;

@@ -8,11 +8,10 @@ use std::io::{self, BufReader, Read, Seek, Write};
 use bytes::Bytes;
 use prost::Message;
 
-use super::writer::next_batch;
+use super::batches::batches;
 use super::{Action, Change, EditError, Summary, Writer};
 use crate::analysis::OnProgress;
 use crate::client::Client;
-use crate::kubernetes::in_restore_order;
 
 /// A larger plan moves to an unnamed temporary file.
 const MEMORY_BYTES: usize = 1 << 20;
@@ -75,10 +74,10 @@ impl Plan {
         progress: OnProgress<'_>,
     ) -> Result<(), EditError> {
         summary.unchanged = self.omitted;
-        let mut changes = in_restore_order(|| self.changes(), |it| [&it.key[..], &it.value[..]])?;
+        let mut changes = batches(|| self.changes(), false)?;
         let (mut writer, mut done) = (Writer::new(client), 0);
         while done < self.len {
-            let batch = next_batch(&mut changes)?;
+            let batch = changes.next().await?;
             done += batch.len() as u64;
             writer.write(batch, &mut |change| summary.count(&change)).await?;
             progress(done, self.len);

@@ -4,22 +4,25 @@ use serde_json::json;
 
 use super::harness::{Sandbox, json_lines};
 
+/// An empty `owner` stands for none.
+fn owned(uid: &str, owner: &str) -> String {
+    let owners = Vec::from_iter((!owner.is_empty()).then(|| json!({"uid": owner})));
+    let metadata = json!({"uid": uid, "ownerReferences": owners});
+    json!({"apiVersion": "v1", "kind": "Any", "metadata": metadata}).to_string()
+}
+
 #[test]
 fn owners_are_written_first_and_the_namespace_last() {
     // Each key gets its own revision.
     let sandbox = Sandbox::with_ekd("--max-txn-ops=1");
-    let owned = |uid: &str, owner: &str| {
-        let metadata = json!({"uid": uid, "ownerReferences": [{"uid": owner}]});
-        json!({"apiVersion": "v1", "kind": "Any", "metadata": metadata}).to_string()
-    };
     let pairs = [
         ("/text", "other".to_owned()),
-        ("/registry/b.test/clusters/n/a", owned("cluster", "absent")),
+        ("/registry/b.test/clusters/n/a", owned("cluster", "")),
         ("/registry/a.test/shards/n/a", owned("shard", "cluster")),
         ("/registry/statefulsets/n/a", owned("set", "shard")),
         ("/registry/persistentvolumeclaims/n/a", owned("claim", "set")),
         ("/registry/secrets/n/a", "k8s:enc:kms:v2:vault:".to_owned()),
-        ("/registry/namespaces/n", owned("namespace", "absent")),
+        ("/registry/namespaces/n", owned("namespace", "")),
     ];
     let keys = pairs.each_ref().map(|(key, _)| *key);
     let written = || -> Vec<_> {
@@ -32,4 +35,23 @@ fn owners_are_written_first_and_the_namespace_last() {
     assert_eq!(written(), keys);
     sandbox.script("del / --prefix; revert --prefix / --rev 8");
     assert_eq!(written(), keys);
+}
+
+#[test]
+fn an_owned_object_is_committed_before_what_it_owns() {
+    let sandbox = Sandbox::with_ekd("");
+    let pairs = [
+        ("/registry/a.test/databases/n/a", owned("database", "")),
+        ("/registry/namespaces/n", owned("namespace", "")),
+        ("/registry/persistentvolumeclaims/n/a", owned("claim", "set")),
+        ("/registry/statefulsets/n/a", owned("set", "database")),
+    ];
+    let revisions = || -> Vec<_> {
+        let rows = json_lines(&sandbox.ctl("get / --prefix -w ndjson").ok());
+        rows.iter().map(|row| row["mod_revision"].clone()).collect()
+    };
+    sandbox.fill(pairs.map(|(key, value)| (key.to_owned(), value)));
+    assert_eq!(revisions(), [2, 3, 3, 2]);
+    sandbox.script("del / --prefix; revert --prefix / --rev 3");
+    assert_eq!(revisions(), [5, 6, 6, 5]);
 }

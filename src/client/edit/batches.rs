@@ -1,0 +1,45 @@
+//! Splits changes into batches, in the order and with the pauses that Kubernetes needs.
+
+use std::mem;
+use std::time::Duration;
+
+use super::Change;
+use super::writer::next_batch;
+use crate::kubernetes::in_restore_order;
+
+/// The time that Kubernetes' garbage collector gets to see what was written. It cannot be asked.
+const PAUSE: Duration = Duration::from_secs(2);
+
+pub(super) struct Batches<S> {
+    /// `None` marks a pause.
+    steps: S,
+    dry_run: bool,
+    must_pause: bool,
+}
+
+/// `read` must return the same changes each time. A dry run does not pause.
+pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
+    read: impl Fn() -> Result<I, E>,
+    dry_run: bool,
+) -> Result<Batches<impl Iterator<Item = Result<Option<Change>, E>>>, E> {
+    let steps = in_restore_order(read, |change| [&change.key[..], &change.value[..]])?;
+    Ok(Batches { steps, dry_run, must_pause: false })
+}
+
+impl<E, S: Iterator<Item = Result<Option<Change>, E>>> Batches<S> {
+    /// Returns an empty batch at the end. Call it only after the previous batch is written.
+    pub(super) async fn next(&mut self) -> Result<Vec<Change>, E> {
+        loop {
+            if mem::take(&mut self.must_pause) && !self.dry_run {
+                tokio::time::sleep(PAUSE).await;
+            }
+            let batch = next_batch(&mut self.steps.by_ref().map_while(|step| {
+                self.must_pause = matches!(step, Ok(None));
+                step.transpose()
+            }))?;
+            if !batch.is_empty() || !self.must_pause {
+                return Ok(batch);
+            }
+        }
+    }
+}
