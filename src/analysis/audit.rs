@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use super::{Fetch, OnProgress, Selector, Source, SourceError, json};
-use crate::kubernetes::{DecodeError, Decoder, KeyName};
+use crate::kubernetes::{DecodeError, Decoded, Decoder, KeyName, ObjectKey, validate};
+use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -15,7 +16,7 @@ pub(crate) enum State {
     Partial,
     /// The value needs a key service, or no keys were given.
     Encrypted,
-    /// The given keys do not decrypt the value.
+    /// An API server with the given configuration cannot read the value.
     Undecryptable,
     Damaged,
 }
@@ -51,19 +52,12 @@ impl Audit {
         for pair in source.scan(selector, Fetch::Values, progress)? {
             let pair = pair?;
             let key = selector.root().parse(&pair.key);
-            let mut is_secret =
-                key.is_some_and(|key| key.group.is_none() && key.resource == b"secrets");
+            let mut is_secret = key.is_some_and(|key| key.is_secret());
             let (state, problem) = match decoder.decode(&pair.key, &pair.value, 0) {
                 Ok(Some(decoded)) => {
                     is_secret |=
                         decoded.object["apiVersion"] == "v1" && decoded.object["kind"] == "Secret";
-                    match decoded.warnings.first() {
-                        Some(warning) if warning.is_damage() => {
-                            (State::Damaged, Some(warning.to_string()))
-                        }
-                        Some(warning) => (State::Partial, Some(warning.to_string())),
-                        None => (State::Ok, None),
-                    }
+                    classify(&pair, key, &decoded, decoder)
                 }
                 Ok(None) if key.is_none() => continue,
                 Ok(None) => (State::Damaged, Some(NOT_AN_OBJECT.to_owned())),
@@ -98,5 +92,35 @@ impl Audit {
         keys
     }
 }
+
+fn classify(
+    pair: &KeyValue,
+    key: Option<ObjectKey<'_>>,
+    Decoded { object, warnings }: &Decoded,
+    decoder: &Decoder,
+) -> (State, Option<String>) {
+    if let Some(warning) = warnings.first().filter(|warning| warning.is_damage()) {
+        return (State::Damaged, Some(warning.to_string()));
+    }
+    if let Some(key) = key {
+        if let Err(defect) = validate(&key, object) {
+            return (State::Damaged, Some(defect.to_string()));
+        }
+        if !decoder.is_configured_for(&key, object, [&pair.key, &pair.value]) {
+            let problem = match decoder.encryption_key(&pair.value) {
+                Some(name) => format!("the configuration has {name} only for other resources"),
+                None => NO_IDENTITY.to_owned(),
+            };
+            return (State::Undecryptable, Some(problem));
+        }
+    }
+    match warnings.first() {
+        Some(warning) => (State::Partial, Some(warning.to_string())),
+        None => (State::Ok, None),
+    }
+}
+
+const NO_IDENTITY: &str =
+    "the value is not encrypted, and the configuration has no identity provider for this resource";
 
 pub(crate) const NOT_AN_OBJECT: &str = "the value is not in a storage format of Kubernetes";

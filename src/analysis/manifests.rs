@@ -10,7 +10,7 @@ use super::{Fetch, ObjectFilter, OnProgress, Selector, Source, SourceError};
 use crate::kubernetes::manifest::{
     Object, Omission, Owners, clean, convert_built_in, convert_custom, is_runtime_state,
 };
-use crate::kubernetes::{Decoder, Root, Warning};
+use crate::kubernetes::{Decoder, Root, Warning, validate};
 use crate::pb::mvccpb::KeyValue;
 
 const DEFINITIONS: &str = "apiextensions.k8s.io/customresourcedefinitions";
@@ -105,15 +105,20 @@ impl Collector<'_> {
         if is_runtime_state(&key) {
             return Reading::Omitted(Omission::RuntimeState);
         }
-        if self.skip_secrets && key.group.is_none() && key.resource == b"secrets" {
+        if self.skip_secrets && key.is_secret() {
             return Reading::Omitted(Omission::Secret);
         }
         match self.decoder.decode(&pair.key, &pair.value, 0) {
             Ok(Some(decoded)) => match decoded.warnings.first() {
-                first @ (None | Some(Warning::UnknownField { .. })) => Reading::Decoded {
-                    object: Object(decoded.object),
-                    has_unknown_fields: first.is_some(),
-                },
+                first @ (None | Some(Warning::UnknownField { .. })) => {
+                    match validate(&key, &decoded.object) {
+                        Ok(()) => Reading::Decoded {
+                            object: Object(decoded.object),
+                            has_unknown_fields: first.is_some(),
+                        },
+                        Err(defect) => Reading::Unreadable(defect.to_string()),
+                    }
+                }
                 Some(warning) => Reading::Unreadable(warning.to_string()),
             },
             Ok(None) => Reading::Unreadable(NOT_AN_OBJECT.to_owned()),

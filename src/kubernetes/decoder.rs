@@ -99,6 +99,22 @@ impl Decoder {
         Some(self.keyring.key_name(value.strip_prefix(encryption::MAGIC)?))
     }
 
+    /// Returns whether an API server with this decoder's configuration can read a decoded value.
+    ///
+    /// [`Self::decode`] tries the keys of every resource and accepts any unencrypted value.
+    pub(crate) fn is_configured_for(
+        &self,
+        key: &ObjectKey<'_>,
+        object: &Value,
+        [etcd_key, value]: [&[u8]; 2],
+    ) -> bool {
+        let api_version = object["apiVersion"].as_str().unwrap_or_default();
+        let group = api_version.split_once('/').map_or("", |(group, _)| group);
+        let resource = String::from_utf8_lossy(key.resource);
+        let is_object = |plain: &[u8]| matches!(parse(plain), Ok(Some(_)));
+        !key.is_api_object() || self.keyring.reads([&resource, group], etcd_key, value, is_object)
+    }
+
     /// Decodes a value, or returns `None` if it does not belong to Kubernetes.
     ///
     /// A positive `mod_revision` becomes `metadata.resourceVersion`, which is not stored.

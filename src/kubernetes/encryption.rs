@@ -18,6 +18,7 @@ use base64::engine::general_purpose::{GeneralPurpose, PAD};
 use crypto_secretbox::aead::Aead;
 use crypto_secretbox::{KeyInit, XSalsa20Poly1305};
 use regex::bytes::Regex;
+use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 
 use super::DecodeError;
@@ -25,6 +26,10 @@ use super::raw::RawFields;
 use crate::text::decode_text;
 
 pub(super) const MAGIC: &[u8] = b"k8s:enc:";
+
+/// What can follow [`MAGIC`].
+const HEADERS: [&[u8]; 5] =
+    [b"aescbc:v1:", b"aesgcm:v1:", b"secretbox:v1:", b"kms:v1:", b"kms:v2:"];
 
 const MAX_CONFIG_BYTES: u64 = 1 << 20;
 
@@ -68,6 +73,8 @@ struct Config {
 
 #[derive(Deserialize)]
 struct ResourceConfig {
+    #[serde(default)]
+    resources: Vec<String>,
     providers: Vec<ProviderConfig>,
 }
 
@@ -76,6 +83,7 @@ struct ProviderConfig {
     aescbc: Option<KeyList>,
     aesgcm: Option<KeyList>,
     secretbox: Option<KeyList>,
+    identity: Option<IgnoredAny>,
 }
 
 #[derive(Deserialize)]
@@ -98,15 +106,61 @@ struct Key {
     decrypt: Decrypt,
 }
 
+impl Key {
+    /// Decrypts the bytes that follow [`MAGIC`], if they name this key.
+    fn open(&self, etcd_key: &[u8], value: &[u8]) -> Option<Vec<u8>> {
+        (self.decrypt)(&self.secret, etcd_key, value.strip_prefix(self.prefix.as_bytes())?)
+    }
+}
+
 impl fmt::Debug for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.prefix)
     }
 }
 
+/// One item of a configuration's `resources`.
+#[derive(Debug)]
+struct Entry {
+    /// Names such as `secrets`, `jobs.batch` and `*.batch`.
+    resources: Vec<String>,
+    keys: Vec<Key>,
+    /// Whether the `identity` provider is listed, which reads unencrypted values.
+    has_identity: bool,
+}
+
+impl Entry {
+    fn new(config: ResourceConfig) -> Result<Self, String> {
+        let has_identity = config.providers.iter().any(|entry| entry.identity.is_some());
+        let mut keys = Vec::new();
+        for entry in config.providers {
+            let providers: [(_, _, &[usize], Decrypt); 3] = [
+                ("aescbc", entry.aescbc, &[16, 24, 32], aescbc),
+                ("aesgcm", entry.aesgcm, &[16, 24, 32], aesgcm),
+                ("secretbox", entry.secretbox, &[32], secretbox),
+            ];
+            for (provider, list, lengths, decrypt) in providers {
+                for KeyConfig { name, secret } in list.into_iter().flat_map(|list| list.keys) {
+                    let secret = BASE64
+                        .decode(secret.replace(['\r', '\n'], ""))
+                        .map_err(|_| format!("{provider} key {name:?} is not valid base64"))?;
+                    if !lengths.contains(&secret.len()) {
+                        return Err(format!(
+                            "{provider} key {name:?} has {} bytes, expected one of {lengths:?}",
+                            secret.len()
+                        ));
+                    }
+                    keys.push(Key { prefix: format!("{provider}:v1:{name}:"), secret, decrypt });
+                }
+            }
+        }
+        Ok(Self { resources: config.resources, keys, has_identity })
+    }
+}
+
 /// The local keys of an encryption configuration.
 #[derive(Debug, Default)]
-pub(crate) struct Keyring(Vec<Key>);
+pub(crate) struct Keyring(Vec<Entry>);
 
 impl Keyring {
     /// Reads a configuration in YAML or JSON.
@@ -135,29 +189,37 @@ impl Keyring {
             return Err("it is empty".to_owned());
         }
         let resources = documents.into_iter().flatten().flat_map(|config| config.resources);
-        let mut keys = Vec::new();
-        for entry in resources.flat_map(|resource| resource.providers) {
-            let providers: [(_, _, &[usize], Decrypt); 3] = [
-                ("aescbc", entry.aescbc, &[16, 24, 32], aescbc),
-                ("aesgcm", entry.aesgcm, &[16, 24, 32], aesgcm),
-                ("secretbox", entry.secretbox, &[32], secretbox),
-            ];
-            for (provider, list, lengths, decrypt) in providers {
-                for KeyConfig { name, secret } in list.into_iter().flat_map(|list| list.keys) {
-                    let secret = BASE64
-                        .decode(secret.replace(['\r', '\n'], ""))
-                        .map_err(|_| format!("{provider} key {name:?} is not valid base64"))?;
-                    if !lengths.contains(&secret.len()) {
-                        return Err(format!(
-                            "{provider} key {name:?} has {} bytes, expected one of {lengths:?}",
-                            secret.len()
-                        ));
-                    }
-                    keys.push(Key { prefix: format!("{provider}:v1:{name}:"), secret, decrypt });
-                }
-            }
+        resources.map(Entry::new).collect::<Result<_, _>>().map(Self)
+    }
+
+    fn keys(&self) -> impl Iterator<Item = &Key> {
+        self.0.iter().flat_map(|entry| &entry.keys)
+    }
+
+    /// Returns whether an API server with this configuration can read a value of a resource.
+    ///
+    /// It uses only the entries with the most specific name for that resource. The core group is
+    /// an empty string. `is_object` must reject the output of a wrong key.
+    pub(super) fn reads(
+        &self,
+        [resource, group]: [&str; 2],
+        etcd_key: &[u8],
+        value: &[u8],
+        is_object: impl Fn(&[u8]) -> bool,
+    ) -> bool {
+        let named = |wanted: (&str, &str)| -> Vec<_> {
+            let matches = |name: &String| name.split_once('.').unwrap_or((name, "")) == wanted;
+            self.0.iter().filter(|entry| entry.resources.iter().any(matches)).collect()
+        };
+        let candidates = [(resource, group), ("*", group), ("*", "*")].map(named);
+        let entries = candidates.into_iter().find(|found| !found.is_empty()).unwrap_or_default();
+        match value.strip_prefix(MAGIC) {
+            Some(value) => entries
+                .iter()
+                .flat_map(|entry| &entry.keys)
+                .any(|key| key.open(etcd_key, value).is_some_and(|plain| is_object(&plain))),
+            None => entries.is_empty() || entries.iter().any(|entry| entry.has_identity),
         }
-        Ok(Self(keys))
     }
 
     /// Decrypts the bytes that follow [`MAGIC`], and returns the first result of `parse`.
@@ -170,17 +232,13 @@ impl Keyring {
         value: &[u8],
         mut parse: impl FnMut(&[u8]) -> Option<T>,
     ) -> Result<T, DecodeError> {
-        let mut tried = false;
-        for key in &self.0 {
-            let Some(payload) = value.strip_prefix(key.prefix.as_bytes()) else { continue };
-            tried = true;
-            let plaintext = (key.decrypt)(&key.secret, etcd_key, payload);
-            if let Some(parsed) = plaintext.and_then(|plaintext| parse(&plaintext)) {
-                return Ok(parsed);
-            }
+        if let Some(parsed) = self.keys().find_map(|key| parse(&key.open(etcd_key, value)?)) {
+            return Ok(parsed);
         }
+        let tried = self.keys().any(|key| value.starts_with(key.prefix.as_bytes()));
         let KeyName { provider, name, .. } = self.key_name(value);
         Err(match provider.as_str() {
+            _ if !HEADERS.iter().any(|header| value.starts_with(header)) => DecodeError::Header,
             "kms" => DecodeError::Kms { name },
             _ if tried => DecodeError::WrongKey { provider, name },
             _ => DecodeError::MissingKey { provider, name },
@@ -191,7 +249,7 @@ impl Keyring {
     pub(super) fn key_name(&self, value: &[u8]) -> KeyName {
         let mut parts = value.splitn(3, |byte| *byte == b':');
         let [provider, version, rest] = std::array::from_fn(|_| parts.next().unwrap_or_default());
-        let known = self.0.iter().filter(|key| value.starts_with(key.prefix.as_bytes()));
+        let known = self.keys().filter(|key| value.starts_with(key.prefix.as_bytes()));
         let length = match known.map(|key| key.prefix.len()).max() {
             Some(prefix) => prefix - (value.len() - rest.len()) - 1,
             None => name_length(provider, rest),

@@ -106,6 +106,18 @@ impl<'k> ObjectKey<'k> {
         Root::default().parse(key)
     }
 
+    /// Returns whether the key is known to hold an object that the API serves under this name.
+    ///
+    /// The API server's internal records, such as `ranges` and `masterleases`, are not such objects.
+    pub(super) fn is_api_object(&self) -> bool {
+        self.group.is_some() || is_built_in(self.resource)
+    }
+
+    /// Returns whether the object is a Secret.
+    pub(crate) fn is_secret(&self) -> bool {
+        self.resource == b"secrets" && self.group.is_none()
+    }
+
     /// Returns whether the object is itself a Namespace.
     pub(crate) fn is_namespace(&self) -> bool {
         self.resource == b"namespaces" && self.group.is_none()

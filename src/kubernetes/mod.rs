@@ -16,8 +16,9 @@ mod resource;
 mod restore_order;
 mod schema;
 mod secret;
+mod validate;
 
-pub(crate) use decoder::{DecodeError, Decoder, Warning, contains_binary_object, fuzz};
+pub(crate) use decoder::{DecodeError, Decoded, Decoder, Warning, contains_binary_object, fuzz};
 pub(crate) use encryption::{ConfigError, KeyName, Keyring};
 pub(crate) use identity::{json_identity, opaque_format};
 pub(crate) use key::{ObjectKey, Root};
@@ -25,3 +26,4 @@ pub(crate) use prefilter::Prefilter;
 pub(crate) use resource::ResourceName;
 pub(crate) use restore_order::in_restore_order;
 pub(crate) use secret::mask_secret;
+pub(crate) use validate::validate;

@@ -1,5 +1,6 @@
 //! Decoding of unusual and damaged values, `k8s decode` and `k8s audit`.
 
+use std::collections::BTreeSet;
 use std::fs;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
@@ -71,7 +72,7 @@ fn unknown_fields_are_numbered_and_masked_in_secrets() {
 fn every_damaged_object_is_named() {
     let pod = |spec: &[u8]| object("v1", "Pod", &field(2, spec));
     let sandbox = serving(&[
-        ("pods/n/good", pod(b"\x42\0")),
+        ("pods/n/a", pod(b"\x42\0")),
         ("pods/n/kind", object("v1", "Poe", b"")),
         ("pods/n/magic", [b"k8s\x01", &pod(b"")[4..]].concat()),
         ("pods/n/map-key", pod(&field(7, b"\x08\0"))),
@@ -92,6 +93,74 @@ fn every_damaged_object_is_named() {
     sandbox.ctl("k8s audit --namespace other").exits(1).warns("found no Kubernetes objects");
 }
 
+/// kube-apiserver 1.34 rejects such a value, or returns an object with the wrong name.
+#[test]
+fn an_object_that_decodes_can_be_damaged() {
+    let text = |api_version: &str, kind: &str, mut object: Value| {
+        (object["apiVersion"], object["kind"]) = (api_version.into(), kind.into());
+        object["metadata"]["name"] = "a".into();
+        object.to_string().into_bytes()
+    };
+    let quota = |size| {
+        let hard = field(1, [field(1, "memory"), field(2, field(1, size))].concat());
+        object("v1", "ResourceQuota", &field(2, hard))
+    };
+    let damaged = [
+        ("a.test/toys/group/a", text("b.test/v1", "Toy", json!({}))),
+        (
+            "a.test/toys/label/a",
+            text("a.test/v1", "Toy", json!({"metadata": {"labels": {"a": 1}}})),
+        ),
+        ("configmaps/n/copy", object("v1", "ConfigMap", b"")),
+        ("configmaps/other/a", text("v1", "ConfigMap", json!({"metadata": {"namespace": "n"}}))),
+        ("configmaps/truncated/a", object("v1", "ConfigMap", b"")[..21].to_vec()),
+        ("configmaps/version/a", object("w1", "ConfigMap", b"")),
+        ("pods/kind/a", object("v1", "ConfigMap", b"")),
+        ("pods/type/a", text("v1", "Pod", json!({"spec": {"containers": [{"args": [1]}]}}))),
+        ("resourcequotas/quantity/a", quota("17Gj")),
+        ("secrets/masked/a", text("v1", "Secret", json!({"data": {"a": "<masked>"}}))),
+        ("secrets/provider/a", b"k8s:enc:aescbd:v1:key1:".to_vec()),
+    ];
+    let healthy = [
+        ("masterleases/10.0.0.1", object("v1", "Endpoints", b"")),
+        ("pods/n/a", text("v1", "Pod", json!({"spec": {"containers": [{"args": ["1"]}]}}))),
+        ("resourcequotas/n/a", quota("17Gi")),
+    ];
+    let sandbox = serving(&[&damaged[..], &healthy].concat());
+    let audit = &json_lines(&sandbox.ctl("k8s audit -w json").exits(3).stdout)[0];
+    assert_eq!(column(audit, "key"), damaged.map(|(key, _)| format!("/registry/{key}")));
+    assert_eq!(column(audit, "state"), ["damaged"; 11]);
+    sandbox.ctl("k8s manifests --show-secrets").exits(1).warns("cannot decode 11 objects");
+}
+
+#[test]
+fn audit_applies_the_configuration_by_resource() {
+    let sandbox = Sandbox::new();
+    let keys = sandbox.read("keys.yaml");
+    let rejected = |from: &str, to: &str| {
+        fs::write(sandbox.path("new.yaml"), keys.replacen(from, to, 1)).unwrap();
+        let run = sandbox.utl("k8s audit --encryption-config new.yaml k8s.db -w json");
+        let audit = &json_lines(&run.stdout)[0];
+        let entries = audit["objects"].as_array().unwrap().iter();
+        let rejected: BTreeSet<_> = entries
+            .filter(|entry| entry["state"] == "undecryptable")
+            .map(|entry| {
+                let resource = entry["key"].as_str().unwrap().split('/').nth(2).unwrap();
+                let state = if entry["encryption"].is_null() { "plain" } else { "encrypted" };
+                format!("{state} {resource}")
+            })
+            .collect();
+        run.exits(if rejected.is_empty() { 0 } else { 3 });
+        Vec::from_iter(rejected).join(", ")
+    };
+    assert_eq!(rejected("  - identity: {}\n", ""), "plain secrets");
+    assert_eq!(rejected("- secrets", "- configmaps"), "encrypted secrets");
+    assert_eq!(rejected("- secrets", "- '*.'"), "");
+    assert_eq!(rejected("*.batch", "cronjobs.batch"), "encrypted jobs");
+    assert_eq!(rejected("*.batch", "*.*"), "");
+    assert_eq!(rejected("*.batch", "jobs.batch"), "");
+}
+
 #[test]
 fn audit_names_the_key_of_each_secret() {
     let rotated = "key-2026-03-04T05:06:07+01:00";
@@ -103,7 +172,7 @@ fn audit_names_the_key_of_each_secret() {
         ("secrets/n/b", encrypted(&format!("secretbox:v1:{rotated}"))),
         ("secrets/n/c", encrypted("aesgcm:v1:key1")),
         ("secrets/n/d", [b"k8s:enc:kms:v2:vault:".to_vec(), field(1, "x"), field(2, "7")].concat()),
-        ("secrets/n/e", object("v1", "Secret", b"")),
+        ("secrets/o/a", object("v1", "Secret", b"")),
     ]);
     assert_eq!(
         column(&sandbox.ctl("k8s audit -w json").json(), "encryption"),
