@@ -1,4 +1,4 @@
-//! The offline writers: what they leave, and what a crash at any operation leaves.
+//! Tests of offline defragmentation and migration, including crashes at every disk operation.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use crate::live::offline_tools::{Rows, rows_of};
 
 const DB: &str = "d/member/snap/db";
 
-/// A directory with a database that has free pages, and a log without entries.
+/// Creates a data directory whose database has free pages.
 fn directory(storage: &Arc<dyn Storage>, meta: &[(&str, &[u8])]) {
     storage.create_dir_all(Path::new("d/member/snap"), 0o700).unwrap();
     let options = Options { create: Some(0o600), headroom: 0, ..Options::default() };
@@ -45,7 +45,7 @@ fn rows(storage: &dyn Storage) -> Rows {
 }
 
 #[test]
-fn defrag_keeps_every_row_and_no_free_page() {
+fn defrag_keeps_every_row_and_drops_free_pages() {
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
     directory(&storage, &[("term", &[0; 8])]);
     let before = rows(&*storage);
@@ -63,12 +63,12 @@ fn defrag_keeps_every_row_and_no_free_page() {
     assert_eq!(error, "stat e/member/snap/db: no such file or directory");
 }
 
-/// A server that defragments while it is waited for puts another file in the place of the one it holds.
+/// A server can defragment, and so replace the file, while another process waits for its lock.
 #[test]
-fn what_was_replaced_meanwhile_is_not_written_to() {
-    let folder = tempfile::tempdir().unwrap();
+fn defrag_reopens_a_database_that_was_replaced_during_the_wait() {
+    let dir = tempfile::tempdir().unwrap();
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let snap = folder.path().join("d/member/snap");
+    let snap = dir.path().join("d/member/snap");
     storage.create_dir_all(&snap, 0o700).unwrap();
     let (path, place) = (snap.join("db"), snap.join("db.tmp.new"));
     let make = |path: &Path, value: &[u8]| {
@@ -81,7 +81,7 @@ fn what_was_replaced_meanwhile_is_not_written_to() {
         db
     };
     let old = make(&path, b"old");
-    let directory = DataDir::at(&folder.path().join("d"));
+    let directory = DataDir::at(&dir.path().join("d"));
     std::thread::scope(|scope| {
         let waits = scope.spawn(|| defrag(&storage, &directory, Duration::ZERO).unwrap());
         std::thread::sleep(Duration::from_millis(120));
@@ -96,8 +96,8 @@ fn what_was_replaced_meanwhile_is_not_written_to() {
     assert_eq!(tx.get(key, b"which").unwrap().as_deref(), Some(&b"new"[..]));
 }
 
-/// Rows and length of the database, which has to be sound.
-fn whole(storage: &dyn Storage) -> (Rows, u64) {
+/// Checks the database's integrity, and returns its rows and length.
+fn checked_contents(storage: &dyn Storage) -> (Rows, u64) {
     let file = storage.open(Path::new(DB), Open::Read).unwrap();
     let image = file.window(1 << 30).unwrap();
     let report = check::check(&*image).unwrap();
@@ -107,9 +107,10 @@ fn whole(storage: &dyn Storage) -> (Rows, u64) {
 
 type Change<'c> = &'c dyn Fn(&Arc<dyn Storage>) -> Result<(), String>;
 
-/// The machine stops, or fails, at each operation of what changes a directory and after the last, or at
-/// one that the seed draws: the database is the old one or the new one, whole, and the new one once
-/// that has returned; then it is done again.
+/// Injects a crash or fault at each disk operation of `change`, or at a random one if not `each`.
+///
+/// The database must be intact and either old or new, and new if `change` succeeded. A second run
+/// of `change` must then succeed.
 fn crash(seed: u64, each: bool, change: Change<'_>) {
     let begin = |seed: u64| {
         let simulator = Simulator::new(seed);
@@ -129,9 +130,9 @@ fn crash(seed: u64, each: bool, change: Change<'_>) {
         (simulator, storage)
     };
     let (simulator, storage) = begin(seed);
-    let (first, old) = (simulator.operations(), whole(&*storage));
+    let (first, old) = (simulator.operations(), checked_contents(&*storage));
     change(&storage).unwrap();
-    let (last, new) = (simulator.operations(), whole(&*storage));
+    let (last, new) = (simulator.operations(), checked_contents(&*storage));
     assert!(last > first + 3 && old != new, "{last} operations");
     let faults = [None, Some(Fault::Io), Some(Fault::NoSpace), Some(Fault::Short)];
     let drawn = Random::new(!seed).draw();
@@ -149,11 +150,11 @@ fn crash(seed: u64, each: bool, change: Change<'_>) {
             assert_eq!(done.is_ok(), at == last, "at {at}, {fault:?}: {done:?}");
             for after in [simulator.after_power_loss(), simulator.after_kill()] {
                 let after: Arc<dyn Storage> = Arc::new(after);
-                let found = whole(&*after);
+                let found = checked_contents(&*after);
                 let story = || format!("at {at}, {fault:?}\n{}", simulator.story());
                 assert!(found == new || found == old && done.is_err(), "{}", story());
                 change(&after).unwrap();
-                assert_eq!(whole(&*after), new, "{}", story());
+                assert_eq!(checked_contents(&*after), new, "{}", story());
                 let names = after.list(Path::new("d/member/snap")).unwrap();
                 assert_eq!(names.len(), 1, "{}", story());
             }
@@ -191,37 +192,37 @@ fn a_crash_or_fault_at_each_operation_leaves_the_old_or_the_new_database() {
 }
 
 #[test]
-#[ignore = "ten thousand seeds, by hand"]
-fn manual_a_crash_or_fault_at_any_operation_ten_thousand_seeds() {
+#[ignore = "slow: runs ten thousand seeds"]
+fn manual_crash_or_fault_is_safe_in_ten_thousand_seeds() {
     for crash in [crash_of_defrag, crash_of_migrate] {
         each_seed(0..10_000, |seed| crash(seed, false));
     }
 }
 
-/// A directory on the disk.
+/// Creates a data directory on the real filesystem.
 fn on_disk(meta: &[(&str, &[u8])]) -> (tempfile::TempDir, Arc<dyn Storage>) {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let storage: Arc<dyn Storage> = Arc::new(etcdkit::disk::OnDisk::default());
     let memory: Arc<dyn Storage> = Arc::new(InMemory::new());
     directory(&memory, meta);
-    std::fs::create_dir_all(folder.path().join("member/snap")).unwrap();
+    std::fs::create_dir_all(dir.path().join("member/snap")).unwrap();
     let file = memory.open(Path::new(DB), Open::Read).unwrap();
     let mut bytes = vec![0; usize::try_from(file.length().unwrap()).unwrap()];
     file.read_at(&mut bytes, 0).unwrap();
-    std::fs::write(folder.path().join("member/snap/db"), bytes).unwrap();
+    std::fs::write(dir.path().join("member/snap/db"), bytes).unwrap();
     let options = wal::Options::new(etcdkit::pb::write::Release::V3_6);
     let metadata = wal::Metadata { node_id: 1, cluster_id: 2 };
-    drop(wal::create(&storage, &folder.path().join("member/wal"), metadata, &options).unwrap());
-    (folder, storage)
+    drop(wal::create(&storage, &dir.path().join("member/wal"), metadata, &options).unwrap());
+    (dir, storage)
 }
 
 #[test]
-fn migrate_raises_and_lowers_and_says_what_stands_in_the_way() {
+fn migrate_upgrades_downgrades_and_reports_obstacles() {
     let (term, index) = (2u64.to_be_bytes(), 9u64.to_be_bytes());
     let meta: &[(&str, &[u8])] =
         &[("consistent_index", &index), ("storageVersion", b"3.6.0"), ("term", &term)];
-    let (folder, storage) = on_disk(meta);
-    let (path, wait) = (folder.path(), Duration::from_millis(60));
+    let (dir, storage) = on_disk(meta);
+    let (path, wait) = (dir.path(), Duration::from_millis(60));
     let directory = DataDir::at(path);
     let version = |minor| Version::new(3, minor, 0);
     let stored = || {
@@ -246,21 +247,20 @@ fn migrate_raises_and_lowers_and_says_what_stands_in_the_way() {
     assert_eq!(stored(), None);
     assert!(migrate(&storage, &directory, &version(9), true, wait).unwrap().changed);
     assert_eq!(stored().as_deref(), Some(&b"3.9.0"[..]));
-    // Of a version that is not known nobody can say how to come down from it.
+    // There is no downgrade path from an unknown version.
     let error = migrate(&storage, &directory, &version(6), false, wait).unwrap_err().to_string();
     assert_eq!(error, "cannot create migration plan: version \"3.9.0\" is not supported");
 
-    let (folder, storage) = on_disk(&[("consistent_index", &index)]);
+    let (dir, storage) = on_disk(&[("consistent_index", &index)]);
     for force in [false, true] {
         let error =
-            migrate(&storage, &DataDir::at(folder.path()), &version(6), force, wait).unwrap_err();
+            migrate(&storage, &DataDir::at(dir.path()), &version(6), force, wait).unwrap_err();
         assert!(matches!(error, MigrateError::Unmarked), "{error}");
     }
 }
 
-/// Of a fault that is reported nothing is left, and what has been done all the same is told.
 #[test]
-fn a_defrag_that_fails_leaves_no_copy_and_says_what_became_of_it() {
+fn failed_defrag_removes_its_copy_and_reports_an_unsynced_rename() {
     let begin = || {
         let simulator = Simulator::new(7);
         let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
@@ -271,7 +271,7 @@ fn a_defrag_that_fails_leaves_no_copy_and_says_what_became_of_it() {
         defrag(storage, &DataDir::at(Path::new("d")), Duration::from_millis(60))
     };
     let (simulator, storage) = begin();
-    let (first, old) = (simulator.operations(), whole(&*storage));
+    let (first, old) = (simulator.operations(), checked_contents(&*storage));
     run(&storage).unwrap();
     let mut unsynced = 0;
     for at in first..simulator.operations() {
@@ -280,22 +280,22 @@ fn a_defrag_that_fails_leaves_no_copy_and_says_what_became_of_it() {
         let error = run(&storage).unwrap_err();
         let names = storage.list(Path::new("d/member/snap")).unwrap();
         assert_eq!(names.len(), 1, "at {at}: {error}: {names:?}");
-        let is_old = whole(&*storage) == old;
-        let told = matches!(error, DefragError::Unsynced { .. });
-        assert_eq!(is_old, !told, "at {at}: {error}");
-        unsynced += usize::from(told);
+        let is_old = checked_contents(&*storage) == old;
+        let is_unsynced = matches!(error, DefragError::Unsynced { .. });
+        assert_eq!(is_old, !is_unsynced, "at {at}: {error}");
+        unsynced += usize::from(is_unsynced);
     }
     assert_eq!(unsynced, 1);
-    // What a person put there is not swept away.
+    // A directory with the copy's name belongs to the user and must stay.
     let (_, storage) = begin();
     storage.create_dir_all(Path::new("d/member/snap/db.tmp.defrag/keep"), 0o700).unwrap();
     run(&storage).unwrap_err();
     assert!(storage.exists(Path::new("d/member/snap/db.tmp.defrag/keep")).unwrap());
 }
 
-/// The copy is gone by the time anybody reads of it.
+/// The error must not name the copy, which is removed before the user sees the error.
 #[test]
-fn keys_out_of_order_are_told_where_they_stand_in_the_database() {
+fn unordered_keys_are_reported_at_their_offset_in_the_original() {
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
     directory(&storage, &[("term", &[0; 8])]);
     let file = storage.open(Path::new(DB), Open::Write).unwrap();
@@ -314,21 +314,21 @@ fn keys_out_of_order_are_told_where_they_stand_in_the_database() {
     assert_eq!(error, want);
 }
 
-/// As etcdutl: a log that does not say where it begins is not read as an empty one.
+/// Like etcdutl, a migration must not treat such a WAL as empty.
 #[test]
-fn a_log_has_to_begin_with_the_snapshot_it_is_read_from() {
+fn migrate_rejects_a_wal_without_its_starting_snapshot_record() {
     let (term, index) = (2u64.to_be_bytes(), 9u64.to_be_bytes());
     let meta: &[(&str, &[u8])] =
         &[("consistent_index", &index), ("storageVersion", b"3.6.0"), ("term", &term)];
     let segment = "member/wal/0000000000000000-0000000000000000.wal";
     let renamed = "member/wal/0000000000000000-0000000000000005.wal";
-    for (is_empty, said) in [
+    for (is_empty, message) in [
         (true, "the snapshot record at index 0 is missing"),
         (false, "failed to open wal: no WAL segment begins at or before index 0"),
     ] {
         for minor in [5, 7] {
-            let (folder, storage) = on_disk(meta);
-            let path = folder.path();
+            let (dir, storage) = on_disk(meta);
+            let path = dir.path();
             match is_empty {
                 true => std::fs::write(path.join(segment), b"").unwrap(),
                 false => std::fs::rename(path.join(segment), path.join(renamed)).unwrap(),
@@ -337,14 +337,14 @@ fn a_log_has_to_begin_with_the_snapshot_it_is_read_from() {
             let (directory, target) = (DataDir::at(path), Version::new(3, minor, 0));
             let wait = Duration::from_millis(60);
             let error = migrate(&storage, &directory, &target, true, wait).unwrap_err().to_string();
-            assert!(error.ends_with(said), "{error}");
+            assert!(error.ends_with(message), "{error}");
             assert_eq!(std::fs::read(path.join("member/snap/db")).unwrap(), before);
         }
     }
 }
 
 #[test]
-fn what_is_no_request_is_not_called_a_v2_one() {
+fn invalid_entries_and_v2_requests_are_reported_differently() {
     let (term, index) = (2u64.to_be_bytes(), 9u64.to_be_bytes());
     let meta: &[(&str, &[u8])] =
         &[("consistent_index", &index), ("storageVersion", b"3.6.0"), ("term", &term)];
@@ -362,21 +362,21 @@ fn what_is_no_request_is_not_called_a_v2_one() {
         (v2.encode_to_vec(), 5, None, None),
         (v2.encode_to_vec(), 7, None, Some(v2_request)),
     ] {
-        let (folder, storage) = on_disk(meta);
+        let (dir, storage) = on_disk(meta);
         let options = wal::Options::new(etcdkit::pb::write::Release::V3_6);
-        let log = folder.path().join("member/wal");
+        let log = dir.path().join("member/wal");
         let mut opened = wal::open(&storage, &log, wal::Start::default(), 0, &options).unwrap();
         let kind = wal::EntryKind::Normal;
         let entry = wal::Entry { kind, term: 2, index: 1, data: Some(&data) };
         opened.writer.append([entry], None).unwrap();
         drop(opened);
-        let (directory, target) = (DataDir::at(folder.path()), Version::new(3, minor, 0));
+        let (directory, target) = (DataDir::at(dir.path()), Version::new(3, minor, 0));
         let plan = plan(&storage, &directory, &target, Duration::from_millis(60)).unwrap();
-        let said = |texts: Vec<String>, wanted: Option<&str>| {
+        let expect = |texts: Vec<String>, wanted: Option<&str>| {
             assert_eq!(texts.len(), usize::from(wanted.is_some()), "{texts:?}");
             assert!(texts.iter().all(|text| text.starts_with(wanted.unwrap())), "{texts:?}");
         };
-        said(plan.obstacles.iter().map(ToString::to_string).collect(), obstacle);
-        said(plan.warnings, warning);
+        expect(plan.obstacles.iter().map(ToString::to_string).collect(), obstacle);
+        expect(plan.warnings, warning);
     }
 }

@@ -1,4 +1,4 @@
-//! `ekutl snapshot restore`: what it makes, what it says, and that a crash leaves all or a marked part.
+//! Tests of `ekutl snapshot restore`: its result, its messages and its crash safety.
 
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -41,13 +41,13 @@ fn run(
     run_in(storage, Path::new(""), change)
 }
 
-/// `s.db` of a folder to its `data`.
+/// Restores `dir/s.db` to `dir/data`.
 fn run_in(
     storage: &Arc<dyn Storage>,
-    folder: &Path,
+    dir: &Path,
     change: impl FnOnce(&mut Restore<'_>),
 ) -> Result<Restored, RestoreError> {
-    let (snapshot, data_dir) = (folder.join("s.db"), folder.join("data"));
+    let (snapshot, data_dir) = (dir.join("s.db"), dir.join("data"));
     let cluster = InitialCluster::parse(CLUSTER).unwrap();
     let mut plan = Restore {
         snapshot: &snapshot,
@@ -66,7 +66,6 @@ fn run_in(
     restore(storage, &plan)
 }
 
-/// The rows of a bucket.
 fn rows(storage: &Arc<dyn Storage>, bucket: &str) -> Vec<(Vec<u8>, Vec<u8>)> {
     let path = Path::new("data/member/snap/db");
     let mut db = Db::open(&**storage, path, &Options::default()).unwrap();
@@ -91,8 +90,8 @@ fn assert_whole(storage: &Arc<dyn Storage>) {
     assert_whole_at(storage, Path::new("data/member/wal"));
 }
 
-/// All parts are there and agree.
-fn assert_whole_at(storage: &Arc<dyn Storage>, wal_folder: &Path) {
+/// Checks that the database, the `.snap` file and the WAL exist and agree.
+fn assert_whole_at(storage: &Arc<dyn Storage>, wal_dir: &Path) {
     assert_eq!(value(storage, "meta", "consistent_index"), 3_u64.to_be_bytes());
     assert_eq!(value(storage, "meta", "term"), 1_u64.to_be_bytes());
     assert_eq!(rows(storage, "members").len(), 3);
@@ -102,14 +101,14 @@ fn assert_whole_at(storage: &Arc<dyn Storage>, wal_folder: &Path) {
     assert_eq!(snap.store().unwrap().members.len(), 3);
     let options = wal::Options { release: Release::V3_6, ahead: Ahead::Never, segment_bytes: 4096 };
     let start = Start { index: 3, term: 1 };
-    let opened = wal::open(storage, wal_folder, start, 0, &options).unwrap();
+    let opened = wal::open(storage, wal_dir, start, 0, &options).unwrap();
     assert!(opened.summary.found_start);
     assert_eq!(opened.repaired, None);
     assert_eq!(opened.summary.hard_state.commit(), 3);
 }
 
 #[test]
-fn a_restored_directory_is_that_of_a_new_cluster() {
+fn restore_creates_a_member_of_a_new_cluster() {
     let memory = InMemory::new();
     let storage: Arc<dyn Storage> = Arc::new(memory.clone());
     put(&*storage, "s.db", &snapshot());
@@ -138,10 +137,9 @@ fn a_restored_directory_is_that_of_a_new_cluster() {
     assert_eq!(member, want);
 }
 
-/// Every way to write a folder for the log: with a slash at its end, the place that it has by itself,
-/// and one that cannot be.
+/// Covers a trailing slash, the default path, and an invalid path inside `member`.
 #[test]
-fn the_log_goes_where_it_was_asked_to() {
+fn wal_is_written_to_the_requested_directory() {
     for (wal_dir, at) in [("log/", "log"), ("data/member/wal", "data/member/wal")] {
         let memory = InMemory::new();
         let storage: Arc<dyn Storage> = Arc::new(memory.clone());
@@ -161,9 +159,8 @@ fn the_log_goes_where_it_was_asked_to() {
     assert_eq!(storage.list(Path::new("")).unwrap().len(), 1);
 }
 
-/// Nothing of the log is left when it cannot be made, under none of its names.
 #[test]
-fn a_log_elsewhere_that_fails_leaves_nothing() {
+fn failure_in_a_separate_wal_directory_leaves_nothing() {
     #[derive(Debug)]
     struct NoRoom;
     impl Meddler for NoRoom {
@@ -180,24 +177,23 @@ fn a_log_elsewhere_that_fails_leaves_nothing() {
     assert_eq!(names.iter().map(|name| &name.name).collect::<Vec<_>>(), ["s.db"]);
 }
 
-/// Room for what comes after it is left.
 #[test]
-fn the_revision_is_not_lifted_to_the_end() {
+fn revision_bump_leaves_room_for_future_revisions() {
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
     put(&*storage, "s.db", &snapshot());
-    let most = (etcdkit::mvcc::Revision::LAST - 703) as u64;
-    for bump in [most + 1, i64::MAX as u64 - 703, u64::MAX] {
+    let max = (etcdkit::mvcc::Revision::LAST - 703) as u64;
+    for bump in [max + 1, i64::MAX as u64 - 703, u64::MAX] {
         let error = run(&storage, |plan| plan.bump_revision = bump).unwrap_err();
         assert!(matches!(error, RestoreError::TooFar { .. }), "{error}");
     }
     assert_eq!(
-        run(&storage, |plan| plan.bump_revision = most).unwrap().revision,
+        run(&storage, |plan| plan.bump_revision = max).unwrap().revision,
         etcdkit::mvcc::Revision::LAST
     );
 }
 
 #[test]
-fn the_revision_is_lifted_and_marked_as_compacted() {
+fn bumped_revision_is_marked_as_compacted() {
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
     put(&*storage, "s.db", &snapshot());
     let done = run(&storage, |plan| plan.bump_revision = 1000).unwrap();
@@ -214,8 +210,9 @@ fn the_revision_is_lifted_and_marked_as_compacted() {
     }
 }
 
-/// A snapshot that is not restored, with words that begin so, and nothing is left.
-fn is_refused(content: &[u8], text: &str) {
+/// Checks that restoring `content` fails with a message that starts with `text`, and leaves
+/// nothing.
+fn assert_rejected(content: &[u8], text: &str) {
     let memory = InMemory::new();
     let storage: Arc<dyn Storage> = Arc::new(memory.clone());
     put(&*storage, "s.db", content);
@@ -226,7 +223,7 @@ fn is_refused(content: &[u8], text: &str) {
 }
 
 #[test]
-fn what_cannot_be_restored_leaves_nothing() {
+fn rejected_restore_leaves_nothing() {
     let whole = snapshot();
     let bare = whole[..whole.len() - 32].to_vec();
     let mut flipped = whole.clone();
@@ -236,7 +233,7 @@ fn what_cannot_be_restored_leaves_nothing() {
         (flipped.clone(), "s.db: expected SHA-256 "),
         (whole[..20].to_vec(), "s.db: expected a snapshot, found 20 bytes"),
     ] {
-        is_refused(&content, text);
+        assert_rejected(&content, text);
     }
     for content in [bare, flipped] {
         let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
@@ -257,14 +254,14 @@ fn what_cannot_be_restored_leaves_nothing() {
     assert_eq!(error.to_string(), "data-dir \"data\" not empty or could not be read");
 }
 
-/// With its SHA-256.
+/// Appends the SHA-256 trailer.
 fn saved(mut database: Vec<u8>) -> Vec<u8> {
     let sum = Sha256::digest(&database);
     database.extend_from_slice(&sum);
     database
 }
 
-/// A database with these buckets, a row in each.
+/// Returns a database that has one row in each of these buckets.
 fn with_buckets(names: &[&str]) -> Vec<u8> {
     let memory = InMemory::new();
     let mut bulk = Bulk::new(memory.open(Path::new("db"), Open::New(0o600)).unwrap(), 4096);
@@ -276,9 +273,9 @@ fn with_buckets(names: &[&str]) -> Vec<u8> {
     memory.files().remove(Path::new("db")).unwrap()
 }
 
-/// It is the snapshot that is told of, which is there still, and a byte only where it has one.
+/// An error must name the snapshot and not the removed copy, with an offset only if one applies.
 #[test]
-fn damage_is_told_of_the_snapshot() {
+fn corruption_errors_name_the_snapshot() {
     let whole = snapshot();
     let pages = whole.len() / 4096;
     let is_branch = |page: &usize| whole[page * 4096 + 8..][..2] == [1, 0];
@@ -308,14 +305,13 @@ fn damage_is_told_of_the_snapshot() {
         (saved(meta_and_members), "s.db: the required bucket key is missing"),
         (saved(with_buckets(&[])), "s.db: the required bucket key is missing"),
     ] {
-        is_refused(&content, text);
+        assert_rejected(&content, text);
     }
 }
 
-/// What is called as a restore would call its own, or as etcd would, is not touched: neither where the
-/// restore succeeds nor where it fails.
+/// The names resemble the temporary directories of a restore or of etcd.
 #[test]
-fn folders_of_others_are_left_alone() {
+fn existing_directories_with_temporary_names_are_untouched() {
     for name in ["log.unfinished", "log.unfinished.tmp", "log.tmp", "log.unfinished/log"] {
         for content in [snapshot(), snapshot()[..40_960].to_vec()] {
             let memory = InMemory::new();
@@ -338,13 +334,12 @@ fn folders_of_others_are_left_alone() {
     }
 }
 
-/// Whoever comes while another restore is at work says so, and takes nothing of it away.
 #[test]
-fn a_restore_that_runs_is_not_disturbed() {
+fn second_restore_fails_without_disturbing_a_running_one() {
     #[derive(Debug)]
     struct Second {
         storage: Arc<dyn Storage>,
-        said: Mutex<Vec<RestoreError>>,
+        errors: Mutex<Vec<RestoreError>>,
     }
     impl Meddler for Second {
         fn sync(&self, path: &Path) -> Act {
@@ -354,7 +349,7 @@ fn a_restore_that_runs_is_not_disturbed() {
                         plan.data_dir = Path::new(data);
                         plan.wal_dir = wal.map(Path::new);
                     });
-                    self.said.lock().unwrap().push(error.unwrap_err());
+                    self.errors.lock().unwrap().push(error.unwrap_err());
                 }
             }
             Act::Through
@@ -362,13 +357,13 @@ fn a_restore_that_runs_is_not_disturbed() {
     }
     let memory: Arc<dyn Storage> = Arc::new(InMemory::new());
     put(&*memory, "s.db", &snapshot());
-    let second = Arc::new(Second { storage: memory.clone(), said: Mutex::default() });
+    let second = Arc::new(Second { storage: memory.clone(), errors: Mutex::default() });
     let storage = meddling(memory.clone(), second.clone());
     run(&storage, |plan| plan.wal_dir = Some(Path::new("log"))).unwrap();
     assert_whole_at(&memory, Path::new("log"));
-    let said = second.said.lock().unwrap();
-    assert!(!said.is_empty());
-    for pair in said.chunks(2) {
+    let errors = second.errors.lock().unwrap();
+    assert!(!errors.is_empty());
+    for pair in errors.chunks(2) {
         let [
             RestoreError::Occupied { occupant: Occupant::Running, .. },
             RestoreError::WalUnfinished { .. },
@@ -380,9 +375,9 @@ fn a_restore_that_runs_is_not_disturbed() {
     assert!(!memory.exists(Path::new("other")).unwrap());
 }
 
-/// What is there is not called interrupted where it may be a restore that has only just begun.
+/// A restore that has written nothing may still be running, so it is not reported as interrupted.
 #[test]
-fn who_is_there_is_told() {
+fn occupied_directory_error_identifies_the_occupant() {
     let db = "data/member.unfinished/snap/db";
     for (file, bytes, want) in [
         ("data/x", &b""[..], Occupant::Other),
@@ -401,17 +396,17 @@ fn who_is_there_is_told() {
     }
 }
 
-/// Files and what is in them, by their path below a folder.
-fn files(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
+/// Returns the relative path and the contents of every file under `dir`.
+fn files(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
     let mut all = Vec::new();
-    let mut todo = vec![folder.to_owned()];
+    let mut todo = vec![dir.to_owned()];
     while let Some(at) = todo.pop() {
         for entry in std::fs::read_dir(&at).unwrap() {
             let path = entry.unwrap().path();
             if path.is_dir() {
                 todo.push(path);
             } else {
-                let name = path.strip_prefix(folder).unwrap().to_owned();
+                let name = path.strip_prefix(dir).unwrap().to_owned();
                 all.push((name, std::fs::read(path).unwrap()));
             }
         }
@@ -421,20 +416,20 @@ fn files(folder: &Path) -> Vec<(PathBuf, Vec<u8>)> {
 }
 
 #[test]
-fn of_several_restores_to_one_place_one_is_done() {
+fn exactly_one_concurrent_restore_succeeds() {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let alone = tempfile::tempdir().unwrap();
     std::fs::write(alone.path().join("s.db"), snapshot()).unwrap();
     run_in(&storage, alone.path(), |_| {}).unwrap();
     let want = files(alone.path());
     for _ in 0..20 {
-        let holder = tempfile::tempdir().unwrap();
-        std::fs::write(holder.path().join("s.db"), snapshot()).unwrap();
+        let temp = tempfile::tempdir().unwrap();
+        std::fs::write(temp.path().join("s.db"), snapshot()).unwrap();
         let begin = Barrier::new(3);
         let done: Vec<_> = std::thread::scope(|scope| {
             let one = || {
                 begin.wait();
-                run_in(&storage, holder.path(), |_| {})
+                run_in(&storage, temp.path(), |_| {})
             };
             let all: Vec<_> = (0..3).map(|_| scope.spawn(one)).collect();
             all.into_iter().map(|each| each.join().unwrap()).collect()
@@ -444,12 +439,12 @@ fn of_several_restores_to_one_place_one_is_done() {
             let RestoreError::Occupied { occupant, .. } = error else { panic!("{error}") };
             assert_ne!(*occupant, Occupant::Interrupted);
         }
-        assert!(files(holder.path()) == want);
+        assert!(files(temp.path()) == want);
     }
 }
 
 #[test]
-fn a_database_that_a_server_has_open_is_refused() {
+fn locked_database_is_rejected() {
     let memory = InMemory::new();
     let storage: Arc<dyn Storage> = Arc::new(memory.clone());
     put(&*storage, "s.db", &snapshot());
@@ -462,20 +457,20 @@ fn a_database_that_a_server_has_open_is_refused() {
     run(&storage, |_| {}).unwrap();
 }
 
-/// What a restore may be asked for besides: a log elsewhere, a folder that is there, a lifted revision.
+/// A set of restore options. `Bumped` also restores into an existing directory.
 #[derive(Debug, Clone, Copy)]
-enum Way {
+enum Scenario {
     Plain,
     WalDir,
-    Lifted,
+    Bumped,
 }
 
-impl Way {
+impl Scenario {
     fn run(self, storage: &Arc<dyn Storage>) -> Result<Restored, RestoreError> {
         run(storage, |plan| match self {
             Self::Plain => {}
             Self::WalDir => plan.wal_dir = Some(Path::new("w/wal")),
-            Self::Lifted => plan.bump_revision = 1000,
+            Self::Bumped => plan.bump_revision = 1000,
         })
     }
 
@@ -483,44 +478,46 @@ impl Way {
         Path::new(if matches!(self, Self::WalDir) { "w/wal" } else { "data/member/wal" })
     }
 
-    /// All of it is there: the log, the `.snap`, and of the database every row.
+    /// Checks the WAL, the `.snap` file and every row of the database.
     fn assert_whole(self, storage: &Arc<dyn Storage>, keys: &[(Vec<u8>, Vec<u8>)]) {
         assert_whole_at(storage, self.wal());
         let file = storage.open(Path::new("data/member/snap/db"), Open::Read).unwrap();
         let report = check::check(&*file.window(1 << 30).unwrap()).unwrap();
         assert!(report.findings.is_empty(), "{:?}", report.findings);
         let mut found = rows(storage, "key");
-        if matches!(self, Self::Lifted) {
+        if matches!(self, Self::Bumped) {
             found.pop().unwrap();
         }
         assert!(found == keys);
     }
 }
 
-/// The machine stops, or fails, at each operation of a restore and after the last, or at one that the
-/// seed draws: `member` is whole or not there, and what was begun says so. Once it has returned all
-/// of it is durable.
-fn crash(seed: u64, way: Way, each: bool) {
+/// Injects a crash or fault at each disk operation of a restore, or at a random one if not `each`.
+///
+/// `member` must be complete or absent, and partial data must be under `member.unfinished`. A
+/// restore that succeeded must be durable.
+fn crash(seed: u64, scenario: Scenario, each: bool) {
     let begin = |seed: u64| {
         let simulator = Simulator::new(seed);
         let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
         put(&*storage, "s.db", &snapshot());
-        if matches!(way, Way::Lifted) {
+        if matches!(scenario, Scenario::Bumped) {
             storage.create_dir_all(Path::new("data"), 0o700).unwrap();
         }
         let first = simulator.operations();
         (simulator, storage, first)
     };
     let (simulator, storage, first) = begin(seed);
-    way.run(&storage).unwrap();
+    scenario.run(&storage).unwrap();
     let last = simulator.operations();
     assert!(last - first > 20, "{first} to {last}");
     let mut keys = rows(&storage, "key");
-    if matches!(way, Way::Lifted) {
+    if matches!(scenario, Scenario::Bumped) {
         keys.pop();
     }
     assert!(keys.len() > 100, "{}", keys.len());
-    let is_there = |storage: &Arc<dyn Storage>| storage.exists(Path::new("data/member")).unwrap();
+    let member_exists =
+        |storage: &Arc<dyn Storage>| storage.exists(Path::new("data/member")).unwrap();
     let faults = [None, Some(Fault::Io), Some(Fault::Short)];
     let drawn = Random::new(!seed).draw();
     for at in first..=last {
@@ -533,27 +530,27 @@ fn crash(seed: u64, way: Way, each: bool) {
                 None => simulator.stop_at(at),
                 Some(fault) => simulator.fail_at(at, fault),
             }
-            let done = way.run(&storage);
+            let done = scenario.run(&storage);
             let story = || format!("at {at}, {fault:?}: {done:?}\n{}", simulator.story());
             assert_eq!(done.is_ok(), at == last, "{}", story());
-            if done.is_err() && fault.is_some() && !is_there(&storage) {
-                // What fails is taken away again.
+            if done.is_err() && fault.is_some() && !member_exists(&storage) {
+                // A failed restore removes what it created.
                 let left = storage.list(Path::new("")).unwrap().len();
-                let most = if matches!(way, Way::Lifted) { 2 } else { 1 };
-                assert!(left <= most, "{}", story());
+                let max = if matches!(scenario, Scenario::Bumped) { 2 } else { 1 };
+                assert!(left <= max, "{}", story());
             }
             for after in [simulator.after_power_loss(), simulator.after_kill()] {
                 let after: Arc<dyn Storage> = Arc::new(after);
-                if is_there(&after) {
-                    way.assert_whole(&after, &keys);
+                if member_exists(&after) {
+                    scenario.assert_whole(&after, &keys);
                     continue;
                 }
                 assert!(done.is_err(), "{}", story());
                 let names = after.list(Path::new("data")).unwrap_or_default();
                 let names: Vec<_> = names.into_iter().map(|name| name.name).collect();
                 assert!(names.is_empty() || names == ["member.unfinished"], "{}", story());
-                match way.run(&after) {
-                    Ok(_) => way.assert_whole(&after, &keys),
+                match scenario.run(&after) {
+                    Ok(_) => scenario.assert_whole(&after, &keys),
                     Err(RestoreError::Occupied {
                         occupant: Occupant::Interrupted | Occupant::Begun,
                         ..
@@ -567,37 +564,37 @@ fn crash(seed: u64, way: Way, each: bool) {
     }
 }
 
-const WAYS: [Way; 3] = [Way::Plain, Way::WalDir, Way::Lifted];
+const SCENARIOS: [Scenario; 3] = [Scenario::Plain, Scenario::WalDir, Scenario::Bumped];
 
 #[test]
-fn a_crash_or_fault_at_each_operation_leaves_all_or_what_is_marked_unfinished() {
-    for way in WAYS {
-        each_seed(0..3, |seed| crash(seed, way, true));
+fn crash_or_fault_leaves_a_complete_or_an_unfinished_directory() {
+    for scenario in SCENARIOS {
+        each_seed(0..3, |seed| crash(seed, scenario, true));
     }
-    each_seed(100..200, |seed| crash(seed, WAYS[(seed % 3) as usize], false));
+    each_seed(100..200, |seed| crash(seed, SCENARIOS[(seed % 3) as usize], false));
 }
 
 #[test]
-#[ignore = "ten thousand seeds, by hand"]
-fn manual_a_crash_or_fault_at_any_operation_ten_thousand_seeds() {
-    each_seed(0..10_000, |seed| crash(seed, WAYS[(seed % 3) as usize], false));
+#[ignore = "slow: runs ten thousand seeds"]
+fn manual_crash_or_fault_is_safe_in_ten_thousand_seeds() {
+    each_seed(0..10_000, |seed| crash(seed, SCENARIOS[(seed % 3) as usize], false));
 }
 
-fn called(name: &str, folder: &Path, args: &[&str]) -> (String, String, i32) {
+fn run_as(name: &str, dir: &Path, args: &[&str]) -> (String, String, i32) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
-    let done = command.arg0(name).current_dir(folder).args(args).output().unwrap();
+    let done = command.arg0(name).current_dir(dir).args(args).output().unwrap();
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
     (text(done.stdout), text(done.stderr), done.status.code().unwrap())
 }
 
 #[test]
-fn the_command_speaks_as_etcdutl() {
-    let holder = tempfile::tempdir().unwrap();
-    let folder = holder.path();
-    std::fs::write(folder.join("s.db"), snapshot()).unwrap();
-    std::fs::write(folder.join("bare.db"), &snapshot()[..40_960]).unwrap();
-    std::fs::create_dir(folder.join("w")).unwrap();
-    std::fs::create_dir_all(folder.join("full/x")).unwrap();
+fn errors_match_etcdutl_and_native_mode_reports_each_member() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    std::fs::write(dir.join("s.db"), snapshot()).unwrap();
+    std::fs::write(dir.join("bare.db"), &snapshot()[..40_960]).unwrap();
+    std::fs::create_dir(dir.join("w")).unwrap();
+    std::fs::create_dir_all(dir.join("full/x")).unwrap();
     for (args, text, code) in [
         (&[][..], "snapshot restore requires exactly one argument", 128),
         (&["s.db", "t.db"], "snapshot restore requires exactly one argument", 128),
@@ -627,39 +624,38 @@ fn the_command_speaks_as_etcdutl() {
         (&["bare.db"], "snapshot missing hash but --skip-hash-check=false", 1),
     ] {
         let args = [&["snapshot", "restore"], args].concat();
-        let told = called("etcdutl", folder, &args);
-        assert_eq!(told, (String::new(), format!("Error: {text}\n"), code), "{args:?}");
+        let output = run_as("etcdutl", dir, &args);
+        assert_eq!(output, (String::new(), format!("Error: {text}\n"), code), "{args:?}");
     }
-    assert!(!folder.join("default.etcd").exists());
-    let (stdout, stderr, code) = called("ekutl", folder, &["snapshot", "restore", "s.db"]);
+    assert!(!dir.join("default.etcd").exists());
+    let (stdout, stderr, code) = run_as("ekutl", dir, &["snapshot", "restore", "s.db"]);
     assert_eq!((stdout.as_str(), code), ("", 0), "{stderr}");
     assert!(
         stderr.starts_with("restored revision 703 to default.etcd as member default ("),
         "{stderr}"
     );
-    assert!(folder.join("default.etcd/member/snap/db").exists());
+    assert!(dir.join("default.etcd/member/snap/db").exists());
 
     let all = ["--member", "a=http://h:1,b=http://h:2", "--out", "cluster"];
     let args = [&["snapshot", "restore", "s.db"], &all[..]].concat();
-    let (_, stderr, code) = called("ekutl", folder, &args);
+    let (_, stderr, code) = run_as("ekutl", dir, &args);
     assert_eq!(code, 0, "{stderr}");
     let log = |name: &str| {
         let path = format!("cluster/{name}/member/wal/0000000000000000-0000000000000000.wal");
-        std::fs::read(folder.join(path)).unwrap()
+        std::fs::read(dir.join(path)).unwrap()
     };
     let (a, b) = (log("a"), log("b"));
     assert!(a[..0x30] != b[..0x30], "each has its own id");
     assert_eq!(stderr.lines().count(), 2);
-    std::fs::create_dir_all(folder.join("torn/member.unfinished")).unwrap();
+    std::fs::create_dir_all(dir.join("torn/member.unfinished")).unwrap();
     let args = ["snapshot", "restore", "s.db", "--data-dir", "torn"];
-    let (_, stderr, code) = called("ekutl", folder, &args);
+    let (_, stderr, code) = run_as("ekutl", dir, &args);
     assert!(stderr.contains("a restore was interrupted") && code == 1, "{stderr}");
 }
 
-/// As Go, `..` takes the name before it; where it leads to does not depend on what is there, and links
-/// lead on.
+/// As in Go, `..` is resolved lexically. Symbolic links are followed.
 #[test]
-fn places_are_found_however_they_are_written() {
+fn equivalent_path_spellings_are_accepted() {
     for (args, made) in [
         (&["--data-dir", "a/../o"][..], &["o"][..]),
         (&["--data-dir", "./o/."], &["o"]),
@@ -669,44 +665,43 @@ fn places_are_found_however_they_are_written() {
         (&["--data-dir", "o", "--wal-dir", "x/../w"], &["o", "w"]),
         (&["--data-dir", "o", "--wal-dir", "o/wal"], &["o"]),
     ] {
-        let holder = tempfile::tempdir().unwrap();
-        let folder = holder.path().join("HERE");
-        std::fs::create_dir_all(folder.join("real")).unwrap();
-        std::os::unix::fs::symlink("real", folder.join("link")).unwrap();
-        std::fs::write(folder.join("s.db"), snapshot()).unwrap();
+        let temp = tempfile::tempdir().unwrap();
+        let dir = temp.path().join("HERE");
+        std::fs::create_dir_all(dir.join("real")).unwrap();
+        std::os::unix::fs::symlink("real", dir.join("link")).unwrap();
+        std::fs::write(dir.join("s.db"), snapshot()).unwrap();
         let line = [&["snapshot", "restore", "s.db"], args].concat();
-        let (_, stderr, code) = called("etcdutl", &folder, &line);
+        let (_, stderr, code) = run_as("etcdutl", &dir, &line);
         assert_eq!(code, 0, "{args:?}: {stderr}");
         let mut want = [made, &["link", "real", "s.db"]].concat();
         want.sort_unstable();
-        assert_eq!(names(&folder), want, "{args:?}");
-        assert!(files(&folder).len() >= 4, "{args:?}");
+        assert_eq!(names(&dir), want, "{args:?}");
+        assert!(files(&dir).len() >= 4, "{args:?}");
     }
 }
 
-/// Names in a folder, sorted.
-fn names(folder: &Path) -> Vec<String> {
-    let entries = std::fs::read_dir(folder).unwrap();
+/// Returns the sorted names in a directory.
+fn names(dir: &Path) -> Vec<String> {
+    let entries = std::fs::read_dir(dir).unwrap();
     let mut names: Vec<String> =
         entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
     names.sort();
     names
 }
 
-/// In our own voice: what is wrong, what to do next, and nothing is left that was not there.
 #[test]
-fn what_is_refused_is_told_with_what_to_do() {
-    let holder = tempfile::tempdir().unwrap();
-    let folder = holder.path();
+fn invalid_arguments_are_explained_and_create_nothing() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
     let mut flipped = snapshot();
     flipped[20_000] ^= 1;
-    std::fs::write(folder.join("s.db"), snapshot()).unwrap();
-    std::fs::write(folder.join("flipped.db"), flipped).unwrap();
+    std::fs::write(dir.join("s.db"), snapshot()).unwrap();
+    std::fs::write(dir.join("flipped.db"), flipped).unwrap();
     for made in ["empty", "w", "old/b/x", "mine.unfinished", "d/member/snap", "d/member/wal"] {
-        std::fs::create_dir_all(folder.join(made)).unwrap();
+        std::fs::create_dir_all(dir.join(made)).unwrap();
     }
-    std::fs::write(folder.join("d/member/snap/db"), &snapshot()[..40_960]).unwrap();
-    let before = names(folder);
+    std::fs::write(dir.join("d/member/snap/db"), &snapshot()[..40_960]).unwrap();
+    let before = names(dir);
     let two = "b=http://h:1,c=http://h:2";
     for (args, text) in [
         (&["s.db", "--mark-compacted"][..], "--mark-compacted requires a --bump-revision above 0"),
@@ -746,7 +741,7 @@ fn what_is_refused_is_told_with_what_to_do() {
             &["s.db", "--member", two, "--out", "o", "--initial-advertise-peer-urls", "http://h:1"],
             "--initial-advertise-peer-urls cannot be used with --member",
         ),
-        // The second is taken: the first is not made.
+        // The second member's directory is occupied, so the first must not be created.
         (
             &["s.db", "--member", "a=http://h:1,b=http://h:2", "--out", "old"],
             "data-dir \"old/b\" not empty",
@@ -780,14 +775,14 @@ fn what_is_refused_is_told_with_what_to_do() {
         ),
     ] {
         let line = [&["snapshot", "restore"], args].concat();
-        let (stdout, stderr, code) = called("ekutl", folder, &line);
+        let (stdout, stderr, code) = run_as("ekutl", dir, &line);
         assert!(stderr.starts_with(&format!("Error: {text}")), "{args:?}: {stderr}");
         assert!(stdout.is_empty() && code > 0, "{args:?}: {stdout} {code}");
-        assert_eq!(names(folder), before, "{args:?}");
-        assert_eq!(names(&folder.join("old")), ["b"], "{args:?}");
+        assert_eq!(names(dir), before, "{args:?}");
+        assert_eq!(names(&dir.join("old")), ["b"], "{args:?}");
     }
-    // The numbers as Go prints them.
-    let (_, stderr, _) = called("etcdutl", folder, &["snapshot", "restore", "flipped.db"]);
+    // Compatibility mode prints the hashes as Go prints byte slices.
+    let (_, stderr, _) = run_as("etcdutl", dir, &["snapshot", "restore", "flipped.db"]);
     let sums = stderr.strip_prefix("Error: expected sha256 [").expect(&stderr);
     let sums =
         sums.strip_suffix("]\n").and_then(|sums| sums.split_once("], got [")).expect(&stderr);
@@ -797,45 +792,45 @@ fn what_is_refused_is_told_with_what_to_do() {
     }
 }
 
-/// Where no thread is to be had the work is done all the same. Of root no limit is kept.
+/// Root is exempt from the process limit, so the test then runs as another user.
 #[test]
-fn no_thread_is_needed() {
-    let holder = tempfile::tempdir().unwrap();
-    let folder = holder.path();
-    std::fs::write(folder.join("s.db"), snapshot()).unwrap();
-    std::fs::copy(env!("CARGO_BIN_EXE_ekutl"), folder.join("ekutl")).unwrap();
+fn restore_succeeds_if_no_thread_can_be_started() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    std::fs::write(dir.join("s.db"), snapshot()).unwrap();
+    std::fs::copy(env!("CARGO_BIN_EXE_ekutl"), dir.join("ekutl")).unwrap();
     let mut command = Command::new("sh");
-    // Of bash and of dash.
+    // bash uses `-u`, and dash uses `-p`.
     let line =
         "ulimit -u 1 2>/dev/null || ulimit -p 1; exec ./ekutl snapshot restore s.db --data-dir o";
-    command.args(["-c", line]).current_dir(folder);
+    command.args(["-c", line]).current_dir(dir);
     if rustix::process::geteuid().is_root() {
-        std::os::unix::fs::chown(folder, Some(65534), Some(65534)).unwrap();
+        std::os::unix::fs::chown(dir, Some(65534), Some(65534)).unwrap();
         command.uid(65534).gid(65534);
     }
     let done = command.output().unwrap();
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
-    assert!(folder.join("o/member/snap/db").exists());
+    assert!(dir.join("o/member/snap/db").exists());
 }
 
-/// A limit on the size of files (`ulimit -f`) is an error like a full disk, and not the end by a signal.
+/// Exceeding `ulimit -f` must not kill the process with SIGXFSZ.
 #[test]
-fn a_file_may_not_become_larger_than_the_shell_allows() {
-    let holder = tempfile::tempdir().unwrap();
-    let folder = holder.path();
-    std::fs::write(folder.join("s.db"), snapshot()).unwrap();
+fn file_size_limit_is_reported_as_an_error() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    std::fs::write(dir.join("s.db"), snapshot()).unwrap();
     let line = "ulimit -f 8; exec \"$0\" snapshot restore s.db --data-dir o";
     let mut command = Command::new("sh");
-    command.args(["-c", line, env!("CARGO_BIN_EXE_ekutl")]).current_dir(folder);
+    command.args(["-c", line, env!("CARGO_BIN_EXE_ekutl")]).current_dir(dir);
     let done = command.output().unwrap();
     assert_eq!(done.status.code(), Some(1), "{done:?}");
-    let said = String::from_utf8_lossy(&done.stderr);
-    assert!(said.contains("File too large"), "{said}");
+    let stderr = String::from_utf8_lossy(&done.stderr);
+    assert!(stderr.contains("File too large"), "{stderr}");
 }
 
-/// What `live` needs of a restore.
-pub(crate) fn restored(folder: &Path, peer: &str) -> Restored {
-    let source = folder.with_extension("snapshot");
+/// Restores a one-member cluster for the `live` tests.
+pub(crate) fn restored(dir: &Path, peer: &str) -> Restored {
+    let source = dir.with_extension("snapshot");
     std::fs::write(&source, snapshot()).unwrap();
     let cluster = InitialCluster::parse(&format!("m0={peer}")).unwrap();
     let urls = PeerUrl::parse_all([peer]).unwrap();
@@ -847,7 +842,7 @@ pub(crate) fn restored(folder: &Path, peer: &str) -> Restored {
         name: "m0",
         cluster: &cluster,
         token: "etcd-cluster",
-        data_dir: folder,
+        data_dir: dir,
         wal_dir: None,
         skip_hash_check: false,
         placed: false,

@@ -1,5 +1,4 @@
-//! `store` against a plain list of every change: reads at any revision, views held, compaction,
-//! defragmentation, crashes.
+//! Compares `store` with a reference model, across held views, compactions, defrags and crashes.
 
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -18,22 +17,22 @@ use rustix::io::Errno;
 
 use crate::support::faulty_fs::{Act, Meddler, meddling};
 
-/// A key's record: modified, create, version, value, lease.
+/// A key's mod revision, create revision, version, value and lease.
 type Record = (i64, i64, i64, Vec<u8>, i64);
 
-/// A value with its lease; none is a deletion.
+/// A value with its lease, or `None` for a deletion.
 type Written = Option<(Vec<u8>, i64)>;
 
-/// Every change there ever was, and nothing else.
+/// The reference model: a plain list of every change.
 #[derive(Debug, Clone, Default)]
-struct List {
+struct Model {
     changes: Vec<(i64, Vec<u8>, Written)>,
     revision: i64,
     compacted: i64,
     leases: Vec<i64>,
 }
 
-impl List {
+impl Model {
     fn new() -> Self {
         Self { revision: 1, compacted: -1, ..Self::default() }
     }
@@ -67,7 +66,7 @@ enum Change {
     Delete(u8, u8),
 }
 
-/// What goes through the log.
+/// A simulated WAL entry.
 #[derive(Debug, Clone)]
 enum Entry {
     Txn(Vec<Change>),
@@ -90,7 +89,7 @@ enum Step {
 }
 
 fn key(key: u8) -> Vec<u8> {
-    // Some with a long common head, one of them the head itself.
+    // Most keys are prefixes of each other.
     if key < 20 { vec![b'k'; 1 + usize::from(key)] } else { vec![key] }
 }
 
@@ -122,81 +121,89 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// Applies an entry, as the server will: the same to the list.
-fn apply(writer: &mut Writer, list: Option<&mut List>, entry: &Entry) {
-    let mut ignored = List { revision: writer.revision(), ..List::new() };
+/// Applies an entry to the store and, if there is one, to the model.
+fn apply(writer: &mut Writer, model: Option<&mut Model>, entry: &Entry) {
+    let mut ignored = Model { revision: writer.revision(), ..Model::new() };
     ignored.compacted = writer.compacted();
     ignored.leases = writer.leases().iter().map(|lease| lease.id).collect();
-    let keep = list.is_some();
-    let list = list.unwrap_or(&mut ignored);
+    let keep = model.is_some();
+    let model = model.unwrap_or(&mut ignored);
     match entry {
         Entry::Txn(changes) => {
             let mut txn = writer.txn();
-            let main = list.revision + 1;
+            let main = model.revision + 1;
             for change in changes {
                 match change {
                     Change::Put(at, value, lease) => {
-                        let lease = if list.leases.contains(lease) { *lease } else { 0 };
+                        let lease = if model.leases.contains(lease) { *lease } else { 0 };
                         let value = vec![*value; usize::from(*value) * 3];
                         let before = txn.record(&key(*at), |record| record.version).unwrap();
                         if keep {
-                            assert_eq!(before, list.get(&key(*at), main).map(|record| record.2));
+                            assert_eq!(before, model.get(&key(*at), main).map(|record| record.2));
                         }
                         txn.put(&key(*at), &value, lease);
-                        list.changes.push((main, key(*at), Some((value, lease))));
+                        model.changes.push((main, key(*at), Some((value, lease))));
                     }
                     Change::Delete(from, to) => {
                         let (from, to) = (key(*from), key(*to));
                         let range = KeyRange::new(&from, if from == to { b"" } else { &to });
-                        let gone = list.range(range, main);
-                        let mut told = Vec::new();
-                        let count = txn.delete(range, |key, _| told.push(key.to_vec()));
+                        let expected_deleted = model.range(range, main);
+                        let mut reported = Vec::new();
+                        let count = txn.delete(range, |key, _| reported.push(key.to_vec()));
                         if keep {
-                            assert_eq!(count, gone.len() as u64);
-                            assert!(told.iter().eq(gone.iter().map(|(key, _)| key)));
+                            assert_eq!(count, expected_deleted.len() as u64);
+                            assert!(
+                                reported.iter().eq(expected_deleted.iter().map(|(key, _)| key))
+                            );
                         }
-                        list.changes.extend(told.into_iter().map(|key| (main, key, None)));
+                        model.changes.extend(reported.into_iter().map(|key| (main, key, None)));
                     }
                 }
             }
             let changed = txn.changes() > 0;
-            list.revision += i64::from(changed);
-            assert_eq!(txn.finish(), list.revision);
+            model.revision += i64::from(changed);
+            assert_eq!(txn.finish(), model.revision);
         }
         Entry::Compact(part) => {
-            let at = 1 + (list.revision - 1) * i64::from(*part) / 255;
-            assert_eq!(writer.compact(at).is_ok(), at > list.compacted);
-            list.compacted = list.compacted.max(at);
+            let at = 1 + (model.revision - 1) * i64::from(*part) / 255;
+            assert_eq!(writer.compact(at).is_ok(), at > model.compacted);
+            model.compacted = model.compacted.max(at);
         }
         Entry::Grant(id) => {
-            assert_eq!(writer.grant(*id, 60), !list.leases.contains(id));
-            if !list.leases.contains(id) {
-                list.leases.push(*id);
+            assert_eq!(writer.grant(*id, 60), !model.leases.contains(id));
+            if !model.leases.contains(id) {
+                model.leases.push(*id);
             }
         }
         Entry::Revoke(id) => {
-            let there = list.leases.contains(id);
-            let hung: Vec<_> = list.range(KeyRange::all(), list.revision);
-            let hung: Vec<_> = hung.into_iter().filter(|(_, record)| record.4 == *id).collect();
+            let exists = model.leases.contains(id);
+            let attached: Vec<_> = model.range(KeyRange::all(), model.revision);
+            let attached: Vec<_> =
+                attached.into_iter().filter(|(_, record)| record.4 == *id).collect();
             let lease = writer.revoke(*id);
-            assert_eq!(lease.is_some(), there);
-            list.leases.retain(|other| other != id);
+            assert_eq!(lease.is_some(), exists);
+            model.leases.retain(|other| other != id);
             if let Some(lease) = lease {
                 if keep {
-                    let keys: Vec<_> = hung.iter().map(|(key, _)| key.as_slice()).collect();
+                    let keys: Vec<_> = attached.iter().map(|(key, _)| key.as_slice()).collect();
                     assert_eq!(lease.keys.iter().map(|key| &**key).collect::<Vec<_>>(), keys);
                 }
-                list.revision += i64::from(!lease.keys.is_empty());
-                let main = list.revision;
+                model.revision += i64::from(!lease.keys.is_empty());
+                let main = model.revision;
                 let keys = lease.keys.iter();
-                list.changes.extend(keys.map(|key| (main, key.to_vec(), None)));
+                model.changes.extend(keys.map(|key| (main, key.to_vec(), None)));
             }
         }
     }
 }
 
-/// The keys of a range at a revision, and how many there are in all.
-fn shown(view: &View, range: KeyRange<'_>, at: i64, limit: u64) -> (Vec<(Vec<u8>, Record)>, u64) {
+/// Returns the visited keys of a range at a revision, and the total count.
+fn read_range(
+    view: &View,
+    range: KeyRange<'_>,
+    at: i64,
+    limit: u64,
+) -> (Vec<(Vec<u8>, Record)>, u64) {
     let mut found = Vec::new();
     let answer = view
         .range(range, at, limit, |row| {
@@ -212,22 +219,22 @@ fn shown(view: &View, range: KeyRange<'_>, at: i64, limit: u64) -> (Vec<(Vec<u8>
     (found, answer.count)
 }
 
-fn compare(view: &View, list: &List, range: KeyRange<'_>, at: i64, limit: u64) {
-    let expected = list.range(range, at);
-    let (found, count) = shown(view, range, at, limit);
-    let shows = if limit == 0 { expected.len() } else { expected.len().min(limit as usize) };
-    assert_eq!(found, expected[..shows]);
+fn compare(view: &View, model: &Model, range: KeyRange<'_>, at: i64, limit: u64) {
+    let expected = model.range(range, at);
+    let (found, count) = read_range(view, range, at, limit);
+    let visited = if limit == 0 { expected.len() } else { expected.len().min(limit as usize) };
+    assert_eq!(found, expected[..visited]);
     assert_eq!(count, expected.len() as u64);
     assert_eq!(view.count(range, at).unwrap(), count);
-    compare_changes(view, list, at);
+    compare_changes(view, model, at);
     for (key, record) in &expected[..expected.len().min(3)] {
         let version = view.get(key, at, |bytes| KeyValue::decode(bytes).unwrap().version).unwrap();
         assert_eq!(version, Some(record.2));
     }
 }
 
-/// Every change from `from` on. At the last compaction itself only what it left: of each key the last.
-fn compare_changes(view: &View, list: &List, from: i64) {
+/// Compares the changes since `from`. At the compaction revision, only each key's last one counts.
+fn compare_changes(view: &View, model: &Model, from: i64) {
     let mut found = Vec::new();
     let note = |change: etcdkit::store::Change<'_>| {
         let record = KeyValue::decode(change.record).unwrap();
@@ -239,19 +246,19 @@ fn compare_changes(view: &View, list: &List, from: i64) {
     assert!(found.is_sorted_by_key(|(revision, _)| *revision));
     let replaced = |rows: &[(i64, Vec<u8>, Written)]| {
         let last = |at: usize, key: &[u8]| {
-            rows[at + 1..].iter().all(|(main, other, _)| *main > list.compacted || other != key)
+            rows[at + 1..].iter().all(|(main, other, _)| *main > model.compacted || other != key)
         };
         let kept = rows
             .iter()
             .enumerate()
-            .filter(|(at, (main, key, _))| *main > list.compacted || last(*at, key));
+            .filter(|(at, (main, key, _))| *main > model.compacted || last(*at, key));
         kept.map(|(_, row)| row.clone()).collect::<Vec<_>>()
     };
     let found: Vec<_> = found.into_iter().map(|(_, change)| change).collect();
     let expected: Vec<_> =
-        list.changes.iter().filter(|(main, ..)| *main >= from).cloned().collect();
+        model.changes.iter().filter(|(main, ..)| *main >= from).cloned().collect();
     assert_eq!(replaced(&found), replaced(&expected));
-    if from > list.compacted {
+    if from > model.compacted {
         assert_eq!(found, expected);
     }
 }
@@ -280,10 +287,10 @@ impl World {
         Ok(Self { storage, loaded, log: Vec::new(), job: None, defrag: None })
     }
 
-    /// Opens again what the file has, and applies what only the log has.
+    /// Reopens the database and replays the entries that it lacks.
     fn restart(&mut self) -> Result<(), Error> {
         (self.job, self.defrag) = (None, None);
-        // The lock goes with the old database.
+        // Drop the old database first, to release its lock.
         let nothing = InMemory::new();
         self.loaded = open(&nothing)?;
         self.loaded = open(&*self.storage)?;
@@ -296,7 +303,7 @@ impl World {
         Ok(())
     }
 
-    /// Whatever it does to the file.
+    /// Runs a step that publishes changes or writes to the database.
     fn step(&mut self, step: &Step) -> Result<(), Error> {
         match step {
             Step::Publish => drop(self.loaded.writer.publish()),
@@ -323,13 +330,13 @@ impl World {
         Ok(())
     }
 
-    fn apply(&mut self, list: &mut List, entry: &Entry) {
+    fn apply(&mut self, model: &mut Model, entry: &Entry) {
         self.log.push(entry.clone());
-        apply(&mut self.loaded.writer, Some(list), entry);
+        apply(&mut self.loaded.writer, Some(model), entry);
         self.loaded.writer.set_applied(self.log.len() as u64, 3);
     }
 
-    /// Everything in the file, nothing in memory; then HashKV as the file alone gives it.
+    /// Finishes all commits and compactions, and checks HashKV against the rows in the file.
     fn settle(&mut self) {
         let Loaded { writer, committer, .. } = &mut self.loaded;
         if let Some(job) = self.job.take() {
@@ -373,21 +380,21 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
 
     #[test]
-    fn the_store_answers_as_a_list_would(steps in prop::collection::vec(step(), 1..160)) {
+    fn store_matches_the_model(steps in prop::collection::vec(step(), 1..160)) {
         let mut world = World::new(Arc::new(InMemory::new())).unwrap();
-        let mut list = List::new();
-        let mut visible = list.clone();
-        let mut held: Vec<(Arc<View>, List)> = Vec::new();
+        let mut model = Model::new();
+        let mut visible = model.clone();
+        let mut held: Vec<(Arc<View>, Model)> = Vec::new();
         for step in &steps {
             match step {
-                Step::Apply(entry) => world.apply(&mut list, entry),
+                Step::Apply(entry) => world.apply(&mut model, entry),
                 Step::Crash => {
-                    // Views die with the process.
-                    for (view, list) in held.drain(..) {
-                        compare(&view, &list, KeyRange::all(), list.revision, 0);
+                    // A view does not survive a restart, so check it now.
+                    for (view, model) in held.drain(..) {
+                        compare(&view, &model, KeyRange::all(), model.revision, 0);
                     }
                     world.restart().unwrap();
-                    visible = list.clone();
+                    visible = model.clone();
                 }
                 Step::Hold => {
                     held.push((world.loaded.writer.shared().view(), visible.clone()));
@@ -411,33 +418,32 @@ proptest! {
                     if matches!(other, Step::Publish)
                         || matches!(other, Step::Freeze if world.job.is_none())
                     {
-                        visible = list.clone();
+                        visible = model.clone();
                     }
                     world.step(other).unwrap();
                 }
             }
         }
-        for (view, list) in &held {
-            compare(view, list, KeyRange::all(), list.revision, 0);
+        for (view, model) in &held {
+            compare(view, model, KeyRange::all(), model.revision, 0);
         }
         world.settle();
         let view = world.loaded.writer.shared().view();
-        compare(&view, &list, KeyRange::all(), list.revision, 0);
+        compare(&view, &model, KeyRange::all(), model.revision, 0);
         drop((view, held));
         world.restart().unwrap();
         let view = world.loaded.writer.shared().view();
-        prop_assert_eq!((view.revision(), view.compacted()), (list.revision, list.compacted));
-        for at in [list.compacted.max(1), list.revision] {
-            compare(&view, &list, KeyRange::all(), at, 0);
+        prop_assert_eq!((view.revision(), view.compacted()), (model.revision, model.compacted));
+        for at in [model.compacted.max(1), model.revision] {
+            compare(&view, &model, KeyRange::all(), at, 0);
         }
         let leases: Vec<_> = world.loaded.writer.leases().iter().map(|lease| lease.id).collect();
-        list.leases.sort();
-        prop_assert_eq!(leases, list.leases);
+        model.leases.sort();
+        prop_assert_eq!(leases, model.leases);
     }
 }
 
-/// Steps drawn from a seed.
-fn story(seed: u64) -> Vec<Step> {
+fn random_steps(seed: u64) -> Vec<Step> {
     let mut random = Random::new(seed);
     let mut below = |limit: u64| random.below(limit);
     (0..14)
@@ -465,18 +471,18 @@ fn story(seed: u64) -> Vec<Step> {
         .collect()
 }
 
-/// The machine stops at every operation: the file and the log together hold everything.
+/// Simulates a power loss at each disk operation, and checks that a restart recovers every change.
 fn crash(seed: u64) {
-    let steps = story(seed);
+    let steps = random_steps(seed);
     let run = |storage: &Simulator| {
-        let mut list = List::new();
+        let mut model = Model::new();
         let Ok(mut world) = World::new(Arc::new(storage.clone())) else {
-            return (list, Vec::new());
+            return (model, Vec::new());
         };
         for step in &steps {
             let outcome = match step {
                 Step::Apply(entry) => {
-                    world.apply(&mut list, entry);
+                    world.apply(&mut model, entry);
                     Ok(())
                 }
                 other => world.step(other),
@@ -486,23 +492,23 @@ fn crash(seed: u64) {
                 break;
             }
         }
-        (list, world.log)
+        (model, world.log)
     };
     let whole = Simulator::new(seed);
     run(&whole);
     for stop in 0..whole.operations() {
         let storage = Simulator::new(seed ^ (stop << 20));
         storage.stop_at(stop);
-        let (list, log) = run(&storage);
+        let (model, log) = run(&storage);
         let after = storage.after_power_loss();
         let mut world = World::new(Arc::new(after))
             .unwrap_or_else(|error| panic!("stop at {stop}: {error}\n{}", storage.story()));
         world.log = log;
         world.restart().unwrap();
         let view = world.loaded.writer.shared().view();
-        assert_eq!((view.revision(), view.compacted()), (list.revision, list.compacted));
-        for at in [list.compacted.max(1), list.revision] {
-            compare(&view, &list, KeyRange::all(), at, 0);
+        assert_eq!((view.revision(), view.compacted()), (model.revision, model.compacted));
+        for at in [model.compacted.max(1), model.revision] {
+            compare(&view, &model, KeyRange::all(), at, 0);
         }
         drop(view);
         world.settle();
@@ -510,25 +516,24 @@ fn crash(seed: u64) {
 }
 
 #[test]
-fn after_a_crash_at_any_operation_file_and_log_hold_everything() {
+fn crash_at_any_operation_loses_no_change() {
     each_seed(0..100, crash);
-    // A key deleted and put in one transaction, alone at the revision that is hashed.
+    // In this seed, the hashed revision only deletes a key and puts it again.
     each_seed([5815], crash);
 }
 
 #[test]
-#[ignore = "ten thousand seeds, by hand"]
-fn manual_after_a_crash_at_any_operation_ten_thousand_seeds() {
+#[ignore = "slow: runs ten thousand seeds"]
+fn manual_crash_at_any_operation_loses_no_change_in_ten_thousand_seeds() {
     each_seed(0..10_000, crash);
 }
 
-/// Readers, a writer, commits, a compaction and defragmentations, each on its thread.
 #[test]
-fn readers_go_on_beside_everything() {
-    let folder = tempfile::tempdir().unwrap();
+fn readers_see_whole_transactions_during_commits_compactions_and_defrags() {
+    let dir = tempfile::tempdir().unwrap();
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = Options { create: Some(0o600), ..Options::default() };
-    let db = Db::open(&*storage, &folder.path().join("db"), &options).unwrap();
+    let db = Db::open(&*storage, &dir.path().join("db"), &options).unwrap();
     let Loaded { mut writer, committer, .. } = load(db, options).unwrap();
     let background = Background::start(committer, |_| {}).unwrap();
     let stop = std::sync::atomic::AtomicBool::new(false);
@@ -542,7 +547,7 @@ fn readers_go_on_beside_everything() {
                     assert!(view.revision() >= last, "the revision never goes back");
                     last = view.revision();
                     // Each transaction writes its number to ten keys.
-                    let (found, count) = shown(&view, KeyRange::new(b"k", b"l"), 0, 0);
+                    let (found, count) = read_range(&view, KeyRange::new(b"k", b"l"), 0, 0);
                     assert!(count == 10 || last == 1, "never half a transaction: {count}");
                     assert!(found.windows(2).all(|pair| pair[0].1.3 == pair[1].1.3));
                 }
@@ -575,27 +580,26 @@ fn readers_go_on_beside_everything() {
         committer.commit(job).unwrap();
     }
     drop((writer, committer));
-    let db = Db::open(&*storage, &folder.path().join("db"), &options).unwrap();
+    let db = Db::open(&*storage, &dir.path().join("db"), &options).unwrap();
     let loaded = load(db, options).unwrap();
     assert_eq!(loaded.writer.revision(), 401);
     assert!(loaded.writer.applied().0 >= 390);
 }
 
-/// Until it has the file's name, a copy that fails costs nothing but itself.
 #[test]
-fn a_copy_that_cannot_be_finished_is_given_up() {
-    /// Holds the copy up until a commit has come between, and then has no room for what it carries over.
+fn failed_defrag_removes_its_copy_and_commits_continue() {
+    /// Blocks the copy until a commit has happened, and then fails the catch-up with ENOSPC.
     #[derive(Debug, Default)]
     struct Full {
         copying: AtomicBool,
-        goes_on: AtomicBool,
+        released: AtomicBool,
         full: AtomicBool,
     }
     impl Meddler for Full {
         fn write(&self, path: &Path, _: &[u8]) -> Act {
             if path.extension().is_some_and(|extension| extension == "defrag") {
                 self.copying.store(true, Ordering::SeqCst);
-                while !self.goes_on.load(Ordering::SeqCst) {
+                while !self.released.load(Ordering::SeqCst) {
                     std::thread::yield_now();
                 }
             } else if self.full.load(Ordering::SeqCst) {
@@ -609,7 +613,7 @@ fn a_copy_that_cannot_be_finished_is_given_up() {
     let storage = meddling(Arc::new(memory.clone()), Arc::clone(&full) as Arc<dyn Meddler>);
     let Loaded { mut writer, committer, .. } = open(&*storage).unwrap();
     let background = Background::start(committer, |_| {}).unwrap();
-    // A job once the one before is done.
+    // Puts a key, and returns its job as soon as the previous job is committed.
     let mut job = |key: &[u8]| {
         let mut txn = writer.txn();
         txn.put(key, b"v", 0);
@@ -630,7 +634,7 @@ fn a_copy_that_cannot_be_finished_is_given_up() {
         background.hand(job(b"a")).unwrap();
         let next = job(b"b");
         full.full.store(true, Ordering::SeqCst);
-        full.goes_on.store(true, Ordering::SeqCst);
+        full.released.store(true, Ordering::SeqCst);
         let error = defrag.join().unwrap().unwrap_err().to_string();
         assert!(error.contains("No space left"), "{error}");
         full.full.store(false, Ordering::SeqCst);
@@ -641,14 +645,12 @@ fn a_copy_that_cannot_be_finished_is_given_up() {
     assert_eq!(open(&*storage).unwrap().writer.revision(), 3);
 }
 
-/// Jobs that come without a pause do not keep a compaction from its end, nor one that copies the file
-/// another.
 #[test]
-fn a_compaction_ends_though_commits_never_pause() {
-    let folder = tempfile::tempdir().unwrap();
+fn compaction_finishes_under_constant_writes_and_concurrent_defrags_succeed() {
+    let dir = tempfile::tempdir().unwrap();
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = Options { create: Some(0o600), ..Options::default() };
-    let db = Db::open(&*storage, &folder.path().join("db"), &options).unwrap();
+    let db = Db::open(&*storage, &dir.path().join("db"), &options).unwrap();
     let Loaded { mut writer, mut committer, .. } = load(db, options).unwrap();
     committer.set_pace(Pace { compact_rows: 50, ..Pace::default() });
     let background = Background::start(committer, |_| {}).unwrap();
@@ -659,7 +661,7 @@ fn a_compaction_ends_though_commits_never_pause() {
         writer.publish();
         match writer.freeze() {
             Some(job) => background.hand(job).unwrap(),
-            // One is under way: what comes meanwhile is a few rows, not as many as a processor makes.
+            // A commit is running. Sleep, so that the next batch stays small.
             None => std::thread::sleep(std::time::Duration::from_micros(100)),
         }
     };
@@ -671,7 +673,10 @@ fn a_compaction_ends_though_commits_never_pause() {
     let begun = std::time::Instant::now();
     while writer.shared().finished_compaction() < at {
         put(&mut writer);
-        assert!(begun.elapsed() < std::time::Duration::from_secs(60), "it never ends");
+        assert!(
+            begun.elapsed() < std::time::Duration::from_secs(60),
+            "the compaction did not finish"
+        );
     }
     std::thread::scope(|scope| {
         for _ in 0..3 {
@@ -681,15 +686,14 @@ fn a_compaction_ends_though_commits_never_pause() {
     background.stop().unwrap();
 }
 
-/// What compaction has left nothing of leaves the index without a further change, and a key that was
-/// put again stays.
+/// A key that was put again after its deletion must stay in the index.
 #[test]
-fn an_idle_writer_takes_deleted_keys_out_of_the_index() {
+fn idle_writer_removes_compacted_keys_from_the_index() {
     const KEYS: u64 = 20_000;
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = Options { create: Some(0o600), ..Options::default() };
-    let db = Db::open(&*storage, &folder.path().join("db"), &options).unwrap();
+    let db = Db::open(&*storage, &dir.path().join("db"), &options).unwrap();
     let Loaded { mut writer, mut committer, .. } = load(db, options).unwrap();
     assert_eq!(writer.untidy(), None);
     let mut txn = writer.txn();

@@ -1,7 +1,6 @@
-//! Data directories of servers that were killed: database and log together hold everything.
+//! Replays the data directories of killed servers.
 //!
-//! The directories are real ones, cut to what counts; see tests/fixtures/README.md. With
-//! ETCDKIT_FIXTURES naming a folder of whole ones, all of those are replayed too.
+//! The fixtures are trimmed copies of real directories; see tests/fixtures/README.md.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -15,7 +14,7 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::leasepb::Lease;
 use etcdkit::pb::write::Release;
-use etcdkit::store::{KeyRange, Opening, ReplayError, View, replay};
+use etcdkit::store::{KeyRange, ReplayError, ReplayOptions, View, replay};
 use etcdkit::wal::{self, ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 use serde_json::Value;
@@ -32,7 +31,7 @@ pub(crate) fn base64(text: &str) -> Vec<u8> {
     etcdkit::pb::base64::decode(text).unwrap()
 }
 
-/// Everything a server that was started on a copy answered, and every acknowledged write.
+/// Checks `view` against the recorded responses of a restarted etcd and the acknowledged writes.
 pub(crate) fn holds(view: &View, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
     let json = |file: &str| -> Value {
         serde_json::from_str(&answers(file).unwrap_or_else(|| panic!("{name}: no {file}"))).unwrap()
@@ -40,7 +39,7 @@ pub(crate) fn holds(view: &View, answers: &dyn Fn(&str) -> Option<String>, name:
     let all = json("get-all.json");
     assert_eq!(view.revision(), number(&all["header"]["revision"]), "{name}");
     let mut kvs = all["kvs"].as_array().unwrap().iter();
-    // `get '' --from-key` asks from the key of one zero byte on.
+    // `get '' --from-key` starts at the key `\0`.
     let answer = view
         .range(KeyRange::new(b"\0", b"\0"), 0, 0, |found| {
             let kv = kvs.next().unwrap_or_else(|| panic!("{name}: more keys than the server has"));
@@ -74,15 +73,15 @@ pub(crate) fn holds(view: &View, answers: &dyn Fn(&str) -> Option<String>, name:
     }
 }
 
-/// The same by the command: `ekutl get '' --from-key --replay`.
-fn command_holds(folder: &Path, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
+/// Runs the same check on the output of `ekutl get '' --from-key --replay`.
+fn command_holds(dir: &Path, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
     let output = Command::new(env!("CARGO_BIN_EXE_ekutl"))
         .args(["get", "", "--from-key", "--replay", "-w", "json"])
-        .arg(folder)
+        .arg(dir)
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{name}: {said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{name}: {stderr}");
     let found: Value = serde_json::from_slice(&output.stdout).unwrap();
     let stored: Value = serde_json::from_str(&answers("get-all.json").unwrap()).unwrap();
     assert!(found["kvs"] == stored["kvs"], "{name}: keys");
@@ -98,49 +97,49 @@ fn command_holds(folder: &Path, answers: &dyn Fn(&str) -> Option<String>, name: 
     }
 }
 
-/// A small directory of a killed server, and what that server answered when it was started again.
+/// Returns a killed server's directory, and a reader for that server's responses after a restart.
 pub(crate) fn killed(version: &str) -> (PathBuf, impl Fn(&str) -> Option<String>) {
-    let folder = fixtures::fixture("");
-    let folder = folder.join(format!("killed-{version}"));
-    let answers = folder.clone();
-    (folder, move |file: &str| std::fs::read_to_string(answers.join(file)).ok())
+    let dir = fixtures::fixture("");
+    let dir = dir.join(format!("killed-{version}"));
+    let answers = dir.clone();
+    (dir, move |file: &str| std::fs::read_to_string(answers.join(file)).ok())
 }
 
 #[test]
-fn a_killed_directory_replays_to_what_its_server_answered() {
+fn replay_of_a_killed_server_matches_its_responses_after_restart() {
     for version in ["3.5", "3.7"] {
-        let (folder, answers) = killed(version);
-        let before = listing(&folder);
-        let replayed = replay(&folder, None, Opening::default()).unwrap();
-        assert!(replayed.to > replayed.from + 3, "{version}: the log holds what the file does not");
+        let (dir, answers) = killed(version);
+        let before = listing(&dir);
+        let replayed = replay(&dir, None, ReplayOptions::default()).unwrap();
+        assert!(replayed.to > replayed.from + 3, "{version}: the WAL is ahead of the database");
         holds(&replayed.view, &answers, version);
         drop(replayed);
-        command_holds(&folder, &answers, version);
-        assert_eq!(listing(&folder), before, "{version}: nothing was written");
+        command_holds(&dir, &answers, version);
+        assert_eq!(listing(&dir), before, "{version}: nothing was written");
     }
 }
 
-/// By hand: ETCDKIT_FIXTURES=<folder> cargo test --test it -- --ignored every_directory
+/// Run with `ETCDKIT_FIXTURES=<directory> cargo test --test it -- --ignored every_directory`.
 #[test]
 #[ignore = "needs whole directories of real servers, and tar and zstd: ETCDKIT_FIXTURES"]
-fn manual_every_directory_replays_to_what_its_server_answered() {
+fn manual_every_directory_replays_to_its_recorded_responses() {
     let root = PathBuf::from(std::env::var_os("ETCDKIT_FIXTURES").expect("ETCDKIT_FIXTURES"));
     let mut seen = 0;
     for version in ["3.4.23", "3.5.1", "3.6.14", "3.7.1"] {
         for entry in std::fs::read_dir(root.join(version)).unwrap() {
             let scenario = entry.unwrap().path();
             let name = scenario.display().to_string();
-            let folder = tempfile::tempdir().unwrap();
+            let dir = tempfile::tempdir().unwrap();
             let unpacked = Command::new("tar")
                 .arg("-xf")
                 .arg(scenario.join("data.tar.zst"))
                 .arg("-C")
-                .arg(folder.path())
+                .arg(dir.path())
                 .status()
                 .unwrap();
             assert!(unpacked.success(), "{name}");
-            let before = listing(folder.path());
-            let replayed = replay(folder.path(), None, Opening::default())
+            let before = listing(dir.path());
+            let replayed = replay(dir.path(), None, ReplayOptions::default())
                 .unwrap_or_else(|error| panic!("{name}: {error}"));
             let answers = |file: &str| {
                 let plain = scenario.join(file);
@@ -153,23 +152,23 @@ fn manual_every_directory_replays_to_what_its_server_answered() {
             };
             holds(&replayed.view, &answers, &name);
             drop(replayed);
-            command_holds(folder.path(), &answers, &name);
-            assert_eq!(listing(folder.path()), before, "{name}: nothing was written");
+            command_holds(dir.path(), &answers, &name);
+            assert_eq!(listing(dir.path()), before, "{name}: nothing was written");
             seen += 1;
         }
     }
     assert!(seen > 50, "{seen} directories");
 }
 
-/// Names, lengths and times of all files.
-fn listing(folder: &Path) -> Vec<(PathBuf, u64, std::time::SystemTime)> {
-    let (mut found, mut folders) = (Vec::new(), vec![folder.to_owned()]);
-    while let Some(folder) = folders.pop() {
-        for entry in std::fs::read_dir(folder).unwrap() {
+/// Returns the path, length and modification time of every file.
+fn listing(dir: &Path) -> Vec<(PathBuf, u64, std::time::SystemTime)> {
+    let (mut found, mut dirs) = (Vec::new(), vec![dir.to_owned()]);
+    while let Some(dir) = dirs.pop() {
+        for entry in std::fs::read_dir(dir).unwrap() {
             let entry = entry.unwrap();
             let meta = entry.metadata().unwrap();
             if meta.is_dir() {
-                folders.push(entry.path());
+                dirs.push(entry.path());
             }
             found.push((entry.path(), meta.len(), meta.modified().unwrap()));
         }
@@ -178,36 +177,39 @@ fn listing(folder: &Path) -> Vec<(PathBuf, u64, std::time::SystemTime)> {
     found
 }
 
-/// As a start: what ends the log before its last segment is damage, whatever the database has.
+/// A crash can tear only the last segment, so this is corruption.
 #[test]
-fn a_log_that_is_cut_in_the_middle_is_not_replayed() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = small(folder.path(), Release::V3_7);
+fn truncated_earlier_segment_fails_the_replay() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = small(dir.path(), Release::V3_7);
     options.segment_bytes = 1 << 13;
     served(&options, 1);
     let early = std::fs::read(db_of(&options)).unwrap();
     served(&options, 10);
     std::fs::write(db_of(&options), early).unwrap();
-    assert_eq!(replay(&options.data_dir, None, Opening::default()).unwrap().count().unwrap(), 10);
+    assert_eq!(
+        replay(&options.data_dir, None, ReplayOptions::default()).unwrap().count().unwrap(),
+        10
+    );
     let first = std::fs::OpenOptions::new().write(true).open(segment(&options)).unwrap();
     first.set_len(first.metadata().unwrap().len() - 10).unwrap();
-    let error = replay(&options.data_dir, None, Opening::default()).unwrap_err().to_string();
+    let error = replay(&options.data_dir, None, ReplayOptions::default()).unwrap_err().to_string();
     assert!(error.contains("0000000000000000-0000000000000000.wal: byte "), "{error}");
 }
 
-/// What a crash has torn is told, and not applied, in the place of another entry either.
+/// The torn entry has the index of an earlier entry, and must not replace it.
 #[test]
-fn a_torn_end_is_told() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn torn_tail_is_reported_and_not_applied() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     let early = std::fs::read(db_of(&options)).unwrap();
     let last = served(&options, 2);
     std::fs::write(db_of(&options), early).unwrap();
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let how = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(Release::V3_7) };
-    let folder = options.data_dir.join("member/wal");
-    let mut opened = wal::open(&storage, &folder, Default::default(), 0, &how).unwrap();
+    let dir = options.data_dir.join("member/wal");
+    let mut opened = wal::open(&storage, &dir, Default::default(), 0, &how).unwrap();
     let data = put("tail", &"v".repeat(2000)).encode(7, Release::V3_7);
     let entry = Entry { kind: EntryKind::Normal, term: 3, index: last, data: Some(&data) };
     let at = usize::try_from(opened.summary.end.offset).unwrap();
@@ -217,17 +219,17 @@ fn a_torn_end_is_told() {
     let sector = (at / 512 + 1) * 512;
     damaged[sector..sector + 512].fill(0);
     std::fs::write(segment(&options), damaged).unwrap();
-    let replayed = replay(&options.data_dir, None, Opening::default()).unwrap();
+    let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
     assert_eq!((replayed.to, replayed.count().unwrap()), (last, 2));
     let warning = replayed.warnings.join("; ");
     assert!(warning.contains(&format!("byte {at}: ignored a torn write")), "{warning}");
 }
 
-/// Where the one voter is another, it alone knows what is committed.
+/// Only the voter knows which later entries are committed.
 #[test]
-fn one_without_a_vote_replays_what_is_committed() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn non_voter_replays_only_committed_entries() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     let conf = |kind, node_id, context: &[u8]| {
         ConfChange { id: 0, kind, node_id, context }.encode(Release::V3_7)
@@ -243,17 +245,16 @@ fn one_without_a_vote_replays_what_is_committed() {
     );
     let data = put("tail", "v").encode(7, Release::V3_7);
     crate::server::recover::write(&options, Release::V3_7, EntryKind::Normal, &[&data], false);
-    let replayed = replay(&options.data_dir, None, Opening::default()).unwrap();
+    let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
     assert_eq!(replayed.voters, [7].into());
     assert_eq!((replayed.to, replayed.count().unwrap()), (commit, 1));
 }
 
-/// What is left of a lease is stored from 3.6 on.
 #[test]
-fn a_checkpoint_is_replayed_as_its_release_does() {
+fn lease_checkpoints_are_stored_only_since_3_6() {
     for (release, stored) in [(Release::V3_5, false), (Release::V3_7, true)] {
-        let folder = tempfile::tempdir().unwrap();
-        let options = small(folder.path(), release);
+        let dir = tempfile::tempdir().unwrap();
+        let options = small(dir.path(), release);
         served(&options, 1);
         let grant = InternalRaftRequest {
             lease_grant: Some(LeaseGrantRequest { ttl: 900, id: 5 }),
@@ -266,7 +267,7 @@ fn a_checkpoint_is_replayed_as_its_release_does() {
         };
         let (grant, left) = (grant.encode_to_vec(), left.encode_to_vec());
         crate::server::recover::append(&options, release, EntryKind::Normal, &[&grant, &left]);
-        let replayed = replay(&options.data_dir, None, Opening::default()).unwrap();
+        let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
         let reader = etcdkit::bolt::Reader::open(&*replayed.image).unwrap();
         let bucket = reader.tx().bucket(b"lease").unwrap().unwrap();
         let row = bucket.get(&5_u64.to_be_bytes()).unwrap().unwrap();
@@ -288,10 +289,10 @@ fn database_older_than_the_newest_snapshot_is_replayed_if_the_wal_is_complete() 
     options.snapshot_count = Some(2);
     served(&options, 12);
     std::fs::write(db_of(&options), early).unwrap();
-    let replayed = replay(&options.data_dir, None, Opening::default()).unwrap();
+    let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
     assert_eq!((replayed.count().unwrap(), replayed.view.revision()), (12, 24));
     assert!(replayed.warnings[0].contains("older than the newest snapshot"), "{replayed:?}");
     std::fs::remove_file(segment(&options)).unwrap();
-    let error = replay(&options.data_dir, None, Opening::default()).unwrap_err();
+    let error = replay(&options.data_dir, None, ReplayOptions::default()).unwrap_err();
     assert!(matches!(error, ReplayError::BehindSnapshot { .. }), "{error}");
 }
