@@ -1,22 +1,33 @@
 //! Turns watch responses into whole, consecutive revisions.
+//!
+//! etcd sends a backlog in responses of up to 1,000 revisions, which can exceed a gigabyte. It can
+//! split a response into fragments, but that takes time quadratic in the events per fragment:
+//! minutes of CPU for a deletion of 150,000 keys. The watch therefore asks for fragments only after
+//! it has rejected a response as too large, and only if that response is not a mass deletion.
 
 use std::time::Duration;
 
+use futures_util::stream::{self, LocalBoxStream, StreamExt};
+
 use super::member::Member;
 use crate::backup::Error;
-use crate::client::PinnedWatch;
+use crate::client::{self, Code, PinnedWatch};
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::KeyValue;
 use crate::pb::mvccpb::event::EventType;
 
 /// How long a watch may take to deliver a revision that the member is known to have.
 pub(super) const STALL_TIMEOUT: Duration = Duration::from_secs(60);
+const MAX_RESPONSE_SIZE: usize = 32 << 20;
+/// The most revisions that etcd puts into one response.
+const RESPONSE_REVISIONS: i64 = 1000;
+/// The number of deleted keys from which fragments are too expensive.
+const MASS_DELETION: i64 = 10_000;
+/// A large response is passed on in pieces of about this size, so that change files stay small.
+const PIECE_SIZE: usize = 1 << 20;
 
-pub(super) struct Events<'a> {
-    member: &'a Member,
-    watch: PinnedWatch,
-    assembler: Assembler,
-}
+/// The stream keeps an unfinished read between calls, which makes [`Events::next`] cancel safe.
+pub(super) struct Events<'a>(LocalBoxStream<'a, Result<Revisions, Error>>);
 
 /// The rows of zero or more whole revisions.
 pub(super) struct Revisions {
@@ -31,29 +42,125 @@ impl<'a> Events<'a> {
     /// The watch starts one revision early. Old servers accept a start at the compaction revision,
     /// but omit its deletions. This way they report the compaction instead.
     pub(super) async fn after(member: &'a Member, revision: i64) -> Result<Self, Error> {
-        let watch = member.watch().await?;
-        watch.create(WatchCreateRequest {
-            key: "\0".into(),
-            range_end: "\0".into(),
-            start_revision: revision,
-            fragment: true,
-            ..WatchCreateRequest::default()
+        let reader = Reader {
+            member,
+            watch: open_watch(member, revision, Delivery::Limited).await?,
+            delivery: Delivery::Limited,
+            assembler: Assembler::after(revision),
+            rest: Vec::new(),
+        };
+        let pieces = stream::unfold(reader, |mut reader: Reader<'a>| async move {
+            Some((reader.next().await, reader))
         });
-        Ok(Self { member, watch, assembler: Assembler::after(revision) })
+        Ok(Self(pieces.boxed_local()))
     }
 
     /// This method is cancel safe.
     pub(super) async fn next(&mut self) -> Result<Revisions, Error> {
-        match self.watch.next().await? {
-            Some(reply) if !reply.canceled || reply.compact_revision > 0 => {
-                self.assembler.take(reply)
-            }
-            Some(reply) => {
-                Err(self.member.error(format!("the watch was canceled: {}", reply.cancel_reason)))
-            }
-            None => Err(self.member.error("the watch ended")),
-        }
+        self.0.next().await.expect("the stream has no end")
     }
+}
+
+/// How a watch receives its responses.
+#[derive(Clone, Copy, PartialEq)]
+enum Delivery {
+    /// Whole, and at most [`MAX_RESPONSE_SIZE`]. The other kinds are used for one response only.
+    Limited,
+    Unlimited,
+    Fragments,
+}
+
+async fn open_watch(member: &Member, start: i64, delivery: Delivery) -> Result<PinnedWatch, Error> {
+    let mut watch = member.watch().await?;
+    if delivery == Delivery::Limited {
+        watch.limit_responses(MAX_RESPONSE_SIZE);
+    }
+    watch.create(WatchCreateRequest {
+        key: "\0".into(),
+        range_end: "\0".into(),
+        start_revision: start,
+        fragment: delivery == Delivery::Fragments,
+        ..WatchCreateRequest::default()
+    });
+    Ok(watch)
+}
+
+struct Reader<'a> {
+    member: &'a Member,
+    watch: PinnedWatch,
+    delivery: Delivery,
+    assembler: Assembler,
+    /// The rows of the last response that are not yet passed on.
+    rest: Vec<KeyValue>,
+}
+
+impl Reader<'_> {
+    async fn next(&mut self) -> Result<Revisions, Error> {
+        // Compaction can have removed rows only from the first revision of a response.
+        let Revisions { mut rows, is_backlog } = match std::mem::take(&mut self.rest) {
+            rows if rows.is_empty() => self.read_response().await?,
+            rows => Revisions { rows, is_backlog: false },
+        };
+        self.rest = rows.split_off(first_piece(&rows));
+        Ok(Revisions { rows, is_backlog })
+    }
+
+    async fn read_response(&mut self) -> Result<Revisions, Error> {
+        let reply = loop {
+            match self.watch.next().await {
+                Err(error @ client::Error::Reply { .. })
+                    if error.code() == Code::ResourceExhausted
+                        && self.delivery == Delivery::Limited =>
+                {
+                    self.reopen(self.choose_delivery().await?).await?;
+                }
+                reply => break reply?.ok_or_else(|| self.member.error("the watch ended"))?,
+            }
+        };
+        if reply.canceled && reply.compact_revision == 0 {
+            let problem = format!("the watch was canceled: {}", reply.cancel_reason);
+            return Err(self.member.error(problem));
+        }
+        let is_complete = !reply.fragment && !reply.events.is_empty();
+        let revisions = self.assembler.take(reply)?;
+        if is_complete && self.delivery != Delivery::Limited {
+            self.reopen(Delivery::Limited).await?;
+        }
+        Ok(revisions)
+    }
+
+    /// Chooses how to receive the response that was too large.
+    async fn choose_delivery(&self) -> Result<Delivery, Error> {
+        let (member, before) = (self.member, self.assembler.revision);
+        let after = member.probe().await?.revision.min(before + RESPONSE_REVISIONS);
+        if after <= before {
+            // The response only repeated the revision at which the watch started.
+            return Ok(Delivery::Limited);
+        }
+        let count = async |revision: i64| {
+            member.count_keys(revision).await?.ok_or(Error::Compacted(before + 1))
+        };
+        let deleted = count(before).await? - count(after).await?;
+        Ok(if deleted >= MASS_DELETION { Delivery::Unlimited } else { Delivery::Fragments })
+    }
+
+    async fn reopen(&mut self, delivery: Delivery) -> Result<(), Error> {
+        self.watch = open_watch(self.member, self.assembler.revision + 1, delivery).await?;
+        self.delivery = delivery;
+        // This watch does not start early, so its first response counts as a backlog.
+        self.assembler.announced = i64::MAX;
+        Ok(())
+    }
+}
+
+/// Returns the number of leading rows that make whole revisions of about [`PIECE_SIZE`].
+fn first_piece(rows: &[KeyValue]) -> usize {
+    let mut size = 0;
+    let last = rows.windows(2).position(|pair| {
+        size += pair[0].key.len() + pair[0].value.len();
+        size >= PIECE_SIZE && pair[0].mod_revision != pair[1].mod_revision
+    });
+    last.map_or(rows.len(), |index| index + 1)
 }
 
 struct Assembler {
@@ -142,6 +249,19 @@ mod tests {
         assert!(take(&mut assembler, &[], false).unwrap().is_empty());
         assert_eq!(take(&mut assembler, &[6, 7], false).unwrap(), [6, 6, 6, 7]);
         assert!(matches!(take(&mut assembler, &[7], false), Err(Error::Member(_))));
+    }
+
+    #[test]
+    fn a_piece_ends_between_revisions() {
+        let value = vec![0_u8; PIECE_SIZE / 2];
+        let row = |mod_revision| KeyValue {
+            mod_revision,
+            value: value.clone().into(),
+            ..Default::default()
+        };
+        assert_eq!(first_piece(&[1, 2, 2, 2, 3].map(row)), 4);
+        assert_eq!(first_piece(&[1, 1, 1].map(row)), 3);
+        assert_eq!(first_piece(&[]), 0);
     }
 
     #[test]

@@ -89,6 +89,13 @@ impl Member {
     }
 
     /// Returns `None` if the revision is compacted.
+    pub(super) async fn count_keys(&self, revision: i64) -> Result<Option<i64>, Error> {
+        let request = RangeRequest { range_end: "\0".into(), ..count_at(revision) };
+        let reply = unless_compacted(self.client.within(SCAN_TIMEOUT).range(request).await)?;
+        Ok(reply.map(|reply| reply.count))
+    }
+
+    /// Returns `None` if the revision is compacted.
     pub(super) async fn hash(&self, revision: i64) -> Result<Option<Hash>, Error> {
         let client = self.client.within(SCAN_TIMEOUT);
         let reply = unless_compacted(client.hash_kv(HashKvRequest { revision }).await)?;

@@ -36,6 +36,13 @@ impl PinnedWatch {
         ConnectionId(self.0.stub.conn.clone())
     }
 
+    /// Lowers the largest accepted response. Call this before [`PinnedWatch::create`].
+    pub(crate) fn limit_responses(&mut self, bytes: usize) {
+        let mut stub = self.0.stub.clone();
+        stub.max_reply = stub.max_reply.min(bytes);
+        self.0 = Duplex::new(stub);
+    }
+
     pub(crate) fn create(&self, request: WatchCreateRequest) {
         self.0.send(WatchRequest { request_union: Some(RequestUnion::CreateRequest(request)) });
     }
