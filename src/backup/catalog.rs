@@ -111,6 +111,16 @@ impl Backup {
         self.chains.len() - 1
     }
 
+    /// Returns whether `prune` has begun to remove the chain at `index` since it was loaded.
+    pub(super) fn is_pruned_since(&self, index: usize) -> Result<bool, Error> {
+        let Chain { store, name, number, head, .. } = &self.chains[index];
+        if head.is_none() || index + 1 == self.chains.len() {
+            return Ok(false);
+        }
+        let current = Chain::load(store.clone(), name.clone(), *number)?;
+        Ok(current.is_pruned() || current.head.is_none())
+    }
+
     /// Adds the last restorable revision to an error about damage in the chain at `index`.
     pub(super) fn explain(&self, error: Error, index: usize) -> Error {
         let Error::Damaged(problem) = error else { return error };
@@ -120,17 +130,22 @@ impl Backup {
                 Ok(None) => continue,
                 Err(error) => return Error::Damaged(format!("{problem}; {error}")),
             };
-            return Error::Damaged(format!(
-                "{problem}; the last restorable revision is {revision}\n\
-                 hint: run `ekutl backup restore` with --chain {} --to-rev {revision}",
-                chain.name
-            ));
+            return Error::Damaged(with_last_restorable(&problem, chain, revision));
         }
         Error::Damaged(format!(
             "{problem}; there is no restorable revision before it\n\
              hint: `ekutl backup verify` checks every chain"
         ))
     }
+}
+
+/// Adds to `problem` what can be restored instead.
+pub(super) fn with_last_restorable(problem: &str, chain: &Chain, revision: i64) -> String {
+    format!(
+        "{problem}; the last restorable revision is {revision}\n\
+         hint: run `ekutl backup restore` with --chain {} --to-rev {revision}",
+        chain.name
+    )
 }
 
 /// Returns whether a chain never got its head, as opposed to having lost it.

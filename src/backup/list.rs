@@ -55,8 +55,11 @@ impl Backup {
     /// Checks that all files are present, without reading them.
     pub(crate) fn list(&self) -> Result<Listing, Error> {
         let mut listing = Listing::new(self);
-        for chain in &self.chains {
-            listing.add(chain, chain.survey()?, None);
+        for (index, chain) in self.chains.iter().enumerate() {
+            let extent = chain.survey()?;
+            if extent.problem.is_none() || !self.is_pruned_since(index)? {
+                listing.add(chain, extent, None);
+            }
         }
         Ok(listing)
     }

@@ -17,7 +17,7 @@ impl Backup {
     ) -> Result<Listing, Error> {
         let mut listing = Listing::new(self);
         let (mut before, total) = (0, self.chains.iter().map(Chain::bytes).sum());
-        for chain in &self.chains {
+        for (index, chain) in self.chains.iter().enumerate() {
             let progress = |done, _| progress(before + done, total);
             match finding(compare(chain, temporary, &progress))? {
                 Ok((hashes, mismatch)) => {
@@ -29,6 +29,7 @@ impl Backup {
                     );
                     listing.problems.extend(mismatch);
                 }
+                Err(_) if self.is_pruned_since(index)? => {}
                 Err(problem) => {
                     let extent = Extent { problem: Some(problem), ..chain.scan(&progress)? };
                     listing.add(chain, extent, None);

@@ -54,9 +54,12 @@ impl Store for Directory {
     fn write(&self, name: &str, content: &mut dyn Read) -> Result<u64, Error> {
         self.at(name, |path| {
             create_directory(parent_of(path))?;
-            let mut file = AtomicFile::create(path)?;
-            let size = io::copy(content, &mut file)?;
-            file.commit().map(|()| size)
+            let written = AtomicFile::create(path).and_then(|mut file| {
+                let size = io::copy(content, &mut file)?;
+                file.commit().map(|()| size)
+            });
+            // Each attempt at a snapshot has its own directory. This removes only an empty one.
+            written.inspect_err(|_| drop(fs::remove_dir(parent_of(path))))
         })
     }
 
@@ -86,5 +89,19 @@ fn unless<T>(kind: ErrorKind, result: io::Result<T>) -> io::Result<Option<T>> {
     match result {
         Err(error) if error.kind() == kind => Ok(None),
         other => other.map(Some),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failed_write_leaves_no_directory() {
+        let root = tempfile::tempdir().unwrap();
+        let store = Directory(root.path().to_owned());
+        let mut unreadable = File::open(root.path()).unwrap();
+        assert!(store.write("chain/snapshot", &mut unreadable).is_err());
+        assert!(store.list("").unwrap().is_empty());
     }
 }

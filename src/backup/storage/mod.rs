@@ -10,4 +10,6 @@ mod store;
 
 pub(super) use location::open;
 pub(crate) use location::{Environment, RemoteFile, is_url};
+#[cfg(test)]
+pub(super) use store::Download;
 pub(super) use store::Store;

@@ -34,6 +34,8 @@ fn prune_removes_only_old_chains_and_its_own_files() {
     forge(&setup, "b/chain-*1-*/head", b"\x08\x02\x12", b"\x08\x04\x12");
     setup.run("rm b/chain-*1-*/0000000001.changes");
     assert_eq!(setup.reasons().len(), 3);
+    // A killed recorder can leave an empty directory or a temporary file.
+    setup.run("mkdir b/chain-00000003-00000000; cd b/chain-00000002-*; touch etcdkit-a1B2c3.part");
     setup.expect(0, "ekutl backup prune b --keep 0 --keep-for 0s", "Removed 3 chains");
     assert_eq!(
         setup.run("ls b/notes; ls b/chain-*1-*; ls b | wc -l | xargs"),
