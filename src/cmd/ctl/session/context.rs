@@ -160,6 +160,10 @@ impl Context {
                 let is_secret = matches!(&*name, "PASSWORD" | "AUTH_JWT_TOKEN");
                 if self.voice == Voice::Ours && is_secret && !value.is_empty() {
                     value = "***".to_owned();
+                } else if self.voice == Voice::Ours
+                    && let ("USER", Some((user, _))) = (&*name, value.split_once(':'))
+                {
+                    value = format!("{user}:***");
                 }
                 text.push_str(&format!("{PREFIX}_{name}={value}\n"));
             }
