@@ -1,5 +1,6 @@
 //! Chooses the chain and the revision for a restore.
 
+use super::catalog::with_last_restorable;
 use super::chain::Chain;
 use super::error::finding;
 use super::format::{Header, Mark, reason};
@@ -111,7 +112,7 @@ impl Backup {
                 return Err(ambiguous(&time.to_string(), &self.chains[older], &self.chains[index]));
             }
         }
-        let selection = self.time_in(index, time)?;
+        let mut selection = self.time_in(index, time)?;
         // The previous chain kept recording while this chain's snapshot was stored.
         if selection.imprecision.is_some()
             && let Some((older, other)) = begun().nth(1)
@@ -120,7 +121,21 @@ impl Backup {
             && let Ok(earlier) = finding(self.time_in(older, time))?
             && (earlier.imprecision.is_none() || earlier.point.revision > selection.point.revision)
         {
-            return Ok(earlier);
+            selection = earlier;
+        }
+        let (chain, revision) = (&self.chains[selection.index], selection.point.revision);
+        // After a change of history, the revision numbers of the two chains are unrelated.
+        if time.0 > chain.head()?.state.time
+            && let Some(Chain { head: Some(next), .. }) = self.chains.get(index + 1)
+            && next.origin.reason != reason::HISTORY_CHANGED
+            && next.origin.revision - 1 > revision
+        {
+            let problem = format!(
+                "{time} is in a gap: the backup lacks revisions {} to {}",
+                revision + 1,
+                next.origin.revision - 1
+            );
+            return Err(Error::Invalid(with_last_restorable(&problem, chain, revision)));
         }
         Ok(selection)
     }

@@ -19,13 +19,15 @@ use crate::backup::catalog::chain_in;
 use crate::backup::chain::Chain;
 use crate::backup::format::{Header, reason};
 use crate::backup::storage::{self, Store};
-use crate::backup::{Backup, Environment, Error};
+use crate::backup::{Backup, Environment, Error, Time};
 use crate::client::{self, Client};
 use crate::pb::errors;
 
 /// How long a stop waits for the last upload.
 const STOP_TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(5);
+/// A chain that was written this recently may still have a recorder with the default interval.
+const ACTIVE_PERIOD: Duration = Duration::from_secs(12);
 
 pub(crate) struct Settings {
     /// The longest time between two uploads. It must not be zero.
@@ -210,6 +212,12 @@ impl Recorder {
     ) -> Result<Header, Error> {
         let mut plan = Plan { number: 1, reason: reason::FIRST, history: None };
         if let Some(chain) = self.newest_chain().await? {
+            if let Some(head) = &chain.head
+                && ![Some(member.cluster_id), memory.cluster_id]
+                    .contains(&Some(head.origin.cluster_id))
+            {
+                self.check_abandoned(head).await?;
+            }
             plan.number = chain.number + 1;
             plan.reason = match self.continues(member, &chain).await {
                 Ok(true) => {
@@ -228,6 +236,22 @@ impl Recorder {
         }
         let sealed = self.clone().snapshot(member.clone(), plan).await?;
         self.begin_chain(sealed, memory).await
+    }
+
+    /// Fails if a process still records the other cluster, whose chain ended with `head`.
+    async fn check_abandoned(self: &Arc<Self>, head: &Header) -> Result<(), Error> {
+        let age = Time::now().since(Time(head.state.time));
+        let deadline = Instant::now() + ACTIVE_PERIOD.saturating_sub(age);
+        while Instant::now() < deadline {
+            sleep(Duration::from_millis(500)).await;
+            if let Some(Chain { head: Some(current), .. }) = self.newest_chain().await?
+                && current.origin.cluster_id == head.origin.cluster_id
+                && current != *head
+            {
+                return Err(shared_location(head));
+            }
+        }
+        Ok(())
     }
 
     /// Prepares to extend `chain`, or returns the reason to start a new one.
@@ -280,15 +304,19 @@ impl Recorder {
                 return Ok(());
             };
             if cluster_id.is_some_and(|ours| ours != head.origin.cluster_id) {
-                return Err(Error::Invalid(format!(
-                    "another process writes the cluster {:x} to this location\n\
-                     hint: give each cluster its own location",
-                    head.origin.cluster_id
-                )));
+                return Err(shared_location(&head));
             }
             previous = Some(head);
         }
     }
+}
+
+fn shared_location(other: &Header) -> Error {
+    Error::Invalid(format!(
+        "another process writes the cluster {:x} to this location\n\
+         hint: give each cluster its own location",
+        other.origin.cluster_id
+    ))
 }
 
 /// Returns whether the error needs an operator. Storage that has worked is assumed to return.

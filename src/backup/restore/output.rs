@@ -67,16 +67,7 @@ impl Backup {
                 FALLBACK_TTL.max(min_ttl)
             ));
         }
-        let mut later = self.chains[selection.index + 1..].iter().flat_map(|chain| &chain.head);
-        if matches!(target, Target::Revision(_))
-            && let Some(head) = later.find(|head| head.origin.reason == reason::HISTORY_CHANGED)
-        {
-            warnings.push(format!(
-                "this revision is from before the cluster was restored or replaced, which the \
-                 backup noticed at {}",
-                Time(head.origin.time)
-            ));
-        }
+        warnings.extend(self.history_warning(target, selection.index, selection.point.revision));
         Ok(Restored {
             revision: selection.point.revision,
             chain: chain.name.clone(),
@@ -92,5 +83,37 @@ impl Backup {
             size_bytes: length + trailer::LENGTH,
             warnings,
         })
+    }
+
+    /// Warns if the user may have meant the other side of a change of history.
+    fn history_warning(&self, target: Target, index: usize, revision: i64) -> Option<String> {
+        let (earlier, later) = (&self.chains[..index], &self.chains[index + 1..]);
+        match target {
+            Target::Revision(_) => {
+                let mut origins = later.iter().flat_map(|chain| &chain.head).map(|it| &it.origin);
+                let change = origins.find(|origin| origin.reason == reason::HISTORY_CHANGED)?;
+                Some(format!(
+                    "this revision is from before the cluster was restored or replaced, which the \
+                     backup noticed at {}",
+                    Time(change.time)
+                ))
+            }
+            // A cluster that lost its data and started empty is recorded like any other.
+            Target::Latest => {
+                let history = &self.chains[index].head.as_ref()?.origin.history;
+                let mut heads = earlier.iter().rev().flat_map(|chain| &chain.head);
+                let other = heads.find(|head| {
+                    head.origin.history != *history && head.state.revision > revision
+                })?;
+                Some(format!(
+                    "the cluster was restored or replaced after {}; {} has its earlier data, up to \
+                     revision {}",
+                    Time(other.state.time),
+                    other.origin.name,
+                    other.state.revision
+                ))
+            }
+            Target::Time(_) => None,
+        }
     }
 }

@@ -100,7 +100,9 @@ fn restores_equal_the_cluster_after_failures() {
     let shared = load.clone();
     let states = site.runtime.spawn(async move { shared.run(&client).await });
     load.advance(60);
-    site.kill((0..3).find(|at| site.status(*at).leader == site.id(*at)).unwrap_or(0));
+    // The recorder follows the first endpoint, so it loses its member with the leader.
+    site.lead(0);
+    site.kill(0);
     load.advance(20);
     // The second pause is long enough for a compaction to overtake the backup.
     for pause in [10, 70] {
@@ -145,6 +147,11 @@ fn check_restore(site: &Site, version: &str, exports: &str, revision: i64, keys:
     ));
     let report: Value = serde_json::from_str(&report).unwrap();
     assert_eq!(report["revision"], revision);
+    let status = format!("{} snapshot status out.db -w json", binary(version, "etcdutl").display());
+    let status: Value =
+        serde_json::from_str(&site.shell(&format!("{status} 2>/dev/null"))).unwrap();
+    // etcdutl reports 0 for a database without rows.
+    assert_eq!(status["revision"].as_i64().unwrap().max(1), revision);
     let estimated = report["estimated_leases"].as_array().unwrap();
     let is_estimated = |id: i64| estimated.contains(&format!("{id:016x}").into());
     let ids = keys.iter().map(|key| key.lease).filter(|id| *id != 0).chain([KEYLESS]);
@@ -169,6 +176,8 @@ fn check_restore(site: &Site, version: &str, exports: &str, revision: i64, keys:
         );
         let current = client.range(all_keys(0)).await.unwrap().kvs;
         assert!(current.iter().all(|key| keys.contains(key)), "revision {revision}");
+        let mut lasting = keys.iter().filter(|key| key.lease == 0 || ttl(key.lease) > 1000);
+        assert!(lasting.all(|key| current.contains(key)), "revision {revision}");
         for (&id, &ttl) in expected.iter().filter(|(_, ttl)| **ttl > 1000) {
             let lease =
                 client.lease_time_to_live(LeaseTimeToLiveRequest { id, keys: true }).await.unwrap();

@@ -22,7 +22,14 @@ macro_rules! scenarios {
     )*};
 }
 
-scenarios!(large_revisions, compactions, replaced_history, auth_changes, leases);
+scenarios!(
+    large_revisions,
+    oversized_responses,
+    compactions,
+    replaced_history,
+    auth_changes,
+    leases
+);
 
 fn on_each_etcd(scenario: fn(&mut Setup)) {
     std::thread::scope(|threads| {
@@ -33,7 +40,7 @@ fn on_each_etcd(scenario: fn(&mut Setup)) {
     });
 }
 
-/// The deletion is larger than a watch response and than a change file.
+/// The deletion is larger than a change file.
 fn large_revisions(setup: &mut Setup) {
     setup.run("once");
     let long = "k".repeat(10_000);
@@ -44,9 +51,43 @@ fn large_revisions(setup: &mut Setup) {
     setup.write(vec![put("z", "1", 0), delete("0", "a"), put("b", "2", 0)]);
     setup.run("once");
     assert_eq!(setup.restore("")["changes"], 1002);
+    assert_same_hash(setup);
+    setup.run("ekutl verify out.db");
+}
+
+fn assert_same_hash(setup: &Setup) {
     let expected = setup.json("ekctl endpoint hashkv")[0]["HashKV"]["hash"].as_u64().unwrap();
     assert_eq!(setup.json("ekutl hashkv out.db")["hash"], expected);
-    setup.run("ekutl verify out.db");
+}
+
+/// A backlog of puts, and then one deletion, each exceed the recorder's limit for a response.
+fn oversized_responses(setup: &mut Setup) {
+    setup.run("once");
+    let long = "k".repeat(3300);
+    for batch in 0..104 {
+        setup.write((0..100).map(|key| put(&format!("{batch}/{key}{long}"), "", 0)).collect());
+    }
+    setup.run("once");
+    let files = setup.run("ls b/*/*.changes").lines().count();
+    assert!(files >= 8, "the backlog is stored in only {files} files");
+    // The later runs begin by receiving the deletion again.
+    setup.run("ekctl del 0 a; once; once; ekctl put a 107; once");
+    assert_eq!(setup.restore("")["changes"], 20_801);
+    assert_same_hash(setup);
+}
+
+/// etcd would need minutes to split either response into fragments.
+#[test]
+#[ignore = "needs real etcd"]
+fn many_small_events_do_not_stall_the_watch() {
+    let setup = Setup::on(servers(&["3.7.1", "3.6.14", "3.5.1"]).remove(0).1);
+    setup.run("once");
+    for batch in 0..1000 {
+        setup.write((0..128).map(|key| put(&format!("{batch}/{key}"), "", 0)).collect());
+    }
+    setup.run("once; ekctl del 0 a; once");
+    assert_eq!(setup.restore("")["changes"], 256_000);
+    assert_same_hash(&setup);
 }
 
 fn compactions(setup: &mut Setup) {
@@ -71,8 +112,11 @@ fn compactions(setup: &mut Setup) {
         "ekutl backup restore b --to-rev 7 --out x",
         "restorable revision before it is 6",
     );
-    let restored = setup.restore(&format!("--to-time {between}"));
-    assert_eq!((&restored["revision"], &restored["imprecise"]), (&6.into(), &true.into()));
+    setup.expect(
+        1,
+        &format!("ekutl backup restore b --to-time {between} --out x"),
+        "lacks revisions 7 to 7; the last restorable revision is 6",
+    );
 
     // Without keys, the revision is only in the compaction mark.
     setup.run("ekctl del '' --from-key; ekctl compact 9 --physical; once; ekctl put f 10; once");
@@ -100,6 +144,7 @@ fn replaced_history(setup: &mut Setup) {
     setup.restart("rm -r data; cp -a earlier data");
     setup.run("once; ekctl put b third; once");
     setup.assert_equals_server("b", 3);
+    setup.expect(0, "ekutl get b b", "has its earlier data, up to revision 5");
     setup.expect(1, "ekutl backup restore b --to-rev 3 --out x", "revision 3 is ambiguous");
     setup.restore("--to-rev 3 --chain 1");
     assert_eq!(
@@ -111,7 +156,8 @@ fn replaced_history(setup: &mut Setup) {
 fn auth_changes(setup: &mut Setup) {
     setup.run("once; ekctl put a 2; ekctl user add root:pw; ekctl role add root; ekctl user grant-role root root; once; once");
     assert_eq!(setup.reasons(), ["first", "auth-changed"]);
-    let recorder = setup.record("--user root:pw");
+    let recorder = setup.record("--user root:pw --debug");
+    assert!(setup.log().contains("USER=root:***\n") && !setup.log().contains(":pw"));
     let shows =
         |text: &str| eventually(text, || setup.run("ekutl auth show b -w json").contains(text));
     setup.run("ekctl auth enable");
@@ -196,6 +242,19 @@ fn a_second_writer_stands_by_and_takes_over() {
     }
     setup.write(vec![put("b", "", 0)]);
     setup.wait();
+    assert_eq!(setup.reasons(), ["first"]);
+    setup.assert_equals_server("b", 0);
+}
+
+#[test]
+fn another_cluster_cannot_take_over_from_a_running_recorder() {
+    let setup = Setup::new();
+    setup.run("ekctl put a mine");
+    let recorder = setup.record("");
+    let other = "ekd run --initial-cluster-token other -- ekctl backup run b --once";
+    setup.expect(1, other, "give each cluster its own location");
+    setup.wait();
+    recorder.stop();
     assert_eq!(setup.reasons(), ["first"]);
     setup.assert_equals_server("b", 0);
 }
