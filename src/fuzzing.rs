@@ -2,6 +2,7 @@
 
 use crate::bolt::{Metas, Reader, check};
 use crate::disk::Memory;
+use crate::pb::write::varint;
 use crate::schema;
 use crate::snap::{self, Snap};
 use crate::wal::{self, Cursor, Segment, SegmentName, Start, Wal};
@@ -79,14 +80,6 @@ pub fn snap(bytes: &[u8]) {
             let _ = snap.store();
         }
     }
-}
-
-fn varint(out: &mut Vec<u8>, mut value: u64) {
-    while value > 127 {
-        out.push(value as u8 | 128);
-        value >>= 7;
-    }
-    out.push(value as u8);
 }
 
 /// The first byte chooses a bucket, the second how much is the key.

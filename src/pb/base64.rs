@@ -14,7 +14,7 @@ pub fn write(out: &mut dyn Write, bytes: &[u8]) -> io::Result<()> {
     let mut text = [0; 1024];
     for chunk in bytes.chunks(text.len() / 4 * 3) {
         let length = ENGINE.encode_slice(chunk, &mut text).map_err(io::Error::other)?;
-        out.write_all(&text[..length])?;
+        out.write_all(text.split_at(length).0)?;
     }
     Ok(())
 }
@@ -27,7 +27,7 @@ pub fn decode(text: &str) -> Option<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn every_length_of_the_last_group() {
+    fn pads_the_last_group() {
         for (bytes, text) in [
             (&b""[..], ""),
             (b"f", "Zg=="),

@@ -1,13 +1,13 @@
-//! Every message's fields in order of declaration: what prost's types do not tell at run time.
+//! Field tables for each message, which prost's types do not provide at run time.
 //!
-//! The text form that the log dump prints goes by this order, whatever order the bytes have.
+//! The protobuf text format prints fields in the order of these tables.
 
 /// A message type.
 #[derive(Debug)]
 pub struct Message {
     /// Full name, `package.Name`.
     pub name: &'static str,
-    /// In order of declaration, not of number.
+    /// The fields in declaration order.
     pub fields: &'static [Field],
 }
 
@@ -18,13 +18,13 @@ pub struct Field {
     pub name: &'static str,
     pub kind: Kind,
     pub repeated: bool,
-    /// The `oneof` it belongs to, by number from 1; 0 for none. Of its fields the last one set counts.
+    /// The field's `oneof`, numbered from 1, or 0 if it has none.
     pub oneof: u8,
-    /// Whether a zero or empty value that is there differs from none: the text form shows it.
+    /// Whether the field tracks presence. If so, the text format prints it even when it is zero.
     pub explicit: bool,
 }
 
-/// What a field holds; the scalars that etcd's files use.
+/// The field types that etcd's files use.
 #[derive(Debug, Clone, Copy)]
 pub enum Kind {
     Int,
@@ -36,14 +36,14 @@ pub enum Kind {
     Message(&'static Message),
 }
 
-/// An enumeration: its values by number.
+/// The numbers and names of an enum's values.
 #[derive(Debug)]
 pub struct Enum {
     pub values: &'static [(i32, &'static str)],
 }
 
 impl Enum {
-    /// The name of `number`, or none where this version's schema has no such value.
+    /// Returns the name of `number`, or `None` if the schema has no such value.
     pub fn name(&self, number: i32) -> Option<&'static str> {
         self.values.iter().find(|(value, _)| *value == number).map(|(_, name)| *name)
     }

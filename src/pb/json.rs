@@ -1,17 +1,16 @@
-//! A message as JSON, written from wire bytes: fields by their names in the order of the wire.
+//! Converts an encoded protobuf message to JSON.
 //!
 //! ```text
 //!  {"header":{"ID":9},"put":{"key":"Zm9v","value":"YmFy"}}
 //! ```
 //!
-//! Bytes are base64 and numbers are numbers, as `etcdctl -w json` has them; enums are names. What
-//! is absent is left out. Repeated fields are lists. The new password of a password change is replaced
-//! by `<value removed>`, as in the text form. Fields that nobody knows come last, as
+//! As in `etcdctl -w json`, bytes are base64 and integers are JSON numbers. Enums are names, and
+//! absent fields are omitted. The new password of a password change is replaced by `<value
+//! removed>`. Unknown fields come last, with their number and wire type:
 //!
 //! ```text
 //!  "unknown":[{"field":2000,"wire":2,"data":"Cgdu.."},{"field":77,"wire":0,"number":5}]
 //! ```
-//! by number and wire type; `data` is base64 of bytes (wire type 2) or of a whole group, its tags left out.
 
 use serde::{Deserialize, Deserializer};
 
@@ -19,7 +18,7 @@ use super::fields::{ETCDSERVERPB_AUTHUSERCHANGEPASSWORDREQUEST as PASSWORD, Fiel
 use super::text::{decimal, enum_number};
 use super::wire::{BYTES, FIXED32, FIXED64, MAX_DEPTH, VARINT, Wire};
 
-/// For `deserialize_with`: Go writes an empty list as `null` and reads `null` as nothing.
+/// Deserializes `null` as the default value, because Go writes an empty list as `null`.
 pub fn null_is_default<'de, D, T>(from: D) -> Result<T, D::Error>
 where
     D: Deserializer<'de>,
@@ -28,7 +27,7 @@ where
     Ok(Option::deserialize(from)?.unwrap_or_default())
 }
 
-/// Appends a message that [`super::wire::check`] has accepted; of any other, what can be read.
+/// Appends a message as JSON. If [`super::wire::check`] rejects it, only the readable part appears.
 pub fn write(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
     write_within(out, message, bytes, MAX_DEPTH);
 }
@@ -37,9 +36,9 @@ fn write_within(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], dept
     out.push(b'{');
     let mut first = true;
     if let Some(depth) = depth.checked_sub(1) {
-        for (place, field) in message.fields.iter().enumerate() {
-            // A walk for each field that is there: requests have few.
-            let present = |bytes| occurrences(message, bytes, place).next().is_some();
+        for (index, field) in message.fields.iter().enumerate() {
+            // This scans the message once per field, which is cheap because requests have few.
+            let present = |bytes| occurrences(message, bytes, index).next().is_some();
             if !present(bytes) {
                 continue;
             }
@@ -48,15 +47,15 @@ fn write_within(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], dept
             }
             string(out, field.name);
             out.push(b':');
-            values(out, message, field, place, bytes, depth);
+            values(out, message, field, index, bytes, depth);
         }
         unknown(out, message, bytes, first);
     }
     out.push(b'}');
 }
 
-/// Appends the fields that `message` does not have, if there are any; no schema of ours has a field
-/// of the name.
+/// Appends the `unknown` list, if there are unknown fields. No etcd message has a field of that
+/// name.
 fn unknown(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], first: bool) {
     let mut wire = Wire::new(bytes);
     let start = out.len();
@@ -92,7 +91,7 @@ fn unknown(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8], first: bo
     }
 }
 
-/// What a field holds whose bytes, tag included, these are.
+/// Returns the value of an encoded field. `field` includes the tag.
 fn content(field: &[u8]) -> Option<Value<'_>> {
     let mut wire = Wire::new(field);
     let tag = wire.tag().ok()??;
@@ -102,7 +101,7 @@ fn content(field: &[u8]) -> Option<Value<'_>> {
         VARINT => wire.varint().ok().map(Value::Number),
         FIXED32 => Some(Value::Number(u32::from_le_bytes(*rest.first_chunk()?).into())),
         FIXED64 => Some(Value::Number(u64::from_le_bytes(*rest.first_chunk()?))),
-        // The tag that ends a group is as long as the one that begins it.
+        // A group's start and end tags have the same length. Neither is part of the value.
         _ => rest.get(..rest.len().checked_sub(wire.at())?).map(Value::Bytes),
     }
 }
@@ -112,11 +111,11 @@ enum Value<'a> {
     Bytes(&'a [u8]),
 }
 
-/// The values of one field on the wire.
+/// Returns each encoded value of the field at `index` in `message.fields`.
 fn occurrences<'a>(
     message: &'static Message,
     bytes: &'a [u8],
-    place: usize,
+    index: usize,
 ) -> impl Iterator<Item = Value<'a>> {
     let mut wire = Wire::new(bytes);
     let mut packed = Vec::new();
@@ -127,7 +126,7 @@ fn occurrences<'a>(
             }
             let tag = wire.tag().ok()??;
             match message.field(tag.number) {
-                Some((found, field)) if found == place => match field.kind {
+                Some((found, field)) if found == index => match field.kind {
                     Kind::Text | Kind::Bytes | Kind::Message(_) => {
                         return Some(Value::Bytes(wire.bytes(tag).ok()?));
                     }
@@ -146,19 +145,19 @@ fn values(
     out: &mut Vec<u8>,
     message: &'static Message,
     field: &'static Field,
-    place: usize,
+    index: usize,
     bytes: &[u8],
     depth: usize,
 ) {
     if std::ptr::eq(message, &PASSWORD) && field.name == "password" {
         string(out, "<value removed>");
     } else if !field.repeated {
-        if let Some(last) = occurrences(message, bytes, place).last() {
+        if let Some(last) = occurrences(message, bytes, index).last() {
             value(out, field, last, depth);
         }
     } else {
         out.push(b'[');
-        for (nth, each) in occurrences(message, bytes, place).enumerate() {
+        for (nth, each) in occurrences(message, bytes, index).enumerate() {
             if nth > 0 {
                 out.push(b',');
             }
@@ -225,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_is_one_object() {
+    fn request_is_one_object() {
         // put{key foo}, header{ID 9, username "\n\xff"}.
         let bytes =
             [&[0x22, 5, 0x0a, 3, b'f', b'o', b'o'][..], &[0xa2, 6, 6, 8, 9, 0x12, 2, b'\n', 0xff]]
@@ -238,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_knows_is_shown_by_number() {
+    fn unknown_fields_are_shown_by_number() {
         // Tags of fields 500 to 504: varint, bytes, 4 bytes, 8 bytes, a group with {1: 7} in it.
         for (bytes, want) in [
             (&[0xa0, 0x1f, 5][..], r#"{"field":500,"wire":0,"number":5}"#),
@@ -248,7 +247,7 @@ mod tests {
             (&[0xc3, 0x1f, 8, 7, 0xc4, 0x1f], r#"{"field":504,"wire":3,"data":"CAc="}"#),
         ] {
             assert_eq!(json(bytes), format!(r#"{{"unknown":[{want}]}}"#));
-            // put{77 of it}, and the same beside a field that is known: both come after it.
+            // Unknown fields follow the known ones, in the request and in its put.
             let put = [&[0x22, bytes.len() as u8 + 3, 0x0a, 1, b'k'], bytes].concat();
             let put = [&put[..], bytes, &[8, 1]].concat();
             let want = format!(

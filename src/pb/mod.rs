@@ -2,12 +2,9 @@
 //!
 //! The requests and responses of the API are in [`etcdserverpb`].
 
-#![allow(
-    clippy::all,
-    unreachable_pub,
-    missing_docs,
-    clippy::allow_attributes_without_reason,
-    reason = "generated"
+#![cfg_attr(
+    not(test),
+    warn(clippy::indexing_slicing, clippy::unwrap_used, clippy::cast_possible_truncation)
 )]
 
 #[doc(hidden)]
@@ -30,6 +27,13 @@ pub mod write;
 
 macro_rules! package {
     ($name:ident) => {
+        #[allow(
+            clippy::all,
+            clippy::allow_attributes_without_reason,
+            missing_docs,
+            unreachable_pub,
+            reason = "generated"
+        )]
         pub mod $name {
             include!(concat!(env!("OUT_DIR"), "/", stringify!($name), ".rs"));
         }

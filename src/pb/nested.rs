@@ -1,12 +1,12 @@
-//! Transactions within transactions, decoded as deep as etcd takes them.
+//! Decodes transactions that are nested more deeply than prost allows.
 //!
 //! ```text
 //!  TxnRequest = compare* success* failure*      success, failure: RequestOp
 //!  RequestOp  = range | put | delete | TxnRequest
 //! ```
-//! Prost takes a hundred messages within each other, which is 49 transactions; etcd, whose decoder takes ten
-//! thousand, by default admits 128. Here `LEVELS` are taken apart one by one, what lies deeper is
-//! prost's again and meets its limit.
+//! prost stops at 100 nested messages, which is 49 transactions. etcd accepts 128 by default. This
+//! module decodes the first `LEVELS` transactions itself, and leaves deeper ones to prost and its
+//! limit.
 
 use ::bytes::{Buf, BufMut, Bytes};
 use prost::encoding::{DecodeContext, WireType, bytes, decode_key};
@@ -15,24 +15,23 @@ use prost::{DecodeError, Message};
 use super::etcdserverpb::request_op::Request;
 use super::etcdserverpb::{InternalRaftRequest, RequestOp, TxnRequest};
 
-/// Twice what etcd admits by default. A level costs its decoder, and whoever walks the result, some of
-/// the stack.
+/// Twice etcd's default limit. Each level uses stack, here and in any code that walks the result.
 const LEVELS: usize = 256;
 
 const SUCCESS: u32 = 2;
 const FAILURE: u32 = 3;
-/// In a `RequestOp`.
+/// The number of `RequestOp.request_txn`.
 const NESTED: u32 = 4;
-/// In an `InternalRaftRequest`.
+/// The number of `InternalRaftRequest.txn`.
 const TXN: u32 = 6;
 
-/// A message that may hold a transaction; encoded as the message itself.
+/// Wraps a message so that its decoder accepts deeply nested transactions.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Deep<M>(pub M);
 
-/// A message in which [`Deep`] looks for transactions.
+/// A message that can contain a transaction.
 pub trait Nests: Message {
-    /// Takes in one of its fields.
+    /// Decodes one field into `self`.
     fn field(
         &mut self,
         tag: u32,
@@ -93,7 +92,7 @@ impl<M: Nests> Message for Deep<M> {
     }
 }
 
-/// The bytes of a message within another.
+/// Reads the bytes of an embedded message.
 fn inner(wire_type: WireType, buf: &mut impl Buf) -> Result<Bytes, DecodeError> {
     let mut inner = Bytes::new();
     bytes::merge(wire_type, &mut inner, buf, DecodeContext::default())?;
@@ -133,7 +132,7 @@ fn op(mut from: Bytes, levels: usize) -> Result<RequestOp, DecodeError> {
             op.merge_field(tag, wire_type, &mut from, DecodeContext::default())?;
             continue;
         }
-        // As any message that comes twice: what comes later is added.
+        // Protobuf merges a message field that appears twice.
         let mut nested = match op.request.take() {
             Some(Request::RequestTxn(nested)) => nested,
             _ => TxnRequest::default(),
@@ -162,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_deep_is_decoded() {
+    fn deep_nesting_is_decoded() {
         for levels in [1, 2, 49, 60, 128, 256, 300] {
             let txn = nested(levels);
             let bytes = Bytes::from(txn.encode_to_vec());
@@ -173,9 +172,8 @@ mod tests {
         }
     }
 
-    /// 10,000 levels and more: refused, whatever they would hold.
     #[test]
-    fn what_has_no_end_is_refused() {
+    fn excessive_nesting_is_rejected() {
         let mut bytes = Vec::new();
         for _ in 0..10_000 {
             for tag in [NESTED, SUCCESS] {
@@ -190,16 +188,15 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_short_is_refused() {
+    fn truncated_input_is_rejected() {
         let bytes = nested(60).encode_to_vec();
         for end in 1..bytes.len() {
             assert!(Deep::<TxnRequest>::decode(&bytes[..end]).is_err(), "{end}");
         }
     }
 
-    /// As prost decodes it, in whatever order and however often fields come.
     #[test]
-    fn a_nested_transaction_that_comes_twice_is_added_up() {
+    fn repeated_nested_transaction_is_merged_as_in_prost() {
         let mut twice = Vec::new();
         for levels in [1, 2] {
             let op = RequestOp { request: Some(Request::RequestTxn(nested(levels))) };

@@ -1,4 +1,4 @@
-//! Go's `%q` for any bytes, as `strconv.Quote` writes it: every original prints keys and values so.
+//! Quotes bytes as Go's `%q` does. etcd's tools print keys and values in this form.
 //!
 //! ```text
 //!  \a \b \f \n \r \t \v \" \\    by name
@@ -6,10 +6,16 @@
 //!  \u00a0 \U0001f600             characters that are not printable
 //! ```
 
+#![expect(
+    clippy::indexing_slicing,
+    clippy::cast_possible_truncation,
+    reason = "an encoder: indexes are bytes into 256-entry tables, or offsets within one block"
+)]
+
 use std::sync::LazyLock;
 
-/// What a byte becomes by itself, and how many bytes that is.
-const AS: [([u8; 4], u8); 256] = {
+/// For each byte that is not part of a multi-byte character: its output and that output's length.
+const ESCAPES: [([u8; 4], u8); 256] = {
     let mut table = [([0; 4], 0); 256];
     let mut byte = 0;
     while byte < 256 {
@@ -32,8 +38,8 @@ const AS: [([u8; 4], u8); 256] = {
     table
 };
 
-/// Bit 0: the byte may begin a character of two to four bytes. Bit 1: it may follow in one.
-const WIDE: [u8; 256] = {
+/// 1 for the first byte of a multi-byte character, 2 for a continuation byte, and otherwise 0.
+const UTF8_CLASS: [u8; 256] = {
     let mut table = [0; 256];
     let mut byte = 0x80;
     while byte < 256 {
@@ -48,7 +54,6 @@ const WIDE: [u8; 256] = {
 };
 const HEX: &[u8; 16] = b"0123456789abcdef";
 
-/// Bytes looked at together.
 const BLOCK: usize = 64;
 
 /// Appends `bytes` in quotes.
@@ -58,10 +63,9 @@ pub fn quote(out: &mut Vec<u8>, bytes: &[u8]) {
     out.push(b'"');
 }
 
-/// Appends what stands between the quotes.
+/// Appends the escaped bytes without the surrounding quotes.
 pub fn quote_open(out: &mut Vec<u8>, mut bytes: &[u8]) {
-    // Text is copied a block at a time, anything else goes byte by byte through the table: a dump
-    // of random values spends its time here.
+    // This loop dominates a dump. It copies plain text in blocks, and escapes the rest by table.
     while !bytes.is_empty() {
         let block = &bytes[..bytes.len().min(BLOCK)];
         if all_plain(block) {
@@ -69,15 +73,15 @@ pub fn quote_open(out: &mut Vec<u8>, mut bytes: &[u8]) {
             bytes = &bytes[block.len()..];
             continue;
         }
-        // Room for every byte as `\x00`, and for a character that reaches into the next block.
+        // Large enough for a fully escaped block and a character that crosses its end.
         let mut text = [0; 4 * BLOCK + 4];
         let (mut length, mut read) = (0, 0);
         while read < block.len() {
             let byte = block[read];
             let next = bytes.get(read + 1).copied().unwrap_or(0);
-            // Rarely true of random bytes: a branch that is taken often would be guessed wrong often.
-            if WIDE[usize::from(byte)] & WIDE[usize::from(next)] >> 1 != 0
-                && let (Some(character), width) = wide(&bytes[read..])
+            // Testing two bytes at once makes this branch rare, and so predictable, on random data.
+            if UTF8_CLASS[usize::from(byte)] & UTF8_CLASS[usize::from(next)] >> 1 != 0
+                && let (Some(character), width) = decode_multibyte(&bytes[read..])
             {
                 if printable(character) {
                     text[length..length + width].copy_from_slice(&bytes[read..read + width]);
@@ -90,8 +94,8 @@ pub fn quote_open(out: &mut Vec<u8>, mut bytes: &[u8]) {
                 read += width;
                 continue;
             }
-            let (as_text, count) = AS[usize::from(byte)];
-            // At most 252 before the last byte of a block; the mask spares a check of bounds.
+            let (as_text, count) = ESCAPES[usize::from(byte)];
+            // `length` is at most 252 here. The mask only removes a bounds check.
             let at = length & 0xff;
             text[at..at + 4].copy_from_slice(&as_text);
             length = at + usize::from(count);
@@ -102,20 +106,20 @@ pub fn quote_open(out: &mut Vec<u8>, mut bytes: &[u8]) {
     }
 }
 
-/// Whether every byte is written as it is; without a branch, so that it is vectorized.
+/// Returns whether no byte needs escaping. The loop has no branch, so that it vectorizes.
 fn all_plain(block: &[u8]) -> bool {
     block.iter().fold(true, |all, &byte| {
         all & (byte.wrapping_sub(32) < 95) & (byte != b'"') & (byte != b'\\')
     })
 }
 
-/// The character of more than one byte at the front and its width; none, and 1, if there is none.
-fn wide(bytes: &[u8]) -> (Option<char>, usize) {
+/// Decodes a leading multi-byte character and returns its width, or `(None, 1)` if it is invalid.
+fn decode_multibyte(bytes: &[u8]) -> (Option<char>, usize) {
     let rest = |at: usize| bytes.get(at).filter(|byte| **byte & 0xc0 == 0x80);
     let six = |byte: &u8| u32::from(byte & 0x3f);
     let (lead, one) = (u32::from(bytes[0]), rest(1));
-    // What is too long for its number, a surrogate or beyond U+10FFFF is no character.
-    let (code, width, least) = match (lead, one, rest(2), rest(3)) {
+    // Overlong encodings, surrogates and values above U+10FFFF are invalid.
+    let (code, width, minimum) = match (lead, one, rest(2), rest(3)) {
         (0xc2..=0xdf, Some(a), ..) => ((lead & 0x1f) << 6 | six(a), 2, 0x80),
         (0xe0..=0xef, Some(a), Some(b), _) => {
             ((lead & 0x0f) << 12 | six(a) << 6 | six(b), 3, 0x800)
@@ -125,13 +129,13 @@ fn wide(bytes: &[u8]) -> (Option<char>, usize) {
         }
         _ => return (None, 1),
     };
-    match char::from_u32(code).filter(|_| code >= least) {
+    match char::from_u32(code).filter(|_| code >= minimum) {
         Some(character) => (Some(character), width),
         None => (None, 1),
     }
 }
 
-/// Appends a character that does not print.
+/// Appends the escape sequence of an unprintable character.
 #[cold]
 fn escape(out: &mut Vec<u8>, character: char) {
     let code = u32::from(character);
@@ -139,8 +143,7 @@ fn escape(out: &mut Vec<u8>, character: char) {
     out.extend_from_slice(text.as_bytes());
 }
 
-/// Whether a character prints, as Go's `strconv.IsPrint` has it: letters, marks, numbers,
-/// punctuation, symbols, and of the spaces only U+0020.
+/// Implements Go's `strconv.IsPrint`: letters, marks, numbers, punctuation, symbols and U+0020.
 pub fn printable(character: char) -> bool {
     if character.is_ascii() {
         return matches!(character, ' '..='~');
@@ -150,22 +153,21 @@ pub fn printable(character: char) -> bool {
         for (word, bits) in plane.iter_mut().enumerate() {
             for bit in 0..64 {
                 let code = u32::try_from(word * 64 + bit).unwrap_or(u32::MAX);
-                let prints = char::from_u32(code).is_some_and(prints_behind_a_letter);
+                let prints = char::from_u32(code).is_some_and(is_printable_after_letter);
                 *bits |= u64::from(prints) << bit;
             }
         }
         plane
     });
-    // Asking the standard library is slow: it is asked once for each character of the first plane.
+    // The standard library's lookup is slow, so a bitmap caches the Basic Multilingual Plane.
     match usize::try_from(u32::from(character)) {
         Ok(code @ 0..=0xffff) => PLANE[code / 64] >> (code % 64) & 1 == 1,
-        _ => prints_behind_a_letter(character),
+        _ => is_printable_after_letter(character),
     }
 }
 
-/// By the standard library's table. A combining mark is escaped at the start of a string and printed
-/// behind a letter.
-fn prints_behind_a_letter(character: char) -> bool {
+/// Uses the table behind `escape_debug`. The leading letter keeps combining marks unescaped.
+fn is_printable_after_letter(character: char) -> bool {
     let mut text = [0; 8];
     text[0] = b'a';
     let length = 1 + character.encode_utf8(&mut text[1..]).len();
@@ -184,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn as_go_does() {
+    fn output_matches_go() {
         // Each as `fmt.Sprintf("%q")` prints it.
         for (bytes, want) in [
             (&b""[..], r#""""#),
@@ -209,9 +211,8 @@ mod tests {
         }
     }
 
-    /// Each byte among others, at the start, the end and across the edge of a block.
     #[test]
-    fn a_byte_is_written_the_same_wherever_it_stands() {
+    fn escaping_does_not_depend_on_block_boundaries() {
         for byte in 0..=255u8 {
             let alone = quoted(&[byte]);
             let alone = &alone[1..alone.len() - 1];
@@ -222,9 +223,8 @@ mod tests {
         }
     }
 
-    /// Against the standard library's idea of UTF-8, for every first byte and many a second and third.
     #[test]
-    fn what_is_a_character_is_as_the_standard_library_has_it() {
+    fn utf8_decoding_matches_the_standard_library() {
         let second = [0x00, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0, 0xff];
         for first in 0x80..=255u8 {
             for a in second {

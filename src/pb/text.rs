@@ -1,37 +1,37 @@
-//! The protobuf text form as etcd 3.6 prints it, written from wire bytes without decoding them.
+//! Prints an encoded message in the protobuf text format, as etcd 3.6 does.
 //!
 //! ```text
 //!  header:<ID:9 > put:<key:"foo" value:"bar\000" lease:7 > 99:"unknown"
 //! ```
 //!
-//! Fields come in the order of declaration, whatever order the bytes have; a space follows each.
-//! Zero and empty are left out unless the field can tell them from absent. Of a field that may
-//! stand once, the last value counts, and messages are merged. Bytes and strings are printed
-//! alike, all but printable ASCII in octal. Fields nobody knows come last, by number.
+//! Fields appear in declaration order, each followed by a space. Zero values are omitted unless the
+//! field tracks presence. If a singular field appears twice, the last scalar wins and messages are
+//! merged. Bytes other than printable ASCII are escaped in octal. Unknown fields come last, by
+//! number.
 
 use super::fields::{self, Field, Kind, Message};
 use super::quote::quote;
-use super::wire::{BYTES, FIXED32, FIXED64, GROUP, MAX_DEPTH, Tag, VARINT, Wire};
+use super::wire::{BYTES, FIXED32, FIXED64, GROUP, MAX_DEPTH, Tag, VARINT, Wire, low_32};
 
-/// Appends a message that [`super::wire::check`] has accepted; of any other, what can be read.
+/// Appends a message as text. If [`super::wire::check`] rejects it, only the readable part appears.
 pub fn write(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
-    let spare = bytes.len().saturating_mul(4);
-    Writer { out, hide_password: false, drops_of_raft: false, spare }
+    let merge_budget = bytes.len().saturating_mul(4);
+    Writer { out, hide_password: false, omit_unknown_raft_fields: false, merge_budget }
         .message(message, bytes, MAX_DEPTH);
 }
 
-/// The same as etcd 3.6 prints it, whose types of raft's messages drop what they do not know.
+/// Like [`write()`], but omits the unknown fields of raft messages, as etcd 3.6 does.
 pub fn write_as_original(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
-    let spare = bytes.len().saturating_mul(4);
-    Writer { out, hide_password: false, drops_of_raft: true, spare }
+    let merge_budget = bytes.len().saturating_mul(4);
+    Writer { out, hide_password: false, omit_unknown_raft_fields: true, merge_budget }
         .message(message, bytes, MAX_DEPTH);
 }
 
-/// The same, with the new password of a password change replaced by `<value removed>`, as etcd
-/// 3.6 does. It leaves all other passwords and hashes as they are.
+/// Like [`write()`], but replaces the new password of a password change by `<value removed>`. As in
+/// etcd 3.6, other passwords and hashes are printed.
 pub fn write_without_password(out: &mut Vec<u8>, message: &'static Message, bytes: &[u8]) {
-    let spare = bytes.len().saturating_mul(4);
-    Writer { out, hide_password: true, drops_of_raft: false, spare }
+    let merge_budget = bytes.len().saturating_mul(4);
+    Writer { out, hide_password: true, omit_unknown_raft_fields: false, merge_budget }
         .message(message, bytes, MAX_DEPTH);
 }
 
@@ -41,22 +41,22 @@ enum Value<'a> {
     Bytes(&'a [u8]),
 }
 
-/// One field met on the wire.
+/// One occurrence of a known field.
 #[derive(Clone, Copy)]
 struct Slot<'a> {
-    /// In the order of declaration.
-    place: usize,
+    /// The field's position in declaration order.
+    index: usize,
     field: &'static Field,
     value: Value<'a>,
 }
 
-/// The fields of a message in the order of declaration, and whether there are unknown ones. Of a
-/// oneof only the last is kept.
+/// Returns the known fields in declaration order, and whether there are unknown ones. Only the last
+/// field of each oneof is kept.
 fn slots<'a>(message: &'static Message, bytes: &'a [u8]) -> (Vec<Slot<'a>>, bool) {
     let (mut found, mut unknown, mut oneof) = (Vec::with_capacity(8), false, false);
     let mut wire = Wire::new(bytes);
     while let Ok(Some(tag)) = wire.tag() {
-        let Some((place, field)) = message.field(tag.number) else {
+        let Some((index, field)) = message.field(tag.number) else {
             unknown = true;
             if wire.skip(tag).is_err() {
                 break;
@@ -66,13 +66,13 @@ fn slots<'a>(message: &'static Message, bytes: &'a [u8]) -> (Vec<Slot<'a>>, bool
         oneof |= field.oneof != 0;
         let read = match field.kind {
             Kind::Text | Kind::Bytes | Kind::Message(_) => wire.bytes(tag).map(|bytes| {
-                found.push(Slot { place, field, value: Value::Bytes(bytes) });
+                found.push(Slot { index, field, value: Value::Bytes(bytes) });
             }),
             _ if field.repeated => wire.numbers(tag, |number| {
-                found.push(Slot { place, field, value: Value::Number(number) });
+                found.push(Slot { index, field, value: Value::Number(number) });
             }),
             _ => wire.number(tag).map(|number| {
-                found.push(Slot { place, field, value: Value::Number(number) });
+                found.push(Slot { index, field, value: Value::Number(number) });
             }),
         };
         if read.is_err() {
@@ -93,8 +93,8 @@ fn slots<'a>(message: &'static Message, bytes: &'a [u8]) -> (Vec<Slot<'a>>, bool
             .collect();
         found.retain(|_| keep.pop().unwrap_or(true));
     }
-    if !found.is_sorted_by_key(|slot| slot.place) {
-        found.sort_by_key(|slot| slot.place);
+    if !found.is_sorted_by_key(|slot| slot.index) {
+        found.sort_by_key(|slot| slot.index);
     }
     (found, unknown)
 }
@@ -102,10 +102,9 @@ fn slots<'a>(message: &'static Message, bytes: &'a [u8]) -> (Vec<Slot<'a>>, bool
 struct Writer<'o> {
     out: &'o mut Vec<u8>,
     hide_password: bool,
-    /// Of a message of raft's, unknown fields are not shown.
-    drops_of_raft: bool,
-    /// Bytes that merging may still copy: a bound on what nested duplicates can make of a message.
-    spare: usize,
+    omit_unknown_raft_fields: bool,
+    /// The bytes that merging may still copy. This bounds the cost of nested duplicates.
+    merge_budget: usize,
 }
 
 impl Writer<'_> {
@@ -114,7 +113,7 @@ impl Writer<'_> {
         let (slots, unknown) = slots(message, bytes);
         let hidden = self.hide_password
             && std::ptr::eq(message, &fields::ETCDSERVERPB_AUTHUSERCHANGEPASSWORDREQUEST);
-        for same in slots.chunk_by(|one, other| one.place == other.place) {
+        for same in slots.chunk_by(|one, other| one.index == other.index) {
             let [.., last] = same else { continue };
             let field = last.field;
             if field.repeated {
@@ -129,18 +128,18 @@ impl Writer<'_> {
                 self.field(field, last.value, depth);
             }
         }
-        if unknown && !(self.drops_of_raft && message.name.starts_with("raftpb.")) {
+        if unknown && !(self.omit_unknown_raft_fields && message.name.starts_with("raftpb.")) {
             self.unknown(message, bytes);
         }
     }
 
-    /// A message that stands more than once: all of them, one after the other, are one.
+    /// Prints a message field that appears several times. Concatenating the encodings merges them.
     fn merged(&mut self, field: &'static Field, same: &[Slot<'_>], depth: usize) {
         let mut whole = Vec::new();
         for slot in same {
             if let Value::Bytes(bytes) = slot.value {
-                let Some(spare) = self.spare.checked_sub(bytes.len()) else { break };
-                self.spare = spare;
+                let Some(merge_budget) = self.merge_budget.checked_sub(bytes.len()) else { break };
+                self.merge_budget = merge_budget;
                 whole.extend_from_slice(bytes);
             }
         }
@@ -185,14 +184,14 @@ impl Writer<'_> {
     }
 }
 
-/// As Go's conversion to a 32-bit enum.
+/// Truncates a varint to an enum value, as Go does.
 pub(super) fn enum_number(number: u64) -> i32 {
-    (number as u32).cast_signed()
+    low_32(number).cast_signed()
 }
 
 fn is_zero(field: &Field, value: Value<'_>) -> bool {
     match (field.kind, value) {
-        // A message that is there is printed, empty or not.
+        // An empty message is still printed.
         (Kind::Message(_), _) => false,
         (Kind::Enum(_), Value::Number(number)) => enum_number(number) == 0,
         (_, Value::Number(number)) => number == 0,
@@ -200,13 +199,13 @@ fn is_zero(field: &Field, value: Value<'_>) -> bool {
     }
 }
 
-/// Prints one unknown field, groups with all that is in them. None where the original's stricter
-/// reader gives up: a number that does not fit, a length that lies.
+/// Prints one unknown field, including the contents of a group. Returns `None` if Go's stricter
+/// printer would stop, at an overflowing varint or an invalid length.
 fn unknown_field(out: &mut Vec<u8>, bytes: &[u8]) -> Option<()> {
     let mut wire = Wire::new(bytes);
     while wire.at() < bytes.len() {
         let start = wire.at();
-        let tag = strict(&mut wire, bytes)?;
+        let tag = strict_varint(&mut wire, bytes)?;
         let number = u32::try_from(tag >> 3).ok().filter(|n| (1..=i32::MAX as u32).contains(n))?;
         let kind = (tag & 7) as u8;
         if kind == super::wire::END_GROUP {
@@ -217,16 +216,17 @@ fn unknown_field(out: &mut Vec<u8>, bytes: &[u8]) -> Option<()> {
         match kind {
             VARINT => {
                 out.push(b':');
-                let value = strict(&mut wire, bytes)?;
+                let value = strict_varint(&mut wire, bytes)?;
                 decimal(out, value);
             }
             FIXED64 | FIXED32 => {
                 out.push(b':');
                 let field = wire.skip(Tag { number, wire: kind, start }).ok()?;
-                let width = if kind == FIXED64 { 8 } else { 4 };
-                let mut value = [0; 8];
-                value[..width].copy_from_slice(&field[field.len() - width..]);
-                decimal(out, u64::from_le_bytes(value));
+                let value = match kind {
+                    FIXED64 => u64::from_le_bytes(*field.last_chunk()?),
+                    _ => u32::from_le_bytes(*field.last_chunk()?).into(),
+                };
+                decimal(out, value);
             }
             BYTES => {
                 out.push(b':');
@@ -246,15 +246,16 @@ fn unknown_field(out: &mut Vec<u8>, bytes: &[u8]) -> Option<()> {
     Some(())
 }
 
-/// A varint that fits 64 bits.
-fn strict(wire: &mut Wire<'_>, bytes: &[u8]) -> Option<u64> {
+/// Reads a varint, or returns `None` if it overflows 64 bits.
+fn strict_varint(wire: &mut Wire<'_>, bytes: &[u8]) -> Option<u64> {
     let start = wire.at();
     let value = wire.varint().ok()?;
-    let fits = wire.at() - start < 10 || bytes[wire.at() - 1] <= 1;
+    let fits = wire.at() - start < 10 || *bytes.get(wire.at() - 1)? <= 1;
     fits.then_some(value)
 }
 
-/// What each byte is written as, in four bytes, and how many of them count.
+/// For each byte: its escaped form padded to four bytes, and the length of that form.
+#[expect(clippy::indexing_slicing, clippy::cast_possible_truncation, reason = "byte < 256")]
 const ESCAPES: ([[u8; 4]; 256], [u8; 256]) = {
     let (mut text, mut length) = ([[0; 4]; 256], [0; 256]);
     let mut byte = 0;
@@ -280,15 +281,15 @@ const ESCAPES: ([[u8; 4]; 256], [u8; 256]) = {
     (text, length)
 };
 
-/// Appends bytes in quotes: printable ASCII as it is, the rest by name or in octal.
+/// Appends bytes in quotes, with C-style and octal escapes.
+#[expect(clippy::indexing_slicing, reason = "a byte indexes the table, and yields at most four")]
 pub fn quoted(out: &mut Vec<u8>, bytes: &[u8]) {
-    /// Bytes escaped in one go.
     const CHUNK: usize = 64;
     out.reserve(bytes.len() + 2);
     out.push(b'"');
     let mut buffer = [0; 4 * CHUNK];
     for chunk in bytes.chunks(CHUNK) {
-        // The same test as the table's on the whole chunk without a branch: it is vectorized.
+        // This test has no branch, so that it vectorizes.
         let plain = chunk.iter().fold(true, |all, &byte| {
             all & (byte.wrapping_sub(0x20) < 0x5f) & (byte != b'"') & (byte != b'\\')
         });
@@ -296,14 +297,14 @@ pub fn quoted(out: &mut Vec<u8>, bytes: &[u8]) {
             out.extend_from_slice(chunk);
             continue;
         }
-        // Four bytes are always written, and overwritten where fewer count: no branch a byte.
+        // Always copying four bytes avoids a branch. The next byte overwrites the padding.
         let mut end = 0;
         for &byte in chunk {
-            let place = usize::from(byte);
+            let index = usize::from(byte);
             if let Some(space) = buffer.get_mut(end..end + 4) {
-                space.copy_from_slice(&ESCAPES.0[place]);
+                space.copy_from_slice(&ESCAPES.0[index]);
             }
-            end += usize::from(ESCAPES.1[place]);
+            end += usize::from(ESCAPES.1[index]);
         }
         out.extend_from_slice(&buffer[..end]);
     }
@@ -311,6 +312,7 @@ pub fn quoted(out: &mut Vec<u8>, bytes: &[u8]) {
 }
 
 /// Appends a number.
+#[expect(clippy::indexing_slicing, reason = "a u64 has at most 20 digits")]
 pub fn decimal(out: &mut Vec<u8>, mut number: u64) {
     let mut digits = [0; 20];
     let mut start = digits.len();
@@ -362,14 +364,14 @@ mod tests {
     }
 
     #[test]
-    fn zeros_show_where_they_differ_from_absent() {
+    fn zeros_are_printed_if_presence_is_tracked() {
         let txn = |compare: &[u8]| {
             let inner = [&[0x0a, compare.len() as u8], compare].concat();
             request(&[&[0x32, inner.len() as u8], &inner[..]].concat())
         };
         // result EQUAL and target VERSION are zeros; a version of 0 is a choice.
         assert_eq!(txn(&[8, 0, 0x10, 0, 0x1a, 0, 0x20, 0]), "txn:<compare:<version:0 > > ");
-        // The last of a oneof counts, and an empty value too.
+        // The last field of a oneof wins, even if it is empty.
         assert_eq!(txn(&[0x20, 5, 0x3a, 0]), "txn:<compare:<value:\"\" > > ");
         assert_eq!(txn(&[0x3a, 0, 0x20, 5]), "txn:<compare:<version:5 > > ");
         assert_eq!(
@@ -385,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stands_twice_is_merged_or_replaced() {
+    fn duplicate_fields_are_merged_or_replaced() {
         // put{key a, lease 1}, put{key b}: key b, lease 1.
         let bytes = [0x22, 5, 0x0a, 1, b'a', 0x18, 1, 0x22, 3, 0x0a, 1, b'b'];
         assert_eq!(request(&bytes), r#"put:<key:"b" lease:1 > "#);
@@ -421,8 +423,8 @@ mod tests {
     }
 
     #[test]
-    fn the_original_drops_what_its_types_of_raft_do_not_know() {
-        // Field 10 of a hard state, of a snapshot record of the log, and of the conf state in one.
+    fn upstream_omits_unknown_raft_fields() {
+        // Unknown field 10 in a hard state, in a WAL snapshot record, and in its conf state.
         let state = [0x18, 6, 0x50, 0];
         let mark = [8, 1, 0x1a, 4, 8, 7, 0x50, 9, 0x50, 0];
         let both = |message, bytes: &[u8]| {

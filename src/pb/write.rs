@@ -1,20 +1,20 @@
-//! Writing protobuf as etcd's servers do, byte for byte.
+//! Encodes protobuf with exactly the bytes that etcd writes.
 //!
 //! ```text
 //!  field   varint(number << 3 | wire type), then
-//!    wire 0   a varint: 7 bits a byte, low ones first, the top bit says that more follow
+//!    wire 0   a varint: 7 bits a byte, low ones first, the top bit is set if more follow
 //!    wire 2   a varint of the length, then the bytes
 //! ```
 //!
-//! prost leaves out what is absent and writes what is set; so does etcd 3.7. Up to 3.6 its Go types
-//! could not tell zero from absent in proto2 messages, and wrote every scalar. What a log or a
-//! snapshot holds therefore depends on the release, which is why these messages are written here.
+//! prost and etcd 3.7 omit unset fields. etcd 3.6 and earlier write every scalar of a proto2
+//! message, because their Go types cannot distinguish zero from unset. The bytes in a WAL or
+//! snapshot therefore depend on the release, and prost cannot produce all of them.
 
 use std::fmt::Write as _;
 
 use super::raftpb::ConfState;
 
-/// The minor release of etcd whose bytes are written.
+/// The etcd release whose encoding to use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Release {
     V3_4,
@@ -26,7 +26,7 @@ pub enum Release {
 impl Release {
     pub const ALL: [Self; 4] = [Self::V3_4, Self::V3_5, Self::V3_6, Self::V3_7];
 
-    /// 3.x as x.
+    /// Returns the `x` of version 3.x.
     pub fn minor(self) -> i64 {
         match self {
             Self::V3_4 => 4,
@@ -36,7 +36,7 @@ impl Release {
         }
     }
 
-    /// Of 3.x. Older than 3.4 counts as 3.4: its servers wrote the same. None beyond 3.7.
+    /// Returns the release 3.`minor`, or `None` after 3.7. Earlier versions encode as 3.4 does.
     pub fn of_minor(minor: i64) -> Option<Self> {
         if minor < 4 {
             return Some(Self::V3_4);
@@ -44,16 +44,16 @@ impl Release {
         Self::ALL.into_iter().find(|release| release.minor() == minor)
     }
 
-    /// Whether a scalar of a proto2 message is written though nobody set it.
+    /// Returns whether this release writes the unset scalars of a proto2 message.
     pub fn writes_unset(self) -> bool {
         self < Self::V3_7
     }
 }
 
-/// The longest varint.
+/// The maximum length of a varint.
 pub const MAX_VARINT: usize = 10;
 
-/// How many bytes `value` takes as a varint: 1 to 10.
+/// Returns the length of `value` as a varint.
 pub fn varint_length(value: u64) -> usize {
     let bits = 64 - (value | 1).leading_zeros() as usize;
     bits.div_ceil(7)
@@ -76,7 +76,7 @@ pub fn number(out: &mut Vec<u8>, field: u32, value: u64) {
     varint(out, value);
 }
 
-/// Appends the head of a field that holds `length` bytes, which are to follow.
+/// Appends the tag and length of a field. The caller appends its `length` bytes.
 #[inline]
 pub fn bytes_head(out: &mut Vec<u8>, field: u32, length: usize) {
     varint(out, u64::from(field) << 3 | 2);
@@ -90,7 +90,7 @@ pub fn bytes(out: &mut Vec<u8>, field: u32, value: &[u8]) {
     out.extend_from_slice(value);
 }
 
-/// A `raftpb.ConfState` on its own. Absent `auto_leave` is written as false up to 3.6.
+/// Encodes a `raftpb.ConfState`. Up to 3.6, an unset `auto_leave` is written as false.
 pub fn conf_state(state: &ConfState, release: Release) -> Vec<u8> {
     let mut out = Vec::new();
     let lists = [&state.voters, &state.learners, &state.voters_outgoing, &state.learners_next];
@@ -105,12 +105,12 @@ pub fn conf_state(state: &ConfState, release: Release) -> Vec<u8> {
     out
 }
 
-/// Appends a string as Go's JSON encoder writes it, quotes included: `<`, `>`, `&` and the two line
-/// separators of Unicode escaped, control characters as `\u00xx` but for the five with a name.
+/// Appends a quoted string as Go's JSON encoder does, which also escapes `<`, `>`, `&`, U+2028 and
+/// U+2029.
 pub fn json_string(out: &mut String, text: &str) {
     out.push('"');
-    for letter in text.chars() {
-        match letter {
+    for character in text.chars() {
+        match character {
             '"' => out.push_str("\\\""),
             '\\' => out.push_str("\\\\"),
             '\n' => out.push_str("\\n"),
@@ -119,9 +119,9 @@ pub fn json_string(out: &mut String, text: &str) {
             '\u{8}' => out.push_str("\\b"),
             '\u{c}' => out.push_str("\\f"),
             '\0'..='\u{1f}' | '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => {
-                let _ = write!(out, "\\u{:04x}", u32::from(letter));
+                let _ = write!(out, "\\u{:04x}", u32::from(character));
             }
-            _ => out.push(letter),
+            _ => out.push(character),
         }
     }
     out.push('"');
@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn varints_are_as_long_as_they_say() {
+    fn varint_length_matches_the_encoding() {
         for (value, want) in [
             (0, &[0][..]),
             (127, &[127]),

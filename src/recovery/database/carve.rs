@@ -18,7 +18,7 @@ pub(super) fn rows(bytes: &[u8], offset: u64, mut visit: impl FnMut(Row)) {
     let mut at = 0;
     while let Some(distance) = next_separator(at) {
         at += distance;
-        match row_at(&bytes[at..], offset + at as u64) {
+        match bytes.get(at..).and_then(|rest| row_at(rest, offset + at as u64)) {
             Some(row) => {
                 at = (row.offset - offset) as usize + row.length as usize;
                 visit(row);
@@ -34,7 +34,7 @@ fn row_at(bytes: &[u8], offset: u64) -> Option<Row> {
     let sub = i32::try_from(sub).ok()?;
     let tombstone = fields.rest().first() == Some(&b't');
     let start = Revision::LENGTH + usize::from(tombstone);
-    let value = key_value_prefix(&bytes[start..])?;
+    let value = key_value_prefix(bytes.get(start..)?)?;
     // A put repeats its revision in the value, so it survives a corrupt row key.
     let main = if tombstone { main.cast_signed() } else { KeyValue::decode(value).ok()?.modified };
     let key = RowKey { revision: Revision::new(main, sub.into()), tombstone };
@@ -55,7 +55,7 @@ fn key_value_prefix(bytes: &[u8]) -> Option<&[u8]> {
             rest = rest.get(usize::try_from(number).ok()?..)?;
         }
     }
-    Some(&bytes[..bytes.len() - rest.len()]).filter(|value| !value.is_empty())
+    bytes.get(..bytes.len() - rest.len()).filter(|value| !value.is_empty())
 }
 
 /// Finds `name` followed by a bucket header in the bytes of a root page.
@@ -66,14 +66,15 @@ pub(super) fn bucket(
     page_count: u64,
 ) -> Option<Root<'static>> {
     (0..bytes.len()).find_map(|at| {
-        let mut fields = Fields::new(bytes[at..].strip_prefix(name)?);
+        let mut fields = Fields::new(bytes.get(at..)?.strip_prefix(name)?);
         match (fields.u64_le().ok()?, fields.u64_le().ok()?) {
             (0, 0) => {
                 let inline = fields.rest();
                 let offset = offset + (bytes.len() - inline.len()) as u64;
                 let header = PageHeader::decode(&mut fields).ok()?;
                 // The length of the value is unknown, except for an empty bucket.
-                let inline = if header.count == 0 { &inline[..PageHeader::SIZE] } else { inline };
+                let inline =
+                    if header.count == 0 { inline.get(..PageHeader::SIZE)? } else { inline };
                 let page = Page::tree(header, offset, Pgid(0), Cow::Owned(inline.to_vec())).ok()?;
                 page.is_leaf().then_some(Root::Inline(page))
             }

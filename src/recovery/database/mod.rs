@@ -4,6 +4,8 @@
 //! of the other meta page, then orphaned leaves, then rows inside damaged pages. A stale free page
 //! therefore cannot add a row to a range that the tree still covers.
 
+#![cfg_attr(not(test), warn(clippy::indexing_slicing, clippy::unwrap_used))]
+
 mod carve;
 mod orphans;
 mod pages;

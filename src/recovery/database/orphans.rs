@@ -70,14 +70,15 @@ impl Orphans {
         // etcd only appends rows. A leaf that spans a row and lacks it therefore shows that
         // compaction has removed the row.
         for copies in rows.chunk_by(|a, b| a.revision() == b.revision()) {
-            let revision = copies[0].revision();
+            let &[row, ..] = copies else { continue };
+            let revision = row.revision();
             let spanning = firsts.partition_point(|first| *first <= revision)
                 - lasts.partition_point(|last| *last < revision);
             let holding = copies.iter().filter(|row| row.source == Source::OrphanPage).count();
             if holding == spanning {
-                found.rows.push(copies[0]);
+                found.rows.push(row);
             } else if holding > 0 {
-                found.compacted.push(copies[0]);
+                found.compacted.push(row);
             }
         }
         found

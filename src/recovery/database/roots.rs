@@ -132,7 +132,7 @@ pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) 
     let mut commits: Vec<_> =
         pages.meta_roots.iter().map(|root| Commit::read(pages, *root)).collect();
     let ordered = if commits.len() == 2 { 2 } else { 0 };
-    if ordered > 0 && !commits[0].damaged {
+    if matches!(&commits[..], [newest, _] if !newest.damaged) {
         let (buckets, _) = combine(pages, &commits);
         if buckets.damaged.is_empty() {
             return (commits, buckets);
@@ -140,7 +140,7 @@ pub(super) fn read_commits<'i>(pages: &Pages<'i>) -> (Vec<Commit<'i>>, Buckets) 
     }
     let all_pages = || pages.ids().filter_map(|id| pages.get(id));
     commits.extend(orphaned_commits(pages));
-    commits[ordered..].sort_by_cached_key(|commit| Reverse(commit.recency(pages)));
+    commits.split_at_mut(ordered).1.sort_by_cached_key(|commit| Reverse(commit.recency(pages)));
     let (mut buckets, lost) = combine(pages, &commits);
     // Only these buckets outgrow the root page and have rows that identify their bucket.
     for bucket in [Bucket::Lease, Bucket::AuthUsers, Bucket::AuthRoles] {
@@ -178,7 +178,10 @@ fn combine<'i>(pages: &Pages<'i>, commits: &[Commit<'i>]) -> (Buckets, Vec<Bucke
             commits.iter().position(|commit| commit.copy_bucket(pages, bucket, &mut buckets));
         if intact != Some(0) {
             buckets.damaged.insert(bucket);
-            if intact.is_none_or(|number| !commits[number].has_meta_page) {
+            if intact
+                .and_then(|number| commits.get(number))
+                .is_none_or(|commit| !commit.has_meta_page)
+            {
                 lost.push(bucket);
             }
         }

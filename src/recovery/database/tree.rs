@@ -206,10 +206,15 @@ pub(super) fn leaf_rows(
     rows.clear();
     for index in 0..page.count() {
         let (_, start, middle, end) = page.leaf_range(index).ok()?;
-        let key =
-            RowKey::decode(&page.bytes()[start..middle]).ok().filter(|key| key.revision >= next)?;
-        let row =
-            Row::validate(key, &page.bytes()[middle..end], page.offset() + middle as u64, source)?;
+        let key = RowKey::decode(page.bytes().get(start..middle)?)
+            .ok()
+            .filter(|key| key.revision >= next)?;
+        let row = Row::validate(
+            key,
+            page.bytes().get(middle..end)?,
+            page.offset() + middle as u64,
+            source,
+        )?;
         next = row.successor();
         rows.push(row);
     }

@@ -30,10 +30,9 @@ pub(in crate::recovery) fn has_zeroed_sectors(table: &Table<'_>, row: &Row) -> R
 fn is_zeroed(value: &[u8], offset: usize) -> bool {
     let is_text = |bytes: &[u8]| bytes.iter().all(|byte| *byte >= b'\t');
     (SECTOR - offset % SECTOR..value.len()).step_by(SECTOR).any(|start| {
-        if value[start] != 0 || value[start - 1] == 0 {
+        let (before @ [.., 1..=u8::MAX], rest @ [0, ..]) = value.split_at(start) else {
             return false;
-        }
-        let (before, rest) = value.split_at(start);
+        };
         let zeros = rest.iter().take_while(|byte| **byte == 0).count();
         if zeros < rest.len() {
             let in_blocks = (offset + start).is_multiple_of(BLOCK) && zeros.is_multiple_of(BLOCK);
@@ -42,7 +41,7 @@ fn is_zeroed(value: &[u8], offset: usize) -> bool {
         let is_kubernetes = value.starts_with(b"k8s\0") || value.starts_with(b"k8s:enc:");
         let is_cut_json = || {
             let parsed = serde_json::from_slice::<serde::de::IgnoredAny>(before);
-            matches!(before[0], b'{' | b'[') && parsed.is_err_and(|error| error.is_eof())
+            matches!(before, [b'{' | b'[', ..]) && parsed.is_err_and(|error| error.is_eof())
         };
         is_kubernetes && zeros >= MIN_ZEROS || is_cut_json()
     })
