@@ -158,7 +158,7 @@ impl Log {
     pub fn survey(&self) -> Report {
         let mut report = wal::check(&self.wal);
         if self.is_fragment {
-            // What these findings miss may be in an earlier segment.
+            // The records that these findings expect may be in an earlier segment.
             let has_entries = report.first_index.is_some();
             report.findings.retain(|finding| match finding.fault {
                 Fault::NoSnapshotRecord => false,

@@ -112,25 +112,25 @@ pub fn members(
     wal: Option<&Path>,
     opening: &Opening,
 ) -> Result<MembersReport, crate::data_dir::Error> {
-    let directory = DataDir::open(path)?.with_wal_in(wal);
+    let data_dir = DataDir::open(path)?.with_wal_in(wal);
     let mut left_out = Vec::new();
-    let database = of_database(&directory.database(), opening).map_err(|error| error.to_string());
-    let database = database.map(|(found, wrong)| {
-        left_out.extend(wrong);
+    let database = of_database(&data_dir.database(), opening).map_err(|error| error.to_string());
+    let database = database.map(|(found, problems)| {
+        left_out.extend(problems);
         found
     });
-    let mut within = Vec::new();
-    let (snap, snap_is_damaged) = of_snap(&directory.snap(), &mut left_out, &mut within);
-    let mut log = Log::default();
+    let mut conflicts = Vec::new();
+    let (snap, snap_is_damaged) = of_snap(&data_dir.snap(), &mut left_out, &mut conflicts);
+    let mut log = WalMembership::default();
     let others = [snap.as_ref().ok(), database.as_ref().ok()];
-    let read = log.read(directory.wal(), others).map_err(|error| error.to_string());
-    // As a server that reads it: it ends where a crash may have ended it. Entries that the database
-    // or a `.snap` reflects were there.
+    let read = log.read(data_dir.wal(), others).map_err(|error| error.to_string());
+    // A server accepts a torn tail. But the WAL must reach every entry that the database or the
+    // `.snap` file has applied.
     let applied = [&database, &snap].into_iter().flatten().map(|source| source.index).max();
     let read = read.and_then(|()| match (applied, log.torn.take()) {
         (Some(applied), torn) if log.last < applied => Err(torn.unwrap_or_else(|| {
-            let (folder, last) = (directory.wal().display(), log.last);
-            format!("{folder}: the WAL ends at entry {last}, but entry {applied} was applied")
+            let (directory, last) = (data_dir.wal().display(), log.last);
+            format!("{directory}: the WAL ends at entry {last}, but entry {applied} was applied")
         })),
         _ => Ok(()),
     });
@@ -142,25 +142,26 @@ pub fn members(
         writer: log.writer,
         damaged,
         left_out,
-        disagreements: within,
+        disagreements: conflicts,
     };
     let between = disagreements(&report, &log.changes);
     report.disagreements.extend(between);
     Ok(report)
 }
 
-/// What the database says, and which of its records cannot be read.
+/// Returns the database's membership, and an error message for each unreadable record.
 fn of_database(path: &Path, opening: &Opening) -> Result<(Membership, Vec<String>), OpenError> {
     with_database(path, opening, |database| {
         let tx = database.tx();
         let (meta, undecodable) = super::keyspace::history::read_meta(&tx)?;
         let index = meta.consistent_index.unwrap_or(0);
         let mut found = Membership { file: path.to_owned(), index, ..Membership::default() };
-        let mut wrong = Vec::new();
+        let mut problems = Vec::new();
         for error in undecodable.iter().filter(|error| error.key == "consistent_index") {
-            wrong.push(format!("{}: {error}", path.display()));
+            problems.push(format!("{}: {error}", path.display()));
         }
-        // 3.5 records a term, and not its version; it never writes client URLs here.
+        // etcd 3.5 stores a term but no storage version. It never writes client URLs to this
+        // bucket.
         let without_clients = meta.term.is_some() && meta.storage_version.is_none();
         for bucket in [Bucket::Members, Bucket::MembersRemoved] {
             let name = bucket.name().as_bytes();
@@ -195,13 +196,13 @@ fn of_database(path: &Path, opening: &Opening) -> Result<(Membership, Vec<String
                     let byte = cursor
                         .place()
                         .map_or(String::new(), |(_, value)| format!("byte {value}: "));
-                    wrong.push(format!("{}: {byte}{what}", path.display()));
+                    problems.push(format!("{}: {byte}{what}", path.display()));
                 }
                 cursor.forward()?;
             }
         }
         found.removed.sort_unstable();
-        Ok::<_, OpenError>((found, wrong))
+        Ok::<_, OpenError>((found, problems))
     })
 }
 
@@ -216,28 +217,30 @@ impl From<schema::Member> for MemberFacts {
     }
 }
 
-/// What the store of the newest usable `.snap` says, and if there is none, whether that is damage.
-/// `within`: where its ConfState says otherwise.
+/// Returns the membership in the newest usable `.snap` file, and whether a failure means damage.
+///
+/// Adds unreadable newer files to `left_out`, and differences from the file's conf state to
+/// `conflicts`.
 fn of_snap(
-    folder: &Path,
+    directory: &Path,
     left_out: &mut Vec<String>,
-    within: &mut Vec<String>,
+    conflicts: &mut Vec<String>,
 ) -> (Result<Membership, String>, bool) {
-    let files = match snap::list(folder) {
+    let files = match snap::list(directory) {
         Ok(files) => files,
-        Err(error) => return (Err(format!("{}: {error}", folder.display())), true),
+        Err(error) => return (Err(format!("{}: {error}", directory.display())), true),
     };
-    let mut passed_over = Vec::new();
+    let mut skipped = Vec::new();
     for (path, kind) in files.iter().rev() {
         if !matches!(kind, FileKind::Snap(Some(_))) {
             continue;
         }
-        // As etcd: one that cannot be used is passed over for the next older one.
+        // Like etcd, fall back to the next older file.
         let read = Snap::read(path).and_then(|snap| Ok((snap.store()?, snap)));
         let (store, Snap { index, conf_state, .. }) = match read {
             Ok(read) => read,
             Err(error) => {
-                passed_over.push(error.to_string());
+                skipped.push(error.to_string());
                 continue;
             }
         };
@@ -257,22 +260,22 @@ fn of_snap(
         for id in ids {
             let (a, b) = (role(members.get(&id)), role(configured.get(&id)));
             if a != b {
-                within.push(format!(
+                conflicts.push(format!(
                     "member {id:x}: role: the .snap file has {a} in its store but {b} in its conf state"
                 ));
             }
         }
         let found = Membership { file, index, members, removed, unread: Vec::new() };
-        left_out.extend(passed_over.into_iter().map(|error| format!("skipped: {error}")));
+        left_out.extend(skipped.into_iter().map(|error| format!("skipped: {error}")));
         return (Ok(found), false);
     }
-    if passed_over.is_empty() {
-        return (Err(format!("no .snap file in {}", folder.display())), false);
+    if skipped.is_empty() {
+        return (Err(format!("no .snap file in {}", directory.display())), false);
     }
-    (Err(passed_over.join("; ")), true)
+    (Err(skipped.join("; ")), true)
 }
 
-/// The members that raft counts.
+/// Returns the voters and learners of a conf state.
 fn configuration(state: ConfState) -> BTreeMap<u64, MemberFacts> {
     let mut members = BTreeMap::new();
     for (ids, is_learner) in [(state.voters, false), (state.learners, true)] {
@@ -290,49 +293,54 @@ fn role(facts: Option<&MemberFacts>) -> &'static str {
     }
 }
 
-/// The log's membership, and which entry changed whom.
+/// The membership according to the WAL.
 #[derive(Debug, Default)]
-struct Log {
+struct WalMembership {
     membership: Membership,
-    /// The same members, as changes are judged by them.
+    /// Decides which changes etcd accepts.
     roster: Roster,
     writer: Option<Metadata>,
-    /// Index of its last entry.
+    /// The index of the last entry.
     last: u64,
-    /// What ends it, where a crash may have.
+    /// The error for a torn tail, if there is one.
     torn: Option<String>,
-    /// By member, the indexes in order: also of entries above the commit index, which the database
-    /// may reflect already.
+    /// For each member, the indexes of the entries that change it. Uncommitted entries are
+    /// included, because the database may have applied them.
     changes: BTreeMap<u64, Vec<u64>>,
 }
 
-impl Log {
-    /// `others`: what the newest `.snap` says, where a log of 3.4 that has been purged begins, and
-    /// the database.
-    fn read(&mut self, folder: &Path, others: [Option<&Membership>; 2]) -> Result<(), BeyondError> {
-        let listing = Listing::read(folder)?;
+impl WalMembership {
+    /// `others` holds the `.snap` file's membership, which starts a purged 3.4 WAL, and the
+    /// database's.
+    fn read(
+        &mut self,
+        directory: &Path,
+        others: [Option<&Membership>; 2],
+    ) -> Result<(), BeyondError> {
+        let listing = Listing::read(directory)?;
         if listing.segments.is_empty() {
-            return Err(wal::Error::NoSegment { folder: folder.to_owned() }.into());
+            return Err(wal::Error::NoSegment { folder: directory.to_owned() }.into());
         }
         let wal = Wal::open(&listing, 0..listing.segments.len(), Access::Mapped)?;
         self.writer = first_metadata(&wal);
-        self.membership.file = folder.to_owned();
+        self.membership.file = directory.to_owned();
         let failed = |error: ReadAllError, start| {
             let (at, reason) = error.words(start);
             unreadable(&wal, at, reason)
         };
         let first = listing.segments.first().map_or(0, |(name, _)| name.index);
-        // A leader's snapshot may have come in place of entries. Below, what is wrong is said.
+        // A snapshot from a leader can replace entries. `read_all` reports any error below.
         let across = read_across(&wal, first.saturating_sub(1));
         let first = first.max(across.map_or(0, |summary| summary.base() + 1));
         let base = if first <= 1 {
             SnapshotRecord::default()
         } else {
             let marks = valid_snapshots(&wal).map_err(|error| failed(error, Start::default()))?;
-            // One may come so late that the segment which goes on from it is gone.
-            let whole = |mark: &&SnapshotRecord| mark.index.saturating_add(1) >= first;
-            let told = marks.iter().filter(whole).find(|mark| mark.conf_state.is_some());
-            // Records of 3.4 name no members; the `.snap` that goes with one does.
+            // Skip a snapshot record if the entries that follow it were purged.
+            let has_successors = |mark: &&SnapshotRecord| mark.index.saturating_add(1) >= first;
+            let with_members =
+                marks.iter().filter(has_successors).find(|mark| mark.conf_state.is_some());
+            // A 3.4 snapshot record has no conf state, so use the members in its `.snap` file.
             let saved = || {
                 let snap = others[0]?;
                 let mark = marks.iter().find(|mark| mark.index == snap.index)?;
@@ -340,7 +348,7 @@ impl Log {
                 self.membership.removed.clone_from(&snap.removed);
                 Some(mark)
             };
-            told.or_else(saved).cloned().unwrap_or_default()
+            with_members.or_else(saved).cloned().unwrap_or_default()
         };
         let start = Start { index: base.index, term: base.term };
         let summary = read_all(&wal, start).map_err(|error| failed(error, start))?;
@@ -360,10 +368,11 @@ impl Log {
         Ok(())
     }
 
-    /// By whom the first change is judged.
+    /// Initializes the roster that validates the first change.
     fn begin<'m>(&mut self, others: impl Iterator<Item = &'m Membership> + Clone) {
         for (id, facts) in &self.membership.members {
-            // A ConfState has no peer URLs: those of later are good for all that has not been updated.
+            // A conf state has no peer URLs. A later source has the right ones unless they were
+            // updated.
             let later =
                 || others.clone().find_map(|other| other.members.get(id)?.peer_urls.as_ref());
             let urls = facts.peer_urls.as_ref().or_else(later);
@@ -415,7 +424,7 @@ impl Log {
     }
 }
 
-/// Id, name and client URLs, if the request is one in which a member publishes them.
+/// Returns the ID, name and client URLs that a member publishes in this entry, if it does.
 fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
     match Payload::decode(entry).ok()? {
         Payload::V3(request) => {
@@ -433,7 +442,7 @@ fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
     }
 }
 
-/// What two sources say differently of a member that no entry between them changed.
+/// Lists the differences between sources that no entry between their indexes explains.
 fn disagreements(report: &MembersReport, changes: &BTreeMap<u64, Vec<u64>>) -> Vec<String> {
     let mut found = Vec::new();
     let sources: Vec<_> = report
@@ -443,8 +452,8 @@ fn disagreements(report: &MembersReport, changes: &BTreeMap<u64, Vec<u64>>) -> V
         .collect();
     for id in report.ids() {
         let changed = changes.get(&id).map_or(&[][..], Vec::as_slice);
-        for (place, (a_name, a)) in sources.iter().enumerate() {
-            for (b_name, b) in &sources[place + 1..] {
+        for (position, (a_name, a)) in sources.iter().enumerate() {
+            for (b_name, b) in &sources[position + 1..] {
                 if a.unread.contains(&id) || b.unread.contains(&id) {
                     continue;
                 }

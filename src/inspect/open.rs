@@ -113,9 +113,9 @@ pub fn database_path(path: &Path) -> PathBuf {
     }
     match DataDir::open(path) {
         Ok(found) => found.database(),
-        // A folder in the place of the file.
+        // The database path itself is a directory.
         Err(_) if path.ends_with("snap/db") => path.to_owned(),
-        // Of another folder the error is to name the file that is missing.
+        // For any other directory, the error should name the missing file.
         Err(_) => path.join("member").join("snap").join("db"),
     }
 }

@@ -70,7 +70,7 @@ pub fn beyond(path: &Path, wal: Option<&Path>, index: u64) -> Option<Beyond> {
 
 /// Returns the index of the last entry that a database has applied, or 0 if it is unknown.
 pub fn applied(database: &Database<'_>) -> u64 {
-    // Damage in the way of it is told by whoever reads the rows.
+    // The caller finds any damage when it reads the rows.
     let found = super::keyspace::history::read_meta(&database.tx()).ok();
     found.and_then(|(meta, _)| meta.consistent_index).unwrap_or(0)
 }
@@ -83,7 +83,7 @@ fn read(
 ) -> Result<Ahead, BeyondError> {
     let directory = DataDir::open(path)?.with_wal_in(wal);
     let listing = Listing::read(directory.wal())?;
-    // Segments that end before the database's index say nothing about what lies beyond it.
+    // Skip the segments that end before the database's index.
     let wal = Wal::open(&listing, listing.select(index)?, Access::Mapped)?;
     *metadata = wal::first_metadata(&wal);
     let (mut last, mut commit) = (None, 0);
@@ -91,8 +91,7 @@ fn read(
     while let Some(event) = cursor.next() {
         let located = match event {
             Ok(located) => located,
-            // What lies behind a place where the log seems to end before the database does was
-            // applied: it is no crash that ended it there.
+            // A torn tail is normal, but only after the applied index. Before that, it is damage.
             Err(stop) if stop.ends_quietly() && last >= Some(index) => break,
             Err(stop) => return Err(unreadable(&wal, stop.at, stop.words())),
         };
@@ -102,7 +101,7 @@ fn read(
             // A later entry replaces those of its index and above, so the last one written ends
             // the log.
             RecordKind::Entry => last = Some(Entry::decode(record.data()).map_err(bad)?.index),
-            // Of a snapshot that came from a leader the log holds no entries.
+            // The WAL has no entries for a snapshot that came from a leader.
             RecordKind::Snapshot => {
                 let snapshot = SnapshotRecord::decode(record.data()).map_err(bad)?;
                 last = last.max(Some(snapshot.index));

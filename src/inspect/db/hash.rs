@@ -1,14 +1,14 @@
-//! The hash of a whole database, as `etcd-dump-db hash` and `Maintenance.Hash` of 3.6 compute it.
+//! Hashes a whole database, as `etcd-dump-db hash` and etcd 3.6's `Maintenance.Hash` do.
 //!
-//! CRC-32C over each bucket's name and then the key and value of each of its rows, in order; what
-//! differs between healthy members is left out. The cores sum leaves apart, and the sums are joined.
+//! The hash is a CRC-32C of each bucket's name, keys and values, in order. It omits the rows that
+//! differ between healthy members. Ranges of leaves are hashed in parallel and then combined.
 
 use super::buckets;
 use crate::bolt::{self, Tx};
 use crate::inspect::keyspace::leaves::Leaves;
 use crate::mvcc::Checksum;
 use crate::parallel::in_ranges;
-use crate::schema::Bucket as Known;
+use crate::schema::Bucket as EtcdBucket;
 
 /// Computes the CRC-32C of all buckets, as `etcd-dump-db hash` does.
 pub fn database_hash(tx: &Tx<'_>) -> Result<u32, bolt::Error> {
@@ -16,15 +16,15 @@ pub fn database_hash(tx: &Tx<'_>) -> Result<u32, bolt::Error> {
     for (name, bucket) in buckets(tx)? {
         sum.bytes(&name);
         let leaves = Leaves::of(&bucket)?;
-        let plain = name != Known::Meta.name().as_bytes();
-        let left_out = |key: &[u8]| !plain && Known::unhashed(&name, key);
+        let plain = name != EtcdBucket::Meta.name().as_bytes();
+        let exclude = |key: &[u8]| !plain && EtcdBucket::unhashed(&name, key);
         let sums = in_ranges(leaves.len(), |range| {
             let mut sum = Checksum::default();
             let mut before = leaves.key_before(range.start)?;
             for part in range {
                 leaves.pages(part, |page| {
                     leaves.page_in_order(page, &mut before)?;
-                    leaves.sum_page(page, &mut sum, left_out)
+                    leaves.sum_page(page, &mut sum, exclude)
                 })?;
             }
             Ok::<_, bolt::Error>(sum)

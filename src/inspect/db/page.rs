@@ -55,7 +55,7 @@ pub fn read_page<'i>(reader: &Reader<'i>, id: Pgid) -> Result<Page<'i>, PageErro
         return Err(PageError::Id { expected: id, found: header.id });
     }
     let (overflow, hwm) = (header.overflow, reader.tx().meta().hwm);
-    // As bbolt: two metas and this page cannot be overflow pages.
+    // bbolt's limit: the two meta pages and this page cannot be overflow pages.
     if u64::from(overflow) >= hwm.0.saturating_sub(3) && overflow > 0 {
         return Err(PageError::Overflow { overflow, hwm });
     }

@@ -3,7 +3,7 @@
 use super::page::{PageError, read_page};
 use crate::bolt::{Bucket, Error, Kind, Page, Pgid, Reader, Root, Tx};
 use crate::mvcc::{BadRowKey, RowKey};
-use crate::schema::Bucket as Known;
+use crate::schema::Bucket as EtcdBucket;
 
 /// An item that [`scan_keys`] finds.
 #[derive(Debug)]
@@ -26,7 +26,7 @@ pub struct ScanPlace {
     /// The index of the element in that leaf or inline bucket.
     pub index: usize,
     pub count: usize,
-    /// Where its key and its value start in the file.
+    /// The file offset of the key. `value` is that of the value.
     pub byte: u64,
     pub value: u64,
     pub inline: bool,
@@ -42,7 +42,7 @@ pub fn scan_keys<E: From<Error>>(
     mut visit: impl FnMut(Scanned<'_>) -> Result<(), E>,
 ) -> Result<(), E> {
     let (reader, hwm) = (tx.reader(), tx.meta().hwm);
-    // Past the end of the file there is nothing to read; one page past it, to say so.
+    // Read one page past the end of a truncated file, so that the truncation is reported.
     let end = hwm.0.min(reader.file_pages().saturating_add(1));
     let mut id = 2;
     while id < end {
@@ -67,11 +67,12 @@ pub fn scan_keys<E: From<Error>>(
     Ok(())
 }
 
-/// The page of an inline bucket `key` that a leaf names.
+/// Returns the page of the `key` bucket, if this leaf holds it inline.
 fn inline_keys<'i>(tx: &Tx<'i>, page: &Page<'i>) -> Option<Page<'i>> {
     let named = |index: &usize| {
-        page.leaf(*index)
-            .is_ok_and(|element| element.is_bucket() && element.key == Known::Key.name().as_bytes())
+        page.leaf(*index).is_ok_and(|element| {
+            element.is_bucket() && element.key == EtcdBucket::Key.name().as_bytes()
+        })
     };
     let index = (0..page.count()).find(named)?;
     match Bucket::of_element(*tx, page, index).ok()?.root() {
@@ -93,7 +94,7 @@ fn scan_leaf<E: From<Error>>(
             (Err(fault), _) | (_, Err(fault)) => {
                 let error = reader.corrupt(page.offset(), id, &fault);
                 visit(Scanned::NoElement { page: id, index, error })?;
-                // The rest of a count that the page has no room for is nothing.
+                // A corrupt count can exceed the number of elements that fit in the page.
                 if index * 16 > page.bytes().len() {
                     break;
                 }
@@ -112,7 +113,7 @@ fn scan_leaf<E: From<Error>>(
         let (key, value) = (element.key, element.value);
         match RowKey::decode(key) {
             Ok(row) => visit(Scanned::Row { place, row, key, value })?,
-            Err(_) if Known::named(key).is_some() => break,
+            Err(_) if EtcdBucket::named(key).is_some() => break,
             Err(error) => visit(Scanned::NotRevision { place, key, error })?,
         }
     }

@@ -14,9 +14,9 @@ pub struct Stats {
     pub leaf_pages: u64,
     pub leaf_overflow: u64,
     pub keys: u64,
-    /// Levels of the deepest tree.
+    /// The depth of the deepest tree.
     pub depth: u64,
-    /// Bytes.
+    /// This field and the other `alloc` and `in_use` fields count bytes.
     pub branch_alloc: u64,
     pub branch_in_use: u64,
     pub leaf_alloc: u64,
@@ -45,8 +45,8 @@ impl Stats {
     }
 }
 
-/// More levels than bbolt writes, and more than a walk follows.
-const DEEPEST: u64 = 64;
+/// The limit on tree depth and on bucket nesting. bbolt never reaches it.
+const MAX_DEPTH: u64 = 64;
 
 /// Counts the pages and keys of a bucket and its nested buckets.
 ///
@@ -54,31 +54,35 @@ const DEEPEST: u64 = 64;
 ///
 /// Fails if a page is damaged or keys are out of order.
 pub fn stats(bucket: &Bucket<'_>) -> Result<Stats, Error> {
-    let left = AtomicU64::new(bucket.tx().pages_at_most().saturating_mul(2));
-    of_bucket(bucket, &left, DEEPEST)
+    let page_budget = AtomicU64::new(bucket.tx().pages_at_most().saturating_mul(2));
+    of_bucket(bucket, &page_budget, MAX_DEPTH)
 }
 
 /// A walk in progress.
 struct Walk<'w, 'i> {
     tx: Tx<'i>,
-    left: &'w AtomicU64,
-    nested: u64,
+    page_budget: &'w AtomicU64,
+    nesting_budget: u64,
     stats: Stats,
-    inside: Stats,
-    /// Leaves that wait for the cores, and the level they are on.
+    nested_stats: Stats,
+    /// The leaves to count in parallel later. They are at depth `leaf_level`.
     leaves: Vec<Pgid>,
     leaf_level: u64,
 }
 
-fn of_bucket(bucket: &Bucket<'_>, left: &AtomicU64, nested: u64) -> Result<Stats, Error> {
+fn of_bucket(
+    bucket: &Bucket<'_>,
+    page_budget: &AtomicU64,
+    nesting_budget: u64,
+) -> Result<Stats, Error> {
     Leaves::of(bucket)?.in_order(|_| Ok(()))?;
     let tx = *bucket.tx();
     let mut walk = Walk {
         tx,
-        left,
-        nested,
+        page_budget,
+        nesting_budget,
         stats: Stats { buckets: 1, ..Stats::default() },
-        inside: Stats::default(),
+        nested_stats: Stats::default(),
         leaves: Vec::new(),
         leaf_level: 0,
     };
@@ -100,28 +104,28 @@ fn of_bucket(bucket: &Bucket<'_>, left: &AtomicU64, nested: u64) -> Result<Stats
         for id in leaves.get(range).unwrap_or_default() {
             let page = part.tx.tree_page(*id)?;
             part.page(&page, level)?;
-            // A branch among leaves: what it found is looked at here.
+            // In an unbalanced tree, the page was a branch and has queued more leaves.
             while let Some(id) = part.leaves.pop() {
                 let page = part.tx.tree_page(id)?;
                 part.page(&page, part.leaf_level)?;
             }
         }
-        Ok::<_, Error>((part.stats, part.inside))
+        Ok::<_, Error>((part.stats, part.nested_stats))
     })?;
-    for (stats, inside) in results {
+    for (stats, nested_stats) in results {
         walk.stats.add(&stats);
-        walk.inside.add(&inside);
+        walk.nested_stats.add(&nested_stats);
     }
     let mut stats = walk.stats;
     let page_size = u64::from(tx.reader().page_size());
     stats.branch_alloc = (stats.branch_pages + stats.branch_overflow) * page_size;
     stats.leaf_alloc = (stats.leaf_pages + stats.leaf_overflow) * page_size;
-    stats.depth += walk.inside.depth;
-    stats.add(&walk.inside);
+    stats.depth += walk.nested_stats.depth;
+    stats.add(&walk.nested_stats);
     Ok(stats)
 }
 
-/// As bbolt: up to the end of the last element's value, taking the elements to lie in order.
+/// Returns the bytes in use as bbolt counts them: up to the end of the last element's data.
 fn used(tx: &Tx<'_>, page: &Page<'_>) -> Result<u64, Error> {
     let Some(last) = page.count().checked_sub(1) else { return Ok(16) };
     let wrong = |fault: Fault| tx.reader().corrupt(page.offset(), page.id(), &fault);
@@ -138,27 +142,27 @@ impl<'w, 'i> Walk<'w, 'i> {
     fn empty(&self) -> Walk<'w, 'i> {
         Walk {
             tx: self.tx,
-            left: self.left,
-            nested: self.nested,
+            page_budget: self.page_budget,
+            nesting_budget: self.nesting_budget,
             stats: Stats::default(),
-            inside: Stats::default(),
+            nested_stats: Stats::default(),
             leaves: Vec::new(),
             leaf_level: self.leaf_level,
         }
     }
 
-    fn wrong(&self, page: &Page<'_>, fault: Fault) -> Error {
+    fn corrupt(&self, page: &Page<'_>, fault: Fault) -> Error {
         self.tx.reader().corrupt(page.offset(), page.id(), &fault)
     }
 
-    /// A page on `level` of the tree, the root's being 1.
+    /// Counts a page at depth `level`. The root is at depth 1.
     fn page(&mut self, page: &Page<'i>, level: u64) -> Result<(), Error> {
-        if level > DEEPEST {
-            return Err(self.wrong(page, Fault::Depth));
+        if level > MAX_DEPTH {
+            return Err(self.corrupt(page, Fault::Depth));
         }
-        let less = |left: u64| left.checked_sub(1);
-        if self.left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less).is_err() {
-            return Err(self.wrong(page, Fault::Repeated));
+        let less = |page_budget: u64| page_budget.checked_sub(1);
+        if self.page_budget.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less).is_err() {
+            return Err(self.corrupt(page, Fault::Repeated));
         }
         self.stats.depth = self.stats.depth.max(level);
         let overflow = u64::from(page.header().overflow);
@@ -168,13 +172,17 @@ impl<'w, 'i> Walk<'w, 'i> {
             self.stats.leaf_overflow += overflow;
             self.stats.leaf_in_use += used(&self.tx, page)?;
             for index in 0..page.count() {
-                let element = page.leaf(index).map_err(|fault| self.wrong(page, fault))?;
+                let element = page.leaf(index).map_err(|fault| self.corrupt(page, fault))?;
                 if element.is_bucket() {
-                    if self.nested == 0 {
-                        return Err(self.wrong(page, Fault::Depth));
+                    if self.nesting_budget == 0 {
+                        return Err(self.corrupt(page, Fault::Depth));
                     }
                     let bucket = Bucket::of_element(self.tx, page, index)?;
-                    self.inside.add(&of_bucket(&bucket, self.left, self.nested - 1)?);
+                    self.nested_stats.add(&of_bucket(
+                        &bucket,
+                        self.page_budget,
+                        self.nesting_budget - 1,
+                    )?);
                 }
             }
             return Ok(());
@@ -183,7 +191,9 @@ impl<'w, 'i> Walk<'w, 'i> {
         self.stats.branch_overflow += overflow;
         self.stats.branch_in_use += used(&self.tx, page)?;
         let child = |index| {
-            page.branch(index).map(|element| element.child).map_err(|fault| self.wrong(page, fault))
+            page.branch(index)
+                .map(|element| element.child)
+                .map_err(|fault| self.corrupt(page, fault))
         };
         let children = (0..page.count()).map(child).collect::<Result<Vec<_>, _>>()?;
         let Some(first) = children.first() else { return Ok(()) };

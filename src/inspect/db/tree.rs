@@ -9,13 +9,13 @@ use crate::inspect::keyspace::leaves::{Leaves, absent, bucket_in};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Node {
     pub name: Vec<u8>,
-    /// Plain keys; buckets are not counted.
+    /// The number of keys, without nested buckets.
     pub keys: u64,
     pub buckets: Vec<Node>,
 }
 
-/// Buckets in buckets that are followed; etcd has one level.
-const DEEPEST: usize = 64;
+/// The limit on bucket nesting. etcd uses one level.
+const MAX_DEPTH: usize = 64;
 
 /// Returns the top-level buckets and their names, in byte order.
 ///
@@ -55,13 +55,12 @@ pub fn value<'i>(bucket: &Bucket<'i>, key: &[u8]) -> Result<Option<Cow<'i, [u8]>
 ///
 /// Fails if a page is damaged or keys are out of order.
 pub fn structure(bucket: &Bucket<'_>, name: &[u8]) -> Result<Node, Error> {
-    // Buckets that refer to each other in a circle could go on without end: the pages of the file
-    // bound how many there can be.
-    let mut left = bucket.tx().pages_at_most().saturating_mul(4);
-    walk(bucket, name, DEEPEST, &mut left)
+    // A damaged file can have a cycle of buckets, so the file's size limits the walk.
+    let mut budget = bucket.tx().pages_at_most().saturating_mul(4);
+    walk(bucket, name, MAX_DEPTH, &mut budget)
 }
 
-fn walk(bucket: &Bucket<'_>, name: &[u8], depth: usize, left: &mut u64) -> Result<Node, Error> {
+fn walk(bucket: &Bucket<'_>, name: &[u8], depth: usize, budget: &mut u64) -> Result<Node, Error> {
     Leaves::of(bucket)?.in_order(|_| Ok(()))?;
     let (mut keys, mut buckets) = (0, Vec::new());
     let parts = bucket.parts()?;
@@ -72,13 +71,13 @@ fn walk(bucket: &Bucket<'_>, name: &[u8], depth: usize, left: &mut u64) -> Resul
             if !entry.is_bucket() {
                 keys += 1;
             } else if let Some(inside) = cursor.bucket()? {
-                if depth == 0 || *left == 0 {
+                if depth == 0 || *budget == 0 {
                     let reader = bucket.tx().reader();
                     let fault = crate::bolt::Fault::Cycle;
                     return Err(reader.corrupt(reader.offset(entry.page), entry.page, &fault));
                 }
-                *left -= 1;
-                buckets.push(walk(&inside, entry.key, depth - 1, left)?);
+                *budget -= 1;
+                buckets.push(walk(&inside, entry.key, depth - 1, budget)?);
             }
             cursor.forward()?;
         }

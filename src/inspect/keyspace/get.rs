@@ -1,10 +1,10 @@
-//! The key space as of a retained revision, read as a server would answer a range request.
+//! Reads a range of keys at a retained revision, with the result that a server would return.
 //!
 //! ```text
 //!  rows, newest first -> the first of each wanted key, up to the revision -> not a tombstone
-//!     -> counted -> filtered by revisions -> sorted -> limited -> shown, one pair at a time
+//!     -> counted -> filtered by revisions -> sorted -> limited -> visited, one pair at a time
 //! ```
-//! Only keys and places are held; values are read when they are shown.
+//! Only keys and row locations stay in memory. Values are read when they are visited.
 
 use super::history::{History, HistoryError, Place, Row};
 use crate::inspect::Database;
@@ -82,7 +82,7 @@ pub struct GetRequest {
     pub keys: Keys,
     /// The revision to read at. Zero or less means the latest.
     pub revision: i64,
-    /// The most pairs to return. Zero or less means no limit.
+    /// The maximum number of pairs. Zero or less means no limit.
     pub limit: i64,
     pub sort_by: SortBy,
     pub order: Order,
@@ -110,11 +110,11 @@ pub struct Found<'i> {
     pub more: bool,
 }
 
-/// A key that is to be shown.
+/// A key that passed the filters.
 struct Hit {
     key: Box<[u8]>,
     place: u64,
-    /// What it is sorted by, if that is a number.
+    /// The sort key, when sorting by version or revision.
     number: i64,
 }
 
@@ -152,14 +152,14 @@ pub fn get<'i>(database: &Database<'i>, request: &GetRequest) -> Result<Found<'i
     })
 }
 
-/// Calls `found` for every key that lives, with the hit if it is to be shown.
+/// Calls `found` for every live key in the range, with a hit if the key passes the filters.
 fn collect(
     history: &History<'_>,
     request: &GetRequest,
     at: i64,
     mut found: impl FnMut(Option<Hit>),
 ) -> Result<(), HistoryError> {
-    // As etcd: the index begins at revision 1.
+    // etcd's index starts at revision 1.
     let wanted = |row: &Row<'_>| {
         (1..=at).contains(&row.row.revision.main) && request.keys.contain(row.kv.key)
     };

@@ -1,6 +1,6 @@
 //! Computes etcd's `HashKV` checksum from a database file.
 
-use super::history::{History, HistoryError, Kept};
+use super::history::{History, HistoryError, KeepSet};
 use crate::bolt::Tx;
 use crate::mvcc::{Checksum, HashKv};
 use crate::parallel::{self, ranges};
@@ -15,8 +15,8 @@ pub struct HashKvReport {
     pub compact_revision: i64,
 }
 
-enum Done {
-    Kept(Result<Kept, HistoryError>),
+enum JobResult {
+    KeepSet(Result<KeepSet, HistoryError>),
     Sum(Result<Option<Checksum>, HistoryError>),
 }
 
@@ -63,21 +63,21 @@ fn hash_history(history: &History<'_>, revision: i64) -> Result<HashKvReport, Hi
     let hash = HashKv { compact, revision: bounds.hashed_at(revision)? };
     let pieces = ranges(history.leaf_count());
     let first = usize::from(compact >= 0);
-    // While one thread finds out what is kept, the other sums rows that do not depend on it: the
-    // last ones. A piece that does depend on it gives up and comes again below.
+    // One thread builds the keep set while the others hash the newest ranges, which rarely need it.
+    // A range that needs the keep set returns `None` and is hashed again below.
     let work = |number: usize| {
         if number < first {
-            return Done::Kept(history.kept(hash.revision));
+            return JobResult::KeepSet(history.kept(hash.revision));
         }
         let piece = pieces[pieces.len() - 1 - (number - first)].clone();
-        Done::Sum(history.sum(piece, hash, None))
+        JobResult::Sum(history.sum(piece, hash, None))
     };
     let mut sums = Vec::new();
     let mut kept = None;
     for done in parallel::map(0..pieces.len() + first, work) {
         match done {
-            Done::Kept(answer) => kept = Some(answer?),
-            Done::Sum(answer) => sums.push(answer?),
+            JobResult::KeepSet(answer) => kept = Some(answer?),
+            JobResult::Sum(answer) => sums.push(answer?),
         }
     }
     sums.reverse();

@@ -1,13 +1,13 @@
-//! Bucket `key` of one view, read as a whole: the history of every user key.
+//! Reads the `key` bucket, which holds the history of every user key.
 //!
 //! ```text
 //!  leaf pages, in key order     0      1      2      3     ...
 //!                            +------+------+------+------+
-//!                            | rows | rows | rows | rows |   -> sum: forward, any range apart
-//!                            +------+------+------+------+   <- newest: backward, in one go
+//!                            | rows | rows | rows | rows |   -> sum: forward, ranges in parallel
+//!                            +------+------+------+------+   <- newest: backward, on one thread
 //! ```
-//! Backward, the first row of a user key that is met is its newest: that is how live keys are
-//! counted and how HashKV's keep set is found, with eight bytes a slot and no key held.
+//! A backward walk meets the newest row of each user key first. That finds the live keys and the
+//! rows that HashKV keeps, using a set that stores only an eight-byte location per key.
 
 use std::ops::Range;
 use std::path::PathBuf;
@@ -40,13 +40,13 @@ pub enum HistoryError {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("row \"{}\": {fault}", key.escape_ascii())]
 pub struct BadRow {
-    /// As stored.
+    /// The row's key in the bucket.
     pub key: Vec<u8>,
     pub value: Vec<u8>,
     pub fault: RowFault,
 }
 
-/// What is wrong with a row.
+/// The reason why a row is invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum RowFault {
     #[error("expected a revision for a key: {0}")]
@@ -57,7 +57,7 @@ pub enum RowFault {
     Bucket,
 }
 
-/// A row and what it means.
+/// A decoded row.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Row<'p> {
     pub(crate) row: RowKey,
@@ -65,14 +65,14 @@ pub(crate) struct Row<'p> {
     pub(crate) place: Place,
 }
 
-/// Where a row stands: a leaf, 0 for an inline bucket's, and an element of it.
+/// The location of a row. The page is 0 in an inline bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Place {
     pub(crate) page: Pgid,
     pub(crate) element: usize,
 }
 
-/// Bits of a place that hold the element: a page counts its elements in 16.
+/// The low bits of a packed location hold the element index, which bbolt limits to a `u16`.
 pub(crate) const ELEMENT_BITS: u32 = 16;
 
 impl Place {
@@ -86,43 +86,44 @@ impl Place {
     }
 }
 
-/// The history in one view of a database.
+/// The `key` bucket of one transaction.
 #[derive(Debug)]
 pub(crate) struct History<'i> {
     pub(crate) tx: Tx<'i>,
-    /// None without a bucket `key`, which is a history of nothing.
+    /// `None` if the bucket is missing, which counts as an empty history.
     pub(crate) leaves: Option<Leaves<'i>>,
     pub(crate) meta: Meta,
-    /// What in bucket `meta` does not decode.
-    wrong: Vec<Undecodable>,
+    /// The rows of the `meta` bucket that cannot be decoded.
+    undecodable: Vec<Undecodable>,
     /// Main revision of the last row.
     last: Option<i64>,
 }
 
-/// What bucket `meta` says, and what in it does not decode.
+/// Reads the `meta` bucket. Also returns the rows that cannot be decoded.
 pub(crate) fn read_meta(tx: &Tx<'_>) -> Result<(Meta, Vec<Undecodable>), bolt::Error> {
-    let (mut meta, mut wrong) = (Meta::default(), Vec::new());
+    let (mut meta, mut undecodable) = (Meta::default(), Vec::new());
     if let Some(bucket) = bucket_in(&tx.root(), Bucket::Meta.name().as_bytes())? {
         let mut cursor = bucket.cursor();
         cursor.first()?;
         while let Some(entry) = cursor.entry()? {
-            wrong.extend(meta.take(entry.key, entry.value).err());
+            undecodable.extend(meta.take(entry.key, entry.value).err());
             cursor.forward()?;
         }
     }
-    Ok((meta, wrong))
+    Ok((meta, undecodable))
 }
 
 impl<'i> History<'i> {
-    /// Reads bucket `meta`, and of bucket `key` the branches and the last row.
+    /// Reads the `meta` bucket, and the branch pages and last row of the `key` bucket.
     ///
     /// # Errors
-    /// A page cannot be read. If the last row is no row, the first one that is none is named.
+    /// Fails if a page is unreadable or the last row is invalid. The error names the first invalid
+    /// row.
     pub(crate) fn open(tx: Tx<'i>) -> Result<Self, HistoryError> {
-        let (meta, wrong) = read_meta(&tx)?;
+        let (meta, undecodable) = read_meta(&tx)?;
         let bucket = bucket_in(&tx.root(), Bucket::Key.name().as_bytes())?;
         let leaves = bucket.as_ref().map(Leaves::of).transpose()?;
-        let mut history = Self { tx, leaves, meta, wrong, last: None };
+        let mut history = Self { tx, leaves, meta, undecodable, last: None };
         if let Some(bucket) = &bucket {
             let mut cursor = bucket.cursor();
             cursor.last()?;
@@ -143,20 +144,22 @@ impl<'i> History<'i> {
         self.last
     }
 
-    /// The revisions that the database speaks for.
+    /// Returns the compacted and the current revision.
     ///
     /// # Errors
-    /// The mark of a compaction cannot be read.
+    /// Fails if a compaction revision in the `meta` bucket cannot be decoded.
     pub(crate) fn bounds(&self) -> Result<Bounds, HistoryError> {
-        if let Some(wrong) = self.wrong.iter().find(|wrong| wrong.key.ends_with("CompactRev")) {
+        if let Some(undecodable) =
+            self.undecodable.iter().find(|undecodable| undecodable.key.ends_with("CompactRev"))
+        {
             let file = self.tx.reader().image().path().to_owned();
-            return Err(HistoryError::Mark { file, source: wrong.clone() });
+            return Err(HistoryError::Mark { file, source: undecodable.clone() });
         }
         Ok(self.meta.bounds(self.last))
     }
 
-    /// The first error that rows give in file order, as a reader from the front meets it, if it is
-    /// one of rows; `error` if there is none.
+    /// Replaces a row or page error with the first one in key order, so that the report does not
+    /// depend on the direction of the walk or on thread timing.
     pub(crate) fn first_fault(&self, error: HistoryError) -> HistoryError {
         match error {
             HistoryError::Row { .. } | HistoryError::Bolt(_) => {
@@ -166,12 +169,12 @@ impl<'i> History<'i> {
         }
     }
 
-    /// How many leaves there are: what ranges for [`History::sum`] count.
+    /// Returns the number of leaves. The ranges of [`History::sum`] index them.
     pub(crate) fn leaf_count(&self) -> usize {
         self.leaves.as_ref().map_or(0, Leaves::len)
     }
 
-    /// The leaf pages of one part: one, unless the tree is of uneven depth.
+    /// Visits the leaf pages of one part. See [`Leaves::pages`].
     fn pages(
         &self,
         part: usize,
@@ -199,7 +202,7 @@ impl<'i> History<'i> {
         Ok(Row { row, kv, place })
     }
 
-    /// Every row, oldest first.
+    /// Visits every row, oldest first.
     pub(crate) fn each(
         &self,
         mut visit: impl FnMut(Row<'_>) -> Result<(), HistoryError>,
@@ -220,13 +223,13 @@ impl<'i> History<'i> {
         Ok(())
     }
 
-    /// The last row in front of a part, if its key is that of one.
+    /// Returns the key of the last row before a part, if it is a valid revision.
     fn row_before(&self, part: usize) -> Result<Option<RowKey>, HistoryError> {
         let key = self.leaves.as_ref().map(|leaves| leaves.key_before(part)).transpose()?;
         Ok(key.and_then(|key| RowKey::decode(&key).ok()))
     }
 
-    /// An error: that element's key is not on that side of the one that the walk saw before.
+    /// Returns the error for a row that is not on `side` of the previously visited row.
     #[cold]
     fn out_of_order(
         &self,
@@ -240,23 +243,24 @@ impl<'i> History<'i> {
         HistoryError::Bolt(out_of_order(&self.tx, page, element, side, &key))
     }
 
-    /// Fails unless a row comes before the one `behind` it, of a walk from the last to the first.
+    /// Checks the order in a backward walk. `behind` is the previously visited row, and is updated.
     #[inline]
-    fn goes_back(
+    fn check_descending(
         &self,
         page: &Page<'_>,
         row: &Row<'_>,
         behind: &mut Option<RowKey>,
     ) -> Result<(), HistoryError> {
         if behind.is_some_and(|behind| row.row >= behind) {
-            // A reader from the front, as `first_fault` is, names the other one.
+            // `first_fault` walks forward, so it reports the other row of this pair.
             return Err(self.out_of_order(page, row.place.element, "below", *behind));
         }
         *behind = Some(row.row);
         Ok(())
     }
 
-    /// Every row, newest first; of those that are `wanted`, whether it is the first of its key.
+    /// Visits every row, newest first, with its part and whether it is its key's newest `wanted`
+    /// row.
     fn each_back(
         &self,
         wanted: impl Fn(&Row<'_>) -> bool,
@@ -269,9 +273,9 @@ impl<'i> History<'i> {
         let mut behind = None;
         for part in (0..leaves.len()).rev() {
             leaves.pages_back(part, |page| {
-                // A page at a time, so that the rows' memory and then the set's is waited for
-                // together: this is the longest serial work of all who call it.
-                std::hint::black_box(warm(page));
+                // Prefetch a whole page of rows, then their hash slots, so that the cache misses
+                // overlap. This loop is the longest single-threaded step of every caller.
+                std::hint::black_box(prefetch(page));
                 let rows: Vec<Row<'_>> = (0..page.count())
                     .rev()
                     .map(|element| self.row(page, element))
@@ -280,7 +284,7 @@ impl<'i> History<'i> {
                 hashes.extend(rows.iter().map(|row| keys.hash(row.kv.key)));
                 std::hint::black_box(keys.warm(&hashes));
                 for (row, &hash) in rows.iter().zip(&hashes) {
-                    self.goes_back(page, row, &mut behind)?;
+                    self.check_descending(page, row, &mut behind)?;
                     let first =
                         wanted(row) && keys.insert(row.kv.key, hash, row.place.packed(), self)?;
                     visit(part, row, first);
@@ -292,13 +296,12 @@ impl<'i> History<'i> {
     }
 }
 
-/// Looks at the head of every key of a page. Answers nothing of use.
-fn warm(page: &Page<'_>) -> u8 {
+/// Loads the first byte of each row into the cache. The result only keeps the loads alive.
+fn prefetch(page: &Page<'_>) -> u8 {
     let first = |element| page.leaf(element).ok()?.key.first().copied();
     (0..page.count()).filter_map(first).fold(0, |all, byte| all ^ byte)
 }
 
-/// An error that names the row.
 #[cold]
 fn bad_row(tx: &Tx<'_>, place: Place, key: &[u8], value: &[u8], fault: RowFault) -> HistoryError {
     HistoryError::Row {
@@ -318,7 +321,7 @@ impl KeyAt for History<'_> {
 }
 
 impl History<'_> {
-    /// The newest row of every user key, of the rows that are wanted.
+    /// Visits the newest `wanted` row of every user key.
     pub(crate) fn newest(
         &self,
         wanted: impl Fn(&Row<'_>) -> bool,
@@ -331,39 +334,41 @@ impl History<'_> {
         })
     }
 
-    /// The newest row that is wanted, made into something. Of the rows before it those of its leaf and
-    /// one more are looked at, to know that the leaf is in its place.
+    /// Returns `make` of the newest `wanted` row.
+    ///
+    /// The walk continues to the last row of the previous leaf, to detect a leaf that is out of
+    /// order.
     pub(crate) fn last_of<T>(
         &self,
         wanted: impl Fn(&Row<'_>) -> bool,
         make: impl Fn(&Row<'_>) -> T,
     ) -> Result<Option<T>, HistoryError> {
         let Some(leaves) = &self.leaves else { return Ok(None) };
-        let (mut found, mut behind, mut known) = (None, None, false);
+        let (mut found, mut behind, mut done) = (None, None, false);
         for part in (0..leaves.len()).rev() {
             leaves.pages_back(part, |page| {
-                let in_this = found.is_none();
+                let still_searching = found.is_none();
                 for element in (0..page.count()).rev() {
-                    if known {
+                    if done {
                         break;
                     }
                     let row = self.row(page, element)?;
-                    self.goes_back(page, &row, &mut behind)?;
-                    known = !in_this;
+                    self.check_descending(page, &row, &mut behind)?;
+                    done = !still_searching;
                     if found.is_none() && wanted(&row) {
                         found = Some(make(&row));
                     }
                 }
                 Ok::<_, HistoryError>(())
             })?;
-            if known {
+            if done {
                 break;
             }
         }
         Ok(found)
     }
 
-    /// The row at a place that was seen before.
+    /// Reads the row at a location from an earlier walk.
     pub(crate) fn at<R>(
         &self,
         place: Place,
@@ -378,10 +383,10 @@ impl History<'_> {
         }
     }
 
-    /// Which rows that a compaction may delete count for HashKV at `at`; see [`Kept`].
-    pub(crate) fn kept(&self, at: i64) -> Result<Kept, HistoryError> {
-        let mut kept = Kept { starts: vec![0; self.leaf_count() + 1], ..Kept::default() };
-        let mut odd = false;
+    /// Returns the rows that a compaction at revision `at` would keep.
+    pub(crate) fn kept(&self, at: i64) -> Result<KeepSet, HistoryError> {
+        let mut kept = KeepSet { starts: vec![0; self.leaf_count() + 1], ..KeepSet::default() };
+        let mut needs_index = false;
         let mut next = self.leaf_count();
         self.each_back(
             |row| row.row.revision.main <= at,
@@ -391,46 +396,46 @@ impl History<'_> {
                     next -= 1;
                 }
                 let main = row.row.revision.main;
-                // As etcd: the index begins at revision 1.
+                // etcd's index starts at revision 1.
                 kept.push(first && main >= 1 && !row.row.tombstone);
-                // As etcd: a tombstone at `at` itself ends what lives beyond it, even if a put of the
-                // same transaction follows. No server writes that; the index tells it right.
-                odd |= !first && main == at;
+                // If a key has two rows at revision `at`, etcd's choice depends on its index. No
+                // server writes such rows, so the slow path handles them.
+                needs_index |= !first && main == at;
             },
         )?;
         for start in &mut kept.starts[..=next] {
             *start = kept.length;
         }
-        if odd {
+        if needs_index {
             self.keep_by_index(at, &mut kept)?;
         }
         Ok(kept)
     }
 
-    /// The same by building the whole index, as etcd does.
-    fn keep_by_index(&self, at: i64, kept: &mut Kept) -> Result<(), HistoryError> {
+    /// Computes `kept` as etcd does, by building the whole index.
+    fn keep_by_index(&self, at: i64, kept: &mut KeepSet) -> Result<(), HistoryError> {
         let mut index = KeyIndex::default();
         self.each(|row| {
             if row.row.revision.main >= 1 {
-                // A row that goes back is not in etcd's index either: that panics on it.
+                // Ignore a row that the index rejects. etcd would panic on it.
                 let _ = index.apply(row.row, &row.kv);
             }
             Ok(())
         })?;
         let keep = index.keep(at);
-        let mut bits = Kept::default();
+        let mut bits = KeepSet::default();
         self.each_back(|_| false, |_, row, _| bits.push(keep.contains(&row.row.revision)))?;
         (kept.bits, kept.any) = (bits.bits, bits.any);
         Ok(())
     }
 
-    /// HashKV's sum over the leaves in `range`. None if a row in it depends on `kept`, and that
-    /// is not known yet.
+    /// Returns the HashKV checksum of the leaves in `range`, or `None` if that needs a missing
+    /// `kept`.
     pub(crate) fn sum(
         &self,
         range: Range<usize>,
         hash: HashKv,
-        kept: Option<&Kept>,
+        kept: Option<&KeepSet>,
     ) -> Result<Option<Checksum>, HistoryError> {
         let mut sum = Checksum::default();
         let mut unknown = false;
@@ -467,7 +472,7 @@ impl History<'_> {
         Ok(Some(sum))
     }
 
-    /// Where key and value of an element stand in its page: one behind the other.
+    /// Returns the byte range of an element's key and value, which are adjacent in the page.
     fn fields(&self, page: &Page<'_>, element: usize) -> Result<Range<usize>, HistoryError> {
         let (_, start, _, end) = page.leaf_range(element).map_err(|fault| {
             HistoryError::Bolt(self.tx.reader().corrupt(page.offset(), page.id(), &fault))
@@ -476,18 +481,18 @@ impl History<'_> {
     }
 }
 
-/// Rows that HashKV takes although a compaction may delete them: of each key the newest, unless it
-/// is a tombstone. A bit a row, from the last row of the bucket to the first.
+/// The rows at or below the compacted revision that HashKV includes: each key's newest row, unless
+/// it is a tombstone. There is one bit per row, from the last row to the first.
 #[derive(Debug, Default)]
-pub(crate) struct Kept {
+pub(crate) struct KeepSet {
     bits: Vec<u64>,
     length: u64,
-    /// For each leaf, how many rows stand in it and behind it; behind the last one 0.
+    /// For each leaf, the number of rows in it and in later leaves. A final entry holds 0.
     starts: Vec<u64>,
     pub(super) any: bool,
 }
 
-impl Kept {
+impl KeepSet {
     fn push(&mut self, keep: bool) {
         let bit = self.length % 64;
         if bit == 0 {
@@ -500,9 +505,9 @@ impl Kept {
         self.any |= keep;
     }
 
-    /// Whether row `row` of leaf `part` counts.
+    /// Returns whether HashKV includes row `row` of leaf `part`.
     fn keeps(&self, part: usize, row: u64) -> bool {
-        // As etcd: where nothing at all is kept, everything counts.
+        // etcd hashes every row if its keep set is empty.
         if !self.any {
             return true;
         }

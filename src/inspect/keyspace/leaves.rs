@@ -7,7 +7,7 @@ use crate::disk::Corrupt;
 use crate::mvcc::Checksum;
 use crate::parallel::in_ranges;
 
-/// The leaf pages of one bucket, each readable by itself.
+/// The leaf pages of one bucket, divided into parts that can be read independently.
 #[derive(Debug)]
 pub(crate) struct Leaves<'i> {
     tx: Tx<'i>,
@@ -17,7 +17,7 @@ pub(crate) struct Leaves<'i> {
 }
 
 impl<'i> Leaves<'i> {
-    /// Reads the branches.
+    /// Reads the bucket's branch pages.
     pub(crate) fn of(bucket: &Bucket<'i>) -> Result<Self, bolt::Error> {
         let inline = match bucket.root() {
             Root::Inline(page) => Some(page.clone()),
@@ -34,7 +34,8 @@ impl<'i> Leaves<'i> {
         self.inline.as_ref()
     }
 
-    /// The leaf pages of one part, in key order: one, unless the tree is of uneven depth.
+    /// Visits the leaf pages of one part in key order. A part is one leaf unless the tree is
+    /// unbalanced.
     pub(crate) fn pages<E: From<bolt::Error>>(
         &self,
         part: usize,
@@ -42,11 +43,11 @@ impl<'i> Leaves<'i> {
     ) -> Result<(), E> {
         match self.leaf(part)? {
             Some(page) => visit(&page),
-            None => self.uneven(part)?.iter().try_for_each(visit),
+            None => self.leaves_below(part)?.iter().try_for_each(visit),
         }
     }
 
-    /// The same, last page first.
+    /// Like [`Leaves::pages`], but in reverse order.
     pub(crate) fn pages_back<E: From<bolt::Error>>(
         &self,
         part: usize,
@@ -54,11 +55,11 @@ impl<'i> Leaves<'i> {
     ) -> Result<(), E> {
         match self.leaf(part)? {
             Some(page) => visit(&page),
-            None => self.uneven(part)?.iter().rev().try_for_each(visit),
+            None => self.leaves_below(part)?.iter().rev().try_for_each(visit),
         }
     }
 
-    /// The one leaf of a part; none where a branch stands among leaves.
+    /// Returns the leaf of a part, or `None` if the part is a branch page.
     pub(crate) fn leaf(&self, part: usize) -> Result<Option<Page<'i>>, bolt::Error> {
         if let Some(page) = &self.inline {
             return Ok(Some(page.clone()));
@@ -67,8 +68,9 @@ impl<'i> Leaves<'i> {
         Ok(page.is_leaf().then_some(page))
     }
 
-    /// The leaves below a branch that stands among leaves. bbolt makes no such tree, and reads it.
-    fn uneven(&self, part: usize) -> Result<Vec<Page<'i>>, bolt::Error> {
+    /// Returns the leaves under a branch page at leaf level. bbolt reads such trees but never
+    /// writes them.
+    fn leaves_below(&self, part: usize) -> Result<Vec<Page<'i>>, bolt::Error> {
         let mut pages = Vec::new();
         let mut cursor = self.parts.cursor(part);
         let mut before = None;
@@ -83,7 +85,7 @@ impl<'i> Leaves<'i> {
         Ok(pages)
     }
 
-    /// The last key in front of a part; empty if there is none.
+    /// Returns the last key before a part, or an empty key if there is none.
     pub(crate) fn key_before(&self, part: usize) -> Result<Vec<u8>, bolt::Error> {
         for part in (0..part).rev() {
             let mut cursor = self.parts.cursor(part);
@@ -95,25 +97,24 @@ impl<'i> Leaves<'i> {
         Ok(Vec::new())
     }
 
-    /// Fails at the first key that is not above the one before it; `look` sees every leaf.
+    /// Checks that all keys ascend, and calls `visit` for every leaf.
     pub(crate) fn in_order(
         &self,
-        look: impl Fn(&Page<'i>) -> Result<(), bolt::Error> + Sync,
+        visit: impl Fn(&Page<'i>) -> Result<(), bolt::Error> + Sync,
     ) -> Result<(), bolt::Error> {
         let done = in_ranges(self.len(), |range| {
             let mut before = self.key_before(range.start)?;
             range.into_iter().try_for_each(|part| {
                 self.pages(part, |page| {
                     self.page_in_order(page, &mut before)?;
-                    look(page)
+                    visit(page)
                 })
             })
         });
         done.map(drop)
     }
 
-    /// Fails unless the keys of a leaf ascend from `before` on, the last key in front of it, which
-    /// becomes its own last.
+    /// Checks that a leaf's keys ascend and follow `before`, then sets `before` to its last key.
     pub(crate) fn page_in_order(
         &self,
         page: &Page<'_>,
@@ -136,8 +137,8 @@ impl<'i> Leaves<'i> {
         Ok(())
     }
 
-    /// The checksum of every key and value in `range`. Of a nested bucket the name counts alone,
-    /// as bbolt shows such an entry without a value.
+    /// Returns the checksum of the keys and values in the parts in `range`. A nested bucket
+    /// contributes only its name, because bbolt returns no value for it.
     pub(crate) fn sum(&self, range: Range<usize>) -> Result<Checksum, bolt::Error> {
         let mut sum = Checksum::default();
         for part in range {
@@ -146,20 +147,20 @@ impl<'i> Leaves<'i> {
         Ok(sum)
     }
 
-    /// The same of one page, without the rows of keys that are `left_out`.
+    /// Adds one page to `sum`, without the keys that `exclude` accepts.
     #[inline]
     pub(crate) fn sum_page(
         &self,
         page: &Page<'_>,
         sum: &mut Checksum,
-        left_out: impl Fn(&[u8]) -> bool,
+        exclude: impl Fn(&[u8]) -> bool,
     ) -> Result<(), bolt::Error> {
         let mut run = Run::default();
         for element in 0..page.count() {
             let (flags, start, middle, end) = page
                 .leaf_range(element)
                 .map_err(|fault| self.tx.reader().corrupt(page.offset(), page.id(), &fault))?;
-            if left_out(&page.bytes()[start..middle]) {
+            if exclude(&page.bytes()[start..middle]) {
                 continue;
             }
             let end = if flags & 1 == 0 { end } else { middle };
@@ -170,7 +171,7 @@ impl<'i> Leaves<'i> {
     }
 }
 
-/// Whether `key > before`; of two revisions of different transactions without a call to compare memory.
+/// Returns `key > before`. Comparing the first eight bytes as integers usually avoids `memcmp`.
 #[inline]
 fn is_above(key: &[u8], before: &[u8]) -> bool {
     match (key.first_chunk::<8>(), before.first_chunk::<8>()) {
@@ -179,8 +180,7 @@ fn is_above(key: &[u8], before: &[u8]) -> bool {
     }
 }
 
-/// An error: the key of an element of a leaf is not on that side, above or below, of the one that the
-/// walk saw before.
+/// Returns the error for a key that is not on `side` ("above" or "below") of the previous key.
 #[cold]
 pub(crate) fn out_of_order(
     tx: &Tx<'_>,
@@ -208,8 +208,7 @@ pub(crate) fn out_of_order(
     })
 }
 
-/// The bucket in `parent` that is called `name`. None only if it has none: keys out of order lead a
-/// search astray.
+/// Looks up a nested bucket. A search can miss it if keys are out of order, so a miss is verified.
 pub(crate) fn bucket_in<'i>(
     parent: &Bucket<'i>,
     name: &[u8],
@@ -221,8 +220,7 @@ pub(crate) fn bucket_in<'i>(
     Ok(found)
 }
 
-/// Fails unless it is true that `parent` has no such key, or no bucket of that name: if the keys of
-/// its leaves are out of order, or the one that a search did not find stands there.
+/// Verifies by a full scan that `parent` has no such key, or no such bucket if `bucket` is true.
 pub(crate) fn absent(parent: &Bucket<'_>, key: &[u8], bucket: bool) -> Result<(), bolt::Error> {
     let leaves = Leaves::of(parent)?;
     leaves.in_order(|page| {
@@ -237,8 +235,8 @@ pub(crate) fn absent(parent: &Bucket<'_>, key: &[u8], bucket: bool) -> Result<()
     })
 }
 
-/// Bytes of a page that follow each other, summed in one go: the checksum of 4 KiB at once is much
-/// faster than of eight times 512 bytes.
+/// Joins adjacent byte ranges of a page, because one long CRC is much faster than several short
+/// ones.
 #[derive(Debug, Default)]
 pub(crate) struct Run(Range<usize>);
 

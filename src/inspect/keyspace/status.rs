@@ -22,7 +22,7 @@ pub struct Status {
     pub total_key: u64,
     /// Whether the count includes the empty key that `--bump-revision` adds.
     pub unnamed: bool,
-    /// Bytes up to the high-water mark.
+    /// The size in bytes, up to the high-water mark.
     pub total_size: u64,
     /// The stored storage version; empty before 3.6.
     pub version: String,

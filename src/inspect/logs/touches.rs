@@ -50,12 +50,11 @@ impl KeyFilter {
                 _ => {}
             }
         }
-        key.is_some_and(|key| self.meets(key, range_end))
+        key.is_some_and(|key| self.overlaps(key, range_end))
     }
 
-    /// Whether [key, range_end) has a key in common with the filter, by etcd's two special ends:
-    /// none means one key, a zero byte all from the key on.
-    fn meets(&self, key: &[u8], range_end: &[u8]) -> bool {
+    /// Returns whether a request's range overlaps the filter.
+    fn overlaps(&self, key: &[u8], range_end: &[u8]) -> bool {
         let ours = |key: &[u8]| self.end.as_deref().is_none_or(|end| key < end);
         match range_end {
             [] => key >= &self.start[..] && ours(key),
@@ -70,9 +69,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_meet_by_etcds_rules() {
+    fn overlap_follows_etcd_range_rules() {
         let prefix = KeyFilter::prefix(b"b");
-        for (key, end, meets) in [
+        for (key, end, overlaps) in [
             (&b"b"[..], &b""[..], true),
             (b"ba", b"", true),
             (b"a", b"", false),
@@ -84,12 +83,14 @@ mod tests {
             (b"c", b"\0", false),
             (b"b", b"a", false),
         ] {
-            assert_eq!(prefix.meets(key, end), meets, "{key:?} {end:?}");
+            assert_eq!(prefix.overlaps(key, end), overlaps, "{key:?} {end:?}");
         }
-        assert!(KeyFilter::key(b"b").meets(b"b", b"") && !KeyFilter::key(b"b").meets(b"ba", b""));
+        assert!(
+            KeyFilter::key(b"b").overlaps(b"b", b"") && !KeyFilter::key(b"b").overlaps(b"ba", b"")
+        );
         assert_eq!(KeyFilter::prefix(b"a\xff\xff").end.as_deref(), Some(&b"b"[..]));
         assert_eq!(KeyFilter::prefix(b"\xff").end, None);
-        assert!(KeyFilter::prefix(b"").meets(b"any", b""));
+        assert!(KeyFilter::prefix(b"").overlaps(b"any", b""));
     }
 
     #[test]

@@ -39,12 +39,13 @@ struct DirectoryCheck<'r> {
     findings: &'r mut Findings,
     database: Option<&'r DatabaseFacts>,
     database_file: PathBuf,
-    /// Of the log, in order.
+    /// The WAL's segment files, in order.
     segments: Vec<PathBuf>,
 }
 
-/// Checks log and `.snap` files. None if there is no log that could be read. What cannot be read is a
-/// finding, and nothing is concluded from it.
+/// Checks the WAL and the `.snap` files. Returns `None` if the WAL cannot be opened.
+///
+/// An unreadable file is reported, and the checks that depend on it are skipped.
 pub(super) fn check(
     directory: &DataDir,
     database: Option<&DatabaseFacts>,
@@ -76,19 +77,19 @@ fn is_partial_write(fault: &Fault) -> bool {
     )
 }
 
-/// What the `snap` folder holds.
+/// The contents of the `snap` directory.
 #[derive(Default)]
 struct Snaps {
-    /// Those that can be loaded, oldest first.
+    /// The valid `.snap` files, oldest first.
     sound: Vec<Snap>,
     /// Received databases, with the index in their names.
     databases: Vec<(Option<u64>, PathBuf)>,
-    /// There are others, which could not be read.
+    /// Whether an I/O error hid any file.
     unread: bool,
 }
 
 impl Snaps {
-    /// The one that a server up to 3.6 starts from: the newest that a record of the log names.
+    /// Returns the file that etcd 3.6 and older start from: the newest with a committed WAL record.
     fn start(&self, report: &Report, commit: u64) -> Option<&Snap> {
         let usable = |snap: &&Snap| {
             let names = |record: &SnapshotRecord| {
@@ -100,7 +101,7 @@ impl Snaps {
     }
 }
 
-/// Whether a running server has removed a file since its folder was listed.
+/// Returns whether a running server has removed `file` since the directory was listed.
 fn is_gone(file: &Path, live: bool) -> bool {
     live && is_missing(file).is_ok_and(|missing| missing)
 }
@@ -161,7 +162,7 @@ impl DirectoryCheck<'_> {
                     let before = self.findings.0.len();
                     match read_snap(&file, true, self.findings) {
                         Ok(Some(snap)) => found.sound.push(snap),
-                        // As etcd, which never gives such a name: set aside at the next start.
+                        // etcd never uses such a name, so it does not need this file.
                         Ok(None) if name.is_none() => {
                             for (finding, _) in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;
@@ -200,8 +201,8 @@ impl DirectoryCheck<'_> {
         found
     }
 
-    /// Databases that a leader sent. A server needs the one of the snapshot that it starts from, as
-    /// long as its own database lies below that.
+    /// Checks the databases received from a leader. A server needs one only if it belongs to the
+    /// starting snapshot and the current database is older.
     fn received(&mut self, snaps: &Snaps, facts: &LogFacts, live: bool) {
         let applied = self.database.and_then(|database| database.consistent_index).unwrap_or(0);
         for (index, file) in &snaps.databases {
@@ -209,7 +210,7 @@ impl DirectoryCheck<'_> {
             let image = opened.and_then(|opened| disk::image(file, &opened, false));
             let structure = match image.and_then(|image| check::check(&*image)) {
                 Ok(structure) => structure,
-                // A running server has put it in place.
+                // A running server has installed it.
                 Err(_) if is_gone(file, live) => continue,
                 Err(error) => {
                     self.findings.unread(file, &error);
@@ -240,7 +241,7 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    /// The segments of the log.
+    /// Opens all WAL segments.
     fn open(&mut self, folder: &Path) -> Option<Wal> {
         let listing = match Listing::read(folder) {
             Ok(listing) if !listing.segments.is_empty() => listing,
@@ -262,7 +263,8 @@ impl DirectoryCheck<'_> {
                 return None;
             }
         };
-        // Positioned: a running server shortens its last segment when it begins another.
+        // Do not map the files. A running server truncates its last segment when it starts the
+        // next.
         match Wal::open(&listing, 0..listing.segments.len(), Access::Positioned) {
             Ok(wal) => Some(wal),
             Err(wal::Error::Disk(error)) => {
@@ -287,8 +289,8 @@ impl DirectoryCheck<'_> {
         for finding in &report.findings {
             let mut what = finding.fault.to_string();
             let severity = match finding.severity {
-                // Records come to the last segment while it is read: parts of them are not there
-                // yet, and what follows such a part may be.
+                // A running server appends during the read, so a record can be incomplete even
+                // though later bytes are present.
                 _ if live
                     && last.as_ref() == Some(&finding.file)
                     && is_partial_write(&finding.fault) =>
@@ -306,7 +308,7 @@ impl DirectoryCheck<'_> {
         (report, facts)
     }
 
-    /// Snapshot records of the log against `.snap` files.
+    /// Compares the WAL's snapshot records with the `.snap` files.
     fn snapshots(
         &mut self,
         directory: &DataDir,
@@ -315,7 +317,8 @@ impl DirectoryCheck<'_> {
         commit: u64,
         live: bool,
     ) {
-        // The last of what a crash may leave: the record is written before the commit is.
+        // A crash can leave the last record uncommitted, because it is written before the hard
+        // state.
         let last = report.snapshots.last().zip(report.snapshots_at.last());
         if let Some((record, &(segment, byte))) = last
             && record.index > commit
@@ -343,7 +346,7 @@ impl DirectoryCheck<'_> {
                     );
                     self.findings.damaged(Cause::SnapFile, &snap.file, what);
                 }
-                // Older records leave with the segments they stand in.
+                // An older record may have been purged with its segment.
                 None if report.first_index.is_some_and(|first| index >= first) => {
                     let what = format!(
                         "the WAL has no snapshot record at index {index}, so etcd ignores this file"
@@ -385,7 +388,7 @@ impl DirectoryCheck<'_> {
             self.findings.damaged(Cause::IndexBeyondWal(applied - last), &db, what);
         }
         if live {
-            // The database was read first: since then the server has gone on.
+            // The database was read first, and the server has advanced since.
             return;
         }
         if applied.unwrap_or(0) == 0 && database.revisions > 0 && facts.commit > 0 {
@@ -420,12 +423,12 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    /// Whether a server could start from what there is: the database at or above the snapshot that
-    /// it starts from, and every entry after that in the log.
+    /// Checks that a server could start: the database must have reached the starting snapshot, and
+    /// the WAL must hold every later entry.
     fn recovery(&mut self, directory: &DataDir, report: &Report, facts: &LogFacts, snaps: &Snaps) {
         let Some(database) = self.database else { return };
         let (applied, snapshot) = (database.consistent_index, facts.snapshot_index);
-        // From 3.7 on the log's record is enough; before, a `.snap` has to go with one.
+        // etcd 3.7 needs only the WAL record. Older versions also need its `.snap` file.
         let by_record = database
             .storage_version
             .as_ref()
@@ -438,7 +441,7 @@ impl DirectoryCheck<'_> {
         let bridged = snaps.databases.iter().any(|(index, _)| *index == Some(snapshot));
         // An invalid `.snap.db` has already been reported.
         if snapshot > applied.unwrap_or(0) && database.complete && !bridged {
-            // As etcd: without an index a 3.4 database is believed.
+            // etcd trusts a 3.4 database that has no consistent index.
             let enough = applied.is_none_or(|applied| start <= applied);
             let severity = if enough { Severity::Note } else { Severity::Damaged };
             let before = if enough && applied.is_some() {
@@ -477,8 +480,8 @@ impl DirectoryCheck<'_> {
         self.findings.damaged(Cause::WalStartsLate, &file, what);
     }
 
-    /// Who wrote the log against whom the database knows. False if nothing more is to be said of its
-    /// members.
+    /// Checks that the database lists the member that wrote the WAL. Returns false if the voter
+    /// checks should be skipped.
     fn membership(&mut self, wal: &Path, report: &Report) -> bool {
         let Some(database) = self.database else { return false };
         let Some(metadata) = report.metadata else {
@@ -517,16 +520,16 @@ impl DirectoryCheck<'_> {
         false
     }
 
-    /// Whether the node comes up, and all sources say the same of who votes.
+    /// Checks that the node can start with its voters, and that all sources agree on them.
     fn voters(&mut self, directory: &DataDir, report: &Report, facts: &LogFacts, snaps: &Snaps) {
         let (Some(database), Some(metadata)) = (self.database, report.metadata) else { return };
         let snap = snaps.start(report, facts.commit);
-        // Without that which comes first the log does not tell.
+        // The voters are unknown without a snapshot or the first entries.
         if snap.is_none() && facts.whole_from.is_none_or(|first| first > 1) {
             return;
         }
-        let stands = |change: &&wal::Change| report.live.contains(change.at, change.index);
-        let changes: Vec<&wal::Change> = report.changes.iter().filter(stands).collect();
+        let is_live = |change: &&wal::Change| report.live.contains(change.at, change.index);
+        let changes: Vec<&wal::Change> = report.changes.iter().filter(is_live).collect();
         let sources = Sources {
             database,
             database_file: &self.database_file,
@@ -555,7 +558,7 @@ mod tests {
     use crate::schema::Member;
     use crate::wal::{Segment, SegmentName};
 
-    /// A file of which no byte from `end` on can be had.
+    /// A file in which every read past `end` fails.
     struct Failing {
         file: Memory,
         end: u64,
@@ -579,9 +582,8 @@ mod tests {
         }
     }
 
-    /// What cannot be read is not damaged, and nothing follows from its missing.
     #[test]
-    fn an_error_of_the_disk_is_the_only_finding() {
+    fn io_error_is_the_only_finding() {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/data-3.6");
         let directory = DataDir::open(&folder).unwrap();
         let name = SegmentName { sequence: 0, index: 0 };
@@ -603,7 +605,7 @@ mod tests {
                 database_file: directory.database(),
                 segments: Vec::new(),
             };
-            // Another behind it, with nothing but what a segment begins with: crc and metadata.
+            // A second segment that has only its CRC and metadata records.
             let frame = |at: usize| {
                 let head: [u8; 8] = content[at..at + 8].try_into().unwrap();
                 let (length, padding) = (u64::from_le_bytes(head) << 8 >> 8, head[7] & 7);
@@ -615,11 +617,11 @@ mod tests {
             let wal = Wal::new(vec![segment, next]);
             let (facts, _) = walk.all(&directory, &wal, &Snaps::default(), false);
             let findings: Vec<_> = findings.0.into_iter().map(|(finding, _)| finding).collect();
-            let said: Vec<_> = findings.iter().map(ToString::to_string).collect();
-            assert_eq!(said.len(), 1, "{end}: {said:#?}");
-            assert_eq!(findings[0].severity, Severity::Unread, "{said:#?}");
-            assert!(said[0].starts_with("unread: 0.wal: byte "), "{said:#?}");
-            assert!(said[0].contains(": Input/output error"), "{said:#?}");
+            let messages: Vec<_> = findings.iter().map(ToString::to_string).collect();
+            assert_eq!(messages.len(), 1, "{end}: {messages:#?}");
+            assert_eq!(findings[0].severity, Severity::Unread, "{messages:#?}");
+            assert!(messages[0].starts_with("unread: 0.wal: byte "), "{messages:#?}");
+            assert!(messages[0].contains(": Input/output error"), "{messages:#?}");
             assert!(!facts.exact);
         }
     }

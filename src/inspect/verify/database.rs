@@ -211,7 +211,7 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
 /// Hashes the first `length` bytes, unless the file is clearly not a snapshot and may be huge.
 fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyError> {
     let Ok(reader) = Reader::open(image) else { return Ok(None) };
-    // As bbolt writes it: the pages up to the high-water mark and no more.
+    // A bbolt snapshot ends exactly at the high-water mark.
     let end = reader.offset(reader.tx().meta().hwm);
     if end < length && image.data_from(end) != Some(end) {
         return Ok(None);

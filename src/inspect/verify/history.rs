@@ -40,13 +40,13 @@ pub(super) struct Loss {
     pub(super) what: String,
 }
 
-/// The rows so far.
+/// The state of the check after the rows seen so far.
 #[derive(Debug, Default)]
 pub(super) struct History {
     pub(super) rows: u64,
     pub(super) last: Option<Revision>,
     pub(super) live_keys: u64,
-    /// The last row before which a revision is missing, with the revision in front of it.
+    /// The last gap: the revision before it, and the revision and offset of the row after it.
     gap: Option<(Option<Revision>, Revision, Option<u64>)>,
     /// The last update or deletion of a key that has no earlier row.
     orphan: Option<(Revision, Option<u64>)>,
@@ -95,7 +95,7 @@ impl History {
     pub(super) fn lost(&self, compacted: i64) -> Vec<Loss> {
         let above = |at: Revision| at.main > compacted;
         let gap = self.gap.filter(|(_, at, _)| above(*at)).and_then(|(before, at, byte)| {
-            // What is missing up to the compaction was removed by it.
+            // The compaction explains any gap up to its revision.
             let known = before.map_or(1, |before| before.main).max(compacted);
             if at.main <= known.saturating_add(1) && at.sub == 0 {
                 return None;
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn a_history_as_etcd_writes_it_is_sound() {
+    fn valid_history_has_no_findings() {
         let mut history = Checker::default();
         assert_eq!(
             history.take(row(3, false), &kv(2, 3, 2), None),
@@ -230,9 +230,9 @@ mod tests {
         assert_eq!((history.0.rows, history.0.live_keys), (5, 1));
     }
 
-    /// The row of a key before another, a revision of all, a row within a transaction.
+    /// Removes a key's first row, part of a transaction, and a whole revision.
     #[test]
-    fn what_is_lost_is_known_by_what_comes_after_it() {
+    fn later_rows_reveal_lost_rows() {
         let lost = |rows: &[(i64, i64, &str, i64)], compacted| {
             let mut history = Checker::default();
             for &(main, sub, key, version) in rows {
@@ -259,7 +259,7 @@ mod tests {
         assert!(lost(&without(0), 0)[0].contains("revision 3/0: the previous row is none"));
         assert!(lost(&without(1), 0)[0].contains("revision 3/1: the previous row is 2/0"));
         assert!(lost(&without(3), 0)[0].contains("revision 5/0: the previous row is 3/1"));
-        // Compacted at 3: a put of each live key is left, and of what was deleted then nothing.
+        // A compaction at 3 leaves one put of each live key, and no row of a deleted key.
         assert_eq!(lost(&[(2, 0, "b", 1), (4, 0, "b", 2)], 3), [""; 0]);
         assert_eq!(lost(&[(2, 0, "b", 1), (4, 1, "b", 2)], 3).len(), 1);
         assert_eq!(lost(&[(3, 1, "a", 2), (4, 0, "a", 0), (5, 0, "a", 1)], 3), [""; 0]);
@@ -271,8 +271,8 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_follow_is_said() {
-        for (rows, words) in [
+    fn inconsistent_rows_are_reported() {
+        for (rows, expected_text) in [
             (vec![(4, kv(2, 4, 2)), (4, kv(2, 4, 3))], "occurs twice"),
             (vec![(4, kv(2, 5, 2))], "expected mod_revision 4"),
             (vec![(4, kv(5, 4, 1))], "expected 1 <= create_revision <= 4"),
@@ -286,7 +286,10 @@ mod tests {
                 .iter()
                 .filter_map(|(main, kv)| history.take(row(*main, false), kv, None))
                 .last();
-            assert!(found.as_ref().is_some_and(|said| said.contains(words)), "{words}: {found:?}");
+            assert!(
+                found.as_ref().is_some_and(|message| message.contains(expected_text)),
+                "{expected_text}: {found:?}"
+            );
         }
     }
 }

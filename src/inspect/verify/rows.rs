@@ -17,7 +17,7 @@ type Find<'f> = dyn FnMut(Severity, Cause, Place, String) + 'f;
 /// The number of findings of one kind that are listed. The rest are only counted.
 const MAX_LISTED: usize = 20;
 
-/// A user, and the roles it has with their places in the file.
+/// A user, with each of its roles and that role's file offset.
 #[derive(Debug)]
 struct User {
     name: Vec<u8>,
@@ -32,11 +32,11 @@ pub(super) struct Rows<'i> {
     pub(super) history: History,
     pub(super) meta: Meta,
     pub(super) members: Vec<Member>,
-    /// Not all rows of bucket `members` are in it.
+    /// Whether `members` omits unreadable rows.
     pub(super) members_in_part: bool,
     pub(super) removed: Vec<u64>,
     pub(super) seen: BTreeSet<Bucket>,
-    /// Buckets that no version of etcd has, and where their names stand.
+    /// The name and offset of each bucket that no version of etcd has.
     pub(super) unknown: Vec<(Vec<u8>, Option<u64>)>,
     leases: BTreeSet<i64>,
     users: Vec<User>,
@@ -66,8 +66,9 @@ impl<'i> Rows<'i> {
         }
     }
 
-    /// Reads all buckets. False if some could not be read to their end, which a structural check
-    /// has said already if `structure_is_sound` is false.
+    /// Reads all buckets. Returns false if any could not be read to its end.
+    ///
+    /// If `structure_is_sound` is false, the structural check has already reported why.
     pub(super) fn read(
         &mut self,
         tx: &Tx<'_>,
@@ -252,7 +253,8 @@ impl<'i> Rows<'i> {
         Ok(())
     }
 
-    /// Live keys whose lease is not there. A server only logs it, and the keys never expire.
+    /// Reports live keys whose lease is missing. A server only logs this, and the keys never
+    /// expire.
     fn leases(&self, find: &mut Find<'_>) -> Result<(), disk::Error> {
         if self.incomplete.contains(&Bucket::Lease) || self.incomplete.contains(&Bucket::Key) {
             return Ok(());
@@ -365,7 +367,7 @@ fn check_name(bucket: &str, what: &str, key: &[u8], name: &[u8]) -> Result<(), S
     ))
 }
 
-/// Where in the row of a user the names of its roles begin, field 3 each.
+/// Returns the offset of each role name (field 3) within an encoded user.
 fn role_offsets(row: &[u8]) -> Vec<u64> {
     let mut found = Vec::new();
     let mut wire = Wire::new(row);
@@ -383,7 +385,7 @@ fn role_offsets(row: &[u8]) -> Vec<u64> {
     found
 }
 
-/// Where the name of a top-level bucket stands in the file.
+/// Returns the file offset of a top-level bucket's name.
 fn name_at(tx: &Tx<'_>, name: &[u8]) -> Option<u64> {
     let mut cursor = tx.root().cursor();
     cursor.seek(name).ok()?;

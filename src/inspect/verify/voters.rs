@@ -18,19 +18,19 @@ use crate::schema::{LoggedChange, Roster, Standing};
 use crate::snap::{Snap, Store};
 use crate::wal::{Change, ConfChangeType};
 
-/// By id, whether it is a learner.
+/// Maps a member ID to whether it is a learner.
 type Roles = BTreeMap<u64, bool>;
 
-/// What is held against each other.
+/// The records of membership to compare.
 pub(super) struct Sources<'s> {
     pub(super) database: &'s DatabaseFacts,
     pub(super) database_file: &'s Path,
-    /// The one that a server up to 3.6 starts from; none where the log begins at entry 1.
+    /// The file that etcd 3.6 and older start from. `None` if the WAL starts at entry 1.
     pub(super) snap: Option<&'s Snap>,
     pub(super) wal: &'s Path,
-    /// The log's, as far as later entries have not replaced them.
+    /// The WAL's membership changes, without those that a later leader overwrote.
     pub(super) changes: &'s [&'s Change],
-    /// Whose directory it is.
+    /// The ID of the member that wrote the directory.
     pub(super) own: u64,
 }
 
@@ -57,7 +57,7 @@ fn role(roles: &Roles, id: u64) -> &'static str {
     }
 }
 
-/// The members that raft counts.
+/// Returns the voters and learners in a snapshot's conf state.
 fn configured(snap: &Snap) -> Roles {
     let ids = |ids: &[u64], learner| ids.iter().map(move |id| (*id, learner)).collect();
     let mut roles: Roles = ids(&snap.conf_state.voters, false);
@@ -70,16 +70,16 @@ fn has_voter(roles: &Roles) -> bool {
 }
 
 impl Sources<'_> {
-    /// Whether servers of this version or below take their voters or members from there: a note for
-    /// those above.
+    /// Returns the severity of a problem that affects only etcd 3.`minor` and older. It is a note
+    /// if the database belongs to a later version.
     fn up_to(&self, minor: i64) -> Severity {
         let version = self.database.storage_version.as_ref();
         let newer = version.is_some_and(|version| (version.major, version.minor) > (3, minor));
         if newer { Severity::Note } else { Severity::Damaged }
     }
 
-    /// `roles` as the changes after entry `from` and up to `to` leave them, but for those that a server
-    /// with the members of `roster` refuses: raft is not told of them.
+    /// Applies the changes after entry `from`, up to `to`, to `roles`. Skips those that `roster`
+    /// rejects, because etcd does not pass them to raft.
     fn changed(&self, mut roles: Roles, mut roster: Roster, from: u64, to: u64) -> Roles {
         for change in self.changes.iter().filter(|change| (from + 1..=to).contains(&change.index)) {
             let id = change.node_id;
@@ -92,8 +92,8 @@ impl Sources<'_> {
         roles
     }
 
-    /// The members by which the changes after the `.snap` are judged, which is `store` if it can be
-    /// read: those of the ConfState else. Nobody where the log begins at entry 1.
+    /// Returns the roster that validates the changes after the `.snap` file. It comes from the v2
+    /// store if that is readable, and otherwise from the conf state.
     fn roster(&self, store: Option<&Store>) -> Roster {
         let mut state = self.snap.map(|snap| snap.conf_state.clone()).unwrap_or_default();
         if let Some(store) = store {
@@ -106,7 +106,7 @@ impl Sources<'_> {
         Roster::from_snapshot(&state, store, &self.database.members, &self.database.removed)
     }
 
-    /// Whether this member was removed from its cluster, which is told elsewhere.
+    /// Returns whether this member was removed from its cluster. Another check reports that.
     fn own_is_removed(&self) -> bool {
         let gone = |change: &&Change| {
             change.node_id == self.own && change.kind == ConfChangeType::RemoveNode
@@ -120,7 +120,7 @@ impl Sources<'_> {
         known.then(|| facts.members.iter().map(|one| (one.id, one.is_learner)).collect())
     }
 
-    /// 3.7 panics ("removed all voters") or never elects itself.
+    /// Checks the `members` bucket. Without a voter, etcd 3.7 panics or never elects itself.
     fn database(&self, found: &mut Findings) {
         let Some(roles) = self.by_database() else { return };
         let applied = self.database.consistent_index.unwrap_or(0);
@@ -131,7 +131,8 @@ impl Sources<'_> {
         }
         let relied_on = self.up_to(6) == Severity::Note;
         if roles.is_empty() && !relied_on {
-            // Up to 3.5 a server may leave the bucket without any; 3.6 ends when it tells its own name.
+            // etcd 3.5 and older can leave the bucket empty. 3.6 then exits when it publishes its
+            // name.
             if self.up_to(5) == Severity::Note {
                 let what = "bucket members is empty, so etcd 3.6 and later do not start";
                 found.damaged(Cause::Membership(6..=7), self.database_file, what.to_owned());
@@ -144,7 +145,7 @@ impl Sources<'_> {
         found.add(severity, Cause::Membership(7..=7), self.database_file, None, what);
     }
 
-    /// The ConfState: without a voter, or without this member, a server up to 3.6 waits for ever.
+    /// Checks the conf state. Without a voter or without this member, etcd 3.6 and older hang.
     fn configuration(&self, found: &mut Findings) {
         let from = self.snap.map_or(0, |snap| snap.index);
         let first = self.snap.map_or_else(Roles::new, configured);
@@ -167,7 +168,7 @@ impl Sources<'_> {
             found.add(self.up_to(6), Cause::Membership(4..=6), file, None, what);
             return;
         }
-        // Up to 3.5 bucket members is written and not read, and 3.5 does not keep it right.
+        // etcd 3.5 and older never read the `members` bucket, and 3.5 leaves it outdated.
         let applied = self.database.consistent_index.unwrap_or(0);
         let Some(database) = self.by_database().filter(|_| self.up_to(5) == Severity::Note) else {
             return;
@@ -181,8 +182,8 @@ impl Sources<'_> {
         }
     }
 
-    /// The v2 store: up to 3.5 a server panics over a member that it lacks ("member unknown"), and
-    /// serves nothing as a learner.
+    /// Checks the v2 store. etcd 3.5 and older panic if it lacks this member, and reject most
+    /// requests if it lists this member as a learner.
     fn store(&self, found: &mut Findings) {
         let Some(snap) = self.snap else { return };
         let Ok(store) = snap.store() else { return };
@@ -213,7 +214,7 @@ impl Sources<'_> {
     }
 }
 
-/// Members of which two sources say different roles.
+/// Reports each member whose role differs between two sources.
 fn differences(names: (&str, &str), roles: [&Roles; 2], mut find: impl FnMut(String)) {
     let [one, other] = roles;
     let ids: BTreeSet<u64> = one.keys().chain(other.keys()).copied().collect();
