@@ -1,18 +1,10 @@
 //! Formats the rows of a bucket in parallel and emits the text in order.
-//!
-//! ```text
-//!  leaves of the bucket, in key order, 32 to a piece
-//!     piece 0 -> core 0 -> buffers \
-//!     piece 1 -> core 1 -> buffers  > taken piece by piece -> sink
-//!     piece 2 -> core 0 -> ...     /
-//! ```
-//! Invariant: a core holds at most four full buffers, so memory does not grow with the bucket.
 
 use std::ops::Range;
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
 use crate::bolt::{self, Bucket, Entry, Parts, Pgid, Root, Tx};
 use crate::inspect::keyspace::leaves::{bucket_in, out_of_order};
+use crate::parallel::{self, Flush};
 
 /// A key and value in a bucket.
 pub type Row<'r> = Entry<'r>;
@@ -24,7 +16,7 @@ pub struct RowPlace {
     pub page: Pgid,
     /// The index of the row in that leaf or inline bucket.
     pub element: usize,
-    /// Where its value starts in the file.
+    /// The file offset of the value.
     pub byte: Option<u64>,
     pub inline: bool,
 }
@@ -33,7 +25,7 @@ pub struct RowPlace {
 #[derive(Debug)]
 pub struct Rows<'i> {
     pub bucket: Bucket<'i>,
-    /// The leaf with its name.
+    /// The leaf of the root bucket that holds this bucket's name.
     home: Pgid,
 }
 
@@ -77,55 +69,42 @@ pub enum Direction {
     Descending,
 }
 
-/// Leaves to a piece of work.
-const PIECE: usize = 32;
-/// A buffer is handed on when it holds this much.
-const FULL: usize = 128 * 1024;
-/// Fewer leaves than this are not worth a thread.
-const FEW: usize = 4 * PIECE;
+const LEAVES_PER_JOB: usize = 32;
+const FLUSH_BYTES: usize = 128 * 1024;
+const MAX_THREADS: usize = 16;
+/// A smaller bucket is not worth starting threads for.
+const MIN_PARALLEL_LEAVES: usize = 4 * LEAVES_PER_JOB;
 
-enum Message<E> {
-    Text(Vec<u8>),
-    /// With the first key of it that is out of order.
-    EndOfPiece(Option<bolt::Error>),
-    Failed(E),
-}
-
-/// A core's texts, and the way back for their memory.
-type Source<E> = (Receiver<Message<E>>, SyncSender<Vec<u8>>);
-
-/// Sees whether the keys that come by are in order.
-struct Order<'b, 'i> {
+/// Records the first key that is out of order.
+struct OrderCheck<'b, 'i> {
     bucket: &'b Bucket<'i>,
     direction: Direction,
-    /// Empty before the first.
+    /// The previous key, or empty at the start.
     before: Vec<u8>,
-    /// The first that was not.
-    wrong: Option<bolt::Error>,
+    misordered: Option<bolt::Error>,
 }
 
-impl<'b, 'i> Order<'b, 'i> {
-    /// For keys that come after `before`.
+impl<'b, 'i> OrderCheck<'b, 'i> {
     fn new(bucket: &'b Bucket<'i>, direction: Direction, before: Vec<u8>) -> Self {
-        Self { bucket, direction, before, wrong: None }
+        Self { bucket, direction, before, misordered: None }
     }
 
     #[inline]
-    fn take(&mut self, entry: &Entry<'_>) {
-        let wrong = match self.direction {
+    fn check(&mut self, entry: &Entry<'_>) {
+        let misordered = match self.direction {
             _ if self.before.is_empty() => false,
             Direction::Ascending => entry.key <= &self.before[..],
             Direction::Descending => entry.key >= &self.before[..],
         };
-        if wrong && self.wrong.is_none() {
-            self.wrong = Some(self.told(entry));
+        if misordered && self.misordered.is_none() {
+            self.misordered = Some(self.error_at(entry));
         }
         self.before.clear();
         self.before.extend_from_slice(entry.key);
     }
 
     #[cold]
-    fn told(&self, entry: &Entry<'_>) -> bolt::Error {
+    fn error_at(&self, entry: &Entry<'_>) -> bolt::Error {
         let tx = self.bucket.tx();
         let page = match self.bucket.root() {
             Root::Inline(page) => Ok(page.clone()),
@@ -142,9 +121,9 @@ impl<'b, 'i> Order<'b, 'i> {
     }
 }
 
-/// The key that a walk comes to just before the parts in `range`; empty if there is none.
-fn key_outside(parts: &Parts<'_>, direction: Direction, range: &Range<usize>) -> Vec<u8> {
-    // Whoever walks a part that cannot be read says so.
+/// Returns the key that a walk visits just before the parts in `range`, or an empty key.
+fn key_before(parts: &Parts<'_>, direction: Direction, range: &Range<usize>) -> Vec<u8> {
+    // Ignore errors here. The job that formats an unreadable part reports it.
     let key_of = |part: usize| {
         let mut cursor = parts.cursor(part);
         match direction {
@@ -173,119 +152,46 @@ pub fn render<E: From<bolt::Error> + Send>(
     direction: Direction,
     limit: u64,
     row: impl Fn(&Row<'_>, &mut Vec<u8>) -> Result<(), E> + Sync,
-    mut sink: impl FnMut(&[u8]) -> Result<(), E>,
+    sink: impl FnMut(&[u8]) -> Result<(), E>,
 ) -> Result<(), E> {
     if limit > 0 {
-        return one_by_one(bucket, direction, limit, row, sink);
+        return render_serially(bucket, direction, limit, row, sink);
     }
     let parts = bucket.parts()?;
-    let cores = std::thread::available_parallelism().map_or(1, usize::from).clamp(1, 16);
-    if parts.len() < FEW || cores == 1 {
-        return one_by_one(bucket, direction, u64::MAX, row, sink);
+    let (count, threads) = (parts.len(), parallel::cores(MAX_THREADS));
+    if count < MIN_PARALLEL_LEAVES || threads == 1 {
+        return render_serially(bucket, direction, u64::MAX, row, sink);
     }
-    let pieces = parts.len().div_ceil(PIECE);
-    let done = std::thread::scope(|threads| {
-        let mut from = Vec::new();
-        for core in 0..cores {
-            // Full ones come this way, empty ones go back, so their memory is used again.
-            let (full, receiver) = sync_channel(2);
-            let (back, empty) = sync_channel(4);
-            from.push((receiver, back));
-            let (parts, row) = (&parts, &row);
-            let work = move || {
-                work((bucket, parts), direction, (core, cores), row, &full, &empty);
-            };
-            // No thread is to be had; those that run end with `from`.
-            std::thread::Builder::new().spawn_scoped(threads, work).ok()?;
-        }
-        Some(take_pieces(&from, pieces, &mut sink))
-    });
-    done.unwrap_or_else(|| one_by_one(bucket, direction, u64::MAX, row, sink))
-}
-
-/// Gives `sink` the text of all pieces in their order, each from the core that makes it.
-fn take_pieces<E: From<bolt::Error>>(
-    from: &[Source<E>],
-    pieces: usize,
-    sink: &mut impl FnMut(&[u8]) -> Result<(), E>,
-) -> Result<(), E> {
-    let mut wrong = None;
-    for (receiver, back) in from.iter().cycle().take(pieces) {
-        loop {
-            match receiver.recv() {
-                Ok(Message::Text(mut text)) => {
-                    sink(&text)?;
-                    text.clear();
-                    let _ = back.try_send(text);
-                }
-                Ok(Message::EndOfPiece(disorder)) => {
-                    wrong = wrong.or(disorder);
-                    break;
-                }
-                Ok(Message::Failed(error)) => return Err(error),
-                // Its thread panicked: the scope passes that on.
-                Err(_) => return Ok(()),
-            }
-        }
-    }
-    wrong.map_or(Ok(()), |wrong| Err(wrong.into()))
-}
-
-/// One core's pieces: every `cores`th from its number on.
-fn work<E: From<bolt::Error>>(
-    (bucket, parts): (&Bucket<'_>, &Parts<'_>),
-    direction: Direction,
-    (core, cores): (usize, usize),
-    row: &(impl Fn(&Row<'_>, &mut Vec<u8>) -> Result<(), E> + Sync),
-    full: &SyncSender<Message<E>>,
-    empty: &Receiver<Vec<u8>>,
-) {
-    /// Nobody takes the text any more.
-    enum Stop<E> {
-        Gone,
-        Failed(E),
-    }
-    impl<E: From<bolt::Error>> From<bolt::Error> for Stop<E> {
-        fn from(error: bolt::Error) -> Self {
-            Self::Failed(error.into())
-        }
-    }
-    let fresh = || empty.try_recv().unwrap_or_else(|_| Vec::with_capacity(FULL + FULL / 4));
-    let count = parts.len();
-    for piece in (core..count.div_ceil(PIECE)).step_by(cores) {
-        let mut text = fresh();
-        let (start, end) = (piece * PIECE, ((piece + 1) * PIECE).min(count));
+    let format = |job: usize, text: &mut Vec<u8>, flush: &mut Flush<'_>| {
+        let (start, end) = (job * LEAVES_PER_JOB, ((job + 1) * LEAVES_PER_JOB).min(count));
         let range = match direction {
             Direction::Ascending => start..end,
             Direction::Descending => count - end..count - start,
         };
-        let mut order = Order::new(bucket, direction, key_outside(parts, direction, &range));
+        let mut order = OrderCheck::new(bucket, direction, key_before(&parts, direction, &range));
         let visit = |entry: Entry<'_>| {
-            order.take(&entry);
-            row(&entry, &mut text).map_err(Stop::Failed)?;
-            if text.len() >= FULL {
-                let text = std::mem::replace(&mut text, fresh());
-                full.send(Message::Text(text)).map_err(|_| Stop::Gone)?;
+            order.check(&entry);
+            row(&entry, text)?;
+            if text.len() >= FLUSH_BYTES {
+                flush(text);
             }
-            Ok(())
+            Ok::<_, E>(())
         };
-        let done = match direction {
+        match direction {
             Direction::Ascending => parts.each(range, visit),
             Direction::Descending => parts.each_back(range, visit),
-        };
-        let sent = full.send(Message::Text(text)).is_ok();
-        match done {
-            Ok(()) if sent && full.send(Message::EndOfPiece(order.wrong)).is_ok() => {}
-            Err(Stop::Failed(error)) => {
-                let _ = full.send(Message::Failed(error));
-                return;
-            }
-            _ => return,
         }
-    }
+        .map(|()| order.misordered)
+    };
+    let mut misordered = None;
+    parallel::ordered_output(count.div_ceil(LEAVES_PER_JOB), threads, format, sink, |result| {
+        misordered = misordered.take().or(result?);
+        Ok(())
+    })?;
+    misordered.map_or(Ok(()), |error| Err(error.into()))
 }
 
-fn one_by_one<E: From<bolt::Error>>(
+fn render_serially<E: From<bolt::Error>>(
     bucket: &Bucket<'_>,
     direction: Direction,
     limit: u64,
@@ -293,7 +199,7 @@ fn one_by_one<E: From<bolt::Error>>(
     mut sink: impl FnMut(&[u8]) -> Result<(), E>,
 ) -> Result<(), E> {
     let mut text = Vec::new();
-    let mut order = Order::new(bucket, direction, Vec::new());
+    let mut order = OrderCheck::new(bucket, direction, Vec::new());
     let mut cursor = bucket.cursor();
     match direction {
         Direction::Ascending => cursor.first(),
@@ -309,12 +215,12 @@ fn one_by_one<E: From<bolt::Error>>(
             Ok(None) => break Ok(()),
             Err(error) => break Err(error.into()),
         };
-        order.take(&entry);
+        order.check(&entry);
         if let Err(error) = row(&entry, &mut text) {
             break Err(error);
         }
         left -= 1;
-        if text.len() >= FULL {
+        if text.len() >= FLUSH_BYTES {
             sink(&text)?;
             text.clear();
         }
@@ -328,5 +234,5 @@ fn one_by_one<E: From<bolt::Error>>(
     };
     sink(&text)?;
     walked?;
-    order.wrong.map_or(Ok(()), |wrong| Err(wrong.into()))
+    order.misordered.map_or(Ok(()), |misordered| Err(misordered.into()))
 }
