@@ -14,7 +14,7 @@ use crate::client::error::Failure;
 use crate::client::transport::channel::{Channel, Dialing, View};
 use crate::client::transport::conn::Conn;
 
-/// How long an attempt waits for the endpoint whose turn it is before it takes another.
+/// How long an attempt waits for the next endpoint in rotation before it tries another.
 const STAGGER: Duration = Duration::from_millis(200);
 
 /// A dial that failed this recently is not repeated for a call that fails fast.
@@ -31,10 +31,10 @@ pub(crate) struct Balancer {
 #[derive(Debug)]
 pub(crate) struct Route {
     channels: Arc<[Arc<Channel>]>,
-    /// Failed dials of each channel when the call began.
+    /// Each channel's count of failed dials when the call began.
     dials: Vec<u64>,
     began: Instant,
-    /// Left out of the next pick because they just failed this call.
+    /// The channels that just failed this call. The next pick skips them.
     avoid: Vec<AtomicBool>,
     /// The call may go to a learner.
     pub(crate) learner: bool,
@@ -205,7 +205,7 @@ impl Balancer {
         let (mut soonest, mut connecting) = (None::<Instant>, false);
         for (at, channel, view) in views {
             match view {
-                // Was dialled just now, in `try_pick`.
+                // `try_pick` has just started this dial.
                 View::Failed { again, .. } if *again <= now => connecting = true,
                 View::Failed { again, at: failed } => {
                     let seen = route.dials.get(*at).is_some_and(|d| channel.failed_dials() > *d)
@@ -227,7 +227,7 @@ impl Balancer {
         });
         match (route.wait, connecting) {
             (_, true) => Step::Wait(soonest),
-            // Silent, but it may come back: better than to fail.
+            // A suspect connection may recover, so try it instead of failing.
             _ if suspect.is_some() => suspect.unwrap_or(Step::Fail),
             (false, false) => Step::Fail,
             (true, false) => Step::Wait(soonest),
@@ -238,7 +238,7 @@ impl Balancer {
 enum Step {
     Take(Arc<Channel>, Arc<Conn>),
     Fail,
-    /// Until something changes, or until then.
+    /// Wait until a channel changes or this time passes.
     Wait(Option<Instant>),
 }
 

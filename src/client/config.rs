@@ -185,12 +185,12 @@ impl Default for Keepalive {
 }
 
 impl Keepalive {
-    /// The interval that is used.
+    /// Returns the interval after applying the minimum.
     pub(super) fn pace(&self) -> Duration {
         self.interval.max(Duration::from_secs(10))
     }
 
-    /// The timeout that is used.
+    /// Returns the timeout after applying the default.
     pub(super) fn limit(&self) -> Duration {
         if self.timeout.is_zero() { Duration::from_secs(20) } else { self.timeout }
     }
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ping_has_some_time_for_its_answer() {
+    fn zero_ping_timeout_selects_the_default() {
         for (given, used) in [(0, 20), (6, 6)] {
             let keepalive =
                 Keepalive { timeout: Duration::from_secs(given), ..Keepalive::default() };

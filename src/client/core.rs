@@ -56,7 +56,7 @@ pub(super) struct Options {
     /// The timeout of each call.
     pub(super) within: Option<Duration>,
     pub(super) named: Option<Arc<Channel>>,
-    /// Which of several streams the watches of this handle share.
+    /// Selects the stream that this handle's watches use.
     pub(super) watch_stream: u32,
     pub(super) leader: Option<bool>,
     pub(super) wait: Option<bool>,

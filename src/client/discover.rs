@@ -259,7 +259,7 @@ mod tests {
             for word in [*priority, 0, *port] {
                 bytes.put_u16(word);
             }
-            // "a1" and then what follows the first label of the question.
+            // "a1", then a pointer to the question's name after its first label.
             bytes.put_slice(&[2, b'a', b'1', 0xc0, 12 + 1 + question[12]]);
         }
         bytes
@@ -302,10 +302,10 @@ mod tests {
         assert_eq!(resolver(servers, &[]).srv("_a.example.org").await.unwrap()[0].port, 7);
     }
 
-    /// A server on one address that answers over UDP and, told that it was cut, over TCP.
+    /// The server truncates its UDP reply, and then answers over TCP.
     #[tokio::test]
     async fn both_kinds_of_records_become_endpoints() {
-        // The same port of both kinds: another's connection may have taken it.
+        // Retry until one port is free for both UDP and TCP.
         let (udp, tcp) = loop {
             let udp = UdpSocket::bind("127.0.0.1:0").await.unwrap();
             if let Ok(tcp) = tokio::net::TcpListener::bind(udp.local_addr().unwrap()).await {

@@ -79,7 +79,7 @@ impl Code {
             .unwrap_or(Self::Unknown)
     }
 
-    /// The code of a name as Go's gRPC prints it.
+    /// Parses a code's name, as grpc-go prints it.
     pub(super) fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|code| code.to_string() == name)
     }
@@ -425,7 +425,7 @@ impl Error {
     }
 }
 
-/// What Go's gRPC makes of a stream that the server has reset.
+/// Maps the reason of a stream reset to a status code, as grpc-go does.
 fn reset_code(reason: &str) -> Code {
     match reason {
         "CANCEL" => Code::Canceled,

@@ -21,13 +21,13 @@ use super::rpc_errors;
 use super::transport::conn::Health;
 use crate::pb::etcdserverpb::{LeaseKeepAliveRequest, LeaseKeepAliveResponse};
 
-/// The first answer has to come within this where the TTL is not known, or the lease is given up.
-const FIRST_ANSWER: Duration = Duration::from_secs(10);
+/// The default timeout for the first reply, when the TTL is not known yet.
+const FIRST_REPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// An unanswered ping is sent again after this, as clientv3 does.
-const AGAIN: Duration = Duration::from_millis(500);
+/// The delay before an unanswered request is sent again, as in clientv3.
+const RESEND_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Answers that wait for a listener; beyond that the oldest matter no more.
+/// The maximum number of replies queued for one listener. Further replies are dropped.
 const MAX_QUEUED: usize = 16;
 
 /// Why a lease is no longer kept alive.
@@ -37,14 +37,14 @@ pub enum Gone {
     #[error("lease {0:016x} expired or revoked")]
     Expired(i64),
     /// No server responded for a whole TTL, so the lease must be treated as expired.
-    #[error("lease {id:016x} may have expired: no answer for {} ms{}", .silent.as_millis(), behind(.failures))]
+    #[error("lease {id:016x} may have expired: no answer for {} ms{}", .silent.as_millis(), failure_suffix(.failures))]
     Unanswered { id: i64, silent: Duration, failures: Vec<Failure> },
     /// The keepalive stream failed permanently.
     #[error(transparent)]
     Failed(#[from] Error),
 }
 
-fn behind(failures: &[Failure]) -> String {
+fn failure_suffix(failures: &[Failure]) -> String {
     if failures.is_empty() { String::new() } else { format!(": {}", listed(failures)) }
 }
 
@@ -59,14 +59,13 @@ pub struct KeepAlive {
     _core: Arc<Core>,
 }
 
-/// The keeper of a client, once it has one.
+/// The command channel of the client's renewal task, once that task runs.
 #[derive(Debug, Default)]
 pub(super) struct Keeper(Mutex<Option<mpsc::UnboundedSender<Command>>>);
 
 #[derive(Debug)]
 enum Command {
-    /// A lease, when it is given up if it is not known yet and no answer comes, and whether it is given
-    /// up before its first answer as soon as no endpoint can be reached.
+    /// The lease ID, a listener, the deadline for the first reply, and `Lease::fails_fast`.
     Add(i64, Listener, Instant, bool),
     Remove(i64, u64),
 }
@@ -88,7 +87,7 @@ impl Client {
     ///
     /// Panics if called outside a tokio runtime.
     pub fn keep_alive(&self, lease: i64) -> KeepAlive {
-        let first = self.limit().unwrap_or(Instant::now() + FIRST_ANSWER);
+        let first = self.limit().unwrap_or(Instant::now() + FIRST_REPLY_TIMEOUT);
         self.keep(lease, first, !self.core.config.wait_for_ready)
     }
 
@@ -97,18 +96,18 @@ impl Client {
         self.keep(lease, deadline, false)
     }
 
-    fn keep(&self, lease: i64, deadline: Instant, hasty: bool) -> KeepAlive {
-        let deadline = deadline.max(Instant::now() + AGAIN);
+    fn keep(&self, lease: i64, deadline: Instant, fails_fast: bool) -> KeepAlive {
+        let deadline = deadline.max(Instant::now() + RESEND_INTERVAL);
         let (answers, receiver) = mpsc::channel(MAX_QUEUED);
         let (end, ended) = tokio::sync::watch::channel(None);
         let listener = fastrand::u64(..);
         let own = Listener { id: listener, answers, end };
-        let mut command = Command::Add(lease, own, deadline, hasty);
+        let mut command = Command::Add(lease, own, deadline, fails_fast);
         let keeper = loop {
             let keeper = self.keeper();
             match keeper.send(command) {
                 Ok(()) => break keeper,
-                // The listener goes with the command: its end is that the client is closed.
+                // Dropping the command drops the listener, so the handle reports a closed client.
                 Err(_) if self.core.open_for_calls().is_err() => break keeper,
                 Err(back) => command = back.0,
             }
@@ -123,8 +122,8 @@ impl Client {
     ///
     /// Fails if the lease does not exist or no server responds.
     pub async fn keep_alive_once(&self, lease: i64) -> Result<LeaseKeepAliveResponse, Gone> {
-        let hasty = !self.core.config.wait_for_ready;
-        let mut kept = self.keep(lease, Instant::now() + FIRST_ANSWER, hasty);
+        let fails_fast = !self.core.config.wait_for_ready;
+        let mut kept = self.keep(lease, Instant::now() + FIRST_REPLY_TIMEOUT, fails_fast);
         match self.limit() {
             None => kept.next().await,
             Some(by) => {
@@ -192,26 +191,26 @@ impl Drop for KeepAlive {
 
 struct Lease {
     listeners: Vec<Listener>,
-    /// When the next ping is due.
+    /// When the next request is due.
     due: Instant,
-    /// When each ping was sent that this stream has not answered; answers come in that order.
+    /// The send times of this stream's unanswered requests. Replies arrive in the same order.
     asked: VecDeque<Instant>,
-    /// Taken as gone from here on.
+    /// When the lease must be treated as expired.
     deadline: Instant,
-    /// Since when no answer has come.
+    /// The time of the last reply, or of the start.
     silent_since: Instant,
-    /// Nothing is known of it yet, and nobody waits for endpoints that cannot be reached.
-    hasty: bool,
+    /// Whether to fail as soon as no endpoint is reachable. The first reply clears this.
+    fails_fast: bool,
 }
 
 struct Task {
     core: Weak<Core>,
     commands: mpsc::UnboundedReceiver<Command>,
     leases: HashMap<i64, Lease>,
-    /// When each lease next wants something.
+    /// The next renewal or deadline of each lease.
     times: BTreeSet<(Instant, i64)>,
     stream: Option<Duplex<LeaseKeepAliveRequest>>,
-    /// The stream that is being opened. A command does not disturb it.
+    /// A stream that is being opened. It is stored here so that a command does not cancel it.
     opening: Option<Opening<LeaseKeepAliveRequest>>,
     was_suspect: bool,
     breaks: u32,
@@ -294,7 +293,7 @@ impl Task {
         }
     }
 
-    /// Opens a stream after the pause that is due; none if the client is gone.
+    /// Opens a stream after the backoff. Returns `None` if the client was dropped.
     fn open(&self) -> Option<Opening<LeaseKeepAliveRequest>> {
         let core = self.core.upgrade()?;
         let old = self.log_in.then(|| self.used.clone());
@@ -305,14 +304,14 @@ impl Task {
                 Duration::from_secs_f64(grown.min(0.5) * (0.5 + 0.5 * fastrand::f64()))
             }
         };
-        // Without a leader nothing is renewed, and the member would not say so.
+        // A member without a leader renews nothing, and reports that only if a leader is required.
         let options = Options { leader: Some(true), wait: Some(false), ..Options::default() };
         Some(core.open_duplex(pause, old, options))
     }
 
     fn command(&mut self, command: Command) {
         match command {
-            Command::Add(id, listener, deadline, hasty) => {
+            Command::Add(id, listener, deadline, fails_fast) => {
                 let now = Instant::now();
                 let lease = self.leases.entry(id).or_insert_with(|| {
                     self.times.insert((now, id));
@@ -322,11 +321,11 @@ impl Task {
                         asked: VecDeque::new(),
                         deadline,
                         silent_since: now,
-                        hasty,
+                        fails_fast,
                     }
                 });
                 lease.listeners.push(listener);
-                // Each new listener is owed an answer soon.
+                // Renew now, so that the new listener gets a reply promptly.
                 self.times.remove(&(lease.due.min(lease.deadline), id));
                 lease.due = now;
                 self.times.insert((lease.due.min(lease.deadline), id));
@@ -347,9 +346,9 @@ impl Task {
         Some(lease)
     }
 
-    /// Pings what is due, and gives up what is past its time.
+    /// Renews the leases that are due, and ends those that are past their deadline.
     fn on_time(&mut self, now: Instant) {
-        let mut doubt = false;
+        let mut has_unanswered = false;
         while let Some((at, id)) = self.times.first().copied()
             && at <= now
         {
@@ -366,20 +365,20 @@ impl Task {
                 continue;
             }
             let Some(stream) = &mut self.stream else {
-                // Sent as soon as there is a stream; until then only the deadline counts.
+                // `opened` sends the request. Until then, only the deadline matters.
                 self.times.remove(&(at, id));
                 lease.due = lease.deadline;
                 self.times.insert((lease.deadline, id));
                 continue;
             };
             self.times.remove(&(at, id));
-            doubt |= !lease.asked.is_empty();
+            has_unanswered |= !lease.asked.is_empty();
             lease.asked.push_back(now);
-            lease.due = now + AGAIN;
+            lease.due = now + RESEND_INTERVAL;
             self.times.insert((lease.due.min(lease.deadline), id));
             stream.send(LeaseKeepAliveRequest { id });
         }
-        if doubt && let Some(stream) = &self.stream {
+        if has_unanswered && let Some(stream) = &self.stream {
             stream.stub.conn.probe();
         }
     }
@@ -400,18 +399,18 @@ impl Task {
         let Some(lease) = self.leases.get_mut(&id) else { return };
         self.times.remove(&(lease.due.min(lease.deadline), id));
         let now = Instant::now();
-        // Centuries of TTL are cut, so that no time overflows.
+        // Cap the TTL so that adding it to an `Instant` cannot overflow.
         let ttl = Duration::from_secs(answer.ttl.unsigned_abs().min(1 << 30));
-        // An answer to nothing that was asked says nothing of how long the lease will live.
+        // A reply without a request has no send time to measure from.
         if let Some(sent) = lease.asked.pop_front() {
             lease.due = (sent + ttl / 3).max(now);
             lease.deadline = sent + ttl;
         }
         lease.silent_since = now;
-        lease.hasty = false;
+        lease.fails_fast = false;
         self.times.insert((lease.due.min(lease.deadline), id));
         for listener in &lease.listeners {
-            // Who does not listen loses answers, not the lease.
+            // A slow listener misses replies, but the lease is still renewed.
             let _ = listener.answers.try_send(answer);
         }
     }
@@ -421,7 +420,7 @@ impl Task {
         self.used = stream.stub.token.clone();
         self.log_in = false;
         self.stream = Some(stream);
-        // What was unanswered or fell due meanwhile goes out now; the rest keeps its rhythm.
+        // Resend unanswered and overdue requests now. The others keep their schedule.
         let now = Instant::now();
         for (id, lease) in &mut self.leases {
             let unanswered = !lease.asked.is_empty();
@@ -441,7 +440,7 @@ impl Task {
             Error::Login(error) => matches!(**error, Error::Unreachable(_)),
             error => matches!(error, Error::Unreachable(_)),
         };
-        self.end_those(error, |lease| all || (out_of_reach && lease.hasty));
+        self.end_those(error, |lease| all || (out_of_reach && lease.fails_fast));
     }
 
     fn end_those(&mut self, error: &Error, which: impl Fn(&Lease) -> bool) {
@@ -488,10 +487,10 @@ impl Task {
 mod tests {
     use super::*;
 
-    /// A late answer to a ping that was sent again must not count from a later one, nor from now:
-    /// the server's clock began when it saw the first.
+    /// The server restarts its timer at the first request, so a resend must not extend the
+    /// deadline.
     #[test]
-    fn each_answer_counts_from_the_sending_of_its_own_ping() {
+    fn deadline_counts_from_the_matching_request() {
         let start = Instant::now();
         let second = Duration::from_secs(1);
         let lease = Lease {
@@ -500,7 +499,7 @@ mod tests {
             asked: [start, start + second / 2].into(),
             deadline: start + 9 * second,
             silent_since: start,
-            hasty: false,
+            fails_fast: false,
         };
         let mut task = Task::new(Weak::new(), mpsc::unbounded_channel().1);
         task.times.insert((start, 7));

@@ -78,8 +78,8 @@ impl Login {
         self.token.lock().expect("no panic while it is held").clone()
     }
 
-    /// Logs in, unless another caller has done so since `used` was handed out. The old token stays
-    /// in use meanwhile, so that calls under way are not sent without one.
+    /// Logs in, unless another caller has already replaced the token `used`. Other calls keep
+    /// sending the old token until then.
     pub(crate) async fn renew(
         &self,
         core: &Arc<Core>,

@@ -14,7 +14,7 @@ use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use prost::Message;
 
-/// Bytes that a page aims at.
+/// The target size of a page.
 const PAGE_BYTES: usize = 1 << 20;
 const FIRST_PAGE: i64 = 1000;
 const LARGEST_PAGE: i64 = 100_000;
@@ -29,7 +29,7 @@ pub struct Pages {
     /// Keys in a page, if the caller chose it.
     fixed: Option<i64>,
     size: i64,
-    /// Keys that may still come; none for all there are.
+    /// The number of keys left under the request's limit, if it has one.
     left: Option<i64>,
     ahead: Option<oneshot::Receiver<Result<(RangeResponse, Rest), Error>>>,
     over: bool,
@@ -56,7 +56,7 @@ impl Client {
     /// # Ok(()) }
     /// ```
     pub fn pages(&self, request: RangeRequest, size: Option<i64>) -> Option<Pages> {
-        // As etcd: another target without an order is sorted by, too.
+        // etcd sorts by any other target even if no order is given.
         let by_key = request.sort_target == i32::from(SortTarget::Key)
             && request.sort_order != i32::from(SortOrder::Descend);
         by_key.then(|| Pages {
@@ -79,9 +79,9 @@ impl Client {
     ) -> Result<(RangeResponse, Self), Error> {
         let (reply, channel) =
             self.core.unary(&self.options, request.clone(), TokenChoice::Current).await?;
-        let mut there = self.clone();
-        there.options.named = Some(channel);
-        Ok((reply, there))
+        let mut member = self.clone();
+        member.options.named = Some(channel);
+        Ok((reply, member))
     }
 }
 
@@ -97,10 +97,10 @@ impl Pages {
         }
         let page = match self.ahead.take() {
             Some(ahead) => ahead.await.unwrap_or(Err(Error::Closed)),
-            None => self.client.range_and_there(&self.page()).await.map(|(page, there)| {
+            None => self.client.range_and_there(&self.page()).await.map(|(page, member)| {
                 // Another member may not have this revision yet.
                 if self.request.serializable {
-                    self.client = there;
+                    self.client = member;
                 }
                 let mut cursor = RangeCursor::new(self.request.clone());
                 cursor.advance(&page);

@@ -170,7 +170,7 @@ impl Client {
     /// Closes all connections and streams. Later calls on any clone fail with [`Error::Closed`].
     pub fn close(&self) {
         self.core.balancer.shared.tasks.stop();
-        // Whoever waits for an endpoint is to look again.
+        // Wake the calls that wait for an endpoint, so that they fail.
         self.core.balancer.shared.changed.notify_waiters();
     }
 
@@ -192,7 +192,7 @@ impl Client {
         }
         let id = request.id;
         match self.call(request).await {
-            // A copy of this grant came through before: nobody else knows the id.
+            // The client chose this random ID, so an earlier attempt must have created the lease.
             Err(error) if chosen && error.is_text(rpc_errors::LEASE_EXISTS) => {
                 let found =
                     self.lease_time_to_live(LeaseTimeToLiveRequest { id, keys: false }).await?;

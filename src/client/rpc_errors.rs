@@ -3,14 +3,14 @@
 use super::error::{Code, Outcome};
 use crate::pb::errors;
 
-/// One text of the table.
+/// An error message that clientv3 knows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Known {
+pub(super) struct KnownError {
     /// Without the prefix `etcdserver: `.
     pub(super) text: &'static str,
-    /// The code by clientv3's table, whatever code came over the wire.
+    /// The code that clientv3 assigns, regardless of the code that the server sent.
     pub(super) code: Code,
-    /// What a write that got this answer left behind.
+    /// The outcome of a write that failed with this message.
     pub(super) outcome: Outcome,
 }
 
@@ -26,20 +26,20 @@ pub(super) const INVALID_TOKEN: &str = unprefixed(errors::INVALID_AUTH_TOKEN);
 pub(super) const DENIED: &str = unprefixed(errors::PERMISSION_DENIED);
 pub(super) const NO_USER: &str = unprefixed(errors::USER_EMPTY);
 pub(super) const OLD_REVISION: &str = unprefixed(errors::AUTH_OLD_REVISION);
-/// The same from a server that has no text of its own for it: 3.4 and early 3.5.
+/// The form of `OLD_REVISION` that etcd 3.4 and early 3.5 send.
 pub(super) const OLD_HEADER: &str = "auth: revision in header is old";
 pub(super) const AUTH_NOT_ENABLED: &str = unprefixed(errors::AUTH_NOT_ENABLED);
 pub(super) const LEASE_NOT_FOUND: &str = unprefixed(errors::LEASE_NOT_FOUND);
 pub(super) const LEASE_EXISTS: &str = unprefixed(errors::LEASE_EXISTS);
 pub(super) const COMPACTED: &str = unprefixed(errors::COMPACTED);
-/// A member is too far behind with applying to take another write, and says so before it proposes.
+/// The member is too far behind in applying. It rejects the write before proposing it.
 pub(super) const TOO_MANY: &str = unprefixed(errors::TOO_MANY_REQUESTS);
 const NO_SPACE: &str = unprefixed(errors::NO_SPACE);
 pub(super) const DROPPED: &str = "raft proposal dropped";
-/// How gRPC words a message beyond the receiver's limit.
+/// The start of gRPC's error for a message above the receiver's limit.
 pub(super) const TOO_LARGE_REPLY: &str = "grpc: received message larger than max";
 
-/// The text without etcd's prefix.
+/// Returns a message without etcd's prefix.
 pub(super) fn bare(message: &str) -> &str {
     message.strip_prefix(PREFIX).unwrap_or(message)
 }
@@ -49,23 +49,23 @@ pub(super) fn is_stale_token(message: &str) -> bool {
     matches!(message, INVALID_TOKEN | NO_USER | OLD_REVISION | OLD_HEADER)
 }
 
-/// The reason of a refused watch may carry a whole status in text form: what follows `desc = `.
+/// Returns the message in a watch's cancel reason, which may be a formatted gRPC error.
 pub(super) fn description(reason: &str) -> &str {
     reason.split_once(" desc = ").map_or(reason, |(_, text)| text)
 }
 
-/// The entry of clientv3's table for this message, if it has one.
-pub(super) fn known(message: &str) -> Option<Known> {
+/// Looks a message up in clientv3's table.
+pub(super) fn known(message: &str) -> Option<KnownError> {
     let text = message.strip_prefix(PREFIX)?;
     let find = |list: &[&'static str], code, outcome| {
-        list.iter().find(|known| **known == text).map(|text| Known { text, code, outcome })
+        list.iter().find(|known| **known == text).map(|text| KnownError { text, code, outcome })
     };
     use Outcome::{NotApplied, Unknown};
     find(INVALID_ARGUMENT, Code::InvalidArgument, NotApplied)
         .or_else(|| find(&[INVALID_TOKEN], Code::Unauthenticated, NotApplied))
         .or_else(|| find(&[DENIED], Code::PermissionDenied, NotApplied))
         .or_else(|| find(OUT_OF_RANGE, Code::OutOfRange, NotApplied))
-        // A server applies what brings the quota to its end, and says this all the same.
+        // The write that exceeds the quota is applied, although it returns this error.
         .or_else(|| find(&[NO_SPACE], Code::ResourceExhausted, Unknown))
         .or_else(|| find(&[TOO_MANY], Code::ResourceExhausted, NotApplied))
         .or_else(|| {
@@ -81,10 +81,10 @@ pub(super) fn known(message: &str) -> Option<Known> {
         .or_else(|| find(&[unprefixed(errors::CORRUPT)], Code::DataLoss, NotApplied))
 }
 
-/// What a write that was answered so left behind. A text that is not known may mean anything.
+/// Returns the outcome of a write that failed with this status. Unrecognized errors give `Unknown`.
 pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -> Outcome {
     if let Some(known) = known(message) {
-        // With `hasleader` the member refuses before it looks at the request.
+        // With `hasleader`, the member rejects the call before it reads the request.
         return if known.text == NO_LEADER && asked_for_leader {
             Outcome::NotApplied
         } else {
@@ -95,7 +95,7 @@ pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -
         text if REJECTED_EARLY.contains(&text) => Outcome::NotApplied,
         // The receiver's limit is checked before the request is decoded.
         text if text.starts_with(TOO_LARGE_REPLY) => Outcome::NotApplied,
-        // No such method, as an old server says it of a new call.
+        // An old server does not have the method.
         _ if code == Code::Unimplemented => Outcome::NotApplied,
         _ => Outcome::Unknown,
     }
@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_known_with_its_prefix_only() {
+    fn known_message_needs_its_prefix() {
         assert_eq!(known("etcdserver: no leader").map(|k| k.code), Some(Code::Unavailable));
         assert_eq!(known("no leader"), None);
         assert_eq!(known("etcdserver: something new"), None);
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_answer_leaves_the_outcome_open() {
+    fn unrecognized_error_has_an_unknown_outcome() {
         for (code, text) in [
             (Code::Unknown, "context deadline exceeded"),
             (Code::DeadlineExceeded, "context deadline exceeded"),

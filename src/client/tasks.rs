@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use tokio::task::JoinSet;
 
-/// Dropping it stops every task.
+/// A set of tasks that are aborted when it is dropped.
 #[derive(Debug, Default)]
 pub(super) struct Tasks {
     running: Mutex<JoinSet<()>>,
@@ -14,7 +14,7 @@ pub(super) struct Tasks {
 }
 
 impl Tasks {
-    /// Nothing, once they have been stopped.
+    /// Spawns a task, unless `stop` was called.
     pub(super) fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
         let mut set = self.running.lock().expect("no panic while it is held");
         while set.try_join_next().is_some() {}

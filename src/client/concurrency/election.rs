@@ -21,7 +21,7 @@ pub struct Election {
     prefix: Bytes,
     key: Bytes,
     revision: i64,
-    /// The key exists, or may.
+    /// Whether the candidate's key may exist.
     entered: bool,
 }
 
@@ -97,7 +97,7 @@ impl Election {
             return Ok(());
         }
         if self.revision == 0 {
-            // Given up on the way in: the key may be there all the same.
+            // An interrupted campaign may still have created the key.
             self.session.delete(&self.key, 0).await?;
         } else {
             let delete = DeleteRangeRequest { key: self.key.clone(), ..Default::default() };
@@ -107,7 +107,7 @@ impl Election {
         Ok(())
     }
 
-    /// Does it if the own key is still the one of this campaign. Doing it twice is harmless.
+    /// Runs `op` if the key still belongs to this campaign. Repeating it is harmless.
     async fn if_ours(&self, op: Op) -> Result<Option<ResponseHeader>, RecipeError> {
         if self.revision == 0 {
             return Ok(None);
@@ -144,10 +144,11 @@ pub async fn leader(client: &Client, name: &[u8]) -> Result<KeyValue, RecipeErro
 pub struct Observer {
     client: Client,
     prefix: Bytes,
-    /// The leader that is followed, and the watch of its key.
+    /// The watch on the current leader's key.
     following: Option<Watcher>,
     waiting: std::collections::VecDeque<RangeResponse>,
-    /// As clientv3: what a leader found by a read is counted as, for all that it proclaims.
+    /// The `count` of the read that found the leader. As in clientv3, every proclamation repeats
+    /// it.
     count: i64,
 }
 
@@ -173,7 +174,7 @@ impl Observer {
                 let (header, kv) = self.find().await?;
                 let request = WatchCreateRequest {
                     key: kv.key.clone(),
-                    // Not after the leader's own: what came between may be compacted away.
+                    // Start after the read, because the leader's own revision may be compacted.
                     start_revision: header.revision + 1,
                     ..Default::default()
                 };
@@ -208,7 +209,7 @@ impl Observer {
         }
     }
 
-    /// The leader, or the first to come, and a header whose revision it was seen at.
+    /// Returns the leader and the header of the revision that showed it. Waits if there is none.
     async fn find(&mut self) -> Result<(ResponseHeader, KeyValue), RecipeError> {
         loop {
             let reply = self.client.range(first_created(&self.prefix)).await?;
@@ -232,7 +233,8 @@ impl Observer {
                         if let Some(event) = reply.events.into_iter().find(put)
                             && let Some(kv) = event.kv
                         {
-                            // As clientv3: more may have come in the same reply.
+                            // Use the event's revision, as clientv3 does, because the reply may
+                            // hold later events.
                             let revision = kv.mod_revision;
                             let header = reply.header.unwrap_or_default();
                             return Ok((ResponseHeader { revision, ..header }, kv));

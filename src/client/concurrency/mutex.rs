@@ -30,7 +30,7 @@ pub struct Mutex {
     prefix: Bytes,
     key: Bytes,
     revision: i64,
-    /// The key exists, or may.
+    /// Whether this handle's key may exist.
     entered: bool,
 }
 
@@ -65,7 +65,7 @@ impl Mutex {
     pub async fn lock(&mut self) -> Result<ResponseHeader, RecipeError> {
         let result = self.wait().await;
         if result.is_err() {
-            // The lease takes it away if this fails as well.
+            // If this fails too, the key disappears when the lease ends.
             let _ = self.unlock().await;
         }
         result

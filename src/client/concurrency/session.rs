@@ -100,13 +100,13 @@ impl Session {
         client.lease_revoke(LeaseRevokeRequest { id: self.0.lease }).await.map(|_| ())
     }
 
-    /// The key of this session under a name.
+    /// Returns this session's key under `prefix`.
     pub(crate) fn key(&self, prefix: &[u8]) -> Bytes {
         [prefix, format!("{:x}", self.0.lease).as_bytes()].concat().into()
     }
 
-    /// Enters the queue under `prefix`: makes the own key if it is not there, and reads back what
-    /// `also` asks for. Repeating it changes nothing, so it is repeated like a read.
+    /// Joins a queue by creating `key` unless it exists, and runs the range `also` in the same
+    /// transaction. The transaction is idempotent, so it is retried like a read.
     pub(crate) async fn enter(
         &self,
         key: &Bytes,
@@ -154,7 +154,7 @@ impl Session {
         Entered::read(reply)
     }
 
-    /// Deletes the own key, made at `revision`; 0 if that is not known.
+    /// Deletes the session's key. `revision` is its create revision, or 0 if that is unknown.
     pub(crate) async fn delete(
         &self,
         key: &Bytes,
@@ -162,7 +162,7 @@ impl Session {
     ) -> Result<ResponseHeader, RecipeError> {
         let request = DeleteRangeRequest { key: key.clone(), ..Default::default() };
         let header = match self.0.client.delete_range(request.clone()).await {
-            // A second copy may find the key that this session has made since under the same name.
+            // Guard the retry, because the session may have created the key again since.
             Err(error) if error.outcome() == Outcome::Unknown && revision != 0 => {
                 let delete = RequestOp { request: Some(Op::RequestDeleteRange(request)) };
                 let txn = TxnRequest {
@@ -180,7 +180,7 @@ impl Session {
         header.ok_or(RecipeError::Reply("no header"))
     }
 
-    /// Whether the own key, made at `revision`, is still there: a wait may outlast the lease.
+    /// Checks that the key created at `revision` still exists. The lease can expire during a wait.
     pub(crate) async fn is_ours(
         &self,
         key: &Bytes,
@@ -194,8 +194,9 @@ impl Session {
         reply.header.ok_or(RecipeError::Reply("no header"))
     }
 
-    /// Until every key under `prefix` made before `revision` is gone. Each waits for the one
-    /// before it, so that a release wakes one.
+    /// Waits until all keys under `prefix` that were created before `revision` are deleted.
+    ///
+    /// Each waiter watches only its predecessor, so a release wakes one waiter.
     pub(crate) async fn wait_for_turn(
         &self,
         prefix: &[u8],
@@ -215,7 +216,7 @@ impl Session {
             let Some(before) = reply.kvs.into_iter().next() else { return Ok(header) };
             let request = WatchCreateRequest {
                 key: before.key,
-                // It was there at the revision of the read.
+                // The key existed at the revision of the read.
                 start_revision: header.revision + 1,
                 ..Default::default()
             };
@@ -228,7 +229,7 @@ impl Session {
                             break;
                         }
                     }
-                    // What it was is compacted away: look again.
+                    // The deletion may have been compacted, so read again.
                     Err(WatchError::Compacted { .. }) | Ok(None) => break,
                     Err(error) => return Err(error.into()),
                 }
@@ -237,20 +238,20 @@ impl Session {
     }
 }
 
-/// A TTL; centuries are cut, so that no time overflows.
+/// Converts a TTL, capped so that adding it to an `Instant` cannot overflow.
 fn seconds(ttl: i64) -> Duration {
     Duration::from_secs(ttl.clamp(1, 1 << 30).unsigned_abs())
 }
 
-/// What the transaction that enters a queue brought back.
+/// The result of [`Session::enter`].
 #[derive(Debug)]
 pub(crate) struct Entered {
     pub(crate) header: ResponseHeader,
-    /// The revision the own key was created at: the place in the queue, and the fencing token.
+    /// The key's create revision, which is its position in the queue and its fencing token.
     pub(crate) revision: i64,
-    /// The own key, if it was there before.
+    /// The session's key, if it already existed.
     pub(crate) existing: Option<KeyValue>,
-    /// What `also` asked for.
+    /// The keys that the `also` range returned.
     pub(crate) others: Vec<KeyValue>,
 }
 
@@ -276,7 +277,7 @@ impl Entered {
     }
 }
 
-/// `create_revision(key) = revision`; 0 is "does not exist".
+/// Compares a key's create revision with `revision`. 0 matches a missing key.
 pub(crate) fn created_at(key: &Bytes, revision: i64) -> Compare {
     Compare {
         result: compare::CompareResult::Equal.into(),
@@ -287,7 +288,7 @@ pub(crate) fn created_at(key: &Bytes, revision: i64) -> Compare {
     }
 }
 
-/// The first key under a prefix by creation: the holder, the leader.
+/// Returns a request for the oldest key under a prefix, which is the lock holder or the leader.
 pub(crate) fn first_created(prefix: &[u8]) -> RangeRequest {
     RangeRequest {
         sort_order: SortOrder::Ascend.into(),
@@ -297,7 +298,7 @@ pub(crate) fn first_created(prefix: &[u8]) -> RangeRequest {
     }
 }
 
-/// `<name>/`.
+/// Returns the key prefix of a lock or election.
 pub(crate) fn queue(name: &[u8]) -> Bytes {
     key_of(&[name, b"/"])
 }

@@ -42,13 +42,13 @@ pub struct Stm {
     client: Client,
     isolation: Isolation,
     reads: BTreeMap<Bytes, Option<KeyValue>>,
-    /// None deletes.
+    /// `None` is a deletion.
     writes: BTreeMap<Bytes, Option<(Bytes, i64)>>,
-    /// The revision that reads are made at, once there is one.
+    /// The revision of all reads, or 0 before the first one.
     pinned: i64,
-    /// What the last conflict brought, and the revision it was read at.
-    ahead: BTreeMap<Bytes, Option<KeyValue>>,
-    ahead_at: i64,
+    /// The keys that the last failed commit read back, at revision `prefetched_at`.
+    prefetched: BTreeMap<Bytes, Option<KeyValue>>,
+    prefetched_at: i64,
 }
 
 /// The result of [`Stm::commit`].
@@ -108,8 +108,8 @@ impl Stm {
             reads: BTreeMap::new(),
             writes: BTreeMap::new(),
             pinned: 0,
-            ahead: BTreeMap::new(),
-            ahead_at: 0,
+            prefetched: BTreeMap::new(),
+            prefetched_at: 0,
         }
     }
 
@@ -131,10 +131,10 @@ impl Stm {
             return Ok(kv.clone());
         }
         let key = Bytes::copy_from_slice(key);
-        let usable = !self.isolation.pins() || [0, self.ahead_at].contains(&self.pinned);
-        if usable && let Some(kv) = self.ahead.remove(&key) {
+        let usable = !self.isolation.pins() || [0, self.prefetched_at].contains(&self.pinned);
+        if usable && let Some(kv) = self.prefetched.remove(&key) {
             if self.isolation.pins() {
-                self.pinned = self.ahead_at;
+                self.pinned = self.prefetched_at;
             }
             self.reads.insert(key, kv.clone());
             return Ok(kv);
@@ -142,7 +142,7 @@ impl Stm {
         let request = RangeRequest {
             key: key.clone(),
             revision: self.pinned,
-            // What is wrong about an old value shows at the commit.
+            // A stale read is safe, because the commit's comparisons detect it.
             serializable: self.pinned != 0 || !self.isolation.pins(),
             ..Default::default()
         };
@@ -211,10 +211,10 @@ impl Stm {
             return Ok(Commit::Done(reply));
         }
         let mut next = Self::new(&self.client, self.isolation);
-        next.ahead_at = reply.header.as_ref().map_or(0, |header| header.revision);
+        next.prefetched_at = reply.header.as_ref().map_or(0, |header| header.revision);
         for (key, op) in self.reads.into_keys().zip(reply.responses) {
             if let Some(Reply::ResponseRange(range)) = op.response {
-                next.ahead.insert(key, range.kvs.into_iter().next());
+                next.prefetched.insert(key, range.kvs.into_iter().next());
             }
         }
         Ok(Commit::Conflict(next))

@@ -247,13 +247,13 @@ mod tests {
     }
 
     #[test]
-    fn paths_are_grpc_s() {
+    fn paths_match_the_grpc_methods() {
         assert_eq!(HashKvRequest::default().method().path, "/etcdserverpb.Maintenance/HashKV");
         assert_eq!(v3lockpb::LockRequest::default().method().path, "/v3lockpb.Lock/Lock");
     }
 
     #[test]
-    fn a_learner_gets_only_what_it_answers() {
+    fn learners_receive_only_supported_methods() {
         assert!(!RangeRequest::default().method().learner);
         assert!(RangeRequest { serializable: true, ..Default::default() }.method().learner);
         assert!(StatusRequest {}.method().learner);

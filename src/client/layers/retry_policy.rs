@@ -86,7 +86,7 @@ fn decide_status(method: Method, status: &Status, facts: CallFacts, outcome: Out
         rpc_errors::INVALID_TOKEN | rpc_errors::NO_USER if facts.can_log_in => {
             return Decision::LogIn;
         }
-        // With a certificate for identity there is no token, and the request is just repeated.
+        // A client that authenticates by certificate has no token, so it only retries.
         rpc_errors::OLD_REVISION | rpc_errors::OLD_HEADER => {
             return if facts.can_log_in { Decision::LogIn } else { Decision::Retry };
         }
@@ -103,7 +103,7 @@ fn decide_status(method: Method, status: &Status, facts: CallFacts, outcome: Out
         Some(known) => known.code == Code::Unavailable && known.text != "unhealthy cluster",
         None => match status.code {
             Code::Unavailable | Code::Canceled | Code::DeadlineExceeded => true,
-            // What servers before 3.5 call a timeout, and what a deposed leader says.
+            // Servers before 3.5 report timeouts with this code, and so does a deposed leader.
             Code::Unknown => matches!(
                 rpc_errors::bare(&status.message),
                 "context deadline exceeded" | "not a primary lessor" | "context canceled"
@@ -184,7 +184,7 @@ mod tests {
                 Return(NotApplied),
                 Return(NotApplied),
             ),
-            // A known text counts whatever its code was.
+            // A known message decides, whatever its code.
             (
                 status(Code::Unavailable, "etcdserver: permission denied"),
                 Return(NotApplied),

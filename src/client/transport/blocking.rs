@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 pub async fn aside<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
     let (done, result) = oneshot::channel();
     let run = move || {
-        // Nobody may be waiting any more.
+        // The future may have been dropped.
         let _ = done.send(work());
     };
     let thread = std::thread::Builder::new().spawn(run);

@@ -4,7 +4,6 @@
 //!  New ──▶ Connecting ──▶ Ready ──lost──▶ Failed ──▶ Connecting ...
 //!               └──refused, timed out──────▲   (pauses grow 100 ms x 1.6^n up to 10 s)
 //! ```
-//! The state follows from the connection alone; there is no list of banned endpoints.
 
 use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -22,46 +21,46 @@ use super::tls::{HUNG_UP, HUNG_UP_ON_IT, Trust};
 use crate::client::error::{Cause, Failure};
 use crate::client::tasks::Tasks;
 
-/// grpc waits 1 s and up to 120 s: too long for a store of three members.
+/// grpc-go waits from 1 s to 120 s, which is too long for a cluster with few members.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 
-/// How long it may take to find out whether a peer that hung up speaks TLS.
+/// The timeout for probing whether a server that closed the connection expects TLS.
 const TLS_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// After this long, a first connection continues in the background and calls stop waiting for its turn.
 const SLOW_CONNECT: Duration = Duration::from_secs(2);
 
-/// A learner is asked this often whether it has been promoted.
+/// How often to check whether a learner has been promoted.
 const LEARNER_CHECK_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(Debug)]
 pub(crate) struct Channel {
     pub(crate) endpoint: Endpoint,
     state: Mutex<State>,
-    /// Dials that have ended in failure, over all time.
+    /// The total number of failed dials.
     failed_dials: AtomicU64,
-    /// When it said that it is a learner; none after an answer that a learner would not give.
+    /// When the member last reported that it is a learner. `None` for a voter.
     learner: Mutex<Option<Instant>>,
     shared: Arc<Dialing>,
 }
 
-/// What all channels of a client share.
+/// The state that all channels of a client share.
 #[derive(Debug)]
 pub(crate) struct Dialing {
     pub(crate) trust: Trust,
     pub(crate) proxy: Proxy,
     pub(crate) times: Times,
-    /// Rung whenever a channel changes its state.
+    /// Notified whenever a channel changes its state.
     pub(crate) changed: Notify,
     pub(crate) tasks: Tasks,
 }
 
 #[derive(Debug)]
 enum State {
-    /// Never dialled.
+    /// Not dialed yet.
     New,
-    /// `first`: it has not failed before, so a call may wait for it.
+    /// `first` is true if the endpoint has never failed, so a call may wait for it.
     Connecting {
         first: bool,
         last: Option<Cause>,
@@ -72,19 +71,19 @@ enum State {
         cause: Cause,
         failures: u32,
         again: Instant,
-        /// When the dial failed; none if a connection was lost that had worked.
+        /// When the dial failed. `None` if a working connection was lost.
         at: Option<Instant>,
     },
 }
 
 impl State {
-    /// It worked and may be dialled again at once.
+    /// Returns the state after losing a working connection, which allows an immediate redial.
     fn lost(cause: Cause) -> Self {
         Self::Failed { cause, failures: 0, again: Instant::now(), at: None }
     }
 }
 
-/// What a call that picks sees.
+/// A channel's state, as the balancer sees it.
 #[derive(Debug, Clone)]
 pub(crate) enum View {
     New,
@@ -92,9 +91,9 @@ pub(crate) enum View {
         first: bool,
     },
     Ready(Arc<Conn>),
-    /// It worked, and is silent now. It may come back by itself.
+    /// The connection worked but has stopped responding. It may recover.
     Suspect(Arc<Conn>),
-    /// May be dialled again from `again` on.
+    /// The next dial is allowed at `again`.
     Failed {
         again: Instant,
         at: Option<Instant>,
@@ -126,13 +125,13 @@ impl Channel {
             State::Ready(conn) if conn.health() == Health::Suspect && conn.is_established() => {
                 View::Suspect(conn.clone())
             }
-            // Silent since it was opened, or just dead: its end is noted in a moment.
+            // The connection never responded or has just died. `run` records the failure shortly.
             State::Ready(_) => View::Connecting { first: false },
             State::Failed { again, at, .. } => View::Failed { again: *again, at: *at },
         }
     }
 
-    /// The last cause, if it is not usable now.
+    /// Returns the last failure, unless the channel is usable.
     pub(crate) fn failure(&self) -> Option<Failure> {
         let cause = match &*self.state() {
             State::Failed { cause, .. } => cause.clone(),
@@ -144,7 +143,7 @@ impl Channel {
         Some(Failure { endpoint: self.endpoint.text.clone(), cause })
     }
 
-    /// The two ends of its connection, if it has one over which the peer has spoken.
+    /// Returns the connection's addresses once the server has responded.
     pub(crate) fn peer(&self) -> Option<Peer> {
         match &*self.state() {
             State::Ready(conn) if conn.is_established() => conn.peer,
@@ -173,7 +172,7 @@ impl Channel {
         *since = learner.then(Instant::now);
     }
 
-    /// Whether it is time to ask again if it still is one. True once, then not for a while.
+    /// Returns true at most once per `LEARNER_CHECK_INTERVAL`, while the member is a learner.
     pub(crate) fn learner_check_due(&self) -> bool {
         let mut since = self.learner.lock().expect("no panic while it is held");
         let old = since.is_some_and(|since| since.elapsed() >= LEARNER_CHECK_INTERVAL);
@@ -183,7 +182,7 @@ impl Channel {
         old
     }
 
-    /// Begins to connect, unless it is connecting or connected.
+    /// Starts connecting, unless the channel is already connecting or connected.
     pub(crate) fn start(self: &Arc<Self>) {
         let failures = {
             let mut state = self.state();
@@ -203,7 +202,8 @@ impl Channel {
         self.shared.tasks.spawn(async move { channel.run(failures).await });
     }
 
-    /// Connects, and then drives the connection until it ends. So many dials in a row have failed.
+    /// Connects, and drives the connection until it ends. `failures` counts consecutive failed
+    /// dials.
     async fn run(self: Arc<Self>, failures: u32) {
         let shared = self.shared.clone();
         let opened = async {
@@ -220,22 +220,23 @@ impl Channel {
                 let (mut cause, spoke) = loop {
                     tokio::select! {
                         ended = &mut run => break ended,
-                        // Silent, it is not picked; once it speaks, who waits has to be told.
+                        // Wake the waiting calls, because a suspect connection may have recovered.
                         _ = health_changes.changed() => shared.changed.notify_waiters(),
                     }
                 };
                 let silent = matches!(cause, Cause::Silent(_));
-                // A server that is being stopped may do that as well; then the next dial says more.
-                let mute = !spoke && !silent;
-                if mute && matches!(cause, Cause::Lost(_)) {
+                // The server closed the connection without a byte. A stopping server does that too,
+                // and the next dial then reports the real cause.
+                let closed_early = !spoke && !silent;
+                if closed_early && matches!(cause, Cause::Lost(_)) {
                     cause = self.diagnose_early_close(cause, wants_client_certificate).await;
                 }
-                // One that a call has given up (`retire`) has been replaced since.
+                // `retire` may have replaced this connection already.
                 let current = matches!(&*self.state(), State::Ready(now) if same.as_ptr() == Arc::as_ptr(now));
                 if !current {
                     return;
                 }
-                if !silent && !mute && !never_worked(&cause) {
+                if !silent && !closed_early && !never_worked(&cause) {
                     return self.change(State::lost(cause));
                 }
                 cause
@@ -245,10 +246,10 @@ impl Channel {
         self.failed(cause, failures.saturating_add(1));
     }
 
-    /// Why a peer may have ended a connection before it said anything on it.
+    /// Finds out why a server closed the connection before sending anything.
     async fn diagnose_early_close(&self, cause: Cause, wants_client_certificate: bool) -> Cause {
         if self.endpoint.tls {
-            // What it says of our certificate goes under when we have sent something meanwhile.
+            // The server's TLS alert is lost if the client has already sent more data.
             let given = self.shared.trust.has_certificate();
             let text = if given { HUNG_UP_ON_IT } else { HUNG_UP };
             return if wants_client_certificate {
@@ -265,27 +266,27 @@ impl Channel {
         }
     }
 
-    /// Notes the last of so many failed dials, and when the next may follow.
+    /// Records a failed dial and schedules the next one.
     fn failed(&self, cause: Cause, failures: u32) {
         self.failed_dials.fetch_add(1, Ordering::Release);
         let again = Instant::now() + pause(failures);
         self.change(State::Failed { cause, failures, again, at: Some(Instant::now()) });
     }
 
-    /// Gives a connection up that takes no more calls; those under way on it go on. One on which
-    /// the server has ended a stream, and nothing else, stays.
+    /// Stops using a connection for new calls. Calls in flight continue. A stream reset affects
+    /// only its own call, so it does not retire the connection.
     pub(crate) fn retire(&self, conn: &Arc<Conn>, cause: Cause) {
         if matches!(cause, Cause::Reset(_)) {
             return;
         }
         let current = matches!(&*self.state(), State::Ready(now) if Arc::ptr_eq(now, conn));
-        // One that ended before the peer said anything is a failed dial: its driver says why.
+        // If the server never responded, `run` reports this as a failed dial.
         if current && conn.is_established() {
             self.change(State::lost(cause));
         }
     }
 
-    /// Lets its connection go, which ends with the last call on it.
+    /// Drops the connection, which closes after its last call.
     pub(crate) fn release(&self) {
         let ready = matches!(&*self.state(), State::Ready(_));
         if ready {
@@ -299,7 +300,7 @@ impl Channel {
     }
 }
 
-/// Found out by talking: the endpoint will not do better at the next try.
+/// Returns whether the cause is a protocol mismatch, which an immediate redial cannot fix.
 fn never_worked(cause: &Cause) -> bool {
     matches!(
         cause,
@@ -322,7 +323,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_grow_and_end_at_the_cap() {
+    fn backoff_grows_up_to_the_cap() {
         let between = |failures, low: u64, high: u64| {
             let pause = pause(failures);
             pause >= Duration::from_millis(low) && pause <= Duration::from_millis(high)

@@ -31,11 +31,11 @@ use super::tls;
 use crate::client::config::Keepalive;
 use crate::client::error::Cause;
 
-/// etcd counts a ping that follows another within 5 s as a strike, and drops at the third.
+/// etcd closes a connection after three pings that each follow another within 5 s.
 const MIN_PING_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Room for what the server sends ahead: of one stream, and of all of them. A chunk of `RangeStream`
-/// has up to 3 MiB: in a smaller window the server waits in the middle of it.
+/// Flow-control windows. A `RangeStream` chunk has up to 3 MiB, and a smaller window stalls the
+/// server in the middle of it.
 const STREAM_WINDOW: u32 = 4 << 20;
 const CONNECTION_WINDOW: u32 = 8 << 20;
 
@@ -47,7 +47,7 @@ pub(crate) enum Health {
     Dead,
 }
 
-/// The sending side of a connection; the last one dropped closes it.
+/// The sending side of a connection. Dropping the last reference closes it.
 #[derive(Debug)]
 pub(crate) struct Conn {
     sender: SendRequest<Bytes>,
@@ -62,17 +62,17 @@ struct Shared {
     health: watch::Sender<Health>,
     /// Notified by a call that has waited for `patience`.
     probe: Notify,
-    born: Instant,
-    /// When a byte was last read, in microseconds after `born`; 0 is never.
+    created: Instant,
+    /// The time of the last read, in microseconds after `created`. 0 means never.
     last_read: AtomicU64,
-    /// Calls and streams under way.
+    /// The number of active calls and streams.
     busy: AtomicUsize,
-    /// Why it ended, or what its first bytes gave away.
+    /// Why the connection ended. The first cause that is recorded wins.
     end: OnceLock<Cause>,
     patience: Duration,
 }
 
-/// The times a driver keeps.
+/// A connection's timeouts.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Times {
     pub(crate) connect: Duration,
@@ -80,7 +80,7 @@ pub(crate) struct Times {
     pub(crate) keepalive: Option<Keepalive>,
 }
 
-/// Counts a call as under way while it lives.
+/// Counts a call as active until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Busy(Arc<Shared>);
 
@@ -90,7 +90,7 @@ impl Drop for Busy {
     }
 }
 
-/// How a call on a connection broke off.
+/// A transport failure of one call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Broken {
     pub(crate) cause: Cause,
@@ -98,12 +98,12 @@ pub(crate) struct Broken {
     pub(crate) unprocessed: bool,
 }
 
-/// Opens HTTP/2 on a stream. The driver has to be run for the connection to move.
+/// Starts HTTP/2 on a stream. The connection makes progress only while the driver runs.
 pub(crate) async fn open(stream: Stream, times: Times) -> Result<(Conn, Driver), Cause> {
     let shared = Arc::new(Shared {
         health: watch::Sender::new(Health::Fresh),
         probe: Notify::new(),
-        born: Instant::now(),
+        created: Instant::now(),
         last_read: AtomicU64::new(0),
         busy: AtomicUsize::new(0),
         end: OnceLock::new(),
@@ -127,12 +127,12 @@ impl Conn {
         *self.shared.health.borrow()
     }
 
-    /// Its health as it changes. Does not keep the connection open.
+    /// Subscribes to health changes. The receiver does not keep the connection open.
     pub(crate) fn health_changes(&self) -> watch::Receiver<Health> {
         self.shared.health.subscribe()
     }
 
-    /// Whether a new call may be handed to it.
+    /// Returns whether a new call may use this connection.
     pub(crate) fn is_usable(&self) -> bool {
         matches!(self.health(), Health::Fresh | Health::Live)
     }
@@ -141,7 +141,7 @@ impl Conn {
         self.shared.last_read().is_some()
     }
 
-    /// Why it is not usable.
+    /// Returns why the connection is not usable.
     pub(crate) fn cause(&self) -> Cause {
         match self.health() {
             Health::Suspect | Health::Fresh => self.shared.silence(),
@@ -159,7 +159,7 @@ impl Conn {
         let settled = health.wait_for(|now| *now != Health::Fresh).await;
         match settled.map(|now| *now) {
             Ok(Health::Live) => Ok(()),
-            Ok(Health::Suspect) => Err(Cause::Silent(self.shared.born.elapsed())),
+            Ok(Health::Suspect) => Err(Cause::Silent(self.shared.created.elapsed())),
             _ => Err(self.shared.cause()),
         }
     }
@@ -214,14 +214,14 @@ impl Shared {
     fn last_read(&self) -> Option<Instant> {
         match self.last_read.load(Ordering::Relaxed) {
             0 => None,
-            micros => Some(self.born + Duration::from_micros(micros)),
+            micros => Some(self.created + Duration::from_micros(micros)),
         }
     }
 
     fn silence(&self) -> Cause {
         match self.last_read() {
             Some(last) => Cause::Unanswered(last.elapsed()),
-            None => Cause::Silent(self.born.elapsed()),
+            None => Cause::Silent(self.created.elapsed()),
         }
     }
 
@@ -231,7 +231,7 @@ impl Shared {
     }
 
     fn read_some(&self, first: &[u8]) -> io::Result<()> {
-        let micros = u64::try_from(self.born.elapsed().as_micros()).unwrap_or(u64::MAX);
+        let micros = u64::try_from(self.created.elapsed().as_micros()).unwrap_or(u64::MAX);
         if self.last_read.swap(micros.max(1), Ordering::Relaxed) == 0
             && let Some(cause) = not_settings(first)
         {
@@ -256,7 +256,7 @@ impl Shared {
         let cause = match (self.end.get(), error.get_io()) {
             _ if unprocessed => Cause::Unprocessed(error.to_string()),
             _ if reset.is_some() => Cause::Reset(format!("{:?}", reset.unwrap_or(Reason::CANCEL))),
-            // What the first bytes or the TLS session gave away says more than h2's own error.
+            // A recorded protocol or TLS error is more specific than h2's.
             (Some(cause), _) => cause.clone(),
             (None, Some(io)) => Cause::Lost(lost_text(io)),
             (None, None) => Cause::Lost(error.to_string()),
@@ -274,7 +274,7 @@ fn lost_text(error: &io::Error) -> String {
     }
 }
 
-/// HTTP/2 begins with a SETTINGS frame (type 4); other protocols give themselves away.
+/// Identifies the server's protocol if its first bytes are not a SETTINGS frame (type 4).
 fn not_settings(first: &[u8]) -> Option<Cause> {
     match first {
         [0x15, 3, ..] => Some(Cause::SpeaksTls),
@@ -301,7 +301,7 @@ impl Driver {
         let Self { mut connection, shared, times } = self;
         let mut pings = connection.ping_pong();
         let mut connection = pin!(connection);
-        // The ping that waits for its answer, and when the last one was sent.
+        // Whether a ping is unanswered, and when the last one was sent.
         let (mut waiting, mut pinged) = (false, None::<Instant>);
         let cause = loop {
             let wake = next_check(&shared, &times, waiting.then_some(pinged).flatten());
@@ -318,7 +318,7 @@ impl Driver {
                         (waiting, pinged) = (ping(&mut pings), Some(Instant::now()));
                     }
                 }
-                () = sleep_until(wake), if wake > shared.born => {
+                () = sleep_until(wake), if wake > shared.created => {
                     match check(&shared, &times, waiting.then_some(pinged).flatten()) {
                         Check::Fine => {}
                         Check::Ping => {
@@ -344,7 +344,7 @@ fn ping(pings: &mut Option<h2::PingPong>) -> bool {
 
 async fn pong(pings: &mut Option<h2::PingPong>) {
     match pings {
-        // An error means that the connection is ending, which its own future says as well.
+        // Ignore an error, because the connection's own future reports it.
         Some(pings) => {
             let _ = std::future::poll_fn(|cx| pings.poll_pong(cx)).await;
         }
@@ -368,7 +368,7 @@ fn awaited_reply(
 ) -> Option<(Instant, Duration, Option<Duration>)> {
     match (shared.last_read(), ping) {
         (None, _) => {
-            Some((shared.born, times.patience.min(times.connect / 2), Some(times.connect)))
+            Some((shared.created, times.patience.min(times.connect / 2), Some(times.connect)))
         }
         (Some(read), Some(sent)) => {
             Some((read.max(sent), times.patience, times.keepalive.map(|keep| keep.limit())))
@@ -377,18 +377,18 @@ fn awaited_reply(
     }
 }
 
-/// When the clock next matters; `born` stands for never.
+/// Returns the time of the next health check, or `shared.created` if none is needed.
 fn next_check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Instant {
     if let Some((since, suspect, fatal)) = awaited_reply(shared, times, ping) {
         return match (*shared.health.borrow(), fatal) {
             (Health::Suspect, Some(fatal)) => since + fatal,
-            (Health::Suspect, None) => shared.born,
+            (Health::Suspect, None) => shared.created,
             _ => since + suspect,
         };
     }
     match (times.keepalive, shared.last_read()) {
         (Some(keep), Some(read)) => {
-            // An idle connection is looked at again in a while, not pinged.
+            // Check an idle connection again later instead of pinging it.
             let next = read + keep.pace();
             if next <= Instant::now() && !wants_ping(shared, &keep) {
                 Instant::now() + keep.pace()
@@ -396,7 +396,7 @@ fn next_check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Instant 
                 next
             }
         }
-        _ => shared.born,
+        _ => shared.created,
     }
 }
 
@@ -423,7 +423,7 @@ fn check(shared: &Shared, times: &Times, ping: Option<Instant>) -> Check {
     }
 }
 
-/// The stream under h2, noting when bytes come in and what the first of them are.
+/// Wraps the socket to record the time of each read and to inspect the first bytes.
 struct MonitoredStream {
     stream: Stream,
     shared: Arc<Shared>,

@@ -28,14 +28,14 @@ use crate::client::error::Cause;
 /// How long one address of a host may take before the next is dialed as well.
 const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(300);
 
-/// A connected stream, of whichever kind.
+/// A connected socket.
 #[derive(Debug)]
 pub(crate) enum Stream {
     Tcp(TcpStream),
     Unix(UnixStream),
     /// A tunnel, and the connection to its proxy.
     Tunnel(TokioIo<Upgraded>, Option<Peer>),
-    /// And whether the server asked for the client's certificate.
+    /// A TLS stream, and whether the server requested a client certificate.
     Tls(Box<TlsStream<Stream>>, bool),
 }
 
@@ -93,10 +93,10 @@ pub(crate) async fn dial(endpoint: &Endpoint, dialing: &Dialing) -> Result<Strea
         .map_err(|_| Cause::Tls(format!("{name:?} is not a valid server name")))?;
     let handshake = TlsConnector::from(settings).connect(name, stream);
     match timeout_at(by, handshake).await {
-        // The socket is open, and nothing comes: a plaintext server may wait for us to speak.
+        // A plaintext server may be waiting for more input.
         Err(_) => Err(Cause::Silent(limit)),
         Ok(Err(error)) => match handshake_cause(&error) {
-            // A server of etcd's hangs up on a client that begins with TLS where it has none.
+            // A plaintext etcd closes the connection when it receives a TLS hello.
             Cause::Tls(text) if text == CLOSED => {
                 let by = by.min(Instant::now() + Duration::from_secs(2));
                 let plain = answers_to_plaintext(endpoint, proxy, by, limit).await;
@@ -140,7 +140,7 @@ async fn socket(
 /// The message for a server that closes the connection without a TLS alert.
 pub(crate) const CLOSED: &str = "it closed the connection during the handshake";
 
-/// Whether an endpoint that hung up on TLS answers HTTP/2 in plaintext, whose first frame is SETTINGS.
+/// Returns whether an endpoint answers a plaintext HTTP/2 preface with a SETTINGS frame.
 async fn answers_to_plaintext(
     endpoint: &Endpoint,
     proxy: &Proxy,
@@ -166,7 +166,7 @@ pub(crate) async fn answers_to_tls(endpoint: &Endpoint, proxy: &Proxy, limit: Du
     let Ok(stream) = socket(endpoint, proxy, by, limit).await else { return false };
     match timeout_at(by, TlsConnector::from(settings).connect(name, stream)).await {
         Ok(Ok(_)) => true,
-        // It has read our hello, and wants something else of it.
+        // An alert shows that the server understood the TLS hello.
         Ok(Err(error)) => tls::is_alert(&error),
         Err(_) => false,
     }
@@ -184,8 +184,8 @@ async fn lookup(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
 async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<TcpStream, Cause> {
     let resolve = |reason: String| Cause::Resolve { host: host.to_owned(), reason };
     let mut found = timeout_at(by, lookup(host, port)).await;
-    // The target of an SRV record ends in a dot, and the names of a hosts file do not: Go looks
-    // there without it, glibc does not.
+    // SRV targets end in a dot. Go ignores the dot when it searches the hosts file, but glibc does
+    // not.
     if let (Ok(Err(_)), Some(bare)) = (&found, host.strip_suffix('.')) {
         found = timeout_at(by, lookup(bare, port)).await;
     }

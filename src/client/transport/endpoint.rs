@@ -22,7 +22,7 @@ pub struct Endpoint {
     pub text: String,
     pub(crate) target: Target,
     pub(crate) tls: bool,
-    /// The name a certificate has to carry.
+    /// The name to verify in the server's certificate.
     pub(crate) name: String,
     pub(crate) authority: Authority,
     /// The scheme and authority of requests.
@@ -36,7 +36,7 @@ pub(crate) enum Target {
         port: u16,
     },
     Unix(PathBuf),
-    /// Nothing that can be dialled, and why. Found out when it is dialled, as upstream does.
+    /// An invalid address and its error. As in etcdctl, the error is reported at dial time.
     Bad(String),
 }
 
@@ -45,7 +45,7 @@ impl Endpoint {
     pub fn parse(text: &str, tls_is_set: bool) -> Self {
         let text = text.trim();
         let (scheme, rest) = split(text);
-        // As Go reads a URL.
+        // Go's URL parser ignores the case of the scheme.
         let scheme = scheme.to_ascii_lowercase();
         let scheme = scheme.as_str();
         let tls = match scheme {
@@ -87,7 +87,7 @@ impl Endpoint {
     }
 }
 
-/// Scheme and the rest. A colon makes a scheme only before `//`, or after `unix` and `unixs`.
+/// Splits off the scheme, which ends in `://`. `unix:` and `unixs:` need no slashes.
 fn split(text: &str) -> (&str, &str) {
     if let Some((scheme, rest)) = text.split_once("://") {
         return (scheme, rest);
@@ -100,7 +100,7 @@ fn split(text: &str) -> (&str, &str) {
     }
 }
 
-/// `h:p` or `[v6]:p`; the faults are named as Go names them, since people search for those words.
+/// Parses `host:port` or `[ipv6]:port`. The errors match Go's, because users search for them.
 fn address_of(address: &str) -> Target {
     let bad = |what: &str| Target::Bad(format!("address {address}: {what}"));
     if address.is_empty() {
@@ -122,7 +122,7 @@ fn address_of(address: &str) -> Target {
         }
     };
     match port.parse() {
-        // An empty host is this machine, as for Go's dialer.
+        // Go's dialer treats an empty host as localhost.
         Ok(port) if host.is_empty() => Target::Tcp { host: "localhost".to_owned(), port },
         Ok(port) => Target::Tcp { host: host.to_owned(), port },
         Err(_) if port.bytes().all(|c| c.is_ascii_digit()) => {
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn every_form_is_read() {
+    fn every_form_is_parsed() {
         for (text, set, target, tls, name, authority) in [
             ("http://h:1/p/q", true, tcp("h", 1), false, "h", "h:1"),
             ("https://h:1", false, tcp("h", 1), true, "h", "h:1"),
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_dialled_says_why() {
+    fn invalid_addresses_have_go_errors() {
         for (text, why) in [
             ("localhost", "address localhost: missing port in address"),
             ("http://h", "address h: missing port in address"),

@@ -33,10 +33,10 @@ use crate::pb::etcdserverpb::{
     WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest, WatchResponse,
 };
 
-/// Bytes that may wait in the queue of one watcher before it is parked.
+/// A watcher is parked once its queue holds this many bytes.
 const MAX_QUEUED: usize = 32 << 20;
 
-/// Creations under way at a time.
+/// The maximum number of unanswered create requests.
 const MAX_CREATING: usize = 64;
 
 type Queue = mpsc::UnboundedSender<(Result<WatchResponse, WatchError>, usize)>;
@@ -53,16 +53,16 @@ struct Watch {
     track: Track,
     queue: Queue,
     gauge: Arc<Gauge>,
-    /// Until it was created once.
+    /// Receives the result of the first creation. `None` afterwards.
     done: Option<Done>,
     wait: bool,
-    at: Place,
-    /// It was denied, and asked for again with a fresh token.
-    doubted: bool,
+    at: State,
+    /// The watch was denied once, and is being retried with a new token.
+    retried_denial: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum State {
     Waiting,
     Creating,
     Live(i64),
@@ -75,25 +75,25 @@ pub(super) struct Hub {
     commands: mpsc::UnboundedReceiver<Command>,
     watches: BTreeMap<u64, Watch>,
     stream: Option<Duplex<WatchRequest>>,
-    /// The connection was silent already when the stream was opened on it.
+    /// Whether the connection was already suspect when the stream was opened.
     was_suspect: bool,
-    /// The creations under way, by the ids they asked for, in the order they were sent; none for a
-    /// watch that has been cancelled since.
+    /// The unanswered create requests in the order sent: the requested ID and the local ID. The
+    /// local ID is `None` if the watch has been canceled since.
     creating: VecDeque<(i64, Option<u64>)>,
-    /// The last id that this stream was asked for. None is used twice: a server keeps that of a watch
-    /// it has cancelled.
-    last_asked: i64,
-    /// Whether the server gives the ids that it is asked for, once that is known.
+    /// The last ID requested on this stream. IDs are not reused, because a server keeps the ID of a
+    /// watch that it has canceled.
+    last_requested_id: i64,
+    /// Whether the server uses the requested IDs. `None` until the first reply.
     echoes: Option<bool>,
-    /// The stream that is being opened. A command does not disturb it.
+    /// A stream that is being opened. It is stored here so that a command does not cancel it.
     opening: Option<Opening<WatchRequest>>,
     ids: HashMap<i64, u64>,
     breaks: u32,
     logins: u32,
-    /// A token has to be fetched before the next stream, other than `used`.
+    /// Whether to replace the token `used` before opening the next stream.
     log_in: bool,
     used: Token,
-    /// To be created, in this order.
+    /// The watches to create, in order.
     waiting: VecDeque<u64>,
 }
 
@@ -119,7 +119,7 @@ impl Hub {
             stream: None,
             was_suspect: false,
             creating: VecDeque::new(),
-            last_asked: 0,
+            last_requested_id: 0,
             echoes: None,
             opening: None,
             ids: HashMap::new(),
@@ -131,7 +131,8 @@ impl Hub {
         }
     }
 
-    /// Runs as long as the client or a watcher lives. Without watches it holds no stream.
+    /// Runs until the client and all watchers are dropped. The stream is closed while there is no
+    /// watch.
     pub(super) async fn run(mut self) {
         loop {
             while let Ok(command) = self.commands.try_recv() {
@@ -184,14 +185,14 @@ impl Hub {
         }
     }
 
-    /// Opens a stream after the pause that is due; none if the client is gone.
+    /// Opens a stream after the backoff. Returns `None` if the client was dropped.
     fn open(&self) -> Option<Opening<WatchRequest>> {
         let core = self.core.upgrade()?;
         let old = self.log_in.then(|| self.used.clone());
         Some(core.open_duplex(self.pause(), old, self.options.clone()))
     }
 
-    /// None after the first break; then growing to a second, each different.
+    /// Returns the backoff: zero after the first failure, then growing to a second, with jitter.
     fn pause(&self) -> Duration {
         match self.breaks {
             0 | 1 => Duration::ZERO,
@@ -206,8 +207,15 @@ impl Hub {
         match command {
             Command::Add { id, track, queue, gauge, done, wait } => {
                 let done = Some(done);
-                let watch =
-                    Watch { track, queue, gauge, done, wait, at: Place::Waiting, doubted: false };
+                let watch = Watch {
+                    track,
+                    queue,
+                    gauge,
+                    done,
+                    wait,
+                    at: State::Waiting,
+                    retried_denial: false,
+                };
                 self.watches.insert(id, watch);
                 self.waiting.push_back(id);
             }
@@ -217,9 +225,9 @@ impl Hub {
             }
             Command::Unpark(id) => {
                 if let Some(watch) = self.watches.get_mut(&id)
-                    && watch.at == Place::Parked
+                    && watch.at == State::Parked
                 {
-                    watch.at = Place::Waiting;
+                    watch.at = State::Waiting;
                     self.waiting.push_back(id);
                 }
             }
@@ -229,20 +237,21 @@ impl Hub {
         }
     }
 
-    /// Has the server drop a watch that is no longer wanted.
-    fn forget(&mut self, id: u64, at: Place) {
+    /// Cancels a watch on the server.
+    fn forget(&mut self, id: u64, at: State) {
         match at {
-            Place::Live(server_id) => {
+            State::Live(server_id) => {
                 self.ids.remove(&server_id);
                 self.send_cancel(server_id);
             }
-            // Its id is not known before the answer; then it is cancelled.
-            Place::Creating => {
+            // The server's ID is not known yet, so `created` cancels the watch when the reply
+            // arrives.
+            State::Creating => {
                 for (_, each) in self.creating.iter_mut().filter(|(_, each)| *each == Some(id)) {
                     *each = None;
                 }
             }
-            Place::Waiting | Place::Parked => {}
+            State::Waiting | State::Parked => {}
         }
     }
 
@@ -257,16 +266,16 @@ impl Hub {
     }
 
     fn send_creates(&mut self) {
-        let most = if self.echoes == Some(true) { MAX_CREATING } else { 1 };
-        while self.stream.is_some() && self.creating.len() < most {
+        let limit = if self.echoes == Some(true) { MAX_CREATING } else { 1 };
+        while self.stream.is_some() && self.creating.len() < limit {
             let Some(id) = self.waiting.pop_front() else { return };
             let Some(watch) = self.watches.get_mut(&id) else { continue };
-            if watch.at != Place::Waiting {
+            if watch.at != State::Waiting {
                 continue;
             }
-            watch.at = Place::Creating;
-            self.last_asked += 1;
-            let watch_id = self.last_asked;
+            watch.at = State::Creating;
+            self.last_requested_id += 1;
+            let watch_id = self.last_requested_id;
             let request = WatchCreateRequest { watch_id, ..watch.track.create() };
             self.creating.push_back((watch_id, Some(id)));
             self.send(RequestUnion::CreateRequest(request));
@@ -278,8 +287,8 @@ impl Hub {
         self.used = stream.stub.token.clone();
         self.log_in = false;
         self.stream = Some(stream);
-        (self.last_asked, self.echoes) = (0, None);
-        // The last stream may have been let go for want of a watch, with a creation under way.
+        (self.last_requested_id, self.echoes) = (0, None);
+        // The previous stream may have been closed while a create request was unanswered.
         self.creating.clear();
         self.ids.clear();
     }
@@ -288,17 +297,17 @@ impl Hub {
         if !error.is_transient() {
             return self.fail_all(&error);
         }
-        // Who has not begun yet is told, unless it said that it would wait.
-        let hasty = |watch: &Watch| watch.done.is_some() && !watch.wait;
-        let hasty: Vec<_> =
-            self.watches.iter().filter(|(_, watch)| hasty(watch)).map(|(id, _)| *id).collect();
-        for id in hasty {
+        // A watch that was never created fails now, unless it asked to wait for a connection.
+        let fails_fast = |watch: &Watch| watch.done.is_some() && !watch.wait;
+        let fails_fast: Vec<_> =
+            self.watches.iter().filter(|(_, watch)| fails_fast(watch)).map(|(id, _)| *id).collect();
+        for id in fails_fast {
             self.end(id, WatchError::Failed(error.clone()));
         }
         self.breaks = self.breaks.saturating_add(1).max(2);
     }
 
-    /// The stream is gone. Everything on it is made again on the next, from where it stood.
+    /// Handles a failed stream. Each watch resumes from its last revision on the next stream.
     fn broke(&mut self, ended: Option<AttemptError>) {
         let Some(stream) = self.stream.take() else { return };
         self.creating.clear();
@@ -306,8 +315,8 @@ impl Hub {
         self.waiting.clear();
         for (id, watch) in &mut self.watches {
             watch.track.broken();
-            if watch.at != Place::Parked {
-                watch.at = Place::Waiting;
+            if watch.at != State::Parked {
+                watch.at = State::Waiting;
                 self.waiting.push_back(*id);
             }
         }
@@ -354,12 +363,12 @@ impl Hub {
         }
     }
 
-    /// The watch is over for this reason.
+    /// Ends a watch with an error.
     fn end(&mut self, id: u64, error: WatchError) {
         let Some(watch) = self.watches.remove(&id) else { return };
         self.forget(id, watch.at);
         match watch.done {
-            // Nobody may be waiting any more.
+            // The receiver may have been dropped.
             Some(done) => drop(done.send(Err(error))),
             None => drop(watch.queue.send((Err(error), 0))),
         }
@@ -379,7 +388,7 @@ impl Hub {
                 self.deliver(id, reply.clone(), size, false);
             }
         }
-        // Else it is for a watch that was cancelled a moment ago.
+        // Any other reply is for a watch that was just canceled.
     }
 
     fn created(&mut self, reply: WatchResponse) {
@@ -395,28 +404,28 @@ impl Hub {
             _ => return self.send_cancel(reply.watch_id),
         };
         if reply.canceled {
-            return self.refused(id, reply);
+            return self.rejected(id, reply);
         }
         (self.breaks, self.logins) = (0, 0);
         let Some(watch) = self.watches.get_mut(&id) else { return };
         watch.track.created(&reply);
-        (watch.at, watch.doubted) = (Place::Live(reply.watch_id), false);
+        (watch.at, watch.retried_denial) = (State::Live(reply.watch_id), false);
         self.ids.insert(reply.watch_id, id);
         if let Some(done) = watch.done.take() {
-            // If nobody waits for it any more, its cancel is on the way.
+            // If the receiver was dropped, a cancel command is already queued.
             let _ = done.send(Ok(reply));
         }
     }
 
     fn canceled(&mut self, reply: WatchResponse) {
-        // Not one of ours any more: the acknowledgement of a cancel.
+        // An unknown ID acknowledges a cancel request.
         let Some(id) = self.ids.remove(&reply.watch_id) else { return };
-        self.refused(id, reply);
+        self.rejected(id, reply);
     }
 
-    fn refused(&mut self, id: u64, reply: WatchResponse) {
+    fn rejected(&mut self, id: u64, reply: WatchResponse) {
         let Some(watch) = self.watches.get_mut(&id) else { return };
-        watch.at = Place::Waiting;
+        watch.at = State::Waiting;
         if reply.compact_revision > 0 {
             let (wanted, compacted) = (watch.track.resume(), reply.compact_revision);
             let reply = Box::new(reply);
@@ -424,12 +433,12 @@ impl Hub {
         }
         let status = status_of(&reply.cancel_reason);
         let text = rpc_errors::bare(&status.message).to_owned();
-        // Servers before 3.6 deny a watch whose token they no longer know, or whose JWT was made old by a
-        // change of users, and say no more. One that never was permitted is denied with reason, by the
-        // first kind of token.
-        let doubtful = watch.done.is_none() || self.used.is_jwt();
-        let stale = text == rpc_errors::DENIED && doubtful && !watch.doubted;
-        watch.doubted |= stale;
+        // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied".
+        // Retry once with a new token, unless this is the first creation with a simple token. That
+        // denial is real.
+        let may_be_stale = watch.done.is_none() || self.used.is_jwt();
+        let stale = text == rpc_errors::DENIED && may_be_stale && !watch.retried_denial;
+        watch.retried_denial |= stale;
         if (stale || rpc_errors::is_stale_token(&text)) && self.may_log_in() {
             // A stream keeps the token it was opened with.
             self.log_in = true;
@@ -438,30 +447,30 @@ impl Hub {
         self.end(id, WatchError::Canceled { status, reply: Box::new(reply) });
     }
 
-    fn deliver(&mut self, id: u64, reply: WatchResponse, size: usize, mine: bool) {
+    fn deliver(&mut self, id: u64, reply: WatchResponse, size: usize, addressed_to_watch: bool) {
         let Some(watch) = self.watches.get_mut(&id) else { return };
-        let Some((reply, size)) = watch.track.take(reply, size, mine) else { return };
+        let Some((reply, size)) = watch.track.take(reply, size, addressed_to_watch) else { return };
         let queued = watch.gauge.bytes.fetch_add(size, Ordering::SeqCst) + size;
         let _ = watch.queue.send((Ok(reply), size));
         if queued <= MAX_QUEUED {
             return;
         }
-        let Place::Live(server_id) = watch.at else { return };
-        watch.at = Place::Parked;
+        let State::Live(server_id) = watch.at else { return };
+        watch.at = State::Parked;
         watch.track.broken();
         let gauge = watch.gauge.clone();
         self.ids.remove(&server_id);
         self.send_cancel(server_id);
         gauge.parked.store(true, Ordering::SeqCst);
-        // It may have been emptied since, and then nobody else will say so. All in one order: the
-        // reader takes the bytes and then looks at the flag.
+        // The reader may have emptied the queue before it could see the flag. `SeqCst` ensures that
+        // one side notices: the reader subtracts the bytes and then checks the flag.
         if gauge.bytes.load(Ordering::SeqCst) == 0 && gauge.parked.swap(false, Ordering::SeqCst) {
             self.command(Command::Unpark(id));
         }
     }
 }
 
-/// A reason as a status: bare, or with a whole status in text form around it.
+/// Converts a cancel reason to a status. The reason is a message or a formatted gRPC error.
 fn status_of(reason: &str) -> Status {
     let text = rpc_errors::description(reason);
     let named = reason
@@ -476,7 +485,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_reason_is_read_bare_and_wrapped() {
+    fn cancel_reason_may_be_a_formatted_status() {
         let long = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
         let status = Status::new(Code::PermissionDenied, "etcdserver: permission denied");
         assert_eq!(status_of(long), status);

@@ -14,21 +14,21 @@ pub(super) struct Track {
     resume: i64,
     created: bool,
     fragments: Vec<Event>,
-    /// Their size in bytes.
+    /// The size of `fragments` in bytes.
     held: usize,
-    /// Notices were asked for by the caller, and not by us alone.
+    /// Whether the caller requested progress notifications. The client always receives them.
     wants_progress: bool,
 }
 
 impl Track {
-    /// `now`: for a request without a revision, the store's revision just before.
+    /// `now` is the store's revision just before a request that has no start revision.
     pub(super) fn new(mut request: WatchCreateRequest, now: Option<i64>) -> Self {
         let start = match (request.start_revision, now) {
             (0, Some(now)) => now + 1,
             (start, _) => start,
         };
         let wants_progress = request.progress_notify;
-        // Notices move the resume point of a watch on a quiet key past what will be compacted.
+        // Progress notifications keep a quiet watch's resume revision ahead of compaction.
         request.progress_notify = true;
         request.fragment = true;
         Self {
@@ -42,7 +42,7 @@ impl Track {
         }
     }
 
-    /// The request to send now.
+    /// Returns the request that creates or resumes the watch.
     pub(super) fn create(&self) -> WatchCreateRequest {
         let mut request = self.request.clone();
         if self.created {
@@ -51,42 +51,44 @@ impl Track {
         request
     }
 
-    /// Where it goes on.
+    /// Returns the revision to resume from.
     pub(super) fn resume(&self) -> i64 {
         self.resume
     }
 
-    /// The server has it.
+    /// Records that the server created the watch.
     pub(super) fn created(&mut self, reply: &WatchResponse) {
         if !self.created && self.resume == 0 {
-            // Not known exactly: an event at this revision may or may not be on its way.
+            // The start is uncertain: an event at this revision may still arrive.
             self.resume = reply.header.as_ref().map_or(0, |header| header.revision);
         }
         self.created = true;
     }
 
-    /// A fragment that was not finished is worth nothing: the whole revision comes again.
+    /// Discards incomplete fragments. The next stream sends the whole revision again.
     pub(super) fn broken(&mut self) {
         self.fragments.clear();
         self.held = 0;
     }
 
-    /// Takes in a reply of `size` bytes with events, or a notice; what of it is to be delivered, and
-    /// how large that is. `mine`: it came under this watch's own id.
+    /// Processes a reply of `size` bytes. Returns the reply to deliver, if any, and its size.
+    ///
+    /// `addressed_to_watch` is false for a progress notification to the whole stream.
     pub(super) fn take(
         &mut self,
         mut reply: WatchResponse,
         size: usize,
-        mine: bool,
+        addressed_to_watch: bool,
     ) -> Option<(WatchResponse, usize)> {
         if reply.events.is_empty() && !reply.fragment && self.fragments.is_empty() {
             let revision = reply.header.as_ref().map_or(0, |header| header.revision);
-            if mine {
-                // A lagging member's notice may be behind where the watch already is.
+            if addressed_to_watch {
+                // A lagging member can report a revision that the watch has passed.
                 self.resume = self.resume.max(revision.saturating_add(1));
             }
-            // One that was asked for goes to all; a periodic one to who wants it.
-            return (!mine || self.wants_progress).then_some((reply, size));
+            // Every watch gets a requested notification. Periodic ones go only to those that want
+            // them.
+            return (!addressed_to_watch || self.wants_progress).then_some((reply, size));
         }
         if reply.fragment {
             self.fragments.append(&mut reply.events);
@@ -141,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_watch_from_now_asks_for_zero_once_and_then_for_what_follows() {
+    fn watch_from_now_resumes_after_the_known_revision() {
         let mut track = track(0, Some(7));
         assert_eq!(track.create().start_revision, 0);
         track.created(&reply(9, &[], false));
@@ -167,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn progress_moves_forward_only_and_only_its_own() {
+    fn only_own_progress_advances_the_resume_revision() {
         let mut track = track(10, None);
         track.created(&reply(20, &[], false));
         assert!(track.take(reply(20, &[], false), 9, true).is_none(), "nobody asked for it");
@@ -176,7 +178,7 @@ mod tests {
         assert_eq!(track.resume(), 21);
         assert!(track.take(reply(30, &[], false), 9, false).is_some());
         assert_eq!(track.resume(), 21);
-        // Overtaken by that notice, and delivered all the same.
+        // An event that the notification overtook is still delivered.
         assert_eq!(revisions(track.take(reply(31, &[29], false), 9, true)), [29]);
     }
 
@@ -189,7 +191,7 @@ mod tests {
         assert_eq!(track.create().start_revision, 1);
         assert!(track.take(reply(2, &[2, 2], true), 9, true).is_none());
         let (whole, size) = track.take(reply(2, &[2], false), 9, true).unwrap();
-        assert_eq!(size, 18, "that which was lost is not counted");
+        assert_eq!(size, 18, "discarded fragments are not counted");
         assert_eq!(revisions(Some((whole, size))), [2, 2, 2]);
         assert_eq!(track.take(reply(3, &[3], false), 9, true).unwrap().1, 9);
     }

@@ -50,18 +50,18 @@ pub struct Watcher {
     queue: mpsc::UnboundedReceiver<(Result<WatchResponse, WatchError>, usize)>,
     gauge: Arc<Gauge>,
     hub: mpsc::UnboundedSender<Command>,
-    /// The connections live as long as a watch needs them.
+    /// Keeps the connections open for as long as the watch exists.
     _core: Arc<Core>,
 }
 
-/// How much waits in a queue.
+/// The size of a watcher's queue, and whether the watch is parked because of it.
 #[derive(Debug, Default)]
 pub(super) struct Gauge {
     pub(super) bytes: AtomicUsize,
     pub(super) parked: AtomicBool,
 }
 
-/// Watches of one kind share a stream: what the server was told about them is the same.
+/// The settings that apply to a whole stream. Watches with equal settings share one.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 struct Kind {
     leader: bool,
@@ -147,11 +147,11 @@ impl Client {
             let hub = self.hub(&kind);
             match hub.send(add) {
                 Ok(()) => break hub,
-                // It ended between the look-up and now.
+                // The hub stopped after it was looked up.
                 Err(back) => add = back.0,
             }
         };
-        // Made before the answer, so that giving up while it is on its way cancels the watch.
+        // Create the watcher first, so that dropping this future cancels the watch.
         let reply = WatchResponse::default();
         let core = self.core.clone();
         let mut watcher = Watcher { id, created: reply, queue, gauge, hub, _core: core };
@@ -185,7 +185,7 @@ impl Client {
         sender
     }
 
-    /// The store's revision now, if it may be read. Only failures to reach anyone are errors.
+    /// Returns the store's revision, or `None` if the server rejects the read.
     async fn revision_before(
         &self,
         request: &WatchCreateRequest,
@@ -196,7 +196,7 @@ impl Client {
         let read = RangeRequest {
             key,
             count_only: true,
-            // A member without a leader would keep a linearizable read for 7 s.
+            // A member without a leader would block a linearizable read for 7 s.
             serializable: !leader,
             ..Default::default()
         };
