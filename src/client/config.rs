@@ -64,16 +64,16 @@ pub struct Config {
     /// If the ping goes unanswered for as long again, reads move to another endpoint. Defaults to 500 ms.
     pub patience: Duration,
     /// A callback for each failed attempt of a unary call that is then retried.
-    pub retried: Option<Told>,
+    pub retried: Option<RetryCallback>,
 }
 
 /// The callback in [`Config::retried`].
 #[derive(Clone)]
-pub struct Told(pub Arc<dyn Fn(&Retried<'_>) + Send + Sync>);
+pub struct RetryCallback(pub Arc<dyn Fn(&Retried<'_>) + Send + Sync>);
 
-impl fmt::Debug for Told {
+impl fmt::Debug for RetryCallback {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Told")
+        f.write_str("RetryCallback")
     }
 }
 

@@ -32,7 +32,7 @@ const MAX_QUEUED: usize = 16;
 
 /// Why a lease is no longer kept alive.
 #[derive(Debug, Clone, thiserror::Error)]
-pub enum Gone {
+pub enum KeepAliveError {
     /// The lease expired or was revoked.
     #[error("lease {0:016x} expired or revoked")]
     Expired(i64),
@@ -54,7 +54,7 @@ pub struct KeepAlive {
     id: i64,
     listener: u64,
     answers: mpsc::Receiver<LeaseKeepAliveResponse>,
-    end: tokio::sync::watch::Receiver<Option<Gone>>,
+    end: tokio::sync::watch::Receiver<Option<KeepAliveError>>,
     keeper: mpsc::UnboundedSender<Command>,
     _core: Arc<Core>,
 }
@@ -74,7 +74,7 @@ enum Command {
 struct Listener {
     id: u64,
     answers: mpsc::Sender<LeaseKeepAliveResponse>,
-    end: tokio::sync::watch::Sender<Option<Gone>>,
+    end: tokio::sync::watch::Sender<Option<KeepAliveError>>,
 }
 
 impl Client {
@@ -121,7 +121,10 @@ impl Client {
     /// # Errors
     ///
     /// Fails if the lease does not exist or no server responds.
-    pub async fn keep_alive_once(&self, lease: i64) -> Result<LeaseKeepAliveResponse, Gone> {
+    pub async fn keep_alive_once(
+        &self,
+        lease: i64,
+    ) -> Result<LeaseKeepAliveResponse, KeepAliveError> {
         let fails_fast = !self.core.config.wait_for_ready;
         let mut kept = self.keep(lease, Instant::now() + FIRST_REPLY_TIMEOUT, fails_fast);
         match self.limit() {
@@ -129,7 +132,7 @@ impl Client {
             Some(by) => {
                 let began = Instant::now();
                 tokio::time::timeout_at(by, kept.next()).await.unwrap_or_else(|_| {
-                    Err(Gone::Failed(Error::Deadline {
+                    Err(KeepAliveError::Failed(Error::Deadline {
                         after: began.elapsed(),
                         failures: self.core.channel_failures(&self.options),
                         outcome: Outcome::NotApplied,
@@ -165,7 +168,7 @@ impl KeepAlive {
     /// # Errors
     ///
     /// Fails when the lease is no longer kept alive.
-    pub async fn next(&mut self) -> Result<LeaseKeepAliveResponse, Gone> {
+    pub async fn next(&mut self) -> Result<LeaseKeepAliveResponse, KeepAliveError> {
         match self.answers.recv().await {
             Some(answer) => Ok(answer),
             None => Err(self.reason()),
@@ -173,13 +176,13 @@ impl KeepAlive {
     }
 
     /// Waits until the lease is lost. Does not consume renewals.
-    pub async fn gone(&self) -> Gone {
+    pub async fn gone(&self) -> KeepAliveError {
         let _ = self.end.clone().wait_for(Option::is_some).await;
         self.reason()
     }
 
-    fn reason(&self) -> Gone {
-        self.end.borrow().clone().unwrap_or(Gone::Failed(Error::Closed))
+    fn reason(&self) -> KeepAliveError {
+        self.end.borrow().clone().unwrap_or(KeepAliveError::Failed(Error::Closed))
     }
 }
 
@@ -361,7 +364,7 @@ impl Task {
                 let core = self.core.upgrade();
                 let failures = core.map(|core| core.channel_failures(&Options::default()));
                 let failures = failures.unwrap_or_default();
-                self.end(id, &Gone::Unanswered { id, silent, failures });
+                self.end(id, &KeepAliveError::Unanswered { id, silent, failures });
                 continue;
             }
             let Some(stream) = &mut self.stream else {
@@ -383,7 +386,7 @@ impl Task {
         }
     }
 
-    fn end(&mut self, id: i64, gone: &Gone) {
+    fn end(&mut self, id: i64, gone: &KeepAliveError) {
         let Some(lease) = self.remove(id) else { return };
         for listener in lease.listeners {
             listener.end.send_replace(Some(gone.clone()));
@@ -394,7 +397,7 @@ impl Task {
         (self.breaks, self.logins) = (0, 0);
         let id = answer.id;
         if answer.ttl <= 0 {
-            return self.end(id, &Gone::Expired(id));
+            return self.end(id, &KeepAliveError::Expired(id));
         }
         let Some(lease) = self.leases.get_mut(&id) else { return };
         self.times.remove(&(lease.due.min(lease.deadline), id));
@@ -447,7 +450,7 @@ impl Task {
         let which = self.leases.iter().filter(|(_, lease)| which(lease));
         let ids: Vec<_> = which.map(|(id, _)| *id).collect();
         for id in ids {
-            self.end(id, &Gone::Failed(error.clone()));
+            self.end(id, &KeepAliveError::Failed(error.clone()));
         }
     }
 

@@ -49,6 +49,7 @@
 
 pub(crate) mod analysis;
 mod balancer;
+mod builder;
 mod concurrency;
 mod config;
 mod core;
@@ -77,14 +78,16 @@ mod tasks;
 mod transport;
 mod watch;
 
+pub use crate::pb::status::Code;
+pub use builder::ClientBuilder;
 pub use concurrency::election::{Election, Observer, leader};
 pub use concurrency::mutex::Mutex;
 pub use concurrency::session::{RecipeError, Session};
 pub use concurrency::stm::{Commit, Isolation, Stm, transact};
-pub use config::{Config, Identity, Keepalive, Retried, Tls, Told};
+pub use config::{Config, Identity, Keepalive, Retried, RetryCallback, Tls};
 pub use discover::{DiscoverError, Resolver, Srv, discover};
-pub use error::{Cause, Code, ConfigError, Error, Failure, Outcome, Status};
-pub use keepalive::{Gone, KeepAlive};
+pub use error::{Cause, ConfigError, Error, Failure, Outcome, Status};
+pub use keepalive::{KeepAlive, KeepAliveError};
 pub use keys::{next_key, prefix_end};
 pub use login::LoggedIn;
 pub use mirror::Syncer;
@@ -92,9 +95,13 @@ pub use pages::Pages;
 pub use rpc::Client;
 pub use snapshot::{SaveError, Saved, Saving};
 pub use stream::Messages;
-pub use transport::blocking::aside;
+pub use transport::blocking::run_on_thread;
 pub use transport::dial::Peer;
 pub use transport::endpoint::Endpoint;
 pub use transport::proxy::Proxy;
 pub(crate) use watch::{ConnectionId, PinnedWatch};
 pub use watch::{WatchError, Watcher};
+
+// Released names.
+#[doc(hidden)]
+pub use self::{KeepAliveError as Gone, RetryCallback as Told, run_on_thread as aside};

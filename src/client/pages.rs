@@ -73,7 +73,7 @@ impl Client {
     /// Reads a range, and also returns a handle to the member that served it.
     ///
     /// That member has the reply's revision, so further reads at that revision can be serializable.
-    pub async fn range_and_there(
+    pub async fn range_with_member(
         &self,
         request: &RangeRequest,
     ) -> Result<(RangeResponse, Self), Error> {
@@ -82,6 +82,14 @@ impl Client {
         let mut member = self.clone();
         member.options.named = Some(channel);
         Ok((reply, member))
+    }
+
+    #[doc(hidden)]
+    pub async fn range_and_there(
+        &self,
+        request: &RangeRequest,
+    ) -> Result<(RangeResponse, Self), Error> {
+        self.range_with_member(request).await
     }
 }
 
@@ -97,7 +105,7 @@ impl Pages {
         }
         let page = match self.ahead.take() {
             Some(ahead) => ahead.await.unwrap_or(Err(Error::Closed)),
-            None => self.client.range_and_there(&self.page()).await.map(|(page, member)| {
+            None => self.client.range_with_member(&self.page()).await.map(|(page, member)| {
                 // Another member may not have this revision yet.
                 if self.request.serializable {
                     self.client = member;

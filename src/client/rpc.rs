@@ -55,19 +55,21 @@ impl Client {
         Self::with_proxy(config, Proxy::default())
     }
 
-    /// Creates a client that connects through an HTTP proxy.
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases as [`Client::new`].
+    #[doc(hidden)]
     pub fn with_proxy(config: Config, proxy: Proxy) -> Result<Self, Error> {
         Ok(Self { core: Core::new(config, proxy)?, options: Options::default() })
     }
 
-    /// Returns a handle whose calls must all finish by the deadline `by`.
+    /// Returns a handle whose calls must all finish by `deadline`.
     #[must_use]
-    pub fn by(&self, by: Instant) -> Self {
-        self.with(|options| options.by = Some(by))
+    pub fn with_deadline(&self, deadline: Instant) -> Self {
+        self.with(|options| options.by = Some(deadline))
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn by(&self, deadline: Instant) -> Self {
+        self.with_deadline(deadline)
     }
 
     /// Returns a handle whose calls each time out after `time`, including retries.

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 
-use super::unapplied::{BeyondError, unreadable};
+use super::unapplied::{UnappliedError, unreadable};
 use super::{OpenError, Opening, with_database};
 use crate::data_dir::DataDir;
 use crate::pb::raftpb::ConfState;
@@ -316,7 +316,7 @@ impl WalMembership {
         &mut self,
         directory: &Path,
         others: [Option<&Membership>; 2],
-    ) -> Result<(), BeyondError> {
+    ) -> Result<(), UnappliedError> {
         let listing = Listing::read(directory)?;
         if listing.segments.is_empty() {
             return Err(wal::Error::NoSegment { folder: directory.to_owned() }.into());

@@ -31,19 +31,9 @@
 //!
 //! ```
 //! use std::path::Path;
-//! use etcdkit::inspect::{self, Between, GetRequest, HistoryError, Keys, Opening, Order, SortBy};
+//! use etcdkit::inspect::{self, GetRequest, HistoryError, Keys, Opening};
 //!
-//! let request = GetRequest {
-//!     keys: Keys::prefix(b""),
-//!     revision: 0,
-//!     limit: 10,
-//!     sort_by: SortBy::Key,
-//!     order: Order::Ascending,
-//!     keys_only: false,
-//!     count_only: false,
-//!     created: Between::default(),
-//!     modified: Between::default(),
-//! };
+//! let request = GetRequest { limit: 10, ..GetRequest::new(Keys::prefix(b"")) };
 //! let path = Path::new("tests/fixtures/data-3.6");
 //! inspect::with_steady_database(path, &Opening::default(), |database| {
 //!     inspect::get(database, &request)?.each(|pair| {
@@ -69,10 +59,12 @@ pub mod verify;
 pub use crate::bolt::Error as BoltError;
 pub(crate) use crate::data_dir::Kind as PathKind;
 pub use crate::data_dir::{DataDir, Error as DataDirError};
+pub use crate::disk::Error as DiskError;
 #[cfg(feature = "browse")]
 pub(crate) use crate::disk::SignalTrap;
 pub(crate) use crate::disk::TerminationHook;
-pub use crate::disk::{Error as DiskError, clean, outlive_signals, tell_of_lost_bytes};
+#[doc(hidden)]
+pub use crate::disk::{clean, outlive_signals, tell_of_lost_bytes};
 pub use crate::mvcc::OutOfRange;
 pub use keyspace::get::{Between, Found, GetRequest, Keys, Order, SortBy, get};
 pub use keyspace::hashkv::{HashKvReport, hashkv};
@@ -85,4 +77,11 @@ pub use open::{
     trailer, with_database, with_image, with_steady_database, with_steady_image,
 };
 pub(crate) use open::{consistent_copy, truncation};
-pub use unapplied::{Ahead, Beyond, BeyondError, applied, beyond};
+pub use unapplied::{Unapplied, UnappliedCount, UnappliedError, applied, unapplied};
+
+// Released names.
+#[doc(hidden)]
+pub use self::{
+    Unapplied as Beyond, UnappliedCount as Ahead, UnappliedError as BeyondError,
+    unapplied::unapplied as beyond,
+};

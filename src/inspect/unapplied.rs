@@ -12,17 +12,17 @@ use crate::wal::{
     self, Access, Cursor, Entry, Listing, Metadata, Position, RecordKind, SnapshotRecord, Wal,
 };
 
-/// The result of [`beyond`].
+/// The result of [`unapplied`].
 #[derive(Debug)]
-pub struct Beyond {
-    pub ahead: Result<Ahead, BeyondError>,
+pub struct Unapplied {
+    pub ahead: Result<UnappliedCount, UnappliedError>,
     /// The member and cluster IDs in the WAL.
     pub metadata: Option<Metadata>,
 }
 
 /// The number of WAL entries that the database has not applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Ahead {
+pub struct UnappliedCount {
     pub entries: u64,
     /// The entries known to be committed. The others may have been acknowledged too, because the
     /// commit index reaches the disk later.
@@ -31,7 +31,7 @@ pub struct Ahead {
 
 /// The WAL could not be compared with the database.
 #[derive(Debug, thiserror::Error)]
-pub enum BeyondError {
+pub enum UnappliedError {
     #[error(transparent)]
     Directory(#[from] data_dir::Error),
     #[error(transparent)]
@@ -47,7 +47,7 @@ pub enum BeyondError {
     Read { file: PathBuf, offset: u64, reason: String },
 }
 
-impl From<wal::Error> for BeyondError {
+impl From<wal::Error> for UnappliedError {
     fn from(error: wal::Error) -> Self {
         match error.without_log() {
             Some(folder) => Self::NoLog { folder: folder.to_owned() },
@@ -59,13 +59,13 @@ impl From<wal::Error> for BeyondError {
 /// Counts the WAL entries of a data directory after `index`. Returns `None` for a file.
 ///
 /// `wal` overrides the WAL directory. Only segments that can hold such entries are read.
-pub fn beyond(path: &Path, wal: Option<&Path>, index: u64) -> Option<Beyond> {
+pub fn unapplied(path: &Path, wal: Option<&Path>, index: u64) -> Option<Unapplied> {
     if !path.is_dir() {
         return None;
     }
     let mut metadata = None;
     let ahead = read(path, wal, index, &mut metadata);
-    Some(Beyond { ahead, metadata })
+    Some(Unapplied { ahead, metadata })
 }
 
 /// Returns the index of the last entry that a database has applied, or 0 if it is unknown.
@@ -80,7 +80,7 @@ fn read(
     wal: Option<&Path>,
     index: u64,
     metadata: &mut Option<Metadata>,
-) -> Result<Ahead, BeyondError> {
+) -> Result<UnappliedCount, UnappliedError> {
     let directory = DataDir::open(path)?.with_wal_in(wal);
     let listing = Listing::read(directory.wal())?;
     // Skip the segments that end before the database's index.
@@ -114,11 +114,11 @@ fn read(
     }
     let last = last.unwrap_or(0);
     if last < index {
-        return Err(BeyondError::Ends { folder: directory.wal().to_owned(), last, index });
+        return Err(UnappliedError::Ends { folder: directory.wal().to_owned(), last, index });
     }
-    Ok(Ahead { entries: last - index, committed: commit.min(last).saturating_sub(index) })
+    Ok(UnappliedCount { entries: last - index, committed: commit.min(last).saturating_sub(index) })
 }
 
-pub(super) fn unreadable(wal: &Wal, at: Position, reason: String) -> BeyondError {
-    BeyondError::Read { file: wal.path(at.segment).to_owned(), offset: at.offset, reason }
+pub(super) fn unreadable(wal: &Wal, at: Position, reason: String) -> UnappliedError {
+    UnappliedError::Read { file: wal.path(at.segment).to_owned(), offset: at.offset, reason }
 }

@@ -18,6 +18,7 @@ pub mod json;
 pub mod nested;
 #[doc(hidden)]
 pub mod quote;
+pub(crate) mod status;
 #[doc(hidden)]
 pub mod text;
 #[doc(hidden)]

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use tokio::time::{Instant, sleep};
 
 use crate::client::error::{Code, Error, Outcome};
-use crate::client::keepalive::{Gone, KeepAlive};
+use crate::client::keepalive::{KeepAlive, KeepAliveError};
 use crate::client::keys::{key_of, range_of_prefix};
 use crate::client::layers::retry::backoff;
 use crate::client::rpc::Client;
@@ -90,7 +90,7 @@ impl Session {
     }
 
     /// Waits until the lease is lost. The session's locks may be lost shortly before this returns.
-    pub async fn gone(&self) -> Gone {
+    pub async fn gone(&self) -> KeepAliveError {
         self.0.kept.gone().await
     }
 

@@ -11,7 +11,9 @@ use tokio::sync::oneshot;
 /// # Errors
 ///
 /// Fails if the thread cannot be created or `work` panics.
-pub async fn aside<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
+pub async fn run_on_thread<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> io::Result<T> {
     let (done, result) = oneshot::channel();
     let run = move || {
         // The future may have been dropped.

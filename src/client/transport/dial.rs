@@ -18,7 +18,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::pki_types::ServerName;
 
-use super::blocking::aside;
+use super::blocking::run_on_thread;
 use super::channel::Dialing;
 use super::endpoint::{Endpoint, Target};
 use super::proxy::Proxy;
@@ -97,10 +97,10 @@ pub(crate) async fn dial(endpoint: &Endpoint, dialing: &Dialing) -> Result<Strea
         Err(_) => Err(Cause::Silent(limit)),
         Ok(Err(error)) => match handshake_cause(&error) {
             // A plaintext etcd closes the connection when it receives a TLS hello.
-            Cause::Tls(text) if text == CLOSED => {
+            cause if cause.is_closed_handshake() => {
                 let by = by.min(Instant::now() + Duration::from_secs(2));
                 let plain = answers_to_plaintext(endpoint, proxy, by, limit).await;
-                Err(if plain { Cause::SpeaksPlaintext } else { Cause::Tls(text) })
+                Err(if plain { Cause::SpeaksPlaintext } else { cause })
             }
             cause => Err(cause),
         },
@@ -138,7 +138,15 @@ async fn socket(
 }
 
 /// The message for a server that closes the connection without a TLS alert.
-pub(crate) const CLOSED: &str = "it closed the connection during the handshake";
+const CLOSED: &str = "it closed the connection during the handshake";
+
+// `Cause` is released and cannot gain variants, so the module that writes a message also detects it.
+impl Cause {
+    /// Returns whether the server closed the connection during the TLS handshake.
+    pub(crate) fn is_closed_handshake(&self) -> bool {
+        matches!(self, Self::Tls(text) if text == CLOSED)
+    }
+}
 
 /// Returns whether an endpoint answers a plaintext HTTP/2 preface with a SETTINGS frame.
 async fn answers_to_plaintext(
@@ -177,7 +185,7 @@ async fn lookup(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
         return Ok(vec![SocketAddr::new(address, port)]);
     }
     let host = host.to_owned();
-    aside(move || Ok((host.as_str(), port).to_socket_addrs()?.collect())).await?
+    run_on_thread(move || Ok((host.as_str(), port).to_socket_addrs()?.collect())).await?
 }
 
 /// Resolves `host` and connects to one of its addresses.

@@ -14,7 +14,16 @@ use tokio::net::TcpStream;
 
 use crate::client::error::Cause;
 
-/// HTTP proxy settings for [`Client::with_proxy`](crate::client::Client::with_proxy).
+const ERROR_PREFIX: &str = "proxy ";
+
+impl Cause {
+    /// Returns whether the HTTP proxy failed, as opposed to the server.
+    pub(crate) fn is_proxy_failure(&self) -> bool {
+        matches!(self, Self::Socket(text) if text.starts_with(ERROR_PREFIX))
+    }
+}
+
+/// HTTP proxy settings for [`ClientBuilder::proxy`](crate::client::ClientBuilder::proxy).
 ///
 /// The client opens a `CONNECT` tunnel to each endpoint, with or without TLS. Unix sockets,
 /// `localhost` and loopback addresses are always dialed directly. The default value uses no proxy.
@@ -25,7 +34,7 @@ use crate::client::error::Cause;
 /// use etcdkit::client::{Client, Config, Proxy};
 ///
 /// let proxy = Proxy::new("http://proxy.example.com:3128", "10.0.0.0/8,.internal");
-/// let client = Client::with_proxy(Config::default(), proxy)?;
+/// let client = Client::builder(Config::default()).proxy(proxy).build()?;
 /// # Ok::<(), etcdkit::client::Error>(())
 /// ```
 #[derive(Clone, Default)]
@@ -60,7 +69,8 @@ impl Proxy {
             return Ok(None);
         }
         // The messages omit the URL because it may hold a password.
-        let invalid = |reason| Cause::Socket(format!("proxy URL {reason}; use http://HOST:PORT"));
+        let invalid =
+            |reason| Cause::Socket(format!("{ERROR_PREFIX}URL {reason}; use http://HOST:PORT"));
         let matcher = Matcher::builder().https(&self.url).build();
         let proxy = matcher.intercept(&Uri::from_static("https://endpoint"));
         let proxy = proxy.ok_or_else(|| invalid("is invalid"))?;
@@ -152,7 +162,7 @@ impl Tunnel {
 
     /// Attributes a failure to the proxy rather than to the endpoint.
     pub(super) fn error(&self, reason: impl fmt::Display) -> Cause {
-        Cause::Socket(format!("proxy {}: {reason}", authority(&self.host, self.port)))
+        Cause::Socket(format!("{ERROR_PREFIX}{}: {reason}", authority(&self.host, self.port)))
     }
 }
 

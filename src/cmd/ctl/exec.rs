@@ -5,7 +5,7 @@ use std::os::unix::process::ExitStatusExt;
 use std::process::{Command, ExitStatus, Stdio};
 use std::{fmt, io};
 
-use crate::client::aside;
+use crate::client::run_on_thread;
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::quoted;
 
@@ -46,7 +46,7 @@ pub(super) async fn run_aside(
 ) -> Result<(), Ended> {
     let (words, variables) = (words.to_vec(), variables.to_vec());
     let name = words.first().cloned().unwrap_or_default();
-    match aside(move || run(&words, &variables, below)).await {
+    match run_on_thread(move || run(&words, &variables, below)).await {
         Ok(ended) => ended,
         Err(error) => Err(Ended::NotStarted { name, error }),
     }

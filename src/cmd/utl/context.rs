@@ -12,7 +12,7 @@ use crate::cmd::compat::cobra;
 use crate::cmd::input::{self, InputArgs, Opened, Renaming};
 use crate::cmd::output::{Format, Look, Show, legible};
 use crate::cmd::{Output, Voice};
-use crate::inspect::{self, Ahead, Beyond, DataDir, Opening};
+use crate::inspect::{self, DataDir, Opening, Unapplied, UnappliedCount};
 
 pub(super) struct Context {
     pub(super) voice: Voice,
@@ -102,7 +102,7 @@ impl Context {
     /// In native mode, warns if a data directory's WAL continues after the entry `applied`.
     pub(super) fn warn_unapplied(&self, path: &Path, applied: u64) {
         if self.voice == Voice::Ours
-            && let Some(beyond) = inspect::beyond(path, None, applied)
+            && let Some(beyond) = inspect::unapplied(path, None, applied)
             && let Some(message) = describe_unapplied(&beyond)
         {
             self.note(format_args!("{}: {message}", path.display()));
@@ -111,10 +111,10 @@ impl Context {
 }
 
 /// Describes the WAL entries that a database lacks. Returns `None` if there are none.
-pub(super) fn describe_unapplied(beyond: &Beyond) -> Option<String> {
+pub(super) fn describe_unapplied(beyond: &Unapplied) -> Option<String> {
     Some(match beyond.ahead {
-        Ok(Ahead { entries: 0, .. }) => return None,
-        Ok(Ahead { entries, committed }) => format!(
+        Ok(UnappliedCount { entries: 0, .. }) => return None,
+        Ok(UnappliedCount { entries, committed }) => format!(
             "the WAL has {entries} {} beyond the database ({committed} known to be committed)",
             if entries == 1 { "entry" } else { "entries" }
         ),

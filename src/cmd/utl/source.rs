@@ -5,7 +5,7 @@ use std::path::Path;
 use super::context::describe_unapplied;
 use super::{Context, Failure};
 use crate::cmd::Progress;
-use crate::inspect::{self, Beyond, Database, DiskError};
+use crate::inspect::{self, Database, DiskError, Unapplied};
 use crate::recovery::{self, WalHistory, with_wal_history};
 use crate::store::{self, ReplayError, Replayed};
 
@@ -121,12 +121,12 @@ impl Source<'_> {
     }
 
     /// Compares the WAL with `database`. Returns `None` for a file.
-    pub(super) fn unapplied(self, database: &Database<'_>) -> Option<Beyond> {
-        inspect::beyond(self.path, self.wal_dir, inspect::applied(database))
+    pub(super) fn unapplied(self, database: &Database<'_>) -> Option<Unapplied> {
+        inspect::unapplied(self.path, self.wal_dir, inspect::applied(database))
     }
 
     /// Reports the WAL entries that a read without a replay misses.
-    pub(super) fn suggest_replay(self, unapplied: Option<Beyond>, context: &Context) {
+    pub(super) fn suggest_replay(self, unapplied: Option<Unapplied>, context: &Context) {
         if let Some(beyond) = unapplied
             && let Some(message) = describe_unapplied(&beyond)
         {

@@ -92,6 +92,23 @@ pub struct GetRequest {
     pub modified: Between,
 }
 
+impl GetRequest {
+    /// Creates a request for the latest values of `keys`, in key order and without a limit.
+    pub fn new(keys: Keys) -> Self {
+        Self {
+            keys,
+            revision: 0,
+            limit: 0,
+            sort_by: SortBy::Key,
+            order: Order::default(),
+            keys_only: false,
+            count_only: false,
+            created: Between::default(),
+            modified: Between::default(),
+        }
+    }
+}
+
 /// The result of [`get`]. Values stay in the file until [`Found::each`] visits them.
 #[derive(Debug)]
 pub struct Found<'i> {

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use etcdkit::client::{Error, Gone, Identity, Observer, Session, WatchError, Watcher};
+use etcdkit::client::{Error, Identity, KeepAliveError, Observer, Session, WatchError, Watcher};
 use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::{Event, KeyValue};
@@ -400,8 +400,8 @@ async fn a_lease_that_the_server_does_not_know_is_gone_at_once() {
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
     let gone = client.keep_alive(7).next().await.unwrap_err();
-    assert!(matches!(gone, Gone::Expired(7)), "{gone}");
-    assert!(matches!(client.keep_alive_once(8).await, Err(Gone::Expired(8))));
+    assert!(matches!(gone, KeepAliveError::Expired(7)), "{gone}");
+    assert!(matches!(client.keep_alive_once(8).await, Err(KeepAliveError::Expired(8))));
 }
 
 #[tokio::test]
@@ -436,8 +436,8 @@ async fn a_lease_without_an_answer_for_its_ttl_counts_as_gone() {
     let mut kept = client.keep_alive(7);
     kept.next().await.unwrap();
     let gone = kept.gone().await;
-    assert!(matches!(gone, Gone::Unanswered { id: 7, .. }), "{gone}");
-    assert!(matches!(kept.next().await, Err(Gone::Unanswered { id: 7, .. })));
+    assert!(matches!(gone, KeepAliveError::Unanswered { id: 7, .. }), "{gone}");
+    assert!(matches!(kept.next().await, Err(KeepAliveError::Unanswered { id: 7, .. })));
 }
 
 #[tokio::test]
@@ -646,8 +646,8 @@ async fn a_closed_client_watches_and_keeps_nothing() {
     let ended = tokio::time::timeout(Duration::from_secs(20), ended).await;
     let (watch, next, gone) = ended.expect("it goes round and round").unwrap();
     assert!(matches!(watch, Err(WatchError::Failed(Error::Closed))), "{watch:?}");
-    assert!(matches!(next, Err(Gone::Failed(Error::Closed))), "{next:?}");
-    assert!(matches!(gone, Gone::Failed(Error::Closed)), "{gone:?}");
+    assert!(matches!(next, Err(KeepAliveError::Failed(Error::Closed))), "{next:?}");
+    assert!(matches!(gone, KeepAliveError::Failed(Error::Closed)), "{gone:?}");
 }
 
 #[tokio::test]
@@ -666,7 +666,7 @@ async fn a_session_s_first_answer_has_the_time_of_its_lease() {
     let (short, long) = (Session::new(&client, 1).await, Session::new(&client, 60).await);
     let (short, long) = (short.unwrap(), long.unwrap());
     tokio::select! {
-        gone = short.gone() => assert!(matches!(gone, Gone::Unanswered { .. }), "{gone}"),
+        gone = short.gone() => assert!(matches!(gone, KeepAliveError::Unanswered { .. }), "{gone}"),
         gone = long.gone() => panic!("{gone}"),
         () = tokio::time::sleep(Duration::from_secs(8)) => panic!("a lease of 1 s counts as kept"),
     }

@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use etcdkit::client::{
-    Client, Commit, Config, Election, Error, Gone, Identity, Isolation, Mutex, Observer, Outcome,
-    RecipeError, Session, Stm, Syncer, WatchError, Watcher, leader, transact,
+    Client, Commit, Config, Election, Error, Identity, Isolation, KeepAliveError, Mutex, Observer,
+    Outcome, RecipeError, Session, Stm, Syncer, WatchError, Watcher, leader, transact,
 };
 use etcdkit::pb::etcdserverpb::*;
 
@@ -380,7 +380,7 @@ async fn a_lease_is_kept_over_the_loss_of_a_member_and_its_end_is_told() {
     loop {
         match kept.next().await {
             Ok(_) => {}
-            Err(Gone::Expired(id)) => break assert_eq!(id, lease),
+            Err(KeepAliveError::Expired(id)) => break assert_eq!(id, lease),
             Err(other) => panic!("{other}"),
         }
     }

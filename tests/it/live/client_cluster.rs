@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use etcdkit::client::{Client, Error, Gone, Outcome, WatchError, Watcher};
+use etcdkit::client::{Client, Error, KeepAliveError, Outcome, WatchError, Watcher};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::{v3electionpb, v3lockpb};
@@ -515,7 +515,7 @@ async fn a_short_lease_outlives_its_leader_and_its_end_without_a_quorum_is_told(
         cluster.kill(second);
         let gone = tokio::time::timeout(Duration::from_secs(20), kept.gone()).await;
         let gone = gone.expect("soon after the TTL");
-        assert!(matches!(gone, Gone::Unanswered { id, .. } if id == lease), "{gone}");
+        assert!(matches!(gone, KeepAliveError::Unanswered { id, .. } if id == lease), "{gone}");
     }
 }
 

@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 
-use crate::client::Gone;
+use crate::client::KeepAliveError;
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags;
 use crate::cmd::ctl::failure::{Failure, bracketed, words};
@@ -190,7 +190,8 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
     let setup = context.configure()?;
     setup.can_show::<LeaseKeepAliveResponse>()?;
     let session = setup.connect(&setup.globals.endpoints)?;
-    let refused = |gone: Gone| Failure::with(Exit::BadConnection, gone_text(&gone, session.voice));
+    let refused =
+        |gone: KeepAliveError| Failure::with(Exit::BadConnection, gone_text(&gone, session.voice));
     if args.once {
         let client = session.patient();
         let answer = session.block_on(client.keep_alive_once(id)).map_err(refused)?;
@@ -204,7 +205,10 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
                     context.show(&session.look, &answer)?;
                     context.out.flush()?;
                 }
-                Err(gone) if session.voice == Voice::Ours && !matches!(gone, Gone::Expired(_)) => {
+                Err(gone)
+                    if session.voice == Voice::Ours
+                        && !matches!(gone, KeepAliveError::Expired(_)) =>
+                {
                     return Err(refused(gone));
                 }
                 Err(_) => break,
@@ -218,10 +222,10 @@ fn keep_alive(args: &KeepAliveArgs, context: &mut Context) -> Result<(), Failure
 }
 
 /// Describes why a renewal failed. Compatibility mode uses etcd's message for an expired lease.
-fn gone_text(gone: &Gone, voice: Voice) -> String {
+fn gone_text(gone: &KeepAliveError, voice: Voice) -> String {
     match (gone, voice) {
-        (Gone::Expired(_), Voice::Original) => errors::LEASE_NOT_FOUND.to_owned(),
-        (Gone::Failed(error), _) => words(error, voice),
+        (KeepAliveError::Expired(_), Voice::Original) => errors::LEASE_NOT_FOUND.to_owned(),
+        (KeepAliveError::Failed(error), _) => words(error, voice),
         _ => gone.to_string(),
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use crate::client::{Cause, Peer, Retried, Told};
+use crate::client::{Cause, Peer, Retried, RetryCallback};
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
 
 /// The name of clientv3's default logger.
@@ -19,10 +19,10 @@ pub(super) fn retry_logger(
     endpoints: &[String],
     attempts: &Arc<AtomicU32>,
     logger: &'static str,
-) -> Told {
+) -> RetryCallback {
     let target = target(endpoints.first().map(String::as_str).unwrap_or_default(), attempts);
     let attempts = attempts.clone();
-    Told(Arc::new(move |Retried { path, number, peer, error }: &Retried<'_>| {
+    RetryCallback(Arc::new(move |Retried { path, number, peer, error }: &Retried<'_>| {
         attempts.store(number + 1, Ordering::Relaxed);
         let error = match error.status() {
             Some(status) => format!("rpc error: code = {} desc = {}", status.code, status.message),
@@ -112,7 +112,7 @@ pub(super) fn balancer_text(endpoint: &str, cause: &Cause) -> String {
         Cause::Socket(text) if is_unix(endpoint) => {
             format!("dial unix {}: connect: {text}", host_of(endpoint))
         }
-        Cause::Socket(text) if text.starts_with("proxy ") => text.clone(),
+        Cause::Socket(text) if cause.is_proxy_failure() => text.clone(),
         Cause::BadAddress(text) if is_unix(endpoint) => format!("dial unix: {text}"),
         Cause::BadAddress(text) => format!("dial tcp: {text}"),
         Cause::Resolve { host, .. } => format!("dial tcp: lookup {host}: no such host"),
@@ -122,7 +122,7 @@ pub(super) fn balancer_text(endpoint: &str, cause: &Cause) -> String {
                 .to_owned();
         }
         Cause::SpeaksPlaintext => return TLS_HANDSHAKE_EOF.to_owned(),
-        Cause::Tls(text) if text.starts_with("it closed the connection") => {
+        _ if cause.is_closed_handshake() => {
             return TLS_HANDSHAKE_EOF.to_owned();
         }
         other => {

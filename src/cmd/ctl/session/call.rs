@@ -43,7 +43,7 @@ impl Session {
 
     /// Returns a client whose requests time out at `by`.
     pub(crate) fn by(&self, by: Instant) -> Client {
-        self.client.by(by.into())
+        self.client.with_deadline(by.into())
     }
 
     /// Returns the client for commands that have no timeout in etcdctl. Native mode applies

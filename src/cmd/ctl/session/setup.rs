@@ -90,7 +90,10 @@ impl Setup {
         };
         // gRPC uses HTTPS_PROXY for plaintext endpoints too, and ignores HTTP_PROXY.
         let proxy = Proxy::new(&variable("HTTPS_PROXY"), &variable("NO_PROXY"));
-        Client::with_proxy(settings, proxy).map_err(|error| self.creation_failure(&error))
+        Client::builder(settings)
+            .proxy(proxy)
+            .build()
+            .map_err(|error| self.creation_failure(&error))
     }
 
     /// Rejects an invalid percent escape in the first endpoint, which clientv3 parses as a URL.

@@ -62,7 +62,7 @@ impl Source {
     pub(super) fn warn_about_omitted_writes(&self, context: &Context) {
         if let Some(member) = self.member_directory()
             && let Ok(applied) = self.last_applied()
-            && let Some(beyond) = inspect::beyond(&member, None, applied)
+            && let Some(beyond) = inspect::unapplied(&member, None, applied)
             && let Some(message) = describe_unapplied(&beyond)
         {
             context.note(format_args!(

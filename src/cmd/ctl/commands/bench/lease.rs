@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use super::{Harness, Shared, Turns, locally};
-use crate::client::{Client, Code, Error, Gone, Outcome, Status};
+use crate::client::{Client, Code, Error, KeepAliveError, Outcome, Status};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest};
@@ -57,9 +57,9 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure
         })
 }
 
-fn error_of(gone: Gone) -> Error {
+fn error_of(gone: KeepAliveError) -> Error {
     match gone {
-        Gone::Failed(error) => error,
+        KeepAliveError::Failed(error) => error,
         gone => Error::Status {
             endpoint: String::new(),
             status: Status::new(Code::NotFound, gone.to_string()),

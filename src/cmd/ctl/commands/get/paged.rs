@@ -134,7 +134,7 @@ impl StreamStart {
     async fn of(request: &RangeRequest, client: &Client) -> Result<Self, client::Error> {
         let mut messages = client.range_stream(request);
         let point = RangeRequest { range_end: Bytes::new(), keys_only: true, ..request.clone() };
-        let mut point = pin!(client.range_and_there(&point));
+        let mut point = pin!(client.range_with_member(&point));
         let mut told = None;
         let mut chunks = Vec::new();
         let whole = {
