@@ -1,4 +1,4 @@
-//! Numbers as text, appended fast: the dumps print millions.
+//! Formats numbers without `fmt`, which is too slow for dumps of millions of rows.
 
 /// Appends a number in decimal.
 pub(super) fn decimal(out: &mut Vec<u8>, number: impl Into<i128>) {
@@ -6,19 +6,8 @@ pub(super) fn decimal(out: &mut Vec<u8>, number: impl Into<i128>) {
     if number < 0 {
         out.push(b'-');
     }
-    // No number of a file is longer than 64 bits.
-    let mut left = u64::try_from(number.unsigned_abs()).unwrap_or(u64::MAX);
-    let mut digits = [0; 20];
-    let mut start = digits.len();
-    loop {
-        start -= 1;
-        digits[start] = b'0' + (left % 10) as u8;
-        left /= 10;
-        if left == 0 {
-            break;
-        }
-    }
-    out.extend_from_slice(&digits[start..]);
+    // Callers pass at most 64 bits.
+    crate::pb::text::decimal(out, u64::try_from(number.unsigned_abs()).unwrap_or(u64::MAX));
 }
 
 /// Appends bytes in lower-case hexadecimal.
@@ -42,7 +31,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_read_as_the_standard_library_writes_them() {
+    fn output_matches_the_standard_library() {
         for number in [0, 7, 10, 99, 100, i64::MAX, i64::MIN, -1] {
             assert_eq!(text(|out| decimal(out, number)), number.to_string());
         }

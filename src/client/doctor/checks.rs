@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use super::finding::{Finding, Severity};
 use super::survey::{Member, State, Survey, names};
 use super::{integrity, membership, space};
+use crate::text::count;
 
 /// A member rejects writes when it is 5,000 entries behind.
 pub(super) const MAX_LAG: u64 = 1000;
@@ -107,7 +108,7 @@ fn certificates(survey: &Survey, now: i64) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (expiry, name) in servers.chain(local).collect::<BTreeSet<_>>() {
         let days = expiry.saturating_sub(now).div_euclid(86_400);
-        let expires = format!("{name} expires in {days} day{}", if days == 1 { "" } else { "s" });
+        let expires = format!("{name} expires in {}", count(days.unsigned_abs(), "day"));
         if days < 0 {
             findings.push(finding(Severity::Error, format!("{name} has expired; renew it")));
         } else if days < CERTIFICATE_WARNING_DAYS {

@@ -5,6 +5,7 @@ use super::checks::MAX_LAG;
 use super::finding::{Command, Finding, Severity};
 use super::fix::{Fix, unique_name};
 use super::survey::{Member, Survey, names};
+use crate::text;
 
 pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
     let finding = |severity, message| Finding::new("reachability", severity, message);
@@ -96,8 +97,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
     let tolerance = match spare {
         0 if active < voters => "one more failure stops the cluster".to_owned(),
         0 => "the cluster tolerates no failure".to_owned(),
-        1 => "the cluster tolerates 1 failure".to_owned(),
-        _ => format!("the cluster tolerates {spare} failures"),
+        _ => format!("the cluster tolerates {}", text::count(spare as u64, "failure")),
     };
     let message = format!("{active} of {voters} voters are active; {tolerance}");
     let can_grow = active == voters && !survey.data_is_in_doubt();

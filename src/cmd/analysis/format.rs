@@ -42,8 +42,3 @@ impl SummaryFormat {
         }
     }
 }
-
-/// Formats a number and a noun with a regular plural: `1 key`, `2 keys`.
-pub(crate) fn count(number: u64, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}

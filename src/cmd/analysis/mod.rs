@@ -17,11 +17,12 @@ pub(crate) mod tables;
 mod tally;
 mod tree;
 
+pub(crate) use crate::text::count;
 pub(crate) use args::{QueryArgs, check_revision, load_decoder, parse_delimiter};
 pub(crate) use browse::BrowseFlags;
 pub(crate) use diff::{Comparison, DiffFlags};
 pub(crate) use export::{ExportFlags, unknown_outcome};
-pub(crate) use format::{SummaryFormat, count, escape};
+pub(crate) use format::{SummaryFormat, escape};
 pub(crate) use grep::{GREP_HELP, GrepFlags};
 pub(crate) use history::{HistoryFlags, HistoryView, Logged};
 pub(crate) use kubernetes::{KubernetesArgs, KubernetesFormat, KubernetesPrinter};

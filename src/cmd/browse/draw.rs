@@ -175,11 +175,14 @@ fn placeholder(app: &App) -> Document {
             let rows = app.tree.children(&row.path, 0);
             let [directories, keys] = [RowKind::Directory, RowKind::Key]
                 .map(|kind| rows.iter().filter(|row| row.kind == kind).count());
-            let noun = if directories == 1 { "directory" } else { "directories" };
             let partial = if directories + keys < rows.len() { " listed so far" } else { "" };
             let mut document = Document::of(
                 Tone::Note,
-                &format!("{directories} {noun} and {}{partial}\n\n", count(keys as u64, "key")),
+                &format!(
+                    "{} and {}{partial}\n\n",
+                    count(directories as u64, "directory"),
+                    count(keys as u64, "key")
+                ),
             );
             rows.iter().for_each(|row| document.push(Tone::Plain, &label(row)));
             document

@@ -16,6 +16,7 @@ use crate::inspect::db::{
     Fault, Kind, Meta, Page, PageError, PageHeader, Pgid, Reader, each_page, reachable, read_page,
 };
 use crate::inspect::{OpenError, with_database, with_steady_database};
+use crate::text::count;
 
 const RULE: &str = "===============================================";
 
@@ -196,7 +197,7 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
         }
         Ok::<_, Fail>(())
     })?;
-    let pages = if failed == 1 { "one page".to_owned() } else { format!("{failed} pages") };
+    let pages = count(failed, "page");
     match failed {
         0 => Ok(()),
         _ => Err(Fail::Found(format!("{}: {pages} could not be shown", job.path.display()))),

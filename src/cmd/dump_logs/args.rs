@@ -3,6 +3,7 @@
 
 use std::ffi::{OsStr, OsString};
 use std::fmt::Write as _;
+use std::ops::ControlFlow;
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 
@@ -10,6 +11,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ArgAction, Parser, ValueEnum};
 
 use crate::cmd::analysis::KubernetesPrinter;
+use crate::cmd::compat::go_args::{self, GoArgs};
 use crate::cmd::compat::go_flags;
 use crate::cmd::dump_db::kubernetes::DecodeArgs;
 use crate::cmd::input::InputArgs;
@@ -393,69 +395,34 @@ fn parse_go(name: &str, args: &[OsString]) -> Parsed {
         stderr: format!("{complaint}Usage of {name}:\n{USAGE}"),
         exit,
     };
-    let mut options = Options::default();
-    let mut rest = args;
-    while let Some((first, behind)) = rest.split_first() {
-        let bytes = first.as_bytes();
-        if bytes.len() < 2 || bytes.first() != Some(&b'-') {
-            break;
-        }
-        rest = behind;
-        if bytes == b"--" {
-            break;
-        }
-        let flag = bytes.strip_prefix(b"--").or(bytes.strip_prefix(b"-")).unwrap_or_default();
-        let shown = first.to_string_lossy();
-        if matches!(flag.first(), None | Some(b'-' | b'=')) {
-            return usage(format!("bad flag syntax: {shown}\n"), Exit::CannotTell);
-        }
-        let (flag, mut value) = match flag.iter().position(|&byte| byte == b'=') {
-            Some(at) => (&flag[..at], Some(OsStr::from_bytes(&flag[at + 1..]))),
-            None => (flag, None),
-        };
-        let flag_name = String::from_utf8_lossy(flag);
-        let Some(&(flag, kind)) = FLAGS.iter().find(|known| known.0.as_bytes() == flag) else {
-            if matches!(flag, b"h" | b"help") {
-                return usage(String::new(), Exit::Success);
-            }
-            let complaint = format!("flag provided but not defined: -{flag_name}\n");
-            return usage(complaint, Exit::CannotTell);
-        };
-        if kind == Kind::Bool {
-            let text = value.unwrap_or(OsStr::new("true"));
-            match go_flags::boolean(text.as_bytes()) {
-                Ok(on) => set_bool(&mut options, flag, on),
-                Err(_) => {
-                    let text = go_flags::quoted(text.as_bytes());
-                    let complaint =
-                        format!("invalid boolean value {text} for -{flag}: parse error\n");
-                    return usage(complaint, Exit::CannotTell);
-                }
-            }
-            continue;
-        }
-        if value.is_none()
-            && let Some((next, behind)) = rest.split_first()
-        {
-            value = Some(next);
-            rest = behind;
-        }
-        let Some(value) = value else {
-            return usage(format!("flag needs an argument: -{flag}\n"), Exit::CannotTell);
-        };
-        if let Err(why) = set(&mut options, flag, value) {
-            let value = go_flags::quoted(value.as_bytes());
-            let complaint = format!("invalid value {value} for flag -{flag}: {why}\n");
-            return usage(complaint, Exit::CannotTell);
-        }
+    let (mut options, mut args) = (Options::default(), GoArgs(args));
+    match read_go_flags(&mut args, &mut options) {
+        Ok(ControlFlow::Continue(())) => {}
+        Ok(ControlFlow::Break(())) => return usage(String::new(), Exit::Success),
+        Err(message) => return usage(message + "\n", Exit::CannotTell),
     }
-    match go_rules(&mut options, rest) {
+    match go_rules(&mut options, args.0) {
         Ok(()) => Parsed::Options(Box::new(options)),
         Err(complaint) => {
             let stderr = super::errors::fatal(&complaint);
             Parsed::Said { stdout: String::new(), stderr, exit: Exit::Error }
         }
     }
+}
+
+/// Reads the flags into `options`. Returns `Break` if one of them requests help.
+fn read_go_flags(args: &mut GoArgs<'_>, options: &mut Options) -> Result<ControlFlow<()>, String> {
+    while let Some(flag) = args.next_flag()? {
+        let (name, is_bool) = match FLAGS.iter().find(|(name, _)| *name == flag.name) {
+            Some(&(name, kind)) => (name, kind == Kind::Bool),
+            None if matches!(&*flag.name, "h" | "help") => return Ok(ControlFlow::Break(())),
+            None => return Err(go_args::undefined(&flag.name)),
+        };
+        let value = args.value(&flag, is_bool)?;
+        set(options, name, OsStr::from_bytes(value))
+            .map_err(|error| go_args::invalid(name, is_bool, value, error))?;
+    }
+    Ok(ControlFlow::Continue(()))
 }
 
 /// What the original asks of its arguments as a whole.
@@ -484,14 +451,6 @@ fn go_rules(options: &mut Options, rest: &[OsString]) -> Result<(), String> {
     Ok(())
 }
 
-fn set_bool(options: &mut Options, flag: &str, on: bool) {
-    match flag {
-        "raw" => options.raw = on,
-        "all" => options.all = on,
-        _ => options.no_mmap = on,
-    }
-}
-
 /// Sets a flag that has a value; the error is what Go says of the value.
 fn set(options: &mut Options, flag: &str, value: &OsStr) -> Result<(), &'static str> {
     let text = || value.to_string_lossy().into_owned();
@@ -500,7 +459,11 @@ fn set(options: &mut Options, flag: &str, value: &OsStr) -> Result<(), &'static 
             if error.ends_with("out of range") { "value out of range" } else { "parse error" }
         })
     };
+    let boolean = || go_flags::boolean(value.as_bytes()).map_err(|_| "parse error");
     match flag {
+        "raw" => options.raw = boolean()?,
+        "all" => options.all = boolean()?,
+        "no-mmap" => options.no_mmap = boolean()?,
         "entry-type" => options.entry_type = Some(value.to_owned()),
         "start-snap" => options.start_snap = Some(value.to_owned()),
         "stream-decoder" => options.stream_decoder = Some(value.to_owned()),

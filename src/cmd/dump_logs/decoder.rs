@@ -12,6 +12,7 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use std::thread::{Builder, JoinHandle};
 
 use crate::cmd::compat::go_flags;
+use crate::cmd::number::hex;
 
 use crate::inspect::logs::{Entry, Log, Summary, each_entry};
 
@@ -202,13 +203,5 @@ fn go_status(status: ExitStatus) -> String {
         (None, Some(9)) => "signal: killed".to_owned(),
         (None, Some(15)) => "signal: terminated".to_owned(),
         (None, signal) => format!("signal: {}", signal.unwrap_or(0)),
-    }
-}
-
-fn hex(out: &mut Vec<u8>, bytes: &[u8]) {
-    const DIGITS: &[u8; 16] = b"0123456789abcdef";
-    for &byte in bytes {
-        out.push(DIGITS[usize::from(byte >> 4)]);
-        out.push(DIGITS[usize::from(byte & 15)]);
     }
 }

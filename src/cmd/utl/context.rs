@@ -13,6 +13,7 @@ use crate::cmd::input::{self, InputArgs, Opened, Renaming};
 use crate::cmd::output::{Format, Look, Show, legible};
 use crate::cmd::{Output, Voice};
 use crate::inspect::{self, DataDir, Opening, Unapplied, UnappliedCount};
+use crate::text::count;
 
 pub(super) struct Context {
     pub(super) voice: Voice,
@@ -115,8 +116,8 @@ pub(super) fn describe_unapplied(beyond: &Unapplied) -> Option<String> {
     Some(match beyond.ahead {
         Ok(UnappliedCount { entries: 0, .. }) => return None,
         Ok(UnappliedCount { entries, committed }) => format!(
-            "the WAL has {entries} {} beyond the database ({committed} known to be committed)",
-            if entries == 1 { "entry" } else { "entries" }
+            "the WAL has {} beyond the database ({committed} known to be committed)",
+            count(entries, "entry")
         ),
         Err(ref error) => format!("could not check the WAL for newer entries: {error}"),
     })

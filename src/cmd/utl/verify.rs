@@ -9,6 +9,7 @@ use super::{Context, Failure};
 use crate::cmd::compat::cobra;
 use crate::cmd::{Exit, Progress};
 use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity, verify};
+use crate::text;
 
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = cobra::BEYOND)]
@@ -100,10 +101,8 @@ impl Answer {
                 format!("cannot tell: not read: {}", unread(count(Severity::Unread)))
             }
             Severity::Damaged => {
-                let findings = match count(Severity::Damaged) {
-                    1 => "damaged: 1 finding".to_owned(),
-                    many => format!("damaged: {many} findings"),
-                };
+                let findings =
+                    format!("damaged: {}", text::count(count(Severity::Damaged) as u64, "finding"));
                 match count(Severity::Unread) {
                     0 => findings,
                     many => format!("{findings}, and not read: {}", unread(many)),
@@ -114,7 +113,7 @@ impl Answer {
 }
 
 fn unread(files: usize) -> String {
-    if files == 1 { "1 file".into() } else { format!("{files} files") }
+    text::count(files as u64, "file")
 }
 
 /// Before figures that may be too low.
@@ -148,10 +147,9 @@ fn database(facts: &DatabaseFacts) -> String {
 }
 
 fn log(facts: &LogFacts) -> String {
-    let segments = if facts.segments == 1 { "segment" } else { "segments" };
     format!(
-        "{} {segments}, {} records, entries {} to {}, commit {}, newest snapshot at {}",
-        facts.segments,
+        "{}, {} records, entries {} to {}, commit {}, newest snapshot at {}",
+        text::count(facts.segments as u64, "segment"),
         facts.records,
         or_dash(facts.first_index),
         or_dash(facts.last_index),

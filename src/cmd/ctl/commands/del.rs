@@ -21,6 +21,7 @@ use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{
     DeleteRangeRequest, DeleteRangeResponse, RangeRequest, RangeResponse,
 };
+use crate::text;
 
 #[derive(Debug, clap::Args)]
 pub struct DelArgs {
@@ -172,8 +173,7 @@ async fn dry_run(
         count += page.kvs.len();
     }
     context.out.flush()?;
-    let keys = if count == 1 { "key" } else { "keys" };
-    complain(&format!("{count} {keys} would be deleted\n"));
+    complain(&format!("{} would be deleted\n", text::count(count as u64, "key")));
     Ok(())
 }
 

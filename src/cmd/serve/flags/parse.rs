@@ -1,8 +1,4 @@
-//! Parses the command line as Go's `flag` package does, with Go's error messages.
-//!
-//! ```text
-//! -name value   --name value   -name=value   --name=value   booleans: --name, --name=false
-//! ```
+//! Parses `ekd`'s command line, which has the syntax of Go's `flag` package.
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt as _;
@@ -10,6 +6,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use super::legacy::{self, Legacy};
 use super::table::{FLAGS, Kind, closest, flag};
 use super::values::Values;
+use crate::cmd::compat::go_args::{self, GoArgs, invalid};
 use crate::cmd::compat::go_flags::{self, quoted};
 use crate::cmd::serve::data_dir;
 
@@ -37,23 +34,10 @@ fn describe_stray(arg: &[u8]) -> String {
 }
 
 fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
-    let stray = |arg| Ok(Parsed::Stray(describe_stray(arg)));
     let (mut values, mut version, mut old_flags) = (Values::default(), false, Vec::new());
-    let mut args = args.iter().map(|arg| arg.as_bytes());
-    while let Some(arg) = args.next() {
-        let body = match arg {
-            b"--" => match args.next() {
-                Some(arg) => return stray(arg),
-                None => break,
-            },
-            [b'-', b'-', body @ ..] | [b'-', body @ ..] if !body.is_empty() => body,
-            _ => return stray(arg),
-        };
-        if body.starts_with(b"-") || body.starts_with(b"=") {
-            return Err(format!("bad flag syntax: {}", String::from_utf8_lossy(arg)));
-        }
-        let mut parts = body.splitn(2, |byte| *byte == b'=');
-        let name = String::from_utf8_lossy(parts.next().unwrap_or_default()).into_owned();
+    let mut args = GoArgs(args);
+    while let Some(given) = args.next_flag()? {
+        let name = given.name.to_string();
         let (current, old) = (flag(&name), legacy::find(&name));
         let kind = match name.as_str() {
             "h" => return Ok(Parsed::ShortHelp),
@@ -62,12 +46,8 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
             _ => current.map(|flag| flag.kind).or(old.map(Legacy::kind)),
         };
         let kind = kind.ok_or_else(|| undefined(&name))?;
-        let raw = match parts.next() {
-            Some(value) => value,
-            None if kind == Kind::Bool => b"true",
-            None => args.next().ok_or_else(|| format!("flag needs an argument: -{name}"))?,
-        };
-        let fail = |error: String| invalid(&name, kind, raw, &error);
+        let raw = args.value(&given, kind == Kind::Bool)?;
+        let fail = |error: String| invalid(&name, kind == Kind::Bool, raw, &error);
         let value = values.unquote(&format!("--{name}"), &name, raw).map_err(fail)?;
         if let Some(flag) = current {
             let earlier = values.is_set(flag.name).then(|| values.text(flag.name).to_owned());
@@ -86,10 +66,13 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
             version = go_flags::boolean(raw).map_err(|_| fail("parse error".to_owned()))?;
         }
     }
+    if let Some(arg) = args.0.first() {
+        return Ok(Parsed::Stray(describe_stray(arg.as_bytes())));
+    }
     // In reverse, because the first value applied wins.
     for (old, name, value) in old_flags.into_iter().rev() {
         old.apply(&mut values, &format!("--{name}"), value)
-            .map_err(|error| invalid(&name, old.kind(), value.as_bytes(), &error))?;
+            .map_err(|error| invalid(&name, old.kind() == Kind::Bool, value.as_bytes(), &error))?;
     }
     Ok(if version { Parsed::Version } else { Parsed::Values(values) })
 }
@@ -97,15 +80,7 @@ fn try_parse(args: &[OsString]) -> Result<Parsed, String> {
 fn undefined(name: &str) -> String {
     let similar = closest(name, FLAGS.iter().map(|flag| flag.name));
     let hint = similar.map(|similar| format!("\nhint: did you mean --{similar}?"));
-    format!("flag provided but not defined: -{name}{}", hint.unwrap_or_default())
-}
-
-fn invalid(name: &str, kind: Kind, value: &[u8], error: &str) -> String {
-    let value = quoted(value);
-    match kind {
-        Kind::Bool => format!("invalid boolean value {value} for -{name}: {error}"),
-        _ => format!("invalid value {value} for flag -{name}: {error}"),
-    }
+    go_args::undefined(name) + &hint.unwrap_or_default()
 }
 
 #[cfg(test)]
