@@ -7,12 +7,11 @@
 //!                high bits of     where the caller can
 //!                the key's hash   read the key again
 //! ```
-//! The set can count the keys of a large database without holding them in memory. If a tag matches,
-//! the stored key is read and compared, so a hash collision cannot cause a wrong result. Probing
-//! starts at the slot that the top bits of the hash select. Those bits are part of the tag, so the
-//! table can usually grow without reading any key.
+//! The set can track the keys of a large database without holding them in memory. If a tag matches,
+//! the stored key is read and compared, so a hash collision cannot cause a wrong result. The table is
+//! split into shards that grow separately, which keeps peak memory close to the final size.
 
-use std::hash::{BuildHasher, RandomState};
+use std::hash::{BuildHasher, Hasher as _, RandomState};
 
 /// Reads a key from the location that it was inserted with.
 pub trait KeyAt {
@@ -21,23 +20,25 @@ pub trait KeyAt {
     /// Calls `read` with the key at `location` and returns the result.
     fn key_at<R>(&self, location: u64, read: impl FnOnce(&[u8]) -> R) -> Result<R, Self::Error>;
 
-    /// Announces the locations that will be read next, so that their cache misses can overlap.
+    /// Does nothing. No table calls it.
     fn warm(&self, _locations: &[u64]) {}
 }
 
 /// A set of keys that stores only their locations.
 #[derive(Debug)]
 pub struct KeySet<S = RandomState> {
-    slots: Vec<u64>,
-    /// There are `2^bits` slots.
-    bits: u32,
-    location_bits: u32,
-    limit: u64,
-    used: usize,
+    shards: Vec<Shard>,
+    location_mask: u64,
     hasher: S,
 }
 
-const INITIAL_BITS: u32 = 10;
+const SHARDS: usize = 256;
+
+#[derive(Debug, Clone)]
+struct Shard {
+    slots: Vec<u64>,
+    used: usize,
+}
 
 impl KeySet {
     /// Creates a set for locations below `limit`. For file offsets, pass the file's length.
@@ -48,25 +49,24 @@ impl KeySet {
 
 impl<S: BuildHasher> KeySet<S> {
     fn with_hasher(limit: u64, hasher: S) -> Self {
-        let limit = limit.min(1 << 62);
-        let location_bits = 64 - limit.leading_zeros();
-        let slots = vec![0; 1 << INITIAL_BITS];
-        Self { slots, bits: INITIAL_BITS, location_bits, limit, used: 0, hasher }
+        // The mask covers at least the hash bits that select the shard, so tags do not repeat them.
+        let location_mask = u64::MAX >> limit.max(SHARDS as u64).leading_zeros();
+        Self { shards: vec![Shard { slots: vec![0; 8], used: 0 }; SHARDS], location_mask, hasher }
     }
 
     /// Returns the number of keys.
     pub fn len(&self) -> usize {
-        self.used
+        self.shards.iter().map(|shard| shard.used).sum()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.used == 0
+        self.len() == 0
     }
 
     /// Returns the hash to pass to [`KeySet::insert`].
     #[inline]
     pub fn hash(&self, key: &[u8]) -> u64 {
-        self.hasher.hash_one(key)
+        hash(&self.hasher, key)
     }
 
     /// Prefetches the first slot for each hash, so that the cache misses overlap.
@@ -74,7 +74,10 @@ impl<S: BuildHasher> KeySet<S> {
     /// The result only exists to keep the compiler from removing the loads.
     #[inline]
     pub fn warm(&self, hashes: &[u64]) -> u64 {
-        hashes.iter().fold(0, |all, &hash| all ^ self.slots[self.first_slot(hash)])
+        hashes.iter().fold(0, |all, &hash| {
+            let shard = &self.shards[hash as usize % SHARDS];
+            all ^ shard.slots[shard.first_slot(hash & !self.location_mask)]
+        })
     }
 
     /// Adds `key`, which is stored at `location`. Returns false if the set already contains it.
@@ -89,55 +92,92 @@ impl<S: BuildHasher> KeySet<S> {
         location: u64,
         keys: &K,
     ) -> Result<bool, K::Error> {
-        assert!(location < self.limit, "the location exceeds the limit");
-        if self.used >= self.slots.len() / 8 * 7 {
-            self.grow(keys)?;
+        let read = |stored| keys.key_at(stored, |stored| (stored == key).then_some(()));
+        Ok(self.upsert(hash, location, read, |_| false)?.is_none())
+    }
+
+    /// Sets the location of `key`, and returns the row at its previous location.
+    ///
+    /// `read` returns the row at a location if that row belongs to `key`.
+    #[inline]
+    pub(crate) fn replace<T, E>(
+        &mut self,
+        key: &[u8],
+        location: u64,
+        read: impl FnMut(u64) -> Result<Option<T>, E>,
+    ) -> Result<Option<T>, E> {
+        self.upsert(self.hash(key), location, read, |_| true)
+    }
+
+    /// Like [`KeySet::replace`], but keeps the previous location unless `replaces` accepts it.
+    #[inline]
+    pub(super) fn upsert<T, E>(
+        &mut self,
+        hash: u64,
+        location: u64,
+        mut read: impl FnMut(u64) -> Result<Option<T>, E>,
+        replaces: impl FnOnce(u64) -> bool,
+    ) -> Result<Option<T>, E> {
+        let mask = self.location_mask;
+        assert!(location < mask, "the location exceeds the limit");
+        let (shard, tag) = (&mut self.shards[hash as usize % SHARDS], hash & !mask);
+        if shard.used >= shard.slots.len() / 5 * 4 {
+            shard.grow(mask);
         }
-        let location_mask = (1u64 << self.location_bits) - 1;
-        let tag = hash & !location_mask;
-        let mut slot = self.first_slot(hash);
-        loop {
-            match self.slots[slot] {
-                0 => break,
-                found
-                    if found & !location_mask == tag
-                        && keys.key_at((found & location_mask) - 1, |stored| stored == key)? =>
-                {
-                    return Ok(false);
+        let mut at = shard.first_slot(tag);
+        while let slot @ 1.. = shard.slots[at] {
+            if slot & !mask == tag
+                && let Some(row) = read((slot & mask) - 1)?
+            {
+                if replaces((slot & mask) - 1) {
+                    shard.slots[at] = tag | (location + 1);
                 }
-                _ => slot = (slot + 1) & (self.slots.len() - 1),
+                return Ok(Some(row));
             }
+            at = shard.next_slot(at);
         }
-        self.slots[slot] = tag | (location + 1);
-        self.used += 1;
-        Ok(true)
+        shard.slots[at] = tag | (location + 1);
+        shard.used += 1;
+        Ok(None)
     }
 
-    fn first_slot(&self, hash: u64) -> usize {
-        usize::try_from(hash >> (64 - self.bits)).expect("a slot index fits in usize")
+    /// Returns the location of every key, in arbitrary order.
+    pub(crate) fn locations(&self) -> impl Iterator<Item = u64> {
+        let slots = self.shards.iter().flat_map(|shard| &shard.slots);
+        slots.filter_map(|slot| (slot & self.location_mask).checked_sub(1))
+    }
+}
+
+#[inline]
+pub(super) fn hash(builder: &impl BuildHasher, key: &[u8]) -> u64 {
+    let mut hasher = builder.build_hasher();
+    hasher.write(key);
+    hasher.finish()
+}
+
+impl Shard {
+    /// Returns the first slot to probe. It depends only on the tag, so growing reads no key.
+    #[inline]
+    fn first_slot(&self, tag: u64) -> usize {
+        ((u128::from(tag) * self.slots.len() as u128) >> 64) as usize
     }
 
-    /// Doubles the table. Rereads the keys only if a tag has too few bits to select a slot, which
-    /// happens above `2^(64 - location_bits)` slots.
-    fn grow<K: KeyAt>(&mut self, keys: &K) -> Result<(), K::Error> {
-        let tag_bits = 64 - self.location_bits;
-        let location_mask = (1u64 << self.location_bits) - 1;
-        let old = std::mem::take(&mut self.slots);
-        self.bits += 1;
-        self.slots = vec![0; 1 << self.bits];
-        for entry in old.into_iter().filter(|entry| *entry != 0) {
-            let hash = if self.bits <= tag_bits {
-                entry
-            } else {
-                keys.key_at((entry & location_mask) - 1, |key| self.hash(key))?
-            };
-            let mut slot = self.first_slot(hash);
-            while self.slots[slot] != 0 {
-                slot = (slot + 1) & (self.slots.len() - 1);
+    #[inline]
+    fn next_slot(&self, at: usize) -> usize {
+        if at + 1 == self.slots.len() { 0 } else { at + 1 }
+    }
+
+    fn grow(&mut self, location_mask: u64) {
+        let larger = vec![0; self.slots.len() / 2 * 3];
+        for slot in std::mem::replace(&mut self.slots, larger) {
+            if slot != 0 {
+                let mut at = self.first_slot(slot & !location_mask);
+                while self.slots[at] != 0 {
+                    at = self.next_slot(at);
+                }
+                self.slots[at] = slot;
             }
-            self.slots[slot] = entry;
         }
-        Ok(())
     }
 }
 
@@ -187,7 +227,23 @@ mod tests {
     }
 
     #[test]
-    fn growth_rereads_keys_if_tags_are_too_short() {
+    fn short_tags_do_not_change_the_result() {
         assert_matches_hash_set(KeySet::new(1 << 55), keys());
+    }
+
+    #[test]
+    fn finds_the_previous_row_despite_growth_and_collisions() {
+        // The second limit leaves two hash bits, so most probes collide.
+        for limit in [15_000, 1 << 61] {
+            let mut map = KeySet::new(limit);
+            for row in 0..15_000_u64 {
+                let key = row % 5000;
+                let read = |other: u64| Ok::<_, ()>((other % 5000 == key).then_some(other));
+                assert_eq!(map.replace(&key.to_be_bytes(), row, read), Ok(row.checked_sub(5000)));
+            }
+            let mut latest: Vec<_> = map.locations().collect();
+            latest.sort_unstable();
+            assert!(latest.into_iter().eq(10_000..15_000));
+        }
     }
 }

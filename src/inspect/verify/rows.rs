@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::database::NEWEST;
 use super::history::{History, Previous, is_revision_bump};
-use super::{Cause, LatestRows, Place, Severity};
+use super::{Cause, Place, Severity};
 use crate::bolt::{self, Cursor, Entry, Tx};
 use crate::disk::{self, Image};
-use crate::mvcc::{KeyValue, RowKey};
+use crate::mvcc::{KeySet, KeyValue, RowKey};
 use crate::pb::wire::Wire;
 use crate::schema::{Bucket, Member, Meta, Row, decode};
 
@@ -27,8 +27,8 @@ struct User {
 /// The facts collected from all rows.
 pub(super) struct Rows<'i> {
     image: &'i dyn Image,
-    /// A location is the offset of a leaf element times two, plus one if the row has a lease.
-    latest: LatestRows,
+    /// Each key's latest row. A location is its leaf element's offset times two, plus one if the row has a lease.
+    latest: KeySet,
     pub(super) history: History,
     pub(super) meta: Meta,
     pub(super) members: Vec<Member>,
@@ -50,7 +50,7 @@ impl<'i> Rows<'i> {
     pub(super) fn new(image: &'i dyn Image) -> Self {
         Self {
             image,
-            latest: LatestRows::new(image.len().saturating_mul(2)),
+            latest: KeySet::new(image.len().saturating_mul(2)),
             history: History::default(),
             meta: Meta::default(),
             members: Vec::new(),
