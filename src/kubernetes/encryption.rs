@@ -254,10 +254,14 @@ impl Keyring {
             Some(prefix) => prefix - (value.len() - rest.len()) - 1,
             None => name_length(provider, rest),
         };
-        let text = |bytes: &[u8]| bytes[..bytes.len().min(256)].escape_ascii().to_string();
+        let text = |bytes: &[u8]| bytes.get(..256).unwrap_or(bytes).escape_ascii().to_string();
         let payload = rest.get(length + 1..).filter(|_| provider == b"kms" && version == b"v2");
         let key_id = payload.and_then(|payload| RawFields::parse(payload).ok()?.bytes(2).ok());
-        KeyName { provider: text(provider), name: text(&rest[..length]), key_id: key_id.map(text) }
+        KeyName {
+            provider: text(provider),
+            name: text(rest.get(..length).unwrap_or(rest)),
+            key_id: key_id.map(text),
+        }
     }
 }
 
@@ -273,7 +277,8 @@ fn name_length(provider: &[u8], rest: &[u8]) -> usize {
     }
     let printable = rest.iter().take_while(|byte| (b' '..=b'~').contains(byte)).count();
     let whole_blocks = |colon: &usize| (rest.len() - colon - 1).is_multiple_of(16);
-    memchr::memchr_iter(b':', &rest[..printable])
+    memchr::memchr_iter(b':', rest)
+        .take_while(|colon| *colon < printable)
         .find(|colon| provider == b"aescbc" && whole_blocks(colon))
         .or_else(|| memchr::memchr(b':', rest))
         .unwrap_or(printable)

@@ -42,7 +42,7 @@ impl Root {
         let mut segments = prefix.strip_prefix(b"/")?.split(|byte| *byte == b'/');
         let first = segments.next()?;
         let rest = segments.take_while(|name| !name.contains(&b'.') && !is_built_in(plural(name)));
-        Some(&prefix[..rest.chain([first]).map(|name| name.len() + 1).sum()])
+        prefix.get(..rest.chain([first]).map(|name| name.len() + 1).sum())
     }
 
     pub(crate) fn prefixes(&self) -> impl Iterator<Item = &[u8]> {
@@ -66,7 +66,7 @@ impl Root {
             group if group.contains(&b'.') => (take_segment(&mut rest)?, Some(group)),
             resource => (plural(resource), None),
         };
-        let collection = &key[..key.len() - rest.len()];
+        let collection = key.get(..key.len() - rest.len())?;
         let namespace = take_segment(&mut rest);
         Some(ObjectKey { resource, group, namespace, name: rest, collection })
     }
@@ -75,7 +75,7 @@ impl Root {
 /// Removes the first segment of a path. Returns `None` if it is the only one.
 fn take_segment<'k>(path: &mut &'k [u8]) -> Option<&'k [u8]> {
     let (segment, rest) = path.split_at(path.iter().position(|byte| *byte == b'/')?);
-    *path = &rest[1..];
+    *path = rest.strip_prefix(b"/")?;
     Some(segment)
 }
 

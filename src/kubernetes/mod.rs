@@ -3,14 +3,19 @@
 //! [`Decoder`] converts a stored value to the JSON that the API server returns for the object's
 //! storage version. [`ObjectKey`] extracts the resource and namespace from a key.
 
+#[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod cbor;
 mod decoder;
+#[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod encryption;
 mod identity;
+#[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod key;
 pub(crate) mod manifest;
 mod prefilter;
+#[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod protobuf;
+#[warn(clippy::indexing_slicing, clippy::unwrap_used)]
 mod raw;
 mod resource;
 mod restore_order;

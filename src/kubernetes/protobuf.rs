@@ -41,8 +41,10 @@ pub(super) fn decode(bytes: &[u8], warnings: &mut BTreeSet<Warning>) -> Result<V
             unknown_kind(&RawFields::parse(body)?)
         }
     };
-    object["apiVersion"] = api_version.into();
-    object["kind"] = kind.into();
+    if let Value::Object(members) = &mut object {
+        members.insert("apiVersion".into(), api_version.into());
+        members.insert("kind".into(), kind.into());
+    }
     Ok(object)
 }
 
@@ -83,7 +85,7 @@ impl Walker<'_> {
         if self.depth == MAX_DEPTH {
             return Err(DecodeError::TooDeep);
         }
-        let message = &SCHEMA.messages[index];
+        let message = SCHEMA.message(index);
         let raw = RawFields::parse(bytes)?;
         let unknown = |number| Warning::UnknownField { message: message.name, number };
         let (mut object, mut zero) = (Map::new(), true);
@@ -174,7 +176,7 @@ impl Walker<'_> {
                 Ok(Converted::new(fields.rev().find(|field| !field.is_null()).map(Value::take)))
             }
             (Element::Wrapper(index), Raw::Bytes(bytes)) => {
-                let field = &SCHEMA.messages[index].fields[0];
+                let field = SCHEMA.wrapped_field(index);
                 let items = self.field(field, &RawFields::parse(bytes)?)?;
                 let empty = if field.shape == Shape::Map { json!({}) } else { json!([]) };
                 Ok(items.unwrap_or(Converted::new(empty)))

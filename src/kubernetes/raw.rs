@@ -74,12 +74,12 @@ impl<'a> RawFields<'a> {
 
     pub(super) fn all(&self, number: u32) -> impl Iterator<Item = Raw<'a>> {
         let start = self.0.partition_point(|field| field.0 < number);
-        self.0[start..].iter().take_while(move |field| field.0 == number).map(|field| field.1)
+        self.0.iter().skip(start).take_while(move |field| field.0 == number).map(|field| field.1)
     }
 
     /// Returns each field number once.
     pub(super) fn numbers(&self) -> impl Iterator<Item = u32> {
-        self.0.chunk_by(|a, b| a.0 == b.0).map(|fields| fields[0].0)
+        self.0.chunk_by(|a, b| a.0 == b.0).filter_map(|fields| Some(fields.first()?.0))
     }
 
     pub(super) fn bytes(&self, number: u32) -> Result<&'a [u8], DecodeError> {

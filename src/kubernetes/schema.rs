@@ -80,6 +80,16 @@ pub(super) enum Rule {
 }
 
 impl Schema {
+    /// Returns a message. Indexes come from the field table, never from the input.
+    pub(super) fn message(&self, index: usize) -> &Message {
+        &self.messages[index]
+    }
+
+    /// Returns the only field of a wrapper message.
+    pub(super) fn wrapped_field(&self, index: usize) -> &Field {
+        &self.message(index).fields[0]
+    }
+
     /// Returns the index of a kind's message.
     pub(super) fn kind(&self, api_version: &str, kind: &str) -> Option<usize> {
         self.kinds.get(&(api_version, kind)).copied()

@@ -61,7 +61,7 @@ pub(crate) fn validate(key: &ObjectKey<'_>, object: &Value) -> Result<(), Defect
 
 /// The decoder has already limited the depth of `value`.
 fn check_message(index: usize, value: &Value) -> Result<(), Defect> {
-    let message = &SCHEMA.messages[index];
+    let message = SCHEMA.message(index);
     for field in &message.fields {
         let member = if field.rule == Rule::Inline { value } else { &value[field.name] };
         if !is_valid(field, member)? {
@@ -92,7 +92,7 @@ fn are_valid<'v>(
                 check_message(index, value)?;
                 true
             }
-            (Element::Wrapper(index), _) => is_valid(&SCHEMA.messages[index].fields[0], value)?,
+            (Element::Wrapper(index), _) => is_valid(SCHEMA.wrapped_field(index), value)?,
             (Element::Bool, _) => value.is_boolean(),
             (Element::Int32 | Element::Int64, _) => value.is_i64(),
             (Element::Unsigned, _) => value.is_u64(),
