@@ -24,6 +24,12 @@ pub(crate) fn read(image: &dyn Image) -> Result<Option<[u8; 32]>, Error> {
     Ok(image.bytes(offset, 32)?.first_chunk().copied())
 }
 
+/// Returns whether the stored hash is correct, or `None` if the file has none.
+pub(crate) fn matches(image: &dyn Image) -> Result<Option<bool>, Error> {
+    let Some(length) = offset(image.len()) else { return Ok(None) };
+    Ok(Some(read(image)? == Some(digest(image, length)?)))
+}
+
 /// Computes the hash of the first `length` bytes.
 pub(crate) fn digest(image: &dyn Image, length: u64) -> Result<[u8; 32], Error> {
     digest_growing([length], |offset, count| image.bytes(offset, count))

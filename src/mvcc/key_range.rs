@@ -49,6 +49,12 @@ impl<'a> KeyRange<'a> {
             End::Open => self.start <= key,
         }
     }
+
+    /// Returns whether some key is in both ranges.
+    pub(crate) fn overlaps(&self, other: KeyRange<'_>) -> bool {
+        let first = self.start.max(other.start);
+        self.holds(first) && other.holds(first)
+    }
 }
 
 #[cfg(test)]

@@ -63,7 +63,7 @@ impl Error {
             Self::OutputExists(_) | Self::OutputInsideInput(_) | Self::Output { .. } => {
                 "choose another path with --out"
             }
-            Self::NoAuthData(_) => "run `ekutl doctor` on it",
+            Self::NoAuthData(_) | Self::Replay { .. } => "run `ekutl doctor` on it",
             Self::NoWal(_) => "pass the data directory of a member, such as /var/lib/etcd",
             Self::Changed(_) => "stop etcd and try again",
             Self::NothingRecovered(_) => "add a backup or another member's data with --base",

@@ -48,7 +48,7 @@ pub enum ReplayError {
     #[error(transparent)]
     Segments(wal::Error),
     #[error(
-        "{}: no WAL found; if it is stored elsewhere, use --wal-dir", folder.display()
+        "{}: no WAL found", folder.display()
     )]
     NoLog { folder: PathBuf },
     #[error(transparent)]
@@ -59,27 +59,25 @@ pub enum ReplayError {
     Log { file: PathBuf, offset: u64, problem: String },
     #[error(
         "{}: the consistent index is {found}, the WAL's newest snapshot is at entry {snapshot}, \
-         and there is no {}; run `ekutl doctor` on the data directory", file.display(), wanted.display()
+         and there is no {}", file.display(), wanted.display()
     )]
     BehindSnapshot { file: PathBuf, found: u64, snapshot: u64, wanted: PathBuf },
     #[error(
         "{}: the consistent index is {found}, but the WAL ends at entry {last}: the WAL is truncated \
-         or belongs to another member; run `ekutl doctor` on the data directory", file.display()
+         or belongs to another member", file.display()
     )]
     BeyondLog { file: PathBuf, found: u64, last: u64 },
     #[error(
-        "{}: cannot decode WAL entry {index}: {source}; run `ekutl doctor` on the data directory", file.display()
+        "{}: cannot decode WAL entry {index}: {source}", file.display()
     )]
     Entry { file: PathBuf, index: u64, source: DecodeError },
     #[error(
-        "{}: WAL entry {index} is of kind {kind:?}, which etcd cannot apply; \
-         run `ekutl doctor` on the data directory",
+        "{}: WAL entry {index} is of kind {kind:?}, which etcd cannot apply",
         file.display()
     )]
     Kind { file: PathBuf, index: u64, kind: EntryKind },
     #[error(
-        "{}: cannot check the permissions of WAL entry {index}: user or role records are damaged; \
-         run `ekutl doctor` on the data directory", file.display()
+        "{}: cannot check the permissions of WAL entry {index}: user or role records are damaged", file.display()
     )]
     Auth { file: PathBuf, index: u64 },
 }

@@ -2,7 +2,7 @@
 
 mod print;
 
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
@@ -153,7 +153,7 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
                 "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
             );
         }
-        [end] => range(key, end),
+        [end] => Keys::of_request(key, end.as_bytes()),
         [_, ..] => return bad("get command takes at most a key, a range_end and a file"),
     };
     let unknown = |what: &str, text: &str| Failure::Unknown(format!("bad sort {what} {text}"));
@@ -202,15 +202,6 @@ fn keys_of(args: &GetArgs, key: &[u8]) -> Keys {
         Keys::From(key.to_vec())
     } else {
         Keys::One(key.to_vec())
-    }
-}
-
-/// As a server: an end of one zero byte is no end, and an empty one leaves one key.
-fn range(key: &[u8], end: &OsStr) -> Keys {
-    match end.as_bytes() {
-        [] => Keys::One(key.to_vec()),
-        [0] => Keys::From(key.to_vec()),
-        end => Keys::Range(key.to_vec(), end.to_vec()),
     }
 }
 

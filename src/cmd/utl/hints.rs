@@ -14,6 +14,9 @@ pub(super) fn hint(failure: &Failure, context: &Context) -> Option<String> {
     let hint = match failure {
         Failure::WithHint(_, hint) => hint.as_str(),
         Failure::WithExit(inner, _) => return hint(inner, context),
+        Failure::Replay(error) if matches!(**error, ReplayError::NoLog { .. }) => {
+            "if it is stored elsewhere, use --wal-dir"
+        }
         _ if context.voice == Voice::Original => return None,
         _ if is_damage(failure) => match &context.inputs.borrow()[..] {
             [input] => return Some(damage_hint(input)),

@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use crate::analysis::OnProgress;
 use crate::bolt::Page;
-use crate::disk::Image;
+use crate::disk;
 use crate::inspect::keyspace::history::{History, Place, Row};
 use crate::inspect::{Database, HistoryError};
 use crate::mvcc::{self, Bounds};
@@ -113,8 +113,9 @@ impl<'i> Rows<'i> {
         Ok(())
     }
 
-    pub(crate) fn image(&self) -> &'i dyn Image {
-        self.history.tx.reader().image()
+    /// Returns whether the file is a snapshot whose SHA-256 is wrong.
+    pub(crate) fn has_wrong_hash(&self) -> Result<bool, disk::Error> {
+        Ok(crate::bolt::trailer::matches(self.history.tx.reader().image())? == Some(false))
     }
 
     pub(crate) fn member_ids(&self) -> Result<Vec<u64>, HistoryError> {

@@ -6,6 +6,7 @@ use super::{RowId, Rows};
 use crate::analysis::{KeyList, OnProgress};
 use crate::inspect::keyspace::history::Row;
 use crate::inspect::{GetRequest, HistoryError, Order, SortBy};
+use crate::mvcc::range_order::sort_and_limit;
 use crate::pb::mvccpb::KeyValue;
 
 /// Visits the newest row of each wanted key that exists at `revision`.
@@ -126,11 +127,7 @@ pub(crate) fn arrange<R: Copy, E>(
             sorted.push((rank, *key));
         }
     }
-    sorted.sort_by(
-        |(a, _), (b, _)| if request.order == Order::Descending { b.cmp(a) } else { a.cmp(b) },
-    );
-    let limit =
-        usize::try_from(request.limit).ok().filter(|limit| *limit > 0).unwrap_or(usize::MAX);
-    let more = sorted.len() > limit;
-    Ok(DeletedKeys { keys: sorted.iter().take(limit).map(|(_, key)| *key).collect(), more, ..all })
+    let descending = request.order == Order::Descending;
+    let more = sort_and_limit(&mut sorted, descending, request.limit, |(a, _), (b, _)| a.cmp(b));
+    Ok(DeletedKeys { keys: sorted.iter().map(|(_, key)| *key).collect(), more, ..all })
 }

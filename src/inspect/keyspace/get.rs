@@ -8,7 +8,7 @@
 
 use super::history::{History, HistoryError, Place, Row};
 use crate::inspect::Database;
-use crate::mvcc::range_order;
+use crate::mvcc::{End, KeyRange, range_order};
 use crate::pb::mvccpb;
 
 /// The keys to read.
@@ -29,12 +29,25 @@ impl Keys {
         }
     }
 
-    pub(crate) fn contain(&self, key: &[u8]) -> bool {
-        match self {
-            Self::One(one) => key == one,
-            Self::Range(start, end) => &start[..] <= key && key < &end[..],
-            Self::From(start) => &start[..] <= key,
+    /// Selects the keys of a request with these `key` and `range_end` fields.
+    pub(crate) fn of_request(key: &[u8], range_end: &[u8]) -> Self {
+        match KeyRange::new(key, range_end).end {
+            End::One => Self::One(key.to_vec()),
+            End::Before(end) => Self::Range(key.to_vec(), end.to_vec()),
+            End::Open => Self::From(key.to_vec()),
         }
+    }
+
+    pub(crate) fn range(&self) -> KeyRange<'_> {
+        match self {
+            Self::One(key) => KeyRange::one(key),
+            Self::Range(start, end) => KeyRange { start, end: End::Before(end) },
+            Self::From(start) => KeyRange { start, end: End::Open },
+        }
+    }
+
+    pub(crate) fn contain(&self, key: &[u8]) -> bool {
+        self.range().holds(key)
     }
 }
 

@@ -1,26 +1,24 @@
 //! Filters WAL entries by the keys that they read or write.
 
-use crate::mvcc::range_order::prefix_end;
+use crate::inspect::Keys;
+use crate::mvcc::KeyRange;
 use crate::pb::fields::{self, Kind, Message};
 use crate::pb::wire::{MAX_DEPTH, Wire};
 use crate::wal::{Entry, EntryKind};
 
 /// Matches the entries that refer to a key or a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct KeyFilter {
-    start: Vec<u8>,
-    end: Option<Vec<u8>>,
-}
+pub struct KeyFilter(Keys);
 
 impl KeyFilter {
     /// Matches one key.
     pub fn key(key: &[u8]) -> Self {
-        Self { start: key.to_vec(), end: Some([key, &[0]].concat()) }
+        Self(Keys::One(key.to_vec()))
     }
 
     /// Matches all keys that start with `prefix`.
     pub fn prefix(prefix: &[u8]) -> Self {
-        Self { start: prefix.to_vec(), end: prefix_end(prefix) }
+        Self(Keys::prefix(prefix))
     }
 
     /// Returns whether a request, comparison or permission in the entry covers a matching key.
@@ -55,12 +53,7 @@ impl KeyFilter {
 
     /// Returns whether a request's range overlaps the filter.
     fn overlaps(&self, key: &[u8], range_end: &[u8]) -> bool {
-        let ours = |key: &[u8]| self.end.as_deref().is_none_or(|end| key < end);
-        match range_end {
-            [] => key >= &self.start[..] && ours(key),
-            [0] => ours(key),
-            end => ours(key) && end > &self.start[..] && end > key,
-        }
+        self.0.range().overlaps(KeyRange::new(key, range_end))
     }
 }
 
@@ -88,8 +81,11 @@ mod tests {
         assert!(
             KeyFilter::key(b"b").overlaps(b"b", b"") && !KeyFilter::key(b"b").overlaps(b"ba", b"")
         );
-        assert_eq!(KeyFilter::prefix(b"a\xff\xff").end.as_deref(), Some(&b"b"[..]));
-        assert_eq!(KeyFilter::prefix(b"\xff").end, None);
+        assert_eq!(
+            KeyFilter::prefix(b"a\xff\xff").0,
+            Keys::Range(b"a\xff\xff".into(), b"b".into())
+        );
+        assert_eq!(KeyFilter::prefix(b"\xff").0, Keys::From(b"\xff".into()));
         assert!(KeyFilter::prefix(b"").overlaps(b"any", b""));
     }
 

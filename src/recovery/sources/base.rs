@@ -29,10 +29,8 @@ impl<'i> Sources<'i> {
         if base.trees.is_empty() && base.rows.is_empty() && log.is_none() {
             return Err(Error::EmptyBase(path.to_owned()));
         }
-        let (name, hash) =
-            (path.display(), trailer::read(image)?.zip(trailer::offset(image.len())));
-        let hash = hash.map(|(hash, end)| trailer::digest(image, end).map(|found| found == hash));
-        match (hash.transpose()?, base.damaged) {
+        let name = path.display();
+        match (trailer::matches(image)?, base.damaged) {
             (Some(true), false) => base.trees[0].checksummed = true,
             (None, false) => {}
             _ => self.problems.push(format!("the base {name} is damaged")),

@@ -4,14 +4,12 @@ use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 
 use crate::analysis::{Selector, Source};
-use crate::bolt::trailer;
 use crate::client::edit::{Lineage, Revert, RevertOptions, plan_revert};
 use crate::cmd::Progress;
 use crate::cmd::analysis::{Positional, SelectorArgs, SummaryFormat, count, escape};
 use crate::cmd::ctl::bulk::{BulkArgs, explain, is_compacted, read_at};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain, with_file};
-use crate::disk::Image;
 use crate::inspect::analysis::FileSource;
 use crate::pb::etcdserverpb::MemberListRequest;
 
@@ -81,7 +79,7 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
     };
     let Revert { plan, newest, missing, .. } = match &args.from {
         Some(path) => with_file(path, revision, |file: &FileSource<'_>| {
-            check_hash(file.rows.image(), &escape(path.as_bytes()))?;
+            check_hash(file, &escape(path.as_bytes()))?;
             let revert = compare(file)?;
             if !args.force
                 && let Some(reason) = mismatch(&revert, file, current, &session)?
@@ -125,11 +123,8 @@ pub(crate) fn run(args: &RevertArgs, context: &mut Context) -> Result<(), Failur
 }
 
 /// Verifies the SHA-256 of a snapshot. A damaged value would otherwise be written to the cluster.
-fn check_hash(image: &dyn Image, name: &str) -> Result<(), Failure> {
-    let Some(length) = trailer::offset(image.len()) else { return Ok(()) };
-    let matches =
-        trailer::digest(image, length).and_then(|it| Ok(trailer::read(image)? == Some(it)));
-    if matches.map_err(|error| Failure::error(error.to_string()))? {
+fn check_hash(file: &FileSource<'_>, name: &str) -> Result<(), Failure> {
+    if !file.rows.has_wrong_hash().map_err(|error| Failure::error(error.to_string()))? {
         return Ok(());
     }
     Err(Failure::error(format!(

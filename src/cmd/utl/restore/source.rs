@@ -99,12 +99,10 @@ fn replay(path: &Path, wal_dir: Option<&Path>, context: &Context) -> Result<Repl
 
 fn explain_replay(error: ReplayError) -> Failure {
     match error {
-        ReplayError::NoLog { folder } => {
-            Failure::new(format!("{}: no WAL found", folder.display())).with_hint(
-                "name its directory with --source-wal-dir, or restore only member/snap/db with \
+        ReplayError::NoLog { .. } => Failure::new(&error).with_hint(
+            "name its directory with --source-wal-dir, or restore only member/snap/db with \
                  --skip-hash-check",
-            )
-        }
+        ),
         ReplayError::Disk(inspect::DiskError::Locked { file }) => {
             RestoreError::InUse { file }.into()
         }

@@ -52,22 +52,19 @@ pub(super) fn show(
 
 /// Returns a key or prefix that contains the range.
 fn enclosing(RangeRequest { key, range_end, .. }: &RangeRequest) -> Selector {
-    match &range_end[..] {
-        [] => Selector::key(key),
-        [0] => Selector::all(),
-        end if end == prefix_end(key) => Selector::prefix(key),
-        end => Selector::prefix(&key[..key.iter().zip(end).take_while(|(a, b)| a == b).count()]),
+    match Keys::of_request(key, range_end) {
+        Keys::One(_) => Selector::key(key),
+        Keys::From(_) => Selector::all(),
+        Keys::Range(_, end) if end == prefix_end(key) => Selector::prefix(key),
+        Keys::Range(_, end) => {
+            Selector::prefix(&key[..key.iter().zip(&end).take_while(|(a, b)| a == b).count()])
+        }
     }
 }
 
 fn request(range: &RangeRequest) -> GetRequest {
-    let key = range.key.to_vec();
     GetRequest {
-        keys: match &range.range_end[..] {
-            [] => Keys::One(key),
-            [0] => Keys::From(key),
-            end => Keys::Range(key, end.to_vec()),
-        },
+        keys: Keys::of_request(&range.key, &range.range_end),
         revision: range.revision,
         limit: range.limit,
         sort_by: match range.sort_target() {
