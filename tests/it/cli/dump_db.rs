@@ -445,7 +445,7 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
     $ ek-dump-db page damaged.db 4
     --- 1
     ek-dump-db: damaged.db: byte 16384: expected page 4, found page 68 (page 4)
-    ek-dump-db: damaged.db: one page could not be shown
+    ek-dump-db: damaged.db: 1 page could not be shown
 
     $ ek-dump-db page-item data 4 49
     --- 1

@@ -17,6 +17,7 @@ const LAYERS: [&[&str]; 6] = [
 const CMD_MAY_USE: &[&str] = &[
     "shell",
     "size",
+    "text",
     "cmd",
     "inspect",
     "maintain",
