@@ -14,7 +14,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
 
-/// A run of pages: first id, and how many.
+/// A range of consecutive pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Run {
     pub(super) start: u64,
@@ -27,36 +27,37 @@ impl Run {
     }
 }
 
-/// A run that was freed and that a reader may still see.
+/// A freed run that a reader may still see.
 #[derive(Debug, Clone, Copy)]
 struct Pending {
     run: Run,
-    /// The transaction that allocated it; 0 if that is not known.
-    born: u64,
+    /// The transaction that allocated the run, or 0 if it is unknown.
+    allocated_by: u64,
 }
 
-/// What the writer knows about every page that is not in the tree.
+/// Tracks every page that is not part of the tree.
 #[derive(Debug, Default)]
 pub(super) struct Alloc {
-    /// start -> pages
+    /// The length of each free run, by its first page.
     by_start: BTreeMap<u64, u64>,
-    /// (pages, start)
+    /// The same runs as `(pages, start)`, for best-fit allocation.
     by_size: BTreeSet<(u64, u64)>,
     free: u64,
     pending: BTreeMap<u64, Vec<Pending>>,
-    /// Who allocated a page: kept only while a reader older than the last commit is open, as only
-    /// then it lets a page go earlier.
-    born: HashMap<u64, u64>,
-    /// The first page id never allocated.
+    /// The transaction that allocated each run, by its first page. This is recorded only while a
+    /// reader older than the last commit is open, because only then can it release a page earlier.
+    allocated_by: HashMap<u64, u64>,
+    /// The lowest page ID that has never been allocated.
     pub(super) high_water: u64,
 }
 
-/// The page is free already, or no page of this file.
+/// The error for freeing a run that is already free or lies outside the data pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct NotInUse(pub(super) Run);
 
 impl Alloc {
-    /// All pages below `high_water` that `used` does not name; 0 and 1 are the meta pages.
+    /// Builds an allocator in which every page below `high_water` is free unless `used` marks it.
+    /// Pages 0 and 1 are the meta pages, and are never free.
     pub(super) fn rebuild(high_water: u64, used: &Bitmap) -> Self {
         let mut alloc = Self { high_water, ..Self::default() };
         let mut start = None;
@@ -76,13 +77,13 @@ impl Alloc {
         alloc
     }
 
-    /// Free pages, and pages that will be free once their readers are gone.
+    /// Returns the numbers of free and pending pages.
     pub(super) fn counts(&self) -> (u64, u64) {
         let pending = self.pending.values().flatten().map(|each| each.run.pages).sum();
         (self.free, pending)
     }
 
-    /// Adds a run to the free ones and joins it with its neighbours.
+    /// Adds a free run, and merges it with adjacent ones.
     fn insert(&mut self, run: Run) {
         let (mut start, mut pages) = (run.start, run.pages);
         self.free += pages;
@@ -106,7 +107,8 @@ impl Alloc {
         self.by_size.remove(&(pages, start));
     }
 
-    /// Takes `pages` consecutive ones for transaction `txid`, raising the high-water mark if it must.
+    /// Allocates consecutive pages for transaction `txid`, and returns the first page ID. Raises
+    /// the high-water mark if no free run fits.
     pub(super) fn allocate(&mut self, txid: u64, pages: u64, track: bool) -> u64 {
         let start = match self.by_size.range((pages, 0)..).next().copied() {
             Some((size, start)) => {
@@ -125,32 +127,34 @@ impl Alloc {
             }
         };
         if track {
-            self.born.insert(start, txid);
+            self.allocated_by.insert(start, txid);
         } else {
-            self.born.remove(&start);
+            self.allocated_by.remove(&start);
         }
         start
     }
 
-    /// Gives back a run that transaction `txid` no longer uses.
+    /// Marks a run that transaction `txid` no longer uses as pending.
     ///
     /// # Errors
-    /// The run touches a free page, the meta pages, or the high-water mark: the tree lies.
+    /// Fails if the run is empty, overlaps a free page or a meta page, or passes the high-water
+    /// mark. Each case means that the tree is corrupt.
     pub(super) fn free(&mut self, txid: u64, run: Run) -> Result<(), NotInUse> {
         let last = self.by_start.range(..run.end()).next_back();
         let overlaps = last.is_some_and(|(&start, &pages)| start + pages > run.start);
         if run.start < 2 || run.pages == 0 || run.end() > self.high_water || overlaps {
             return Err(NotInUse(run));
         }
-        let born = self.born.remove(&run.start).unwrap_or(0);
-        self.pending.entry(txid).or_default().push(Pending { run, born });
+        let allocated_by = self.allocated_by.remove(&run.start).unwrap_or(0);
+        self.pending.entry(txid).or_default().push(Pending { run, allocated_by });
         Ok(())
     }
 
-    /// Makes free what no snapshot in `readers` (txids, ascending) shows any more.
+    /// Frees the pending runs that no open snapshot can see. `readers` holds the txids of the open
+    /// snapshots in ascending order.
     pub(super) fn release(&mut self, readers: &[u64]) {
         let oldest = readers.first().copied().unwrap_or(u64::MAX);
-        // Freed by T and T <= oldest: no reader is below T.
+        // No reader sees a run that was freed at or before the oldest reader's txid.
         let later = self.pending.split_off(&oldest.saturating_add(1));
         for each in std::mem::replace(&mut self.pending, later).into_values().flatten() {
             self.insert(each.run);
@@ -158,8 +162,8 @@ impl Alloc {
         let mut freed = Vec::new();
         for (&txid, runs) in &mut self.pending {
             runs.retain(|each| {
-                let next = readers.partition_point(|&reader| reader < each.born);
-                let seen = each.born == 0 || readers.get(next).is_some_and(|&r| r < txid);
+                let next = readers.partition_point(|&reader| reader < each.allocated_by);
+                let seen = each.allocated_by == 0 || readers.get(next).is_some_and(|&r| r < txid);
                 if !seen {
                     freed.push(each.run);
                 }
@@ -170,13 +174,13 @@ impl Alloc {
         for run in freed {
             self.insert(run);
         }
-        if !self.born.is_empty() {
-            self.born.retain(|_, &mut born| born > oldest);
+        if !self.allocated_by.is_empty() {
+            self.allocated_by.retain(|_, &mut allocated_by| allocated_by > oldest);
         }
     }
 }
 
-/// One bit a page.
+/// A set of pages, stored as one bit per page.
 #[derive(Debug)]
 pub(super) struct Bitmap {
     bits: Vec<u64>,
@@ -184,7 +188,7 @@ pub(super) struct Bitmap {
 }
 
 impl Bitmap {
-    /// The caller has checked `length` against the file's.
+    /// Creates an empty set. The caller must have checked `length` against the size of the file.
     pub(super) fn new(length: u64) -> Self {
         let words = usize::try_from(length.div_ceil(64)).expect("a page count fits memory");
         Self { bits: vec![0; words], length }
@@ -195,7 +199,7 @@ impl Bitmap {
         word.is_some_and(|word| word >> (at % 64) & 1 == 1)
     }
 
-    /// False if it was set before, or is out of range.
+    /// Sets a bit. Returns false if the bit was already set or is out of range.
     pub(super) fn set(&mut self, at: u64) -> bool {
         if at >= self.length || self.get(at) {
             return false;
@@ -208,7 +212,7 @@ impl Bitmap {
     }
 }
 
-/// The snapshots that are open, by txid. Shared between the writer and those who read.
+/// The number of open snapshots for each txid. The writer and the readers share this registry.
 #[derive(Debug, Default)]
 pub(super) struct Readers(Mutex<BTreeMap<u64, usize>>);
 
@@ -227,12 +231,12 @@ impl Readers {
         }
     }
 
-    /// How many are open.
+    /// Returns the number of open snapshots.
     pub(super) fn count(&self) -> usize {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).values().sum()
     }
 
-    /// Ascending, each once.
+    /// Returns the distinct txids of the open snapshots, in ascending order.
     pub(super) fn txids(&self) -> Vec<u64> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).keys().copied().collect()
     }
@@ -253,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rebuilt_list_joins_what_lies_side_by_side() {
+    fn rebuild_merges_adjacent_free_pages() {
         let mut used = Bitmap::new(10);
         for page in [0, 1, 4, 8] {
             assert!(used.set(page));
@@ -263,8 +267,8 @@ mod tests {
         assert_eq!(alloc.counts(), (6, 0));
         assert_eq!(alloc.allocate(1, 2, false), 2, "the exact size first");
         assert_eq!(alloc.allocate(1, 1, false), 9);
-        assert_eq!(alloc.allocate(1, 2, false), 5, "then a larger one, cut");
-        assert_eq!(alloc.allocate(1, 2, false), 10, "then the end");
+        assert_eq!(alloc.allocate(1, 2, false), 5, "then part of a larger run");
+        assert_eq!(alloc.allocate(1, 2, false), 10, "then the high-water mark");
         assert_eq!(alloc.allocate(1, 1, false), 7);
         assert_eq!((alloc.counts(), alloc.high_water), ((0, 0), 12));
     }
@@ -284,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_born_and_freed_between_two_readers_is_free_at_once() {
+    fn page_allocated_and_freed_between_two_readers_is_reusable() {
         let mut alloc = all_used(20);
         let page = alloc.allocate(11, 1, true);
         alloc.free(13, run(page, 1)).unwrap();

@@ -1,4 +1,4 @@
-//! A bucket: a tree of its own, or a page inside the value that names it.
+//! Buckets. A bucket has its own tree, or is stored inline in its parent's leaf element.
 //!
 //! ```text
 //!  value of a leaf element with flag 1
@@ -19,10 +19,10 @@ use super::reader::Error;
 use super::tx::Tx;
 use crate::disk::Fields;
 
-/// Bytes of a bucket's header in the value that names it.
+/// The size of the header at the start of a bucket's value.
 pub(super) const BUCKET_HEADER: usize = 16;
 
-/// Where a bucket's entries are.
+/// The location of a bucket's entries.
 #[derive(Debug, Clone)]
 pub enum Root<'i> {
     Page(Pgid),
@@ -42,7 +42,7 @@ impl<'i> Bucket<'i> {
         Self { tx, root, sequence }
     }
 
-    /// The bucket whose header is the value of element `index` of `page`.
+    /// Opens the bucket stored in element `index` of the leaf `page`.
     pub fn of_element(tx: Tx<'i>, page: &Page<'i>, index: usize) -> Result<Self, Error> {
         Self::of_element_or_fault(tx, page, index).map_err(|fault| tx.fault(page, &fault))
     }
@@ -53,16 +53,16 @@ impl<'i> Bucket<'i> {
         index: usize,
     ) -> Result<Self, Fault> {
         let (_, _, start, end) = page.leaf_range(index)?;
-        let wrong = Fault::BucketValue { element: index, length: end - start };
-        let value = part(page.cow(), start, end).ok_or(wrong)?;
+        let invalid = Fault::BucketValue { element: index, length: end - start };
+        let value = part(page.cow(), start, end).ok_or(invalid)?;
         let mut fields = Fields::new(&value);
         let header = fields.u64_le().and_then(|root| Ok((Pgid(root), fields.u64_le()?)));
-        let (root, sequence) = header.map_err(|_| wrong)?;
+        let (root, sequence) = header.map_err(|_| invalid)?;
         if root != Pgid(0) {
             return Ok(Self::new(tx, Root::Page(root), sequence));
         }
-        let inline = part(&value, BUCKET_HEADER, value.len()).ok_or(wrong)?;
-        let header = PageHeader::decode(&mut Fields::new(&inline)).map_err(|_| wrong)?;
+        let inline = part(&value, BUCKET_HEADER, value.len()).ok_or(invalid)?;
+        let header = PageHeader::decode(&mut Fields::new(&inline)).map_err(|_| invalid)?;
         let offset = page.offset() + (start + BUCKET_HEADER) as u64;
         let inline = Page::tree(header, offset, Pgid(0), inline)?;
         if !inline.is_leaf() {
@@ -79,17 +79,17 @@ impl<'i> Bucket<'i> {
         &self.root
     }
 
-    /// A counter that etcd leaves at 0.
+    /// Returns bbolt's per-bucket sequence counter, which etcd leaves at 0.
     pub fn sequence(&self) -> u64 {
         self.sequence
     }
 
-    /// A cursor before the first entry; see [`Cursor`].
+    /// Returns an unpositioned [`Cursor`] over this bucket.
     pub fn cursor(&self) -> Cursor<'i> {
         Cursor::new(self.tx, self.root.clone(), None)
     }
 
-    /// The value of `key`; none if it is absent or names a bucket.
+    /// Returns the value of `key`, or `None` if the key is absent or is a nested bucket.
     pub fn get(&self, key: &[u8]) -> Result<Option<Cow<'i, [u8]>>, Error> {
         let mut cursor = self.cursor();
         cursor.seek(key)?;
@@ -99,7 +99,7 @@ impl<'i> Bucket<'i> {
         }
     }
 
-    /// The bucket in this one that is called `name`.
+    /// Returns the nested bucket called `name`.
     pub fn bucket(&self, name: &[u8]) -> Result<Option<Bucket<'i>>, Error> {
         let mut cursor = self.cursor();
         cursor.seek(name)?;
@@ -109,7 +109,7 @@ impl<'i> Bucket<'i> {
         }
     }
 
-    /// The buckets in this one, in byte order of their names.
+    /// Returns the nested buckets, sorted by name.
     pub fn buckets(&self) -> Result<Vec<(Vec<u8>, Bucket<'i>)>, Error> {
         let mut found = Vec::new();
         let mut cursor = self.cursor();
@@ -126,7 +126,9 @@ impl<'i> Bucket<'i> {
         Ok(found)
     }
 
-    /// The leaves of this bucket in key order, for work in parallel. Only branches are read here.
+    /// Splits this bucket into its leaves, so that they can be read in parallel.
+    ///
+    /// This reads only the branch pages and the first child of each.
     pub fn parts(&self) -> Result<Parts<'i>, Error> {
         let budget = self.tx.pages_at_most();
         let mut parts = Parts { bucket: self.clone(), pages: Vec::new(), budget: Arc::default() };
@@ -148,9 +150,11 @@ impl<'i> Bucket<'i> {
 #[derive(Debug)]
 pub struct Parts<'i> {
     bucket: Bucket<'i>,
-    /// Leaves, each the root of a cursor; a branch in a tree of uneven depth does no harm.
+    /// The root page of each part. It is a leaf unless the tree has uneven depth, in which case the
+    /// part's cursor descends from it.
     pages: Vec<Pgid>,
-    /// Pages that all cursors together may still read.
+    /// The number of pages that all cursors together may still read. It bounds the work on a
+    /// corrupt tree.
     budget: Arc<AtomicU64>,
 }
 
@@ -175,11 +179,12 @@ impl<'i> Parts<'i> {
                 Some(left) => left,
                 None => return fault(&page, Fault::Repeated),
             };
-            let child = page.branch(index).map_err(|wrong| tx.fault(&page, &wrong))?.child;
-            // bbolt keeps all leaves at one depth, so the first child tells of its siblings.
+            let child = page.branch(index).map_err(|invalid| tx.fault(&page, &invalid))?.child;
+            // bbolt keeps all leaves at one depth. If the first child is a leaf, so are the others.
             if index == 0 && tx.tree_page(child)?.is_leaf() {
                 for index in 0..page.count() {
-                    let element = page.branch(index).map_err(|wrong| tx.fault(&page, &wrong))?;
+                    let element =
+                        page.branch(index).map_err(|invalid| tx.fault(&page, &invalid))?;
                     self.pages.push(element.child);
                 }
                 *left = match left.checked_sub(page.count() as u64 - 1) {
@@ -199,7 +204,7 @@ impl<'i> Parts<'i> {
         Ok(())
     }
 
-    /// How many there are: 1 for an inline bucket.
+    /// Returns the number of parts. An inline bucket has one.
     pub fn len(&self) -> usize {
         if matches!(self.bucket.root, Root::Inline(_)) { 1 } else { self.pages.len() }
     }
@@ -208,23 +213,23 @@ impl<'i> Parts<'i> {
         self.len() == 0
     }
 
-    /// The pages themselves; none for an inline bucket.
+    /// Returns the page of each part. The slice is empty for an inline bucket.
     pub fn pages(&self) -> &[Pgid] {
         &self.pages
     }
 
-    /// A cursor over one part.
+    /// Returns a cursor over one part.
     pub fn cursor(&self, index: usize) -> Cursor<'i> {
         let root = match (&self.bucket.root, self.pages.get(index)) {
             (Root::Inline(page), _) => Root::Inline(page.clone()),
             (Root::Page(_), Some(id)) => Root::Page(*id),
-            // `index` is beyond the end: page 0 is no tree page, so the cursor says so.
+            // `index` is out of range. Page 0 is not a tree page, so the cursor returns an error.
             (Root::Page(_), None) => Root::Page(Pgid(0)),
         };
         Cursor::new(self.bucket.tx, root, Some(Arc::clone(&self.budget)))
     }
 
-    /// Every entry of the parts in `range`, in key order.
+    /// Visits every entry of the parts in `range`, in key order.
     pub fn each<E: From<Error>>(
         &self,
         range: Range<usize>,
@@ -241,7 +246,7 @@ impl<'i> Parts<'i> {
         Ok(())
     }
 
-    /// Every entry of the parts in `range`, last key first.
+    /// Visits every entry of the parts in `range`, in reverse key order.
     pub fn each_back<E: From<Error>>(
         &self,
         range: Range<usize>,

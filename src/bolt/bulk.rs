@@ -7,11 +7,14 @@
 //!      +----+----+------+------+-- - --+--------+------+-- - --+------+
 //!      written last    in the order in which they fill up; a bucket's root is its last page
 //! ```
-//! One page of each level is open at a time. A leaf is closed when the next entry would fill it
-//! beyond nine tenths; a branch likewise, once two more elements wait, so that none is left with
-//! one. Pages are 2 elements at least: larger ones take overflow pages. A bucket that fits a
-//! quarter of a page becomes inline. The two metas, which make it a database, come last, after a
-//! sync: a file cut short by a crash has none.
+//! Each level has one open page at a time. A leaf is written when the next entry would make it more
+//! than 90% full. A full branch is written only after two more elements have arrived, so that the
+//! last branch does not end up with a single element. A page is not closed before it has two
+//! elements, and uses overflow pages if they do not fit. A bucket that fits in a quarter of a page
+//! is stored inline.
+//!
+//! The meta pages are written last, after an fsync. A crash therefore never leaves a partial file
+//! that opens as a database.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -26,34 +29,34 @@ use super::reader::Error;
 use super::tx::Tx;
 use crate::disk::{self, Corrupt, Handle};
 
-/// Bytes gathered before they are written.
-const WRITE: usize = 1 << 20;
+const WRITE_BUFFER_BYTES: usize = 1 << 20;
 
-/// Bytes of values after which a walk over a whole database lets go of what it has read.
-pub const WALKED: usize = 16 << 20;
+/// The number of value bytes that a scan of a whole database reads before it releases the mapped
+/// pages.
+pub const SCAN_RELEASE_BYTES: usize = 16 << 20;
 
-/// Elements of a page that is not written yet; their bytes lie in `data` one behind the other.
+/// A page that is still being filled. `data` holds the keys and values of its elements in order.
 #[derive(Debug, Default)]
-struct Open {
-    /// Flags, length of the key, length of the value; or child, length of the key, 0.
+struct OpenPage {
+    /// `(flags, key length, value length)` in a leaf, and `(child, key length, 0)` in a branch.
     elements: Vec<(u64, u32, u32)>,
     data: Vec<u8>,
 }
 
-impl Open {
+impl OpenPage {
     fn size(&self) -> usize {
         PageHeader::SIZE * (self.elements.len() + 1) + self.data.len()
     }
 
-    fn push(&mut self, what: u64, key: &[u8], value: &[u8]) {
+    fn push(&mut self, flags_or_child: u64, key: &[u8], value: &[u8]) {
         let narrow = |length| u32::try_from(length).expect("lengths were checked");
-        self.elements.push((what, narrow(key.len()), narrow(value.len())));
+        self.elements.push((flags_or_child, narrow(key.len()), narrow(value.len())));
         self.data.extend_from_slice(key);
         self.data.extend_from_slice(value);
     }
 
-    /// Bytes of the data of the first `count` elements.
-    fn data_of(&self, count: usize) -> usize {
+    /// Returns the total size of the keys and values of the first `count` elements.
+    fn data_len(&self, count: usize) -> usize {
         let lengths = self.elements.iter().take(count);
         lengths.map(|&(_, key, value)| key as usize + value as usize).sum()
     }
@@ -63,20 +66,21 @@ impl Open {
         self.data.get(..length).unwrap_or_default()
     }
 
-    /// Appends the image of a page of the first `count` elements, and drops them.
+    /// Encodes the first `count` elements as a page, appends it to `out` and removes those
+    /// elements.
     fn encode(&mut self, leaf: bool, id: Pgid, overflow: u32, count: usize, out: &mut Vec<u8>) {
         let header = PageHeader {
             id,
             flags: if leaf { 0x02 } else { 0x01 },
-            count: u16::try_from(count).expect("a page is closed long before"),
+            count: u16::try_from(count).expect("a page fills up before its count overflows"),
             overflow,
         };
         header.encode(out);
         let mut data = PageHeader::SIZE * count;
-        for (index, &(what, key, value)) in self.elements.iter().take(count).enumerate() {
+        for (index, &(flags_or_child, key, value)) in self.elements.iter().take(count).enumerate() {
             let pos = u32::try_from(data - PageHeader::SIZE * index).expect("pages below 4 GiB");
             if leaf {
-                let flags = u32::try_from(what).expect("flags of an element");
+                let flags = u32::try_from(flags_or_child).expect("flags of an element");
                 out.extend(flags.to_le_bytes());
                 out.extend(pos.to_le_bytes());
                 out.extend(key.to_le_bytes());
@@ -84,51 +88,51 @@ impl Open {
             } else {
                 out.extend(pos.to_le_bytes());
                 out.extend(key.to_le_bytes());
-                out.extend(what.to_le_bytes());
+                out.extend(flags_or_child.to_le_bytes());
             }
             data += key as usize + value as usize;
         }
-        let length = self.data_of(count);
+        let length = self.data_len(count);
         out.extend(self.data.get(..length).unwrap_or_default());
         self.data.drain(..length);
         self.elements.drain(..count);
     }
 }
 
-/// A tree while it is written: its open pages, the leaf first.
+/// A tree under construction, with one open page per level. Level 0 is the leaf.
 #[derive(Debug, Default)]
 struct Levels {
-    open: Vec<Open>,
-    /// How many elements of each open branch make a full page; 0 while it is not full.
+    open: Vec<OpenPage>,
+    /// For each level, the number of elements at which the open branch became full, or 0.
     full: Vec<usize>,
-    last: Vec<u8>,
-    any: bool,
+    last_key: Vec<u8>,
+    has_keys: bool,
 }
 
-/// Writes a database. Buckets and, within one, keys come in ascending order.
+/// Builds a database from buckets and keys that arrive in ascending order.
 #[derive(Debug)]
 pub struct Bulk {
     handle: Arc<dyn Handle>,
     page_size: usize,
     /// The next page id.
-    next: u64,
+    next_page: u64,
     buffer: Vec<u8>,
-    /// Where `buffer` goes in the file.
-    at: u64,
+    /// The file offset at which `buffer` will be written.
+    buffer_offset: u64,
     buckets: Levels,
     bucket: Option<(Vec<u8>, u64, Levels)>,
 }
 
 impl Bulk {
-    /// Into an empty file; page size in bytes.
+    /// Creates a builder that writes to the empty file `handle`. `page_size` is in bytes.
     pub fn new(handle: Arc<dyn Handle>, page_size: u32) -> Self {
         let page_size = page_size as usize;
         Self {
             handle,
             page_size,
-            next: 2,
-            buffer: Vec::with_capacity(WRITE + page_size),
-            at: 2 * page_size as u64,
+            next_page: 2,
+            buffer: Vec::with_capacity(WRITE_BUFFER_BYTES + page_size),
+            buffer_offset: 2 * page_size as u64,
             buckets: Levels::default(),
             bucket: None,
         }
@@ -141,33 +145,35 @@ impl Bulk {
     /// Begins the next bucket.
     ///
     /// # Errors
-    /// The name is not larger than the last one; a write failed.
+    /// Fails if the name is invalid or does not sort after the previous name, or if a write fails.
     pub fn bucket(&mut self, name: &[u8], sequence: u64) -> Result<(), WriteError> {
         self.close_bucket()?;
-        check(&self.buckets, &self.handle, name, &[])?;
+        validate_entry(&self.buckets, &self.handle, name, &[])?;
         self.bucket = Some((name.to_vec(), sequence, Levels::default()));
         Ok(())
     }
 
-    /// The next key of the bucket begun last.
+    /// Adds a key to the current bucket.
     ///
     /// # Errors
-    /// It is not larger than the last one, or too long; a write failed.
+    /// Fails if the key is empty or does not sort after the previous key, if the key or value is
+    /// too long, or if a write fails.
     pub fn put(&mut self, key: &[u8], value: &[u8]) -> Result<(), WriteError> {
-        let (_, _, levels) = self.bucket.as_mut().expect("`bucket` comes first");
-        check(levels, &self.handle, key, value)?;
+        let (_, _, levels) = self.bucket.as_mut().expect("`bucket` must be called before `put`");
+        validate_entry(levels, &self.handle, key, value)?;
         let mut levels = std::mem::take(levels);
         self.add(&mut levels, 0, key, value)?;
-        if let Some((_, _, place)) = &mut self.bucket {
-            *place = levels;
+        if let Some((_, _, slot)) = &mut self.bucket {
+            *slot = levels;
         }
         Ok(())
     }
 
-    /// All buckets and keys of another database, in order.
+    /// Copies all buckets and keys from another database.
     ///
     /// # Errors
-    /// Damage of that one; buckets within buckets, which etcd does not have; a write failed.
+    /// Fails if the source is corrupt or has nested buckets, which etcd never creates, or if a
+    /// write fails.
     pub fn copy(&mut self, tx: Tx<'_>) -> Result<(), WriteError> {
         let image = tx.reader().image();
         let mut walked = 0;
@@ -179,20 +185,20 @@ impl Bulk {
                 continue;
             };
             let begun = self.bucket(entry.key, bucket.sequence());
-            begun.map_err(|error| blame(tx, &buckets, error))?;
+            begun.map_err(|error| locate_in_source(tx, &buckets, error))?;
             let mut cursor = bucket.cursor();
             cursor.first()?;
             while let Some(entry) = cursor.entry()? {
                 if entry.is_bucket() {
                     let file = tx.reader().image().path().to_owned();
                     let (key, expected) = (entry.key.to_vec(), "a plain key");
-                    let found = "a bucket within a bucket";
+                    let found = "a nested bucket";
                     return Err(WriteError::Incompatible { file, key, expected, found });
                 }
                 let put = self.put(entry.key, entry.value);
-                put.map_err(|error| blame(tx, &cursor, error))?;
+                put.map_err(|error| locate_in_source(tx, &cursor, error))?;
                 walked += entry.value.len();
-                if walked >= WALKED {
+                if walked >= SCAN_RELEASE_BYTES {
                     image.forget(0, image.len());
                     walked = 0;
                 }
@@ -212,7 +218,7 @@ impl Bulk {
         value: &[u8],
     ) -> Result<(), disk::Error> {
         if levels.open.is_empty() {
-            levels.open.push(Open::default());
+            levels.open.push(OpenPage::default());
             levels.full.push(0);
         }
         let size = PageHeader::SIZE + key.len() + value.len();
@@ -221,13 +227,14 @@ impl Bulk {
             self.close(levels, 0, leaf.elements.len())?;
         }
         levels.open.first_mut().expect("pushed above").push(flags, key, value);
-        levels.last.clear();
-        levels.last.extend_from_slice(key);
-        levels.any = true;
+        levels.last_key.clear();
+        levels.last_key.extend_from_slice(key);
+        levels.has_keys = true;
         Ok(())
     }
 
-    /// Writes the first `count` elements of a level as a page and tells the level above.
+    /// Writes the first `count` elements of a level as a page, and adds that page to the parent
+    /// level.
     fn close(
         &mut self,
         levels: &mut Levels,
@@ -237,7 +244,7 @@ impl Bulk {
         let key = levels.open.get(level).map(|open| open.first_key().to_vec()).unwrap_or_default();
         let page = self.emit(levels, level, count)?;
         if levels.open.len() == level + 1 {
-            levels.open.push(Open::default());
+            levels.open.push(OpenPage::default());
             levels.full.push(0);
         }
         let page_size = self.page_size;
@@ -246,8 +253,8 @@ impl Bulk {
         else {
             unreachable!("pushed above")
         };
-        let most = page_size / 10 * 9;
-        let fits = above.size() + PageHeader::SIZE + key.len() <= most;
+        let limit = page_size / 10 * 9;
+        let fits = above.size() + PageHeader::SIZE + key.len() <= limit;
         if *full == 0 && !fits && above.elements.len() >= 2 {
             *full = above.elements.len();
         }
@@ -269,36 +276,36 @@ impl Bulk {
         count: usize,
     ) -> Result<Pgid, disk::Error> {
         let open = levels.open.get_mut(level).expect("the level has an open page");
-        let size = PageHeader::SIZE * (count + 1) + open.data_of(count);
+        let size = PageHeader::SIZE * (count + 1) + open.data_len(count);
         let pages = size.div_ceil(self.page_size);
-        let id = Pgid(self.next);
-        self.next += pages as u64;
+        let id = Pgid(self.next_page);
+        self.next_page += pages as u64;
         let end = self.buffer.len() + pages * self.page_size;
         let overflow = u32::try_from(pages - 1).expect("fewer pages than 2^32");
         open.encode(level == 0, id, overflow, count, &mut self.buffer);
         self.buffer.resize(end, 0);
-        if self.buffer.len() >= WRITE {
+        if self.buffer.len() >= WRITE_BUFFER_BYTES {
             self.flush()?;
         }
         Ok(id)
     }
 
     fn flush(&mut self) -> Result<(), disk::Error> {
-        self.handle.write_at(&self.buffer, self.at)?;
-        self.at += self.buffer.len() as u64;
+        self.handle.write_at(&self.buffer, self.buffer_offset)?;
+        self.buffer_offset += self.buffer.len() as u64;
         self.buffer.clear();
-        // One value of many megabytes must not keep its room for good.
-        self.buffer.shrink_to(WRITE + self.page_size);
+        // Release the capacity that a very large value may have added.
+        self.buffer.shrink_to(WRITE_BUFFER_BYTES + self.page_size);
         Ok(())
     }
 
-    /// Closes every level; the page of the root.
+    /// Writes the open page of every level, and returns the root page.
     fn root(&mut self, mut levels: Levels) -> Result<Pgid, disk::Error> {
         let mut level = 0;
         loop {
             let full = levels.full.get(level).copied().unwrap_or(0);
             if full > 2 {
-                // One element waits beside a full page: it gets company.
+                // Hold one element back, so that the last branch gets two elements instead of one.
                 self.close(&mut levels, level, full - 1)?;
             }
             let count = levels.open.get(level).map_or(0, |open| open.elements.len());
@@ -313,7 +320,7 @@ impl Bulk {
     fn close_bucket(&mut self) -> Result<(), disk::Error> {
         let Some((name, sequence, mut levels)) = self.bucket.take() else { return Ok(()) };
         if levels.open.is_empty() {
-            levels.open.push(Open::default());
+            levels.open.push(OpenPage::default());
             levels.full.push(0);
         }
         let spilled = match levels.open.as_mut_slice() {
@@ -330,15 +337,16 @@ impl Bulk {
         Ok(())
     }
 
-    /// Writes what is left, syncs, writes both metas, syncs. The file, and its length in bytes.
+    /// Writes the remaining pages and then both meta pages, with an fsync after each step. Returns
+    /// the current meta.
     ///
     /// # Errors
-    /// A write or a sync failed: the file is no database.
+    /// Fails if a write or fsync fails. The file must then be discarded.
     pub fn finish(mut self, txid: u64) -> Result<Meta, WriteError> {
         self.close_bucket()?;
         let mut buckets = std::mem::take(&mut self.buckets);
         if buckets.open.is_empty() {
-            buckets.open.push(Open::default());
+            buckets.open.push(OpenPage::default());
             buckets.full.push(0);
         }
         let root = self.root(buckets)?;
@@ -347,12 +355,12 @@ impl Bulk {
         let mut meta = Meta {
             magic: MAGIC,
             version: VERSION,
-            page_size: u32::try_from(self.page_size).expect("it came as one"),
+            page_size: u32::try_from(self.page_size).expect("`new` took the page size as a u32"),
             flags: 0,
             root,
             sequence: 0,
             freelist: Meta::NO_FREELIST,
-            hwm: Pgid(self.next),
+            hwm: Pgid(self.next_page),
             txid,
             checksum: 0,
         };
@@ -368,19 +376,20 @@ impl Bulk {
         Ok(meta)
     }
 
-    /// Pages written or promised so far.
+    /// Returns the number of pages allocated so far, including buffered pages and the meta pages.
     pub fn pages(&self) -> u64 {
-        self.next
+        self.next_page
     }
 
-    /// Which file it is.
+    /// Returns the path of the output file.
     pub fn path(&self) -> PathBuf {
         self.file()
     }
 }
 
-/// What is wrong with an entry that is copied is wrong where it was read: the copy goes when it fails.
-fn blame(tx: Tx<'_>, cursor: &Cursor<'_>, error: WriteError) -> WriteError {
+/// Reports an invalid entry as corruption at its location in the source. The original error names
+/// the output file, which is discarded after a failure.
+fn locate_in_source(tx: Tx<'_>, cursor: &Cursor<'_>, error: WriteError) -> WriteError {
     let (expected, found) = match &error {
         WriteError::Key { length, .. } => {
             (format!("a key of 1 to {MAX_KEY_BYTES} bytes"), format!("one of {length} bytes"))
@@ -401,7 +410,7 @@ fn blame(tx: Tx<'_>, cursor: &Cursor<'_>, error: WriteError) -> WriteError {
     Error::Corrupt(Corrupt { file, offset, expected, found }).into()
 }
 
-fn check(
+fn validate_entry(
     levels: &Levels,
     handle: &Arc<dyn Handle>,
     key: &[u8],
@@ -414,8 +423,8 @@ fn check(
     if value.len() > MAX_VALUE_BYTES {
         return Err(WriteError::Value { file: file(), length: value.len() });
     }
-    if levels.any && key <= levels.last.as_slice() {
-        let last = levels.last.clone();
+    if levels.has_keys && key <= levels.last_key.as_slice() {
+        let last = levels.last_key.clone();
         return Err(WriteError::Order { file: file(), last, key: key.to_vec() });
     }
     Ok(())

@@ -12,15 +12,15 @@
 //! "Invariants" in docs/ARCHITECTURE.md.
 
 use super::alloc::Run;
-use super::db::{Opened, State, WriteError, WriteTx};
+use super::db::{OpenBucket, State, WriteError, WriteTx};
 use super::meta::{MAGIC, Meta, VERSION};
-use super::node::{Bytes, Dirty, DirtyPage, Spill, Spilled, Tree, bucket_value, free};
+use super::node::{Arena, Dirty, DirtyPage, Spill, Spilled, Tree, bucket_value, free};
 use super::page::{PageHeader, Pgid};
 use super::reader::Error;
 use crate::disk::{self, Handle};
 
 pub(super) fn commit(tx: WriteTx<'_>) -> Result<Meta, WriteError> {
-    // Set first: a panic on the way leaves it set too.
+    // Set the flag first, so that an error or a panic leaves the database poisoned.
     tx.state.poisoned = true;
     let WriteTx { state, bytes, root, buckets } = tx;
     let (meta, dirty) = spill(state, bytes, root, buckets)?;
@@ -30,18 +30,18 @@ pub(super) fn commit(tx: WriteTx<'_>) -> Result<Meta, WriteError> {
     Ok(meta)
 }
 
-/// Steps 1 and 2: everything that is decided before anything is written.
+/// Performs steps 1 and 2, which only change memory.
 fn spill(
     state: &mut State,
-    mut bytes: Bytes<'_>,
+    mut bytes: Arena<'_>,
     mut root: Tree,
-    buckets: Vec<Opened>,
+    buckets: Vec<OpenBucket>,
 ) -> Result<(Meta, Dirty), WriteError> {
     let last = state.meta;
     let Some(txid) = last.txid.checked_add(1) else {
-        return Err(corrupt_meta(&bytes, "a txid with a successor", last.txid).into());
+        return Err(corrupt_meta(&bytes, "a txid below the maximum", last.txid).into());
     };
-    // Only a reader older than the last commit profits from knowing who allocated a page.
+    // Tracking allocations helps only if a reader is older than the last commit.
     let track = state.readers.txids().first().is_some_and(|&oldest| oldest < last.txid);
     let mut dirty = Dirty::default();
     let mut spill = Spill { alloc: &mut state.alloc, dirty: &mut dirty, txid, track };
@@ -51,8 +51,8 @@ fn spill(
         }
         bucket.tree.rebalance(&mut bytes, &mut spill)?;
         let spilled = bucket.tree.spill(&mut bytes, &mut spill, true)?;
-        let value = bytes.keep(&bucket_value(&spilled, bucket.sequence));
-        let name = bytes.keep(&bucket.name);
+        let value = bytes.store_copy(&bucket_value(&spilled, bucket.sequence));
+        let name = bytes.store_copy(&bucket.name);
         root.put(&mut bytes, name, value, 1)?;
     }
     let mut meta = Meta { txid, magic: MAGIC, version: VERSION, ..last };
@@ -72,7 +72,7 @@ fn spill(
     Ok((meta, dirty))
 }
 
-fn corrupt_meta(bytes: &Bytes<'_>, expected: &str, found: u64) -> Error {
+fn corrupt_meta(bytes: &Arena<'_>, expected: &str, found: u64) -> Error {
     let reader = bytes.tx().reader();
     Error::Corrupt(disk::Corrupt {
         file: reader.image().path().to_owned(),
@@ -82,15 +82,15 @@ fn corrupt_meta(bytes: &Bytes<'_>, expected: &str, found: u64) -> Error {
     })
 }
 
-/// Steps 3 to 5.
+/// Performs steps 3 to 5.
 fn write(state: &mut State, meta: &Meta, mut dirty: Dirty) -> Result<(), disk::Error> {
     let page_size = u64::from(meta.page_size);
-    let needs = meta.hwm.0.saturating_mul(page_size);
-    if needs > state.length {
+    let needed = meta.hwm.0.saturating_mul(page_size);
+    if needed > state.length {
         let length = if state.headroom == 0 {
-            needs
+            needed
         } else {
-            needs.saturating_add(page_size).saturating_add(state.headroom)
+            needed.saturating_add(page_size).saturating_add(state.headroom)
         };
         state.handle.set_length(length)?;
         state.handle.sync_all()?;
@@ -99,7 +99,7 @@ fn write(state: &mut State, meta: &Meta, mut dirty: Dirty) -> Result<(), disk::E
     dirty.pages.sort_unstable();
     let mut runs = dirty.pages.iter().copied().peekable();
     while let Some(DirtyPage { id, chunk, start, mut end }) = runs.next() {
-        // Pages that lie side by side on the disk and in memory go in one write.
+        // Use one write for pages that are adjacent both in the file and in memory.
         while let Some(next) = runs.peek() {
             let follows = (next.id - id).checked_mul(page_size) == Some((end - start) as u64);
             if !follows || (next.chunk, next.start) != (chunk, end) {
@@ -109,7 +109,7 @@ fn write(state: &mut State, meta: &Meta, mut dirty: Dirty) -> Result<(), disk::E
             runs.next();
         }
         let image = dirty.chunks.get(chunk).and_then(|chunk| chunk.get(start..end));
-        let image = image.expect("a page lies in its chunk");
+        let image = image.expect("a dirty page is inside its chunk");
         state.handle.write_at(image, id * page_size)?;
     }
     if !dirty.pages.is_empty() {
@@ -119,7 +119,7 @@ fn write(state: &mut State, meta: &Meta, mut dirty: Dirty) -> Result<(), disk::E
     state.handle.sync_data()
 }
 
-/// A whole page with a meta.
+/// Encodes `meta` as a full page with the given page ID.
 pub(super) fn meta_page(meta: &Meta, id: u64) -> Vec<u8> {
     let mut page = Vec::with_capacity(meta.page_size as usize);
     PageHeader { id: Pgid(id), flags: 0x04, count: 0, overflow: 0 }.encode(&mut page);
@@ -128,7 +128,7 @@ pub(super) fn meta_page(meta: &Meta, id: u64) -> Vec<u8> {
     page
 }
 
-/// Writes the four pages of a new file, as bbolt does: both metas, an empty freelist, an empty leaf.
+/// Writes the four pages of a new bbolt file: two meta pages, an empty freelist and an empty leaf.
 pub(super) fn create(handle: &dyn Handle, page_size: u32) -> Result<(), WriteError> {
     let mut pages = Vec::new();
     for id in 0..2 {
@@ -163,20 +163,19 @@ mod tests {
     use super::*;
     use crate::disk::{InMemory, Open, Storage};
 
-    /// The checksums of a new file of 4 KiB pages, as stored.
     #[test]
-    fn a_new_file_is_as_bbolt_makes_it() {
+    fn new_file_has_the_same_checksums_as_in_bbolt() {
         let storage = InMemory::new();
         let handle = storage.open(Path::new("db"), Open::New(0o600)).unwrap();
         create(&*handle, 4096).unwrap();
         assert_eq!(handle.length().unwrap(), 4 * 4096);
-        let mut sum = [0; 8];
-        handle.read_at(&mut sum, 72).unwrap();
-        assert_eq!(sum, [0xee, 0xfd, 0x89, 0x46, 0x11, 0x6e, 0x51, 0x07]);
-        handle.read_at(&mut sum, 4096 + 72).unwrap();
-        assert_eq!(sum, [0x0f, 0x48, 0x79, 0x51, 0x1a, 0x35, 0x4c, 0x26]);
-        let mut head = [0; 16];
-        handle.read_at(&mut head, 2 * 4096).unwrap();
-        assert_eq!(head, [2, 0, 0, 0, 0, 0, 0, 0, 0x10, 0, 0, 0, 0, 0, 0, 0]);
+        let mut checksum = [0; 8];
+        handle.read_at(&mut checksum, 72).unwrap();
+        assert_eq!(checksum, [0xee, 0xfd, 0x89, 0x46, 0x11, 0x6e, 0x51, 0x07]);
+        handle.read_at(&mut checksum, 4096 + 72).unwrap();
+        assert_eq!(checksum, [0x0f, 0x48, 0x79, 0x51, 0x1a, 0x35, 0x4c, 0x26]);
+        let mut header = [0; 16];
+        handle.read_at(&mut header, 2 * 4096).unwrap();
+        assert_eq!(header, [2, 0, 0, 0, 0, 0, 0, 0, 0x10, 0, 0, 0, 0, 0, 0, 0]);
     }
 }

@@ -7,10 +7,10 @@
 //!      cursor.forward()?;                         // or backward
 //!  }
 //! ```
-//! As bbolt's, it trusts the order of keys: a page in the wrong order is shown as it stands
-//! (`check` tells, and so do the walks of `inspect`). It does not trust references: a page that is its
-//! own ancestor is an error at once, and a walk that reads more pages than the file has is one too, so
-//! every walk ends.
+//! Like bbolt's cursor, this one assumes that keys are sorted, and returns an unsorted page in its
+//! stored order. `check` and the scans in `inspect` report such pages. The cursor does validate
+//! references, so every walk ends: a cycle is an error, and so is reading more pages than the file
+//! has.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -21,20 +21,20 @@ use super::page::{Fault, Page, PageHeader, Pgid, part};
 use super::reader::Error;
 use super::tx::Tx;
 
-/// More levels than a tree of 2^64 keys has.
+/// The maximum depth of a tree. A valid tree would need 2^64 keys to exceed it.
 pub(super) const DEPTH: usize = 64;
 
-/// One key with its value, and where it stands.
+/// A key and its value, with their location.
 #[derive(Debug, Clone, Copy)]
 pub struct Entry<'c> {
     pub key: &'c [u8],
-    /// Of a bucket: its header.
+    /// The value. For a nested bucket, this is the bucket's header and any inline page.
     pub value: &'c [u8],
-    /// Bit 0: the value is a bucket.
+    /// The element's flags. Bit 0 is set if the value is a bucket.
     pub flags: u32,
-    /// The leaf; 0 for an inline bucket's.
+    /// The leaf page, or 0 in an inline bucket.
     pub page: Pgid,
-    /// Which element of the leaf.
+    /// The index of the element in the leaf.
     pub element: usize,
 }
 
@@ -50,71 +50,72 @@ struct Frame<'i> {
     index: usize,
 }
 
-/// Which way to go down.
+/// The entry that a descent is looking for.
 #[derive(Clone, Copy)]
-enum Side<'k> {
+enum Target<'k> {
     First,
     Last,
     Key(&'k [u8]),
 }
 
-/// A place among the entries of a bucket. New, and after the last entry or before the first, it
-/// stands at none.
+/// A position among the entries of a bucket.
+///
+/// A cursor has no current entry when it is new, or after it has moved past either end.
 #[derive(Debug)]
 pub struct Cursor<'i> {
     tx: Tx<'i>,
     root: Root<'i>,
-    /// From the root to the leaf; empty where it stands at no entry.
+    /// The pages from the root to the leaf. The path is empty if there is no current entry.
     path: Vec<Frame<'i>>,
-    /// Pages it may still read until it is placed anew.
-    left: u64,
-    /// Pages that it and others may still read beyond the first.
-    shared: Option<Arc<AtomicU64>>,
+    /// The number of pages that the cursor may still read. Each seek resets it.
+    pages_left: u64,
+    /// A page budget shared with other cursors. Reading a cursor's root does not use it.
+    shared_budget: Option<Arc<AtomicU64>>,
 }
 
 impl<'i> Cursor<'i> {
-    pub(super) fn new(tx: Tx<'i>, root: Root<'i>, shared: Option<Arc<AtomicU64>>) -> Self {
-        Self { tx, root, path: Vec::new(), left: 0, shared }
+    pub(super) fn new(tx: Tx<'i>, root: Root<'i>, shared_budget: Option<Arc<AtomicU64>>) -> Self {
+        Self { tx, root, path: Vec::new(), pages_left: 0, shared_budget }
     }
 
     fn start(&mut self) -> Result<Page<'i>, Error> {
         self.path.clear();
-        self.left = self.tx.pages_at_most();
+        self.pages_left = self.tx.pages_at_most();
         match &self.root {
             Root::Inline(page) => Ok(page.clone()),
             Root::Page(id) => self.tx.tree_page(*id),
         }
     }
 
-    /// Goes to the first entry.
+    /// Moves to the first entry.
     pub fn first(&mut self) -> Result<(), Error> {
         let page = self.start()?;
-        self.descend(page, Side::First)?;
+        self.descend(page, Target::First)?;
         self.skip_empty_forward()
     }
 
-    /// Goes to the last entry.
+    /// Moves to the last entry.
     pub fn last(&mut self) -> Result<(), Error> {
         let page = self.start()?;
-        self.descend(page, Side::Last)?;
+        self.descend(page, Target::Last)?;
         self.skip_empty_backward()
     }
 
-    /// Goes to the first entry whose key is not less than `key`.
+    /// Moves to the first entry whose key is not less than `key`.
     pub fn seek(&mut self, key: &[u8]) -> Result<(), Error> {
         let page = self.start()?;
-        self.descend(page, Side::Key(key))?;
+        self.descend(page, Target::Key(key))?;
         self.skip_empty_forward()
     }
 
-    /// Goes to the last entry whose key is less than `key`.
+    /// Moves to the last entry whose key is less than `key`.
     pub fn seek_before(&mut self, key: &[u8]) -> Result<(), Error> {
         let page = self.start()?;
-        self.descend(page, Side::Key(key))?;
+        self.descend(page, Target::Key(key))?;
         self.backward()
     }
 
-    /// Where it stands.
+    /// Returns the current entry.
     #[inline]
     pub fn entry(&self) -> Result<Option<Entry<'_>>, Error> {
         let Some(frame) = self.path.last() else { return Ok(None) };
@@ -131,7 +132,7 @@ impl<'i> Cursor<'i> {
         }
     }
 
-    /// Where key and value of the entry start in the file.
+    /// Returns the file offsets of the current key and value.
     pub fn place(&self) -> Option<(u64, u64)> {
         let frame = self.path.last()?;
         let (_, start, middle, _) = frame.page.leaf_range(frame.index).ok()?;
@@ -146,7 +147,7 @@ impl<'i> Cursor<'i> {
         self.path.last().map_or(0, offset)
     }
 
-    /// The value where it stands, for as long as the file is open.
+    /// Returns the current value, with the lifetime of the file instead of the cursor.
     pub fn value(&self) -> Result<Option<Cow<'i, [u8]>>, Error> {
         let Some(frame) = self.path.last() else { return Ok(None) };
         let range = frame.page.leaf_range(frame.index);
@@ -154,7 +155,7 @@ impl<'i> Cursor<'i> {
         Ok(part(frame.page.cow(), start, end))
     }
 
-    /// The bucket where it stands; none if the entry is a plain one.
+    /// Returns the current entry as a bucket, or `None` if it is a plain key.
     pub fn bucket(&self) -> Result<Option<Bucket<'i>>, Error> {
         match (self.entry()?, self.path.last()) {
             (Some(entry), Some(frame)) if entry.is_bucket() => {
@@ -164,7 +165,7 @@ impl<'i> Cursor<'i> {
         }
     }
 
-    /// Goes to the next entry.
+    /// Moves to the next entry.
     #[inline]
     pub fn forward(&mut self) -> Result<(), Error> {
         if let Some(frame) = self.path.last_mut() {
@@ -176,7 +177,7 @@ impl<'i> Cursor<'i> {
         self.skip_empty_forward()
     }
 
-    /// Goes to the entry before.
+    /// Moves to the previous entry.
     #[inline]
     pub fn backward(&mut self) -> Result<(), Error> {
         if let Some(frame) = self.path.last_mut()
@@ -189,7 +190,8 @@ impl<'i> Cursor<'i> {
         self.skip_empty_backward()
     }
 
-    /// From behind a leaf's last element to the first of the next leaf that has one.
+    /// If the cursor is past the end of a leaf, moves to the first entry of the next non-empty
+    /// leaf.
     fn skip_empty_forward(&mut self) -> Result<(), Error> {
         while let Some(frame) = self.path.last_mut() {
             if frame.page.is_leaf() {
@@ -202,7 +204,7 @@ impl<'i> Cursor<'i> {
             frame.index += 1;
             if frame.index < frame.page.count() {
                 let child = self.child()?;
-                self.descend(child, Side::First)?;
+                self.descend(child, Target::First)?;
             } else {
                 self.path.pop();
             }
@@ -210,7 +212,7 @@ impl<'i> Cursor<'i> {
         Ok(())
     }
 
-    /// From an empty leaf, or a branch whose child is done, to the last element before it.
+    /// If the path ends at an empty leaf or a branch, moves to the last entry before that position.
     fn skip_empty_backward(&mut self) -> Result<(), Error> {
         while let Some(frame) = self.path.last_mut() {
             if frame.page.is_leaf() {
@@ -224,7 +226,7 @@ impl<'i> Cursor<'i> {
                 Some(index) => {
                     frame.index = index;
                     let child = self.child()?;
-                    self.descend(child, Side::Last)?;
+                    self.descend(child, Target::Last)?;
                 }
                 None => {
                     self.path.pop();
@@ -234,44 +236,44 @@ impl<'i> Cursor<'i> {
         Ok(())
     }
 
-    /// The page that the last frame's element names.
+    /// Reads the child page that the last frame points to.
     fn child(&mut self) -> Result<Page<'i>, Error> {
         let Some(frame) = self.path.last() else {
             return self.start();
         };
         let element = frame.page.branch(frame.index);
         let id = element.map_err(|fault| self.tx.fault(&frame.page, &fault))?.child;
-        let wrong = if self.path.iter().any(|frame| frame.page.id() == id) {
+        let fault = if self.path.iter().any(|frame| frame.page.id() == id) {
             Some(Fault::Cycle)
         } else if self.path.len() >= DEPTH {
             Some(Fault::Depth)
-        } else if self.left == 0 || !self.take_shared() {
+        } else if self.pages_left == 0 || !self.take_from_shared_budget() {
             Some(Fault::Repeated)
         } else {
             None
         };
-        if let Some(fault) = wrong {
+        if let Some(fault) = fault {
             let reader = self.tx.reader();
             return Err(reader.corrupt(reader.offset(id), id, &fault));
         }
-        self.left -= 1;
+        self.pages_left -= 1;
         self.tx.tree_page(id)
     }
 
-    fn take_shared(&self) -> bool {
-        self.shared.as_ref().is_none_or(|shared| {
+    fn take_from_shared_budget(&self) -> bool {
+        self.shared_budget.as_ref().is_none_or(|shared_budget| {
             let less = |left: u64| left.checked_sub(1);
-            shared.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less).is_ok()
+            shared_budget.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less).is_ok()
         })
     }
 
-    /// From `page` down to a leaf. An empty branch ends the way there.
-    fn descend(&mut self, mut page: Page<'i>, side: Side<'_>) -> Result<(), Error> {
+    /// Descends from `page` to a leaf, or to an empty branch if the tree is corrupt.
+    fn descend(&mut self, mut page: Page<'i>, target: Target<'_>) -> Result<(), Error> {
         loop {
-            let index = match side {
-                Side::First => 0,
-                Side::Last => page.count().saturating_sub(1),
-                Side::Key(key) => self.search(&page, key)?,
+            let index = match target {
+                Target::First => 0,
+                Target::Last => page.count().saturating_sub(1),
+                Target::Key(key) => self.search(&page, key)?,
             };
             let (leaf, empty) = (page.is_leaf(), page.count() == 0);
             self.path.push(Frame { page, index });
@@ -282,7 +284,8 @@ impl<'i> Cursor<'i> {
         }
     }
 
-    /// In a leaf the first element not less than `key`; in a branch the child that may hold it.
+    /// Returns the index of the first element not less than `key` in a leaf, or of the child that
+    /// may contain `key` in a branch.
     fn search(&self, page: &Page<'i>, key: &[u8]) -> Result<usize, Error> {
         let (mut low, mut high) = (0, page.count());
         while low < high {

@@ -3,13 +3,14 @@
 //! ```text
 //!  Db ---- begin ----> WriteTx ---- commit ----> the next meta
 //!   |                     (one at a time: it borrows the Db)
-//!   +---- snapshot --> Snapshot, as many as wanted, each pinned to the last commit at its making
+//!  +---- snapshot --> Snapshot, any number, each pinned to the commit that was then current
 //! ```
-//! A snapshot reads the mapped file while later transactions are written beside it: copy-on-write
-//! leaves its pages alone until it is dropped (`alloc`). Invariants (docs/ARCHITECTURE.md):
-//! the file is
-//! never shortened; no page beyond the high-water mark of a snapshot's meta is read through it; a
-//! file that outgrows its map gets a new one, and the old map dies with its snapshots.
+//! A snapshot reads the mapped file while later transactions are written. Commits are
+//! copy-on-write, and `alloc` does not reuse a snapshot's pages until the snapshot is dropped.
+//!
+//! The file never shrinks, and a snapshot never reads past its own high-water mark. A file that
+//! outgrows its memory map gets a new map, and the old map is released with its last snapshot. See
+//! "Mapped files" in docs/ARCHITECTURE.md.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -19,13 +20,13 @@ use super::alloc::{Alloc, Bitmap, Readers};
 use super::bucket::{Bucket, Root};
 use super::commit;
 use super::meta::Meta;
-use super::node::{Bytes, Span, Tree};
+use super::node::{Arena, Span, Tree};
 use super::page::{Fault, PageHeader, Pgid};
 use super::reader::{Error, Reader};
 use super::tx::Tx;
 use crate::disk::{self, Fields, Handle, Lock, Open, Storage, Window, beside, parent_of};
 
-/// Bytes that a database is lengthened by beyond what it needs, as etcd runs bbolt.
+/// The extra bytes added each time the file grows. This matches etcd's use of bbolt.
 pub const HEADROOM: u64 = 16 << 20;
 
 /// Why a database could not be written.
@@ -42,16 +43,16 @@ pub enum WriteError {
     Key { file: PathBuf, length: usize },
     #[error("{}: a value must be at most {} bytes long, found {length} bytes", file.display(), MAX_VALUE_BYTES)]
     Value { file: PathBuf, length: usize },
-    /// A plain key was written where a bucket is, or the other way round.
+    /// A plain key was used as a bucket, or a bucket as a plain key.
     #[error("{}: key {key:02x?} is {found}, not {expected}", file.display())]
     Incompatible { file: PathBuf, key: Vec<u8>, expected: &'static str, found: &'static str },
-    /// The bulk writer was given a key that is not larger than the last.
+    /// A key passed to [`Bulk`](super::Bulk) does not sort after the previous key.
     #[error("{}: keys out of order: {key:02x?} after {last:02x?}", file.display())]
     Order { file: PathBuf, last: Vec<u8>, key: Vec<u8> },
 }
 
 impl WriteError {
-    /// The operation that failed, if one did.
+    /// Returns the underlying disk error, if there is one.
     pub fn disk(&self) -> Option<&disk::Error> {
         match self {
             Self::Disk(error) => Some(error),
@@ -65,16 +66,17 @@ impl WriteError {
 pub(super) const MAX_KEY_BYTES: usize = 32_768;
 pub(super) const MAX_VALUE_BYTES: usize = (1 << 31) - 2;
 
-/// How a database is opened for writing.
+/// Options for opening a database for writing.
 #[derive(Debug, Clone, Copy)]
 pub struct Options {
-    /// Make it if it is not there, with these permission bits.
+    /// If set, a missing database is created with these permission bits.
     pub create: Option<u32>,
-    /// Of a new database, in bytes.
+    /// The page size of a new database, in bytes.
     pub page_size: u32,
-    /// Bytes to add whenever the file has to grow.
+    /// The extra bytes to add each time the file grows.
     pub headroom: u64,
-    /// Address space to map ahead at least, in bytes; doubled whenever the file outgrows it.
+    /// The minimum address space to map, in bytes. The map at least doubles when the file outgrows
+    /// it.
     pub reserve: u64,
 }
 
@@ -84,57 +86,60 @@ impl Default for Options {
     }
 }
 
-/// A database that this process alone writes. Dropping it gives up its lock.
+/// A database opened for writing. It holds an exclusive lock on the file until it is dropped.
 pub struct Db {
     window: Arc<dyn Window>,
     state: State,
 }
 
-/// What a transaction changes.
+/// The part of a [`Db`] that a write transaction changes.
 #[derive(Debug)]
 pub(super) struct State {
     pub(super) handle: Arc<dyn Handle>,
-    /// Of the last commit.
+    /// The meta of the last commit.
     pub(super) meta: Meta,
     pub(super) alloc: Alloc,
     pub(super) readers: Arc<Readers>,
-    /// A write or a sync failed: what is on the disk is not known, so nothing more is written.
+    /// Set after a failed commit. The contents of the disk are then unknown, so no write is
+    /// allowed.
     pub(super) poisoned: bool,
-    /// The meta that counts is known to be on the disk.
-    settled: bool,
-    /// Of the file, in bytes.
+    /// Whether the current meta page is known to be durable.
+    meta_durable: bool,
+    /// The length of the file in bytes.
     pub(super) length: u64,
     pub(super) headroom: u64,
 }
 
 impl Db {
-    /// Opens a database and takes its lock, or makes an empty one.
+    /// Opens and locks a database. Creates it if [`Options::create`] is set.
     ///
     /// # Errors
-    /// [`disk::Error::Locked`] at once if another holds it; damage of any page that a tree reaches.
+    /// Returns [`disk::Error::Locked`] without waiting if the file is locked. Fails if any
+    /// reachable page is corrupt.
     pub fn open(storage: &dyn Storage, path: &Path, options: &Options) -> Result<Self, WriteError> {
         if let Some(mode) = options.create
             && !storage.exists(path)?
         {
-            // Whole before it has its name; etcd sweeps away what is called `db.tmp*`.
-            let unnamed = beside(path, ".tmp.new");
-            storage.remove_all(&unnamed)?;
-            let handle = storage.open(&unnamed, Open::New(mode))?;
+            // Initialize the file under a temporary name, so that a crash leaves no partial
+            // database. etcd removes files named `db.tmp*` when it starts.
+            let temporary = beside(path, ".tmp.new");
+            storage.remove_all(&temporary)?;
+            let handle = storage.open(&temporary, Open::New(mode))?;
             commit::create(&*handle, options.page_size)?;
             if !handle.try_lock(Lock::Database)? {
                 return Err(disk::Error::Locked { file: path.to_owned() }.into());
             }
-            storage.rename(&unnamed, path)?;
+            storage.rename(&temporary, path)?;
             storage.sync_dir(parent_of(path))?;
             let mut db = Self::of_handle(handle.named(path), options)?;
-            db.state.settled = true;
+            db.state.meta_durable = true;
             return Ok(db);
         }
         let handle = storage.open(path, Open::Write)?;
         if !handle.try_lock(Lock::Database)? {
             return Err(disk::Error::Locked { file: path.to_owned() }.into());
         }
-        // Whoever gave it its name may have ended before that was durable.
+        // The process that created or renamed the file may have crashed before this fsync.
         storage.sync_dir(parent_of(path))?;
         if options.create.is_some() && handle.length()? == 0 {
             commit::create(&*handle, options.page_size)?;
@@ -142,18 +147,18 @@ impl Db {
         Self::of_handle(handle, options)
     }
 
-    /// As [`Db::open`], of a file that is open and locked.
+    /// Like [`Db::open`], but for a file that is already open and locked.
     pub fn of_handle(handle: Arc<dyn Handle>, options: &Options) -> Result<Self, WriteError> {
         let length = handle.length()?;
-        let window = handle.window(reserve(length, options.reserve))?;
-        let (meta, alloc) = survey(&*window)?;
+        let window = handle.window(map_size(length, options.reserve))?;
+        let (meta, alloc) = scan_free_pages(&*window)?;
         let state = State {
             handle,
             meta,
             alloc,
             readers: Arc::default(),
             poisoned: false,
-            settled: false,
+            meta_durable: false,
             length,
             headroom: options.headroom,
         };
@@ -164,17 +169,18 @@ impl Db {
         self.state.handle.path()
     }
 
-    /// The meta of the last commit.
+    /// Returns the meta of the last commit.
     pub fn meta(&self) -> &Meta {
         &self.state.meta
     }
 
-    /// Free pages, and those that wait for readers.
+    /// Returns the numbers of free pages and of freed pages that readers may still see.
     pub fn free_pages(&self) -> (u64, u64) {
         self.state.alloc.counts()
     }
 
-    /// Bytes of the file, and of the pages in use, as etcd's `dbSize` and `dbSizeInUse`.
+    /// Returns the allocated and the used size in bytes, which etcd calls `dbSize` and
+    /// `dbSizeInUse`.
     pub fn sizes(&self) -> (u64, u64) {
         let (free, pending) = self.state.alloc.counts();
         let used = self.state.meta.hwm.0.saturating_sub(free + pending);
@@ -186,32 +192,34 @@ impl Db {
         self.state.poisoned
     }
 
-    /// A view of the last commit, for any thread, for as long as it is kept.
+    /// Returns a snapshot of the last commit. It can be sent to other threads.
     ///
     /// # Errors
-    /// The file has outgrown its map, and a larger one could not be had.
+    /// Fails if the file has outgrown its memory map and a larger map cannot be created.
     pub fn snapshot(&mut self) -> Result<Snapshot, disk::Error> {
-        self.show_growth()?;
+        self.extend_map()?;
         let (readers, meta) = (Arc::clone(&self.state.readers), self.state.meta);
         readers.enter(meta.txid);
         let window = Arc::clone(&self.window);
-        Ok(Snapshot { window, meta, readers, first: OnceLock::new() })
+        Ok(Snapshot { window, meta, readers, cached_bucket: OnceLock::new() })
     }
 
-    /// Lets the window show what commits have added to the file.
-    fn show_growth(&mut self) -> Result<(), disk::Error> {
-        let shown = self.window.len();
-        if self.state.length > shown && self.window.extend()? < self.state.length {
-            let reserve = reserve(self.state.length, shown.saturating_mul(2));
+    /// Extends or replaces the memory map, so that it covers the whole file.
+    fn extend_map(&mut self) -> Result<(), disk::Error> {
+        let mapped = self.window.len();
+        if self.state.length > mapped && self.window.extend()? < self.state.length {
+            let reserve = map_size(self.state.length, mapped.saturating_mul(2));
             self.window = self.state.handle.window(reserve)?;
         }
         Ok(())
     }
 
-    /// Writes the meta page that counts once more, as it is, and syncs it. Whoever wrote it may have
-    /// ended before its sync, or that may have failed: then the system shows it and the disk has the one
-    /// before, whose pages the next commit would take.
-    fn settle(&mut self) -> Result<(), disk::Error> {
+    /// Rewrites the current meta page unchanged, and syncs it.
+    ///
+    /// The previous writer may have crashed before its fsync, or the fsync may have failed. The
+    /// page cache then holds the new meta while the disk holds the old one. Without this step, the
+    /// next commit could overwrite pages that the meta on disk still refers to.
+    fn sync_current_meta(&mut self) -> Result<(), disk::Error> {
         let page_size = self.state.meta.page_size;
         for slot in 0..2 {
             let at = slot * u64::from(page_size);
@@ -223,45 +231,48 @@ impl Db {
             }
         }
         self.state.handle.sync_data()?;
-        self.state.settled = true;
+        self.state.meta_durable = true;
         Ok(())
     }
 
-    /// Begins the next transaction. Dropped without a commit it leaves no trace.
+    /// Begins a write transaction. Dropping it without a commit discards its changes.
     pub fn begin(&mut self) -> Result<WriteTx<'_>, WriteError> {
         if self.state.poisoned {
             return Err(WriteError::Poisoned { file: self.path().to_owned() });
         }
-        if !self.state.settled {
-            self.settle()?;
+        if !self.state.meta_durable {
+            self.sync_current_meta()?;
         }
-        self.show_growth()?;
+        self.extend_map()?;
         self.state.alloc.release(&self.state.readers.txids());
         let tx = Tx::pinned(&*self.window, self.state.meta);
-        let mut bytes = Bytes::new(tx);
+        let mut bytes = Arena::new(tx);
         let root = Tree::open(&mut bytes, Root::Page(self.state.meta.root), 0.5)?;
         Ok(WriteTx { state: &mut self.state, bytes, root, buckets: Vec::new() })
     }
 }
 
-/// Address space to map: enough for the file to double, or `least`.
-fn reserve(length: u64, least: u64) -> u64 {
-    length.saturating_mul(2).max(least).min(isize::MAX.unsigned_abs() as u64)
+/// Returns the address space to map: twice the file's length, and at least `minimum`.
+fn map_size(length: u64, minimum: u64) -> u64 {
+    length.saturating_mul(2).max(minimum).min(isize::MAX.unsigned_abs() as u64)
 }
 
-/// A tree yet to be walked, and between which keys all of its own lie.
+/// A subtree that has yet to be scanned, with the bounds on its keys.
 struct Subtree {
     root: Pgid,
     from: Vec<u8>,
     until: Option<Vec<u8>>,
 }
 
-/// Walks every tree of the current meta: that meta, and which pages no tree reaches.
+/// Scans every tree to find the free pages. Returns the current meta and an allocator.
 ///
-/// A stored freelist is not believed: what it calls free and a tree reaches would be overwritten.
-/// Its own pages count as used; the first commit frees them, and stores no other, as etcd's does.
-/// As bbolt when it does the same: keys that are out of order are damage, as searches would miss some.
-fn survey(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError> {
+/// The contents of a stored freelist are ignored, because a wrong entry would let a commit
+/// overwrite live data. The freelist's own pages count as used. The first commit frees them and,
+/// like etcd, stores no new freelist.
+///
+/// Keys that are out of order are an error, because lookups would miss some of them. bbolt also
+/// rejects them when it rebuilds its freelist.
+fn scan_free_pages(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError> {
     let reader = Reader::open(image)?;
     let tx = reader.tx();
     let meta = *tx.meta();
@@ -308,8 +319,8 @@ fn survey(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError> {
                 todo.push(Subtree { root: element.child, from: element.key.to_vec(), until });
                 element.key
             };
-            let follows = if index == 0 { before <= key } else { before < key };
-            if !follows || until.as_ref().is_some_and(|until| key >= &until[..]) {
+            let in_order = if index == 0 { before <= key } else { before < key };
+            if !in_order || until.as_ref().is_some_and(|until| key >= &until[..]) {
                 return Err(fault(Fault::Order { element: index }).into());
             }
             before = key;
@@ -318,27 +329,27 @@ fn survey(image: &dyn disk::Image) -> Result<(Meta, Alloc), WriteError> {
     Ok((meta, Alloc::rebuild(meta.hwm.0, &used)))
 }
 
-/// What one commit shows, pinned.
+/// A read-only view of one commit. Its pages are not reused until it is dropped.
 pub struct Snapshot {
     window: Arc<dyn Window>,
     meta: Meta,
     readers: Arc<Readers>,
-    /// The bucket that was asked for first: its name, where its tree begins, and its sequence.
-    first: OnceLock<(Box<[u8]>, Pgid, u64)>,
+    /// Caches the name, root page and sequence of the first non-inline bucket that was looked up.
+    cached_bucket: OnceLock<(Box<[u8]>, Pgid, u64)>,
 }
 
 impl Snapshot {
-    /// Its trees, to read.
+    /// Returns a read transaction on this snapshot.
     pub fn tx(&self) -> Tx<'_> {
         Tx::pinned(&*self.window, self.meta)
     }
 
-    /// The top-level bucket of that name. The one that is asked for first is looked for once.
+    /// Returns the top-level bucket called `name`. The first non-inline bucket found is cached.
     ///
     /// # Errors
-    /// As [`Tx::bucket`].
+    /// Fails if the root tree cannot be read.
     pub fn bucket(&self, name: &[u8]) -> Result<Option<Bucket<'_>>, Error> {
-        if let Some((first, root, sequence)) = self.first.get()
+        if let Some((first, root, sequence)) = self.cached_bucket.get()
             && **first == *name
         {
             return Ok(Some(Bucket::new(self.tx(), Root::Page(*root), *sequence)));
@@ -347,7 +358,7 @@ impl Snapshot {
         if let Some(bucket) = &found
             && let Root::Page(root) = bucket.root()
         {
-            let _another_was_first = self.first.set((name.into(), *root, bucket.sequence()));
+            let _already_cached = self.cached_bucket.set((name.into(), *root, bucket.sequence()));
         }
         Ok(found)
     }
@@ -356,29 +367,30 @@ impl Snapshot {
         &self.meta
     }
 
-    /// How many snapshots of the file there are, this one among them.
+    /// Returns the number of open snapshots of the database, including this one.
     pub fn open(&self) -> usize {
         self.readers.count()
     }
 
-    /// The two meta pages that make a file of this snapshot, with [`Snapshot::image`] from page 2 on:
-    /// its own, and the one before it.
+    /// Returns the two meta pages for a copy of this snapshot. The rest of the copy comes from
+    /// [`Snapshot::image`], starting at page 2.
     pub fn meta_pages(&self) -> [Vec<u8>; 2] {
         [0, 1].map(|id| {
             let mut meta = self.meta;
-            // As bbolt writes a copy: the other meta's tree is the same, and counts less.
+            // As in a copy made by bbolt, the other meta has the same tree and a lower txid.
             meta.txid = self.meta.txid.saturating_sub(u64::from(id != self.meta.txid % 2));
             meta.seal();
             super::commit::meta_page(&meta, id)
         })
     }
 
-    /// After a walk over all of it: its pages need not count as memory of this process any longer.
+    /// Releases the mapped pages from this process's resident memory. Call this after a full scan.
     pub fn forget(&self) {
         self.window.forget(0, self.window.len());
     }
 
-    /// The bytes behind it: whole pages up to `meta().hwm`; the two meta pages may be later ones.
+    /// Returns the underlying file. It has every page below `meta().hwm`, but its meta pages may
+    /// belong to later commits.
     pub fn image(&self) -> &dyn disk::Image {
         &*self.window
     }
@@ -403,31 +415,31 @@ impl Drop for Snapshot {
     }
 }
 
-/// A bucket of a [`WriteTx`].
+/// Identifies a bucket within one [`WriteTx`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct BucketId(usize);
 
 #[derive(Debug)]
-pub(super) struct Opened {
+pub(super) struct OpenBucket {
     pub(super) name: Vec<u8>,
     pub(super) sequence: u64,
     pub(super) tree: Tree,
 }
 
-/// The transaction that is being written.
+/// A write transaction.
 #[derive(Debug)]
 pub struct WriteTx<'d> {
     pub(super) state: &'d mut State,
-    pub(super) bytes: Bytes<'d>,
+    pub(super) bytes: Arena<'d>,
     pub(super) root: Tree,
-    pub(super) buckets: Vec<Opened>,
+    pub(super) buckets: Vec<OpenBucket>,
 }
 
-/// How full pages are made when they are cut, if nothing else is said.
-const FILL: f64 = 0.5;
+/// The default fraction of a page that is filled when a node is split.
+const DEFAULT_FILL: f64 = 0.5;
 
 impl<'a> WriteTx<'a> {
-    /// The txid of the commit.
+    /// Returns the txid that this transaction will commit as.
     pub fn txid(&self) -> u64 {
         self.state.meta.txid.wrapping_add(1)
     }
@@ -436,7 +448,7 @@ impl<'a> WriteTx<'a> {
         self.state.handle.path().to_owned()
     }
 
-    /// The top-level bucket of that name.
+    /// Opens the top-level bucket called `name`.
     pub fn bucket(&mut self, name: &[u8]) -> Result<Option<BucketId>, WriteError> {
         if let Some(at) = self.buckets.iter().position(|bucket| bucket.name == name) {
             return Ok(Some(BucketId(at)));
@@ -447,29 +459,33 @@ impl<'a> WriteTx<'a> {
         }
         let Some(bucket) = self.bytes.tx().bucket(name)? else { return Ok(None) };
         let sequence = bucket.sequence();
-        let tree = Tree::open(&mut self.bytes, bucket.root().clone(), FILL)?;
-        self.buckets.push(Opened { name: name.to_vec(), sequence, tree });
+        let tree = Tree::open(&mut self.bytes, bucket.root().clone(), DEFAULT_FILL)?;
+        self.buckets.push(OpenBucket { name: name.to_vec(), sequence, tree });
         Ok(Some(BucketId(self.buckets.len() - 1)))
     }
 
-    /// As [`WriteTx::bucket`]; made if it is not there.
+    /// Opens the top-level bucket called `name`, and creates it if it does not exist.
     pub fn bucket_or_create(&mut self, name: &[u8]) -> Result<BucketId, WriteError> {
         if let Some(id) = self.bucket(name)? {
             return Ok(id);
         }
-        self.fits(name, &[])?;
-        self.buckets.push(Opened { name: name.to_vec(), sequence: 0, tree: Tree::empty(FILL) });
+        self.check_lengths(name, &[])?;
+        self.buckets.push(OpenBucket {
+            name: name.to_vec(),
+            sequence: 0,
+            tree: Tree::empty(DEFAULT_FILL),
+        });
         Ok(BucketId(self.buckets.len() - 1))
     }
 
-    /// How full the pages of a bucket are made: 0.1 to 1; 0.5 unless said.
+    /// Sets how full a bucket's pages are after a split, from 0.1 to 1. The default is 0.5.
     pub fn set_fill(&mut self, bucket: BucketId, fill: f64) {
         if let Some(opened) = self.buckets.get_mut(bucket.0) {
             opened.tree.set_fill(fill);
         }
     }
 
-    fn fits(&self, key: &[u8], value: &[u8]) -> Result<(), WriteError> {
+    fn check_lengths(&self, key: &[u8], value: &[u8]) -> Result<(), WriteError> {
         if key.is_empty() || key.len() > MAX_KEY_BYTES {
             return Err(WriteError::Key { file: self.file(), length: key.len() });
         }
@@ -485,25 +501,25 @@ impl<'a> WriteTx<'a> {
 
     /// Sets a key.
     pub fn put(&mut self, bucket: BucketId, key: &[u8], value: &[u8]) -> Result<(), WriteError> {
-        self.fits(key, value)?;
-        let value = self.bytes.keep(value);
-        self.put_kept(bucket, key, value)
+        self.check_lengths(key, value)?;
+        let value = self.bytes.store_copy(value);
+        self.put_span(bucket, key, value)
     }
 
-    /// The same, without a copy of the value.
+    /// Sets a key, and borrows the value instead of copying it.
     pub fn put_lent(
         &mut self,
         bucket: BucketId,
         key: &[u8],
         value: &'a [u8],
     ) -> Result<(), WriteError> {
-        self.fits(key, value)?;
-        let value = self.bytes.lend(value);
-        self.put_kept(bucket, key, value)
+        self.check_lengths(key, value)?;
+        let value = self.bytes.store_borrowed(value);
+        self.put_span(bucket, key, value)
     }
 
-    fn put_kept(&mut self, bucket: BucketId, key: &[u8], value: Span) -> Result<(), WriteError> {
-        let key = self.bytes.keep(key);
+    fn put_span(&mut self, bucket: BucketId, key: &[u8], value: Span) -> Result<(), WriteError> {
+        let key = self.bytes.store_copy(key);
         let opened = self.buckets.get_mut(bucket.0).expect("an id of this transaction");
         if opened.tree.put(&mut self.bytes, key, value, 0)? {
             return Ok(());
@@ -512,7 +528,7 @@ impl<'a> WriteTx<'a> {
         Err(self.incompatible(&key, "a plain key", "a bucket"))
     }
 
-    /// Removes a key; whether it was there.
+    /// Removes a key, and returns whether it existed.
     pub fn delete(&mut self, bucket: BucketId, key: &[u8]) -> Result<bool, WriteError> {
         let opened = self.buckets.get_mut(bucket.0).expect("an id of this transaction");
         if let Some((flags, _)) = opened.tree.get(&mut self.bytes, key)?
@@ -523,21 +539,24 @@ impl<'a> WriteTx<'a> {
         Ok(opened.tree.delete(&mut self.bytes, key)?)
     }
 
-    /// The value of a key, with what this transaction has changed.
+    /// Returns the value of a key, including this transaction's changes.
     pub fn get(&mut self, bucket: BucketId, key: &[u8]) -> Result<Option<Vec<u8>>, WriteError> {
         let opened = self.buckets.get_mut(bucket.0).expect("an id of this transaction");
         let found = opened.tree.get(&mut self.bytes, key)?;
         Ok(found.map(|(_, value)| self.bytes.get(value).to_vec()))
     }
 
-    /// Every key of a bucket, in order. Loads the bucket's pages: for small ones.
+    /// Returns every key of a bucket in order. This loads the whole bucket, so use it only for
+    /// small ones.
     pub fn keys(&mut self, bucket: BucketId) -> Result<Vec<Vec<u8>>, WriteError> {
         let opened = self.buckets.get_mut(bucket.0).expect("an id of this transaction");
         let found = opened.tree.keys(&mut self.bytes)?;
         Ok(found.into_iter().map(|key| self.bytes.get(key).to_vec()).collect())
     }
 
-    /// Makes it durable: data pages, sync, meta page, sync. After an error the [`Db`] writes no more.
+    /// Writes and syncs the data pages, and then the meta page.
+    ///
+    /// After an error, the [`Db`] rejects all further writes.
     pub fn commit(self) -> Result<Meta, WriteError> {
         commit::commit(self)
     }

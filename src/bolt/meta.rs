@@ -14,8 +14,8 @@
 //!   64  txid      u64   a commit of txid t writes page t mod 2
 //!   72  checksum  u64   FNV-1a of bytes 16..72
 //! ```
-//! Invariant: of two valid metas the one with the higher txid counts; a commit writes its pages,
-//! syncs, and only then its meta, so the other meta's tree is whole while this one is written.
+//! The valid meta with the higher txid is current. A commit syncs its data pages before it writes
+//! its meta page, so the other meta's tree stays intact throughout.
 
 use std::fmt;
 
@@ -34,17 +34,17 @@ pub struct Meta {
     pub flags: u32,
     pub root: Pgid,
     pub sequence: u64,
-    /// As stored; see [`Meta::freelist_page`].
+    /// The raw field. See [`Meta::freelist_page`].
     pub freelist: Pgid,
     pub hwm: Pgid,
     pub txid: u64,
     pub checksum: u64,
 }
 
-/// Why a meta page does not count. Looked for in this order.
+/// The reason that a meta page is invalid. The checks run in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MetaFault {
-    /// The file ends before it.
+    /// The file ends before the end of the meta.
     Missing,
     Magic {
         found: u32,
@@ -56,7 +56,7 @@ pub enum MetaFault {
         expected: u64,
         found: u64,
     },
-    /// The checksum is right, but no page has this size.
+    /// The checksum matches, but the page size is invalid.
     PageSize {
         found: u32,
     },
@@ -79,14 +79,14 @@ impl fmt::Display for MetaFault {
 }
 
 impl MetaFault {
-    /// Where in the meta page.
+    /// Returns the offset of the fault within the meta page.
     pub fn byte(&self) -> u64 {
         match self {
             Self::Missing => 0,
             Self::Magic { .. } => 16,
             Self::Version { .. } => 20,
             Self::PageSize { .. } => 24,
-            // The first byte that differs: of a flipped bit the very one.
+            // Report the first byte that differs, which locates a bit flip in the checksum.
             Self::Checksum { expected, found } => {
                 72 + u64::from((expected ^ found).trailing_zeros().min(63)) / 8
             }
@@ -95,12 +95,12 @@ impl MetaFault {
 }
 
 impl Meta {
-    /// Bytes of a meta with its page header.
+    /// The size of a meta in bytes, including its page header.
     pub const SIZE: usize = PageHeader::SIZE + 64;
-    /// The freelist's page of a file that stores none, as etcd's do.
+    /// The value of `freelist` in a file that stores no freelist, which is etcd's default.
     pub const NO_FREELIST: Pgid = Pgid(u64::MAX);
 
-    /// The fields behind the page header, whatever they say.
+    /// Decodes the fields after the page header, without validating them.
     pub fn decode(f: &mut Fields<'_>) -> Result<Self, Short> {
         Ok(Self {
             magic: f.u32_le()?,
@@ -126,14 +126,14 @@ impl Meta {
         }
     }
 
-    /// Sets the checksum to what the other fields want.
+    /// Computes the checksum from the other fields, and stores it.
     pub fn seal(&mut self) {
         let mut bytes = Vec::with_capacity(64);
         self.encode(&mut bytes);
         self.checksum = fnv1a(bytes.get(..56).unwrap_or_default());
     }
 
-    /// The meta of a page whose first bytes these are, if it counts.
+    /// Decodes and validates the meta at the start of `page`.
     pub fn read(page: &[u8]) -> Result<Self, MetaFault> {
         let Some(body) = page.get(PageHeader::SIZE..) else { return Err(MetaFault::Missing) };
         let meta = Self::decode(&mut Fields::new(body)).map_err(|_| MetaFault::Missing)?;
@@ -147,20 +147,20 @@ impl Meta {
         if meta.checksum != expected {
             return Err(MetaFault::Checksum { expected, found: meta.checksum });
         }
-        // bbolt does not look, and divides by it.
+        // bbolt omits this check, but the page size is used as a divisor.
         if !meta.page_size.is_power_of_two() || !(512..=1 << 24).contains(&meta.page_size) {
             return Err(MetaFault::PageSize { found: meta.page_size });
         }
         Ok(meta)
     }
 
-    /// The page of the freelist, if one is stored.
+    /// Returns the freelist page, if the file stores a freelist.
     pub fn freelist_page(&self) -> Option<Pgid> {
         (self.freelist != Self::NO_FREELIST).then_some(self.freelist)
     }
 }
 
-/// FNV-1a, 64 bits.
+/// Computes the 64-bit FNV-1a hash.
 pub(super) fn fnv1a(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)
@@ -171,7 +171,7 @@ pub(super) fn fnv1a(bytes: &[u8]) -> u64 {
 mod tests {
     use super::*;
 
-    /// Page 0 of a directory of etcd 3.4.23 after 8 commits.
+    /// The start of page 0 of a database that etcd 3.4.23 wrote, after 8 commits.
     const REAL: [u8; 80] = [
         0, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0xed, 0xda, 0x0c, 0xed, 2, 0, 0, 0, 0,
         0x10, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255,
@@ -180,7 +180,7 @@ mod tests {
     ];
 
     #[test]
-    fn the_drawing_holds() {
+    fn real_meta_page_round_trips() {
         let meta = Meta::read(&REAL).unwrap();
         assert_eq!((meta.root, meta.hwm, meta.txid), (Pgid(2), Pgid(5), 8));
         assert_eq!((meta.page_size, meta.freelist_page()), (4096, None));
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn every_flipped_bit_is_noticed() {
+    fn every_bit_flip_is_detected() {
         for at in PageHeader::SIZE..Meta::SIZE {
             for bit in 0..8 {
                 let mut bytes = REAL;
@@ -207,11 +207,11 @@ mod tests {
     }
 
     #[test]
-    fn a_page_size_of_zero_is_refused_though_the_checksum_is_right() {
+    fn zero_page_size_is_rejected_despite_a_valid_checksum() {
         let mut bytes = REAL;
         bytes[24..28].copy_from_slice(&[0; 4]);
-        let sum = fnv1a(&bytes[16..72]);
-        bytes[72..].copy_from_slice(&sum.to_le_bytes());
+        let checksum = fnv1a(&bytes[16..72]);
+        bytes[72..].copy_from_slice(&checksum.to_le_bytes());
         assert_eq!(Meta::read(&bytes), Err(MetaFault::PageSize { found: 0 }));
     }
 }

@@ -15,7 +15,8 @@
 //! accept any bytes, and report corruption as an error with its offset. [`check`] lists all
 //! structural damage in a file.
 //!
-//! To write, use [`Db`] for transactions, or [`Bulk`] to build a new file from sorted keys.
+//! The writer (`Db` for transactions, and `Bulk` for building a file from sorted keys) is internal
+//! to etcdkit, and is hidden from this documentation.
 //!
 //! # Examples
 //!
@@ -51,8 +52,10 @@ pub(crate) mod trailer;
 mod tx;
 
 pub use bucket::{Bucket, Parts, Root};
-pub use bulk::{Bulk, WALKED};
+#[doc(hidden)]
+pub use bulk::{Bulk, SCAN_RELEASE_BYTES, SCAN_RELEASE_BYTES as WALKED};
 pub use cursor::{Cursor, Entry};
+#[doc(hidden)]
 pub use db::{BucketId, Db, HEADROOM, Options, Snapshot, WriteError, WriteTx};
 pub use meta::{Meta, MetaFault};
 pub(crate) use page::with_leaf_element;

@@ -19,7 +19,7 @@ use super::reader::Error;
 const PREFETCH_BYTES: usize = 1024;
 const CACHE_LINE: usize = 64;
 
-/// Keys in order, each with its position in the request.
+/// Sorted keys, each with its index in the request.
 type Sorted<'k> = &'k [(&'k [u8], usize)];
 
 /// Adjacent sorted keys that lead to the same page.
@@ -36,7 +36,7 @@ impl<'i> Bucket<'i> {
     /// `None` only means that a value could not be borrowed. Call [`Bucket::get`] to learn whether
     /// that key is absent or the file is damaged.
     pub fn lend<K: AsRef<[u8]>>(&self, keys: &[K]) -> Vec<Option<&'i [u8]>> {
-        // A fault on the way is told to whoever then asks for that key.
+        // Ignore errors here. The caller gets them when it retries the key with `get`.
         let mut values = self.lend_all(keys).unwrap_or_default();
         values.resize(keys.len(), None);
         values
@@ -138,7 +138,7 @@ fn value_near<'i>(page: &Page<'i>, guess: &mut usize, key: &[u8]) -> Option<&'i 
     if page.is_leaf() && flags & 1 == 0 { bytes.get(start..end) } else { None }
 }
 
-/// As `binary_search` among the keys of a page, from a guess on in steps that grow.
+/// Searches a page like `binary_search`, but starts at `guess` and doubles the step each time.
 fn gallop(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<Result<usize, usize>, Fault> {
     let (mut low, mut high, mut at, mut step) = (0, page.count(), guess, 1);
     while low < high {
@@ -156,14 +156,14 @@ fn gallop(page: &Page<'_>, guess: usize, key: &[u8]) -> Result<Result<usize, usi
     Ok(Err(low))
 }
 
-/// About how far a key is on the way from one to another, in parts of 65,536.
+/// The approximate position of a key between two other keys, in units of 1/65,536.
 #[derive(Debug, Clone, Copy, Default)]
 struct Fraction(u16);
 
 impl Fraction {
     fn between(from: &[u8], key: &[u8], to: &[u8]) -> Self {
         let common = from.iter().zip(to).take_while(|(one, other)| one == other).count();
-        // The eight bytes from where the two differ.
+        // Interpolate on the eight bytes after the common prefix of the bounds.
         let number = |key: &[u8]| {
             let bytes = key.get(common..).unwrap_or_default();
             if let Some(eight) = bytes.first_chunk() {
@@ -174,14 +174,14 @@ impl Fraction {
             u64::from_be_bytes(eight)
         };
         let (from, key, to) = (number(from), number(key), number(to));
-        let (way, whole) = (key.saturating_sub(from), to.saturating_sub(from).max(1));
-        // Of both as many bits as leave room for the product.
-        let beyond = 16_u32.saturating_sub(whole.leading_zeros());
-        let parts = ((way.min(whole) >> beyond) << 16) / (whole >> beyond);
+        let (distance, range) = (key.saturating_sub(from), to.saturating_sub(from).max(1));
+        // Drop low bits from both values, so that the shift by 16 cannot overflow.
+        let excess_bits = 16_u32.saturating_sub(range.leading_zeros());
+        let parts = ((distance.min(range) >> excess_bits) << 16) / (range >> excess_bits);
         Self(u16::try_from(parts).unwrap_or(u16::MAX))
     }
 
-    /// Of so many places, the one that lies there.
+    /// Returns the index at this position among `count` elements.
     fn of(self, count: usize) -> usize {
         (usize::from(self.0) * count + (1 << 15)) >> 16
     }

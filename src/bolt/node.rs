@@ -1,26 +1,24 @@
-//! Pages while they are changed: nodes, and how they split, merge and become pages again.
+//! Nodes, the in-memory form of the pages that a write transaction changes.
 //!
 //! ```text
-//!  Bytes       where every key and value of a transaction lies: page images as they were read, and
-//!              chunks for what was put
-//!  Node        the elements of one page; each points into Bytes, a branch's also at a loaded child
+//!  Bytes       stores the transaction's keys and values: loaded pages, and chunks of new data
+//!  Node        the elements of one page; each refers to Bytes, and in a branch also to a child
 //!  Tree        the loaded nodes of one bucket
 //!
-//!  put, delete   loads the way down, changes the leaf, marks the way as changed
-//!  rebalance     joins what deletes have left too small, from the leaves up
-//!  spill         cuts what is too large, gives each part new pages, tells the parent, from the leaves up
+//!  put, delete   load the path to the leaf, change the leaf, and mark the path as changed
+//!  rebalance     merges the nodes that deletes made too small, from the leaves up
+//!  spill         splits oversized nodes and encodes changed nodes as new pages, from the leaves up
 //! ```
-//! As bbolt does: a page is cut only if it has more than 4 elements and does
-//! not fit; before the first element, third or later, that would pass the fill threshold, with at
-//! least two left for the right part. A leaf below half of the threshold, or without elements, is
-//! joined with the sibling on the left, the first with that on the right.
+//! The rules are bbolt's. A node is split only if it has more than 4 elements and does not fit in a
+//! page. The split comes before the first element that would pass the fill threshold, and leaves at
+//! least two elements on each side. A node that shrinks to half the threshold is merged with its
+//! left sibling, or with its right sibling if it is the first child.
 //!
-//! Invariant: within a transaction nodes and chunks are added and never removed, so an index of
-//! either stays good.
+//! Nodes and chunks are never removed during a transaction, so their indices stay valid.
 
 #![expect(
     clippy::indexing_slicing,
-    reason = "indices of nodes and chunks are this file's own and never go stale; element ranges \
+    reason = "node and chunk indices are private to this file and stay valid; element ranges \
               were checked against their page when it was loaded"
 )]
 
@@ -32,16 +30,15 @@ use super::page::{Fault, Kind, Page, PageHeader, Pgid};
 use super::reader::Error;
 use super::tx::Tx;
 
-/// Bytes of a chunk that takes what is put; a larger value gets one of its own.
+/// The size of a chunk for new keys and values. A larger value gets its own chunk.
 const CHUNK: usize = 256 * 1024;
 
-/// As bbolt: fewer elements are never cut apart.
+/// The minimum number of elements on each side of a split, as in bbolt.
 const MIN_KEYS: usize = 2;
 
-/// More levels than a tree of 2^64 keys has.
 const DEPTH: usize = super::cursor::DEPTH;
 
-/// Some bytes of [`Bytes`].
+/// A reference to a key or value in [`Arena`].
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Span {
     chunk: u32,
@@ -49,16 +46,16 @@ pub(super) struct Span {
     length: u32,
 }
 
-/// Where the keys and values of a transaction lie.
+/// The storage for a transaction's keys and values.
 #[derive(Debug)]
-pub(super) struct Bytes<'a> {
+pub(super) struct Arena<'a> {
     tx: Tx<'a>,
     chunks: Vec<Cow<'a, [u8]>>,
-    /// The chunk that takes the next bytes.
+    /// The chunk that new data is appended to.
     open: Option<u32>,
 }
 
-impl<'a> Bytes<'a> {
+impl<'a> Arena<'a> {
     pub(super) fn new(tx: Tx<'a>) -> Self {
         Self { tx, chunks: Vec::new(), open: None }
     }
@@ -76,15 +73,15 @@ impl<'a> Bytes<'a> {
         u32::try_from(self.chunks.len() - 1).expect("fewer chunks than 2^32 fit memory")
     }
 
-    /// Keeps what outlives the transaction where it is.
-    pub(super) fn lend(&mut self, bytes: &'a [u8]) -> Span {
-        let length = u32::try_from(bytes.len()).expect("`put` has refused longer values");
+    /// Stores a reference to `bytes`, without copying them.
+    pub(super) fn store_borrowed(&mut self, bytes: &'a [u8]) -> Span {
+        let length = u32::try_from(bytes.len()).expect("`put` rejects longer values");
         Span { chunk: self.push(Cow::Borrowed(bytes)), at: 0, length }
     }
 
-    /// Keeps a copy.
-    pub(super) fn keep(&mut self, bytes: &[u8]) -> Span {
-        let length = u32::try_from(bytes.len()).expect("`put` has refused longer values");
+    /// Stores a copy of `bytes`.
+    pub(super) fn store_copy(&mut self, bytes: &[u8]) -> Span {
+        let length = u32::try_from(bytes.len()).expect("`put` rejects longer values");
         let chunk = match self.open {
             Some(open) if self.chunks[open as usize].len() + bytes.len() <= CHUNK => open,
             _ => {
@@ -94,7 +91,7 @@ impl<'a> Bytes<'a> {
             }
         };
         let Cow::Owned(into) = &mut self.chunks[chunk as usize] else {
-            unreachable!("the open chunk is always our own")
+            unreachable!("the open chunk is always owned")
         };
         let at = u32::try_from(into.len()).expect("a chunk is smaller than 2^32");
         into.extend_from_slice(bytes);
@@ -106,7 +103,7 @@ impl<'a> Bytes<'a> {
         &self.chunks[span.chunk as usize][at..at + span.length as usize]
     }
 
-    /// The elements of a page, pointing into it.
+    /// Stores a page, and returns its elements as references into it.
     fn load(&mut self, page: Page<'a>) -> Result<Vec<Item>, Error> {
         let chunk = u32::try_from(self.chunks.len()).expect("fewer chunks than 2^32 fit memory");
         let narrow = |at: usize| u32::try_from(at).ok();
@@ -114,7 +111,7 @@ impl<'a> Bytes<'a> {
         let fault = |page: &Page<'_>, fault| self.tx.fault(page, &fault);
         for index in 0..page.count() {
             let item = if page.is_leaf() {
-                let range = page.leaf_range(index).map_err(|wrong| fault(&page, wrong))?;
+                let range = page.leaf_range(index).map_err(|cause| fault(&page, cause))?;
                 let (flags, start, middle, end) = range;
                 let (Some(at), Some(middle), Some(end)) =
                     (narrow(start), narrow(middle), narrow(end))
@@ -123,16 +120,23 @@ impl<'a> Bytes<'a> {
                 };
                 let key = Span { chunk, at, length: middle - at };
                 let value = Span { chunk, at: middle, length: end - middle };
-                Item { key, value, flags, page: Pgid(0), node: NONE }
+                Item { key, value, flags, page: Pgid(0), node: NOT_LOADED }
             } else {
-                let element = page.branch(index).map_err(|wrong| fault(&page, wrong))?;
-                // The key is a part of the page: its place is the difference of the two.
+                let element = page.branch(index).map_err(|cause| fault(&page, cause))?;
+                // The key is a subslice of the page, so the difference of the pointers is its
+                // offset.
                 let at = element.key.as_ptr() as usize - page.bytes().as_ptr() as usize;
                 let (Some(at), Some(length)) = (narrow(at), narrow(element.key.len())) else {
                     return Err(fault(&page, Fault::Depth));
                 };
                 let key = Span { chunk, at, length };
-                Item { key, value: Span::default(), flags: 0, page: element.child, node: NONE }
+                Item {
+                    key,
+                    value: Span::default(),
+                    flags: 0,
+                    page: element.child,
+                    node: NOT_LOADED,
+                }
             };
             items.push(item);
         }
@@ -141,28 +145,28 @@ impl<'a> Bytes<'a> {
     }
 }
 
-const NONE: u32 = u32::MAX;
+const NOT_LOADED: u32 = u32::MAX;
 
-/// One element.
+/// An element of a node.
 #[derive(Debug, Clone, Copy)]
 struct Item {
     key: Span,
     value: Span,
     flags: u32,
-    /// Of a branch: the child's page.
+    /// In a branch, the child's page.
     page: Pgid,
-    /// Of a branch: the child's node, if it is loaded.
+    /// In a branch, the child's node, or `NOT_LOADED`.
     node: u32,
 }
 
 #[derive(Debug)]
 struct Node {
     leaf: bool,
-    /// Its page on the disk, to be freed when it gets a new one.
+    /// The pages that the node was loaded from. They are freed when the node is rewritten.
     from: Option<Run>,
     items: Vec<Item>,
     changed: bool,
-    /// A delete went through it.
+    /// Whether the node has lost an element, and may need to be merged.
     unbalanced: bool,
 }
 
@@ -180,24 +184,25 @@ fn size_of_items(items: &[Item]) -> usize {
     PageHeader::SIZE + items.iter().map(size_of).sum::<usize>()
 }
 
-/// What a bucket becomes at commit.
+/// The root of a bucket after it has been spilled.
 #[derive(Debug)]
 pub(super) enum Spilled {
     Page(Pgid),
-    /// The image of its one leaf, for the value that names the bucket.
+    /// The encoded leaf of an inline bucket, to be stored in the bucket's value.
     Inline(Vec<u8>),
 }
 
-/// Page images made by a commit, in the order they were made.
+/// The encoded pages that a commit will write.
 #[derive(Debug, Default)]
 pub(super) struct Dirty {
-    /// One long list would be copied, and the memory of its shorter ones lie about, as it grows.
+    /// The page contents. A single buffer would be copied each time it grew, and would fragment the
+    /// heap.
     pub(super) chunks: Vec<Vec<u8>>,
-    /// In the order of their places in the chunks.
+    /// The location of each page in `chunks`.
     pub(super) pages: Vec<DirtyPage>,
 }
 
-/// One of them: its id, its chunk, and where its image starts and ends there.
+/// A page ID, and the location of the page's contents in [`Dirty`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct DirtyPage {
     pub(super) id: u64,
@@ -207,10 +212,10 @@ pub(super) struct DirtyPage {
 }
 
 impl Dirty {
-    /// Bytes of a chunk that holds more than one page.
+    /// The minimum capacity of a chunk in bytes.
     const CHUNK: usize = 128 << 10;
 
-    /// Adds a page of `size` bytes, zeros behind what `encode` appends.
+    /// Adds a page of `size` bytes. The output of `encode` is padded with zeros.
     fn add(&mut self, id: Pgid, size: usize, encode: impl FnOnce(&mut Vec<u8>)) {
         let fits = |chunk: &Vec<u8>| chunk.len() + size <= chunk.capacity();
         if !self.chunks.last().is_some_and(fits) {
@@ -225,12 +230,12 @@ impl Dirty {
     }
 }
 
-/// What a commit hands down while nodes become pages.
+/// The state that a commit needs to allocate, free and encode pages.
 pub(super) struct Spill<'c> {
     pub(super) alloc: &'c mut Alloc,
     pub(super) dirty: &'c mut Dirty,
     pub(super) txid: u64,
-    /// Whether to note who allocated a page; see [`Alloc`].
+    /// Whether to record which transaction allocated each page. See [`Alloc`].
     pub(super) track: bool,
 }
 
@@ -238,10 +243,11 @@ pub(super) struct Spill<'c> {
 #[derive(Debug)]
 pub(super) struct Tree {
     nodes: Vec<Node>,
-    /// How full a page is made when it is cut: 0.1 to 1.
+    /// The fraction of a page to fill when a node is split, from 0.1 to 1.
     fill: f64,
-    /// The last leaf, once it is loaded: keys that only grow find their place at once.
-    last: Option<(Vec<u32>, u32)>,
+    /// The ancestors and the ID of the rightmost leaf, once it is loaded. Appending a key then
+    /// needs no search.
+    rightmost_leaf: Option<(Vec<u32>, u32)>,
 }
 
 const ROOT: u32 = 0;
@@ -250,11 +256,11 @@ impl Tree {
     pub(super) fn empty(fill: f64) -> Self {
         let root =
             Node { leaf: true, from: None, items: Vec::new(), changed: true, unbalanced: false };
-        Self { nodes: vec![root], fill, last: None }
+        Self { nodes: vec![root], fill, rightmost_leaf: None }
     }
 
     pub(super) fn open<'a>(
-        bytes: &mut Bytes<'a>,
+        bytes: &mut Arena<'a>,
         root: Root<'a>,
         fill: f64,
     ) -> Result<Self, Error> {
@@ -262,12 +268,12 @@ impl Tree {
             Root::Page(id) => bytes.tx.tree_page(id)?,
             Root::Inline(page) => page,
         };
-        let mut tree = Self { nodes: Vec::new(), fill, last: None };
+        let mut tree = Self { nodes: Vec::new(), fill, rightmost_leaf: None };
         tree.load(bytes, page)?;
         Ok(tree)
     }
 
-    fn load<'a>(&mut self, bytes: &mut Bytes<'a>, page: Page<'a>) -> Result<u32, Error> {
+    fn load<'a>(&mut self, bytes: &mut Arena<'a>, page: Page<'a>) -> Result<u32, Error> {
         let from = (page.id() != Pgid(0))
             .then(|| Run { start: page.id().0, pages: u64::from(page.header().overflow) + 1 });
         let leaf = page.is_leaf();
@@ -280,10 +286,10 @@ impl Tree {
         &mut self.nodes[id as usize]
     }
 
-    /// The node of a branch's element, loaded if it is not.
-    fn child(&mut self, bytes: &mut Bytes<'_>, parent: u32, index: usize) -> Result<u32, Error> {
+    /// Returns the child node at `index`, and loads it if necessary.
+    fn child(&mut self, bytes: &mut Arena<'_>, parent: u32, index: usize) -> Result<u32, Error> {
         let item = self.nodes[parent as usize].items[index];
-        if item.node != NONE {
+        if item.node != NOT_LOADED {
             return Ok(item.node);
         }
         let page = bytes.tx.tree_page(item.page)?;
@@ -292,8 +298,9 @@ impl Tree {
         Ok(node)
     }
 
-    /// In a leaf, where `key` is or would be; in a branch, the child that may hold it.
-    fn search(&self, bytes: &Bytes<'_>, node: u32, key: &[u8]) -> (usize, bool) {
+    /// Returns the index at which `key` belongs, and whether it exists there. In a branch, the
+    /// index is that of the child that may contain the key.
+    fn search(&self, bytes: &Arena<'_>, node: u32, key: &[u8]) -> (usize, bool) {
         let node = &self.nodes[node as usize];
         if node.leaf {
             let at = node.items.partition_point(|item| bytes.get(item.key) < key);
@@ -305,10 +312,11 @@ impl Tree {
         }
     }
 
-    /// The way down to the leaf that holds `key` or would; the nodes above it.
+    /// Finds the leaf for `key`. Returns the leaf's ancestors, the leaf, the key's index in it and
+    /// whether the key exists.
     fn descend(
         &mut self,
-        bytes: &mut Bytes<'_>,
+        bytes: &mut Arena<'_>,
         key: &[u8],
     ) -> Result<(Vec<u32>, u32, usize, bool), Error> {
         let (mut path, mut node, mut rightmost) = (Vec::new(), ROOT, true);
@@ -317,7 +325,7 @@ impl Tree {
             let here = &self.nodes[node as usize];
             if here.leaf {
                 if rightmost {
-                    self.last = Some((path.clone(), node));
+                    self.rightmost_leaf = Some((path.clone(), node));
                 }
                 return Ok((path, node, index, found));
             }
@@ -337,16 +345,16 @@ impl Tree {
         }
     }
 
-    fn mark(&mut self, path: &[u32], leaf: u32) {
+    fn mark_changed(&mut self, path: &[u32], leaf: u32) {
         for &node in path.iter().chain([&leaf]) {
             self.node(node).changed = true;
         }
     }
 
-    /// The value of a key and the flags of its element.
+    /// Returns the flags and the value of a key.
     pub(super) fn get(
         &mut self,
-        bytes: &mut Bytes<'_>,
+        bytes: &mut Arena<'_>,
         key: &[u8],
     ) -> Result<Option<(u32, Span)>, Error> {
         let (_, leaf, index, found) = self.descend(bytes, key)?;
@@ -354,24 +362,27 @@ impl Tree {
         Ok(found.then(|| (item[index].flags, item[index].value)))
     }
 
-    /// Sets a key; both spans lie in `bytes`. False, and nothing done, if the key is a bucket and
-    /// the new element is not, or the other way round.
+    /// Sets a key. Both spans must refer to `bytes`.
+    ///
+    /// Returns false and changes nothing if this would replace a bucket with a plain key, or the
+    /// reverse.
     pub(super) fn put(
         &mut self,
-        bytes: &mut Bytes<'_>,
+        bytes: &mut Arena<'_>,
         key: Span,
         value: Span,
         flags: u32,
     ) -> Result<bool, Error> {
-        let item = Item { key, value, flags, page: Pgid(0), node: NONE };
-        if let Some((path, leaf)) = &self.last {
+        let item = Item { key, value, flags, page: Pgid(0), node: NOT_LOADED };
+        if let Some((path, leaf)) = &self.rightmost_leaf {
             let node = &self.nodes[*leaf as usize];
-            let grows = node.items.last().is_some_and(|last| bytes.get(last.key) < bytes.get(key));
-            if grows {
+            let appends =
+                node.items.last().is_some_and(|last| bytes.get(last.key) < bytes.get(key));
+            if appends {
                 let leaf = *leaf;
                 if !node.changed {
                     let path = path.clone();
-                    self.mark(&path, leaf);
+                    self.mark_changed(&path, leaf);
                 }
                 self.node(leaf).items.push(item);
                 return Ok(true);
@@ -382,7 +393,7 @@ impl Tree {
         if found && (self.nodes[leaf as usize].items[index].flags ^ flags) & 1 != 0 {
             return Ok(false);
         }
-        self.mark(&path, leaf);
+        self.mark_changed(&path, leaf);
         let items = &mut self.node(leaf).items;
         if found {
             items[index] = item;
@@ -392,11 +403,11 @@ impl Tree {
         Ok(true)
     }
 
-    /// Removes a key; whether it was there.
-    pub(super) fn delete(&mut self, bytes: &mut Bytes<'_>, key: &[u8]) -> Result<bool, Error> {
+    /// Removes a key, and returns whether it existed.
+    pub(super) fn delete(&mut self, bytes: &mut Arena<'_>, key: &[u8]) -> Result<bool, Error> {
         let (path, leaf, index, found) = self.descend(bytes, key)?;
         if found {
-            self.mark(&path, leaf);
+            self.mark_changed(&path, leaf);
             let node = self.node(leaf);
             node.items.remove(index);
             node.unbalanced = true;
@@ -404,8 +415,8 @@ impl Tree {
         Ok(found)
     }
 
-    /// Every key in order. Loads the whole tree: for small buckets.
-    pub(super) fn keys(&mut self, bytes: &mut Bytes<'_>) -> Result<Vec<Span>, Error> {
+    /// Returns every key in order. This loads the whole tree.
+    pub(super) fn keys(&mut self, bytes: &mut Arena<'_>) -> Result<Vec<Span>, Error> {
         let mut found = Vec::new();
         self.collect(bytes, ROOT, 0, &mut found)?;
         Ok(found)
@@ -413,7 +424,7 @@ impl Tree {
 
     fn collect(
         &mut self,
-        bytes: &mut Bytes<'_>,
+        bytes: &mut Arena<'_>,
         node: u32,
         depth: usize,
         found: &mut Vec<Span>,
@@ -423,8 +434,8 @@ impl Tree {
             found.extend(here.items.iter().map(|item| item.key));
             return Ok(());
         }
-        let most = bytes.tx.pages_at_most();
-        if depth >= DEPTH || self.nodes.len() as u64 > most.saturating_add(1) {
+        let max_pages = bytes.tx.pages_at_most();
+        if depth >= DEPTH || self.nodes.len() as u64 > max_pages.saturating_add(1) {
             let (id, reader) =
                 (here.from.map_or(Pgid(0), |run| Pgid(run.start)), bytes.tx.reader());
             return Err(reader.corrupt(reader.offset(id), id, &Fault::Depth));
@@ -444,20 +455,21 @@ impl Tree {
         self.nodes[ROOT as usize].changed
     }
 
-    fn free(&mut self, bytes: &Bytes<'_>, spill: &mut Spill<'_>, node: u32) -> Result<(), Error> {
+    fn free(&mut self, bytes: &Arena<'_>, spill: &mut Spill<'_>, node: u32) -> Result<(), Error> {
         let Some(run) = self.node(node).from.take() else { return Ok(()) };
         free(bytes.tx(), spill, run)
     }
 
-    /// Joins the nodes that deletes have left too small.
+    /// Merges the nodes that deletes have made too small.
     pub(super) fn rebalance(
         &mut self,
-        bytes: &mut Bytes<'_>,
+        bytes: &mut Arena<'_>,
         spill: &mut Spill<'_>,
     ) -> Result<(), Error> {
-        self.last = None;
-        self.join_children(bytes, spill, ROOT)?;
-        // A branch with one child gives way to it; one without any was the last of its bucket.
+        self.rightmost_leaf = None;
+        self.merge_children(bytes, spill, ROOT)?;
+        // Replace a root branch by its only child. A root branch with no children becomes an empty
+        // leaf.
         loop {
             let root = &self.nodes[ROOT as usize];
             if root.leaf || root.items.len() > 1 || !root.changed {
@@ -476,9 +488,9 @@ impl Tree {
         }
     }
 
-    fn join_children(
+    fn merge_children(
         &mut self,
-        bytes: &mut Bytes<'_>,
+        bytes: &mut Arena<'_>,
         spill: &mut Spill<'_>,
         parent: u32,
     ) -> Result<(), Error> {
@@ -491,43 +503,45 @@ impl Tree {
             clippy::cast_precision_loss,
             reason = "a page size times at most 1"
         )]
-        let least = (bytes.page_size() as f64 * self.fill) as usize / 2;
+        let min_size = (bytes.page_size() as f64 * self.fill) as usize / 2;
         let mut index = 0;
         while index < self.nodes[parent as usize].items.len() {
             let child = self.nodes[parent as usize].items[index].node;
-            if child == NONE {
+            if child == NOT_LOADED {
                 index += 1;
                 continue;
             }
-            self.join_children(bytes, spill, child)?;
+            self.merge_children(bytes, spill, child)?;
             let node = &self.nodes[child as usize];
-            let fewest = if node.leaf { 1 } else { 2 };
-            let small = node.unbalanced && (node.size() <= least || node.items.len() <= fewest);
+            let min_items = if node.leaf { 1 } else { 2 };
+            let small =
+                node.unbalanced && (node.size() <= min_size || node.items.len() <= min_items);
             if node.items.is_empty() {
                 self.free(bytes, spill, child)?;
                 let parent = self.node(parent);
                 parent.items.remove(index);
                 parent.unbalanced = true;
             } else if small && self.nodes[parent as usize].items.len() > 1 {
-                // The right one of the two is taken into the left one.
+                // Merge the right node of the pair into the left one.
                 let left = index.saturating_sub(1);
                 let into = self.child(bytes, parent, left)?;
-                let gone = self.child(bytes, parent, left + 1)?;
-                if self.nodes[into as usize].leaf != self.nodes[gone as usize].leaf {
+                let right = self.child(bytes, parent, left + 1)?;
+                if self.nodes[into as usize].leaf != self.nodes[right as usize].leaf {
                     let reader = bytes.tx.reader();
-                    let id = self.nodes[gone as usize].from.map_or(Pgid(0), |run| Pgid(run.start));
-                    let leaf = self.nodes[gone as usize].leaf;
+                    let id = self.nodes[right as usize].from.map_or(Pgid(0), |run| Pgid(run.start));
+                    let leaf = self.nodes[right as usize].leaf;
                     let (expected, found) =
                         if leaf { ("branch", Kind::Leaf) } else { ("leaf", Kind::Branch) };
                     let fault = Fault::Kind { expected, found };
                     return Err(reader.corrupt(reader.offset(id), id, &fault));
                 }
                 if index == 0 {
-                    // The sibling may have lost its own children's keys too.
-                    self.join_children(bytes, spill, gone)?;
+                    // The loop has not reached the right sibling yet, so rebalance its children
+                    // first.
+                    self.merge_children(bytes, spill, right)?;
                 }
-                self.free(bytes, spill, gone)?;
-                let items = std::mem::take(&mut self.node(gone).items);
+                self.free(bytes, spill, right)?;
+                let items = std::mem::take(&mut self.node(right).items);
                 let into = self.node(into);
                 into.items.extend(items);
                 (into.changed, into.unbalanced) = (true, false);
@@ -543,14 +557,14 @@ impl Tree {
         Ok(())
     }
 
-    /// Turns what has changed into pages, or into an inline image if the bucket is small enough.
+    /// Encodes the changed nodes as new pages, or as an inline page if the bucket is small enough.
     pub(super) fn spill(
         &mut self,
-        bytes: &mut Bytes<'_>,
+        bytes: &mut Arena<'_>,
         spill: &mut Spill<'_>,
         may_be_inline: bool,
     ) -> Result<Spilled, Error> {
-        self.last = None;
+        self.rightmost_leaf = None;
         let root = &self.nodes[ROOT as usize];
         let plain = root.items.iter().all(|item| item.flags & 1 == 0);
         if may_be_inline && root.leaf && plain && root.size() <= bytes.page_size() / 4 {
@@ -570,10 +584,11 @@ impl Tree {
         Ok(Spilled::Page(parts.first().expect("a node has at least one part").page))
     }
 
-    /// The elements that a parent holds for this node's parts.
+    /// Splits and encodes a node and its changed descendants. Returns one branch element for each
+    /// of the node's new pages.
     fn spill_node(
         &mut self,
-        bytes: &Bytes<'_>,
+        bytes: &Arena<'_>,
         spill: &mut Spill<'_>,
         id: u32,
     ) -> Result<Vec<Item>, Error> {
@@ -582,10 +597,10 @@ impl Tree {
         if !leaf {
             let mut spilled = Vec::with_capacity(items.len());
             for item in &items {
-                if item.node != NONE && self.nodes[item.node as usize].changed {
+                if item.node != NOT_LOADED && self.nodes[item.node as usize].changed {
                     spilled.extend(self.spill_node(bytes, spill, item.node)?);
                 } else {
-                    spilled.push(Item { node: NONE, ..*item });
+                    spilled.push(Item { node: NOT_LOADED, ..*item });
                 }
             }
             items = spilled;
@@ -601,7 +616,7 @@ impl Tree {
             let size = usize::try_from(pages).expect("a page that fits memory") * page_size;
             spill.dirty.add(page, size, |out| encode(bytes, leaf, page, pages - 1, part, out));
             let key = part.first().map_or(Span::default(), |first| first.key);
-            parts.push(Item { key, value: Span::default(), flags: 0, page, node: NONE });
+            parts.push(Item { key, value: Span::default(), flags: 0, page, node: NOT_LOADED });
             rest = after;
             if rest.is_empty() {
                 return Ok(parts);
@@ -610,7 +625,7 @@ impl Tree {
     }
 }
 
-/// Frees pages; that they were not in use is damage.
+/// Frees a run of pages. If they were not in use, reports the tree as corrupt.
 pub(super) fn free(tx: &Tx<'_>, spill: &mut Spill<'_>, run: Run) -> Result<(), Error> {
     let txid = spill.txid;
     spill.alloc.free(txid, run).map_err(|_| {
@@ -619,13 +634,15 @@ pub(super) fn free(tx: &Tx<'_>, spill: &mut Spill<'_>, run: Run) -> Result<(), E
     })
 }
 
-/// How many elements the first part of a cut takes: all of them if nothing is to be cut.
+/// Returns the number of elements that go into the first page. This is all of them if no split is
+/// needed.
 fn split(items: &[Item], page_size: usize, fill: f64) -> usize {
-    // No page counts more than 0xffff elements; bbolt never meets this, its pages are smaller.
-    const MOST: usize = 0xfff0;
-    // Looks no further than a page: the rest of a commit of a million rows is cut page by page.
+    // The element count of a page is a u16. Only very large pages can reach this limit.
+    const MAX_ELEMENTS: usize = 0xfff0;
+    // Stop summing after one page. A large node is split one page at a time, so a full sum would
+    // make the commit quadratic.
     let mut size = PageHeader::SIZE;
-    let fits = items.len() <= MOST
+    let fits = items.len() <= MAX_ELEMENTS
         && items.iter().all(|item| {
             size += size_of(item);
             size < page_size
@@ -642,18 +659,18 @@ fn split(items: &[Item], page_size: usize, fill: f64) -> usize {
     let threshold = (page_size as f64 * fill.clamp(0.1, 1.0)) as usize;
     let mut size = PageHeader::SIZE;
     for (index, item) in items.iter().enumerate().take(items.len() - MIN_KEYS) {
-        if (index >= MIN_KEYS && size + size_of(item) > threshold) || index >= MOST {
+        if (index >= MIN_KEYS && size + size_of(item) > threshold) || index >= MAX_ELEMENTS {
             return index;
         }
         size += size_of(item);
     }
-    // As bbolt, whose loop ends one element earlier than it would have to.
+    // No element passed the threshold. bbolt then splits at the last index that its loop visited.
     items.len() - MIN_KEYS - 1
 }
 
-/// Appends the image of a page, without the zeros that fill it up.
+/// Appends an encoded page to `out`, without padding.
 fn encode(
-    bytes: &Bytes<'_>,
+    bytes: &Arena<'_>,
     leaf: bool,
     id: Pgid,
     overflow: u64,
@@ -691,7 +708,7 @@ fn encode(
     }
 }
 
-/// The value that names a bucket.
+/// Encodes a bucket's value: the header, followed by the page if the bucket is inline.
 pub(super) fn bucket_value(root: &Spilled, sequence: u64) -> Vec<u8> {
     let (page, image): (u64, &[u8]) = match root {
         Spilled::Page(id) => (id.0, &[]),
@@ -710,23 +727,23 @@ mod tests {
 
     fn items(count: u32, length: u32) -> Vec<Item> {
         let key = Span { chunk: 0, at: 0, length };
-        let item = Item { key, value: Span::default(), flags: 0, page: Pgid(0), node: NONE };
+        let item = Item { key, value: Span::default(), flags: 0, page: Pgid(0), node: NOT_LOADED };
         vec![item; count as usize]
     }
 
     #[test]
-    fn a_cut_leaves_two_on_each_side_and_spares_small_nodes() {
-        // Elements of 100 bytes; half of 4096 holds 20 behind the header.
+    fn split_leaves_two_elements_per_side_and_skips_small_nodes() {
+        // Each element takes 100 bytes, so half a page holds the header and 20 elements.
         assert_eq!(split(&items(100, 84), 4096, 0.5), 20);
         assert_eq!(split(&items(100, 84), 4096, 0.9), 36);
         assert_eq!(split(&items(40, 84), 4096, 0.5), 40, "it fits");
         assert_eq!(split(&items(41, 84), 4096, 1.0), 38, "some are left for the right side");
-        assert_eq!(split(&items(4, 30_000), 4096, 0.5), 4, "four are never cut");
+        assert_eq!(split(&items(4, 30_000), 4096, 0.5), 4, "four elements are never split");
         assert_eq!(split(&items(5, 30_000), 4096, 0.5), 2);
     }
 
     #[test]
-    fn a_page_never_counts_more_elements_than_its_field_holds() {
+    fn split_keeps_the_element_count_within_u16() {
         assert!(split(&items(70_000, 1), 1 << 24, 1.0) < 0xffff);
     }
 }

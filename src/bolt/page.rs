@@ -1,4 +1,4 @@
-//! One page: a header, a table of elements, and the bytes they point at.
+//! Decodes a page: a header, a table of elements, and the keys and values that they point to.
 //!
 //! ```text
 //!  offset  0        8       10      12         16                16+16*count
@@ -7,7 +7,7 @@
 //!          +--------+-------+-------+----------+-----------------+----------------------+
 //!  all little-endian; flags is exactly one of
 //!    0x01  branch      0x02  leaf      0x04  meta      0x10  freelist
-//!  overflow: how many further pages belong to this one; they have no header
+//!  overflow: the number of following pages that continue this one; they have no header
 //!
 //!  leaf element            0  flags u32   0 plain, 1 the value is a bucket
 //!                          4  pos   u32   from the start of this element to its key
@@ -16,10 +16,10 @@
 //!  branch element          0  pos   u32
 //!                          4  ksize u32
 //!                          8  child u64   page id
-//!  freelist                ids, u64 each; with count 0xffff the first is how many follow
+//!  freelist                u64 page IDs; if count is 0xffff, the first u64 is the real count
 //! ```
-//! Invariant: a [`Page`] made by [`Page::tree`] has room for its whole table of elements. Where an
-//! element points is looked at when it is asked for.
+//! [`Page::tree`] checks that the element table fits in the page. The bounds of each key and value
+//! are checked when the element is accessed.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -27,7 +27,7 @@ use std::fmt;
 use super::meta::Meta;
 use crate::disk::{self, Fields, Image, Short};
 
-/// A page's number: its place in the file, in pages.
+/// A page ID, which is the page's offset in the file divided by the page size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Pgid(pub u64);
 
@@ -37,7 +37,7 @@ impl fmt::Display for Pgid {
     }
 }
 
-/// What a page holds.
+/// The type of a page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     Branch,
@@ -57,7 +57,7 @@ impl fmt::Display for Kind {
     }
 }
 
-/// The first 16 bytes of a page, whatever they say.
+/// The first 16 bytes of a page. The fields are not validated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PageHeader {
     pub id: Pgid,
@@ -67,7 +67,7 @@ pub struct PageHeader {
 }
 
 impl PageHeader {
-    /// Bytes of a header, and of an element.
+    /// The size of a header in bytes. An element has the same size.
     pub const SIZE: usize = 16;
 
     pub fn decode(f: &mut Fields<'_>) -> Result<Self, Short> {
@@ -86,7 +86,7 @@ impl PageHeader {
         out.extend(self.overflow.to_le_bytes());
     }
 
-    /// What the flags say; none if they are not exactly one of the four.
+    /// Returns the page type, or `None` if the flags are not exactly one of the four types.
     pub fn kind(&self) -> Option<Kind> {
         match self.flags {
             0x01 => Some(Kind::Branch),
@@ -98,41 +98,41 @@ impl PageHeader {
     }
 }
 
-/// What is wrong with a page or with one of its elements.
+/// A defect in a page or in one of its elements.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
-    /// At or above the high-water mark.
+    /// The page is at or above the high-water mark.
     BeyondHighWater { hwm: Pgid },
-    /// Some of its bytes lie past the end of the file.
+    /// The page extends past the end of the file.
     PastEnd { length: u64, needs: u64 },
-    /// Says it is another page.
+    /// The ID in the header does not match the page's position.
     Id { expected: Pgid, found: Pgid },
-    /// Not exactly one of the four types.
+    /// The flags are not exactly one of the four page types.
     Flags { found: u16 },
-    /// A type that does not belong here.
+    /// The page has a valid type, but not the expected one.
     Kind { expected: &'static str, found: Kind },
-    /// Its overflow reaches the high-water mark or beyond.
+    /// The overflow pages reach the high-water mark.
     Overflow { overflow: u32, hwm: Pgid },
-    /// More elements than the page has room for.
+    /// The header counts more elements than fit in the page.
     Count { count: u64, room: u64 },
-    /// An element's key or value does not lie behind the table and inside the page.
+    /// An element's key or value overlaps the element table or extends past the page.
     Bounds { element: usize, pos: u32, ksize: u32, vsize: u32, room: usize },
-    /// An element beyond `count` was asked for.
+    /// The requested element index is not below `count`.
     NoElement { element: usize, count: usize },
-    /// An element's key does not lie between its neighbours', or outside what the parent page says.
+    /// A key is out of order, or outside the bounds that the parent page sets.
     Order { element: usize },
-    /// A bucket's value is shorter than its header, or, inline, than its page.
+    /// A bucket's value is too short for its header, or for the header of its inline page.
     BucketValue { element: usize, length: usize },
     /// The page is its own ancestor.
     Cycle,
-    /// More pages were read than the file has: some are reachable twice.
+    /// A page is reachable twice, or a walk read more pages than the file has.
     Repeated,
     /// The tree is deeper than any that bbolt writes.
     Depth,
 }
 
 impl Fault {
-    /// Where in the page, what was expected, what was found.
+    /// Returns the fault's offset in the page, and descriptions of what was expected and found.
     pub fn describe(&self) -> (u64, String, String) {
         let element = |index: usize| (PageHeader::SIZE + index * PageHeader::SIZE) as u64;
         match *self {
@@ -201,7 +201,7 @@ pub struct LeafElement<'p> {
 }
 
 impl LeafElement<'_> {
-    /// Whether the value is a bucket's header.
+    /// Returns whether the value is a nested bucket.
     pub fn is_bucket(&self) -> bool {
         self.flags & 1 != 0
     }
@@ -218,9 +218,7 @@ pub struct BranchElement<'p> {
 #[derive(Debug, Clone)]
 pub struct Page<'i> {
     header: PageHeader,
-    /// Where it starts in the file; of an inline page, where the bucket's value starts.
     offset: u64,
-    /// Its place; of an inline page, 0.
     id: Pgid,
     bytes: Cow<'i, [u8]>,
 }
@@ -247,7 +245,7 @@ pub(crate) fn with_leaf_element<T>(
     Ok(visit(key, value))
 }
 
-/// A part of bytes, borrowed as long as they are.
+/// Returns a subrange of `bytes`. It is borrowed if `bytes` is borrowed, and copied otherwise.
 pub(super) fn part<'i>(bytes: &Cow<'i, [u8]>, start: usize, end: usize) -> Option<Cow<'i, [u8]>> {
     match bytes {
         Cow::Borrowed(bytes) => bytes.get(start..end).map(Cow::Borrowed),
@@ -256,12 +254,12 @@ pub(super) fn part<'i>(bytes: &Cow<'i, [u8]>, start: usize, end: usize) -> Optio
 }
 
 impl<'i> Page<'i> {
-    /// A page as it stands; whether it makes sense is for the caller to find out.
+    /// Creates a page without validating it.
     pub fn raw(header: PageHeader, offset: u64, id: Pgid, bytes: Cow<'i, [u8]>) -> Self {
         Self { header, offset, id, bytes }
     }
 
-    /// A branch or a leaf whose table of elements lies inside it.
+    /// Creates a branch or leaf page, after checking its type and that its element table fits.
     pub fn tree(
         header: PageHeader,
         offset: u64,
@@ -285,17 +283,17 @@ impl<'i> Page<'i> {
         &self.header
     }
 
-    /// The place it was read from; 0 for an inline page.
+    /// Returns the ID that the page was read from, or 0 for an inline page.
     pub fn id(&self) -> Pgid {
         self.id
     }
 
-    /// Where it starts in the file.
+    /// Returns the page's offset in the file.
     pub fn offset(&self) -> u64 {
         self.offset
     }
 
-    /// Every byte, the header and overflow pages too.
+    /// Returns the page's bytes, including the header and any overflow pages.
     pub fn bytes(&self) -> &[u8] {
         &self.bytes
     }
@@ -308,17 +306,17 @@ impl<'i> Page<'i> {
         &self.bytes
     }
 
-    /// Whether it is a leaf.
+    /// Returns whether the page is a leaf.
     pub fn is_leaf(&self) -> bool {
         self.header.flags == 0x02
     }
 
-    /// How many elements the header counts.
+    /// Returns the element count from the header.
     pub fn count(&self) -> usize {
         self.header.count.into()
     }
 
-    /// The element at `index` of a leaf.
+    /// Returns the element at `index` of a leaf.
     #[inline]
     pub fn leaf(&self, index: usize) -> Result<LeafElement<'_>, Fault> {
         let (flags, start, middle, end) = self.leaf_range(index)?;
@@ -329,7 +327,8 @@ impl<'i> Page<'i> {
         }
     }
 
-    /// Flags of a leaf's element, and where key and value start and end in the page.
+    /// Returns a leaf element's flags, and the page offsets of its key, its value and the value's
+    /// end.
     #[inline]
     pub fn leaf_range(&self, index: usize) -> Result<(u32, usize, usize, usize), Fault> {
         let bytes: &[u8] = &self.bytes;
@@ -341,7 +340,7 @@ impl<'i> Page<'i> {
         let Some(fields) = fields else { return Err(self.no_element(index)) };
         let word = |at| u32_at(fields, at).unwrap_or_default();
         let (flags, pos, ksize, vsize) = (word(0), word(4), word(8), word(12));
-        // Sums of u32 in u64: cannot overflow.
+        // These sums of u32 values cannot overflow a u64.
         let start = at as u64 + u64::from(pos);
         let middle = start + u64::from(ksize);
         let end = middle + u64::from(vsize);
@@ -359,7 +358,7 @@ impl<'i> Page<'i> {
         Ok((flags, start as usize, middle as usize, end as usize))
     }
 
-    /// The element at `index` of a branch.
+    /// Returns the element at `index` of a branch.
     #[inline]
     pub fn branch(&self, index: usize) -> Result<BranchElement<'_>, Fault> {
         let (start, end, child) = self.branch_range(index)?;
@@ -369,7 +368,7 @@ impl<'i> Page<'i> {
         }
     }
 
-    /// Where the key of a branch's element starts and ends in the page, and the child.
+    /// Returns the page offsets of the start and end of a branch element's key, and its child.
     #[inline]
     pub(super) fn branch_range(&self, index: usize) -> Result<(usize, usize, Pgid), Fault> {
         let bytes: &[u8] = &self.bytes;
@@ -422,21 +421,22 @@ impl<'i> Page<'i> {
         Fault::NoElement { element, count: self.count() }
     }
 
-    /// The fields of a meta page, whatever they say; none if the page is too short for them.
+    /// Decodes the page as a meta without validating it. Returns `None` if the page is too short.
     pub fn meta(&self) -> Option<Meta> {
         Meta::decode(&mut Fields::new(self.bytes.get(PageHeader::SIZE..)?)).ok()
     }
 
-    /// Root and sequence of the bucket that element `index` of a leaf names; root 0: inline.
+    /// Returns the root page and sequence of the bucket in leaf element `index`. The root is 0 for
+    /// an inline bucket.
     pub fn bucket_header(&self, index: usize) -> Result<(Pgid, u64), Fault> {
         let value = self.leaf(index)?.value;
-        let wrong = |_| Fault::BucketValue { element: index, length: value.len() };
+        let too_short = |_| Fault::BucketValue { element: index, length: value.len() };
         let mut fields = Fields::new(value);
-        let root = fields.u64_le().map_err(wrong)?;
-        Ok((Pgid(root), fields.u64_le().map_err(wrong)?))
+        let root = fields.u64_le().map_err(too_short)?;
+        Ok((Pgid(root), fields.u64_le().map_err(too_short)?))
     }
 
-    /// How many ids a freelist page holds, and at which byte of the page they start.
+    /// Returns the number of IDs in a freelist page, and the page offset of the first ID.
     pub fn freelist(&self) -> Result<(u64, usize), Fault> {
         let (count, start) = if self.header.count == 0xffff {
             (u64_at(&self.bytes, PageHeader::SIZE).unwrap_or(u64::MAX), PageHeader::SIZE + 8)
@@ -447,12 +447,12 @@ impl<'i> Page<'i> {
         if count > room { Err(Fault::Count { count, room }) } else { Ok((count, start)) }
     }
 
-    /// The ids of a freelist page; none if the page has no room for them.
+    /// Returns the IDs in a freelist page. Fails if their count does not fit in the page.
     pub fn free_ids(&self) -> Result<impl Iterator<Item = Pgid> + '_, Fault> {
         let (count, start) = self.freelist()?;
         let ids = self.bytes.get(start..).unwrap_or_default();
         let (ids, _) = ids.as_chunks::<8>();
-        // `freelist` has found room for this many, so it fits.
+        // `freelist` checked the count against the page's length, so it fits in a usize.
         let count = usize::try_from(count).unwrap_or(0);
         Ok(ids.iter().take(count).map(|id| Pgid(u64::from_le_bytes(*id))))
     }
@@ -462,7 +462,7 @@ impl<'i> Page<'i> {
 mod tests {
     use super::*;
 
-    /// A leaf of etcd 3.4.23 with two entries, as it stands at the head of the page.
+    /// Returns the start of a leaf page with two entries, in the layout of etcd 3.4.23.
     fn leaf() -> Vec<u8> {
         let mut page = vec![
             9, 0, 0, 0, 0, 0, 0, 0, 2, 0, 2, 0, 0, 0, 0, 0, // page 9, leaf, 2 elements
@@ -480,7 +480,7 @@ mod tests {
     }
 
     #[test]
-    fn the_drawing_holds() {
+    fn leaf_decodes_as_documented() {
         let bytes = leaf();
         let page = decode(&bytes).unwrap();
         assert_eq!((page.header().id, page.header().kind()), (Pgid(9), Some(Kind::Leaf)));
@@ -493,7 +493,7 @@ mod tests {
     }
 
     #[test]
-    fn no_value_of_any_byte_reaches_outside_the_page() {
+    fn corrupting_any_byte_does_not_panic() {
         let good = leaf();
         for at in 8..good.len() {
             for value in 0..=255 {
@@ -517,7 +517,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_freelist_has_its_count_in_front() {
+    fn long_freelist_stores_its_count_before_the_ids() {
         let mut bytes = vec![0; 8 * 5];
         bytes[8] = 0x10;
         bytes[10..12].copy_from_slice(&[0xff, 0xff]);

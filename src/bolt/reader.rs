@@ -1,8 +1,7 @@
 //! Opens a file for reading: detects the page size and validates both meta pages.
 //!
-//! The page size is found as bbolt finds it: from the meta at byte 0 if that is valid, else from
-//! the first valid one at 512, 1024, 2048 ... 16 MiB, where page 1 of each page size would lie
-//! (bbolt begins at 1024).
+//! The page size comes from the meta at byte 0. If that meta is invalid, the reader looks for meta
+//! page 1 at each power of two from 512 bytes to 16 MiB. bbolt does the same, but starts at 1024.
 
 use std::borrow::Cow;
 use std::path::PathBuf;
@@ -21,10 +20,10 @@ pub enum Error {
     Corrupt(#[from] Corrupt),
     #[error("{}: expected a bbolt database, found an empty file", file.display())]
     Empty { file: PathBuf },
-    /// What is spoken of lies outside the file, so there is no byte to name.
+    /// The file is corrupt, and the affected offset is past its end.
     #[error("{}: expected {expected}, found {found}", file.display())]
     Outside { file: PathBuf, expected: String, found: String },
-    /// Neither meta page counts.
+    /// Neither meta page is valid.
     #[error(
         "{}: no valid meta page: byte {}: {}; byte {}: {}", file.display(),
         at[0] + faults[0].byte(), faults[0], at[1] + faults[1].byte(), faults[1]
@@ -33,7 +32,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// The operation that failed, if one did.
+    /// Returns the underlying disk error, if there is one.
     pub fn disk(&self) -> Option<&disk::Error> {
         match self {
             Self::Disk(error) => Some(error),
@@ -42,30 +41,30 @@ impl Error {
     }
 }
 
-/// What the two meta pages of a file say.
+/// The result of reading both meta pages of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Metas {
-    /// In bytes; none if no meta is valid.
+    /// The page size in bytes, or `None` if neither meta is valid.
     pub page_size: Option<u32>,
-    /// Where each was looked for, from the start of the file.
+    /// The file offset at which each meta page was read.
     pub at: [u64; 2],
     pub pages: [Result<Meta, MetaFault>; 2],
 }
 
 impl Metas {
-    /// Reads both.
+    /// Reads and validates both meta pages.
     pub fn read(image: &dyn Image) -> Result<Self, disk::Error> {
         let first = meta_at(image, 0)?;
         let found = match first {
             Ok(meta) => Some(meta.page_size),
-            Err(_) => search(image)?,
+            Err(_) => search_page_size(image)?,
         };
-        // Where no meta tells, page 1 is looked for where nearly every file has it.
+        // If the page size is unknown, assume the usual 4096 bytes.
         let at = u64::from(found.unwrap_or(4096));
         Ok(Self { page_size: found, at: [0, at], pages: [first, meta_at(image, at)?] })
     }
 
-    /// Which one counts: the valid one with the higher txid.
+    /// Returns the index of the current meta, which is the valid one with the higher txid.
     pub fn current(&self) -> Option<usize> {
         match self.pages {
             [Ok(zero), Ok(one)] => Some(usize::from(one.txid > zero.txid)),
@@ -77,10 +76,12 @@ impl Metas {
 }
 
 impl Metas {
-    /// Of a file that looks like a copy made in one piece, as `snapshot save` and a leader send it,
-    /// where its pages end. A copy says one thing twice, page 0 with the higher txid. A server's two
-    /// metas tell of two commits, and differ unless the last one changed nothing; from 3.5 on each
-    /// one changes the consistent index.
+    /// Returns the length of the database in bytes, if the file looks like a snapshot.
+    ///
+    /// `snapshot save` and a leader's snapshot transfer write two metas that are equal, except that
+    /// page 0 has the next txid. The metas of a live database describe two commits, and differ
+    /// unless the last commit changed nothing. Since etcd 3.5, every commit changes the consistent
+    /// index.
     pub fn copied_pages(&self) -> Option<u64> {
         let [Ok(zero), Ok(one)] = self.pages else { return None };
         let twin = Meta { txid: zero.txid, checksum: zero.checksum, ..one };
@@ -89,7 +90,7 @@ impl Metas {
     }
 }
 
-/// The meta whose page would start at `at`.
+/// Reads and validates the meta page at file offset `at`.
 pub(super) fn meta_at(image: &dyn Image, at: u64) -> Result<Result<Meta, MetaFault>, disk::Error> {
     match image.bytes(at, Meta::SIZE) {
         Ok(bytes) => Ok(Meta::read(&bytes)),
@@ -98,8 +99,9 @@ pub(super) fn meta_at(image: &dyn Image, at: u64) -> Result<Result<Meta, MetaFau
     }
 }
 
-/// The page size that a valid meta on page 1 tells.
-fn search(image: &dyn Image) -> Result<Option<u32>, disk::Error> {
+/// Looks for a valid meta page 1, and returns its page size. Prefers a meta whose page size matches
+/// its offset.
+fn search_page_size(image: &dyn Image) -> Result<Option<u32>, disk::Error> {
     let mut other = None;
     for shift in 9..=24 {
         let at = 1u64 << shift;
@@ -132,7 +134,7 @@ impl std::fmt::Debug for Reader<'_> {
 }
 
 impl<'i> Reader<'i> {
-    /// Reads both metas; fails if neither is valid.
+    /// Reads both meta pages. Fails if neither is valid.
     pub fn open(image: &'i dyn Image) -> Result<Self, Error> {
         let metas = Metas::read(image)?;
         let file = || image.path().to_owned();
@@ -150,7 +152,8 @@ impl<'i> Reader<'i> {
         }
     }
 
-    /// A file whose current meta its writer knows; what its meta pages say by now does not count.
+    /// Creates a reader for a meta that the writer supplies. The file's meta pages are not read,
+    /// because later commits may have replaced them.
     pub(super) fn pinned(image: &'i dyn Image, meta: Meta) -> Self {
         let at = [0, u64::from(meta.page_size)];
         let metas = Metas { page_size: Some(meta.page_size), at, pages: [Ok(meta), Ok(meta)] };
@@ -161,7 +164,7 @@ impl<'i> Reader<'i> {
         self.image
     }
 
-    /// In bytes.
+    /// Returns the page size in bytes.
     pub fn page_size(&self) -> u32 {
         self.page_size
     }
@@ -170,7 +173,7 @@ impl<'i> Reader<'i> {
         &self.metas
     }
 
-    /// The view of the meta that counts.
+    /// Returns a read transaction on the current meta.
     pub fn tx(&self) -> Tx<'i> {
         let [zero, one] = self.metas.pages;
         let meta = if self.current == 0 { zero } else { one };
@@ -178,23 +181,24 @@ impl<'i> Reader<'i> {
         Tx::new(*self, meta)
     }
 
-    /// The view of meta page 0 or 1, if that one is valid.
+    /// Returns a read transaction on meta page 0 or 1, if that page is valid.
     pub fn tx_of(&self, meta: usize) -> Option<Tx<'i>> {
         let meta = self.metas.pages.get(meta)?.ok()?;
         Some(Tx::new(*self, meta))
     }
 
-    /// Where page `id` starts in the file.
+    /// Returns the file offset of page `id`.
     pub fn offset(&self, id: Pgid) -> u64 {
         id.0.saturating_mul(self.page_size.into())
     }
 
-    /// How many pages the file has, a last partial one included.
+    /// Returns the number of pages in the file, including a partial last page.
     pub fn file_pages(&self) -> u64 {
         self.image.len().div_ceil(self.page_size.into())
     }
 
-    /// The header of the page at `id`, whatever it says; `Ok(Err)` if the file ends before.
+    /// Reads the header of page `id` without validating it. Returns `Ok(Err(_))` if the file is too
+    /// short.
     pub fn header(&self, id: Pgid) -> Result<Result<PageHeader, Fault>, disk::Error> {
         let offset = self.offset(id);
         match self.image.bytes(offset, PageHeader::SIZE) {
@@ -210,15 +214,17 @@ impl<'i> Reader<'i> {
         }
     }
 
-    /// The page at `id` with its overflow pages; `limit` is the page that it must end before.
-    /// What kind it is, and whether its elements make sense, is not looked at.
+    /// Reads page `id` and its overflow pages, which must all be below `limit`.
+    ///
+    /// This checks the ID and the flags in the header. It accepts any page type, and does not check
+    /// the elements.
     pub fn page(&self, id: Pgid, limit: Pgid) -> Result<Result<Page<'i>, Fault>, disk::Error> {
         if id >= limit {
             return Ok(Err(Fault::BeyondHighWater { hwm: limit }));
         }
         let size = self.page_size as usize;
         let offset = self.offset(id);
-        // The header first: nearly every page is one physical page, so read that much at once.
+        // Read a full page along with the header, because few pages have overflow.
         let first = match self.image.bytes(offset, size) {
             Ok(bytes) => bytes,
             Err(disk::Error::PastEnd { .. }) => return Ok(Err(self.past_end(id, 0))),
@@ -239,7 +245,7 @@ impl<'i> Reader<'i> {
             if id.0.saturating_add(header.overflow.into()) >= limit.0 {
                 return Ok(Err(Fault::Overflow { overflow: header.overflow, hwm: limit }));
             }
-            match self.whole(offset, header.overflow)? {
+            match self.read_with_overflow(offset, header.overflow)? {
                 Some(bytes) => bytes,
                 None => return Ok(Err(self.past_end(id, header.overflow))),
             }
@@ -247,8 +253,12 @@ impl<'i> Reader<'i> {
         Ok(Ok(Page::raw(header, offset, id, bytes)))
     }
 
-    /// The bytes of a page and its overflow pages; none if the file ends inside.
-    fn whole(&self, offset: u64, overflow: u32) -> Result<Option<Cow<'i, [u8]>>, disk::Error> {
+    /// Reads a page and its overflow pages. Returns `None` if the file is too short.
+    fn read_with_overflow(
+        &self,
+        offset: u64,
+        overflow: u32,
+    ) -> Result<Option<Cow<'i, [u8]>>, disk::Error> {
         let pages = u64::from(overflow) + 1;
         let Ok(length) = usize::try_from(pages * u64::from(self.page_size)) else {
             return Ok(None);
@@ -268,7 +278,8 @@ impl<'i> Reader<'i> {
         }
     }
 
-    /// An error that names the file and the byte of a fault in the page at `offset`, if it has one.
+    /// Builds the error for a fault in the page at `offset`. The error names the file, and the byte
+    /// if it is inside the file.
     pub fn corrupt(&self, offset: u64, id: Pgid, fault: &Fault) -> Error {
         let (byte, expected, found) = fault.describe();
         let found = format!("{found} (page {id})");

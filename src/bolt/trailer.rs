@@ -10,7 +10,7 @@ use crate::disk::{Error, Image};
 
 /// The length of the trailer in bytes.
 pub(crate) const LENGTH: u64 = 32;
-/// The bytes hashed at a time. They fit in the processor's cache.
+/// The number of bytes hashed at a time, chosen to fit in the CPU cache.
 const CHUNK: usize = 128 << 10;
 
 /// Returns the offset of the trailer, if a file of this length has one.

@@ -1,4 +1,4 @@
-//! A view of the database pinned to one meta page: the tree of buckets that it roots.
+//! Read transactions.
 
 use super::bucket::{Bucket, Root};
 use super::meta::{MAGIC, Meta, VERSION};
@@ -6,7 +6,7 @@ use super::page::{Fault, Page, Pgid};
 use super::reader::{Error, Reader};
 use crate::disk::Image;
 
-/// What one meta page shows. Cheap to copy; it borrows the file's bytes.
+/// A read-only view of the database at one meta page. It borrows the file, and is cheap to copy.
 #[derive(Debug, Clone, Copy)]
 pub struct Tx<'i> {
     reader: Reader<'i>,
@@ -18,7 +18,7 @@ impl<'i> Tx<'i> {
         Self { reader, meta }
     }
 
-    /// A view that its writer has pinned; see `Reader::pinned`.
+    /// Creates a view of a meta that the writer supplies. See `Reader::pinned`.
     pub(super) fn pinned(image: &'i dyn Image, meta: Meta) -> Self {
         Self::new(Reader::pinned(image, meta), meta)
     }
@@ -49,26 +49,28 @@ impl<'i> Tx<'i> {
         &self.meta
     }
 
-    /// How many pages there can be at most: those below the high-water mark that the file has.
-    /// Bounds every walk, so that a cycle ends and an absurd high-water mark costs nothing.
+    /// Returns the number of pages that are both below the high-water mark and inside the file.
+    ///
+    /// Walks use this as their limit, so that they end despite a cycle or a corrupt high-water
+    /// mark.
     pub fn pages_at_most(&self) -> u64 {
         self.meta.hwm.0.min(self.reader.file_pages())
     }
 
-    /// A page of any of the four types.
+    /// Reads a page of any type.
     pub fn page(&self, id: Pgid) -> Result<Page<'i>, Error> {
         self.reader
             .page(id, self.meta.hwm)?
             .map_err(|fault| self.reader.corrupt(self.reader.offset(id), id, &fault))
     }
 
-    /// A branch or a leaf.
+    /// Reads a branch or leaf page.
     pub fn tree_page(&self, id: Pgid) -> Result<Page<'i>, Error> {
         self.tree_page_or_fault(id)?
             .map_err(|fault| self.reader.corrupt(self.reader.offset(id), id, &fault))
     }
 
-    /// As [`Tx::tree_page`], with what is wrong as a value.
+    /// Like [`Tx::tree_page`], but returns corruption as a [`Fault`] in the inner result.
     pub fn tree_page_or_fault(&self, id: Pgid) -> Result<Result<Page<'i>, Fault>, Error> {
         let page = match self.reader.page(id, self.meta.hwm)? {
             Ok(page) => page,
@@ -77,27 +79,27 @@ impl<'i> Tx<'i> {
         Ok(Page::tree(*page.header(), page.offset(), id, page.into_bytes()))
     }
 
-    /// An error for a fault in a page.
+    /// Builds the error for a fault in `page`.
     pub(super) fn fault(&self, page: &Page<'_>, fault: &Fault) -> Error {
         self.reader.corrupt(page.offset(), page.id(), fault)
     }
 
-    /// The tree whose leaves hold the top-level buckets.
+    /// Returns the root bucket, whose entries are the top-level buckets.
     pub fn root(&self) -> Bucket<'i> {
         Bucket::new(*self, Root::Page(self.meta.root), self.meta.sequence)
     }
 
-    /// The top-level bucket of that name.
+    /// Returns the top-level bucket called `name`.
     pub fn bucket(&self, name: &[u8]) -> Result<Option<Bucket<'i>>, Error> {
         self.root().bucket(name)
     }
 
-    /// Every top-level bucket with its name, in byte order.
+    /// Returns all top-level buckets, sorted by name.
     pub fn buckets(&self) -> Result<Vec<(Vec<u8>, Bucket<'i>)>, Error> {
         self.root().buckets()
     }
 
-    /// The ids that the stored freelist holds, none if there is no stored one.
+    /// Returns the freelist page, or `None` if the file stores no freelist.
     pub fn freelist(&self) -> Result<Option<Page<'i>>, Error> {
         let Some(id) = self.meta.freelist_page() else { return Ok(None) };
         let page = self.page(id)?;

@@ -6,87 +6,92 @@ use std::ops::Range;
 use crate::bolt::meta::MetaFault;
 use crate::bolt::page::{Fault, PageHeader, Pgid};
 
-/// One thing that is wrong with a file.
+/// A problem in a database file, with its location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
-    /// The page it is in; of a reference that leads nowhere, the page that refers. None: the file.
+    /// The affected page, or `None` if the problem concerns the whole file. For an invalid
+    /// reference, this is the page that holds the reference.
     pub page: Option<Pgid>,
-    /// The element of that page, or of the inline bucket's page in it.
+    /// The index of the element in that page, or in the inline bucket's page if `inline` is set.
     pub element: Option<usize>,
-    /// From the start of the file.
+    /// The offset from the start of the file.
     pub byte: Option<u64>,
-    /// The pages from the root of the tree down to this one, both included.
+    /// The pages from the root of the tree down to the affected page, inclusive.
     pub path: Vec<Pgid>,
-    /// The bucket's name, those it is nested in before it; empty for the tree of buckets.
+    /// The names of the enclosing buckets, outermost first. It is empty in the root tree.
     pub bucket: Vec<Vec<u8>>,
-    /// It is in the page inside the value of that bucket.
+    /// Whether the problem is in the inline page of the innermost bucket.
     pub inline: bool,
-    pub wrong: Wrong,
+    /// The kind of problem.
+    pub wrong: Problem,
 }
 
-/// What is wrong. Keys are cut after 64 bytes.
+/// The kinds of problem that the check reports. Keys are truncated to 64 bytes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Wrong {
-    /// The file has no bytes.
+pub enum Problem {
+    /// The file is empty.
     Empty,
-    /// Neither meta page of a file of that length counts; so many leaves are still where they say
-    /// they are.
+    /// Neither meta page is valid. `leaves` counts the leaf pages whose ID matches their position,
+    /// given the guessed `page_size`.
     NoMeta { length: u64, page_size: u32, leaves: u64 },
-    /// A meta page that does not count, and where it lies.
+    /// A meta page is invalid. `page` is its byte range in the file.
     Meta { fault: MetaFault, page: Range<u64> },
-    /// A valid meta in a page whose header says something else.
+    /// A valid meta has a page header with the wrong ID or type.
     MetaHeader(PageHeader),
-    /// The metas claim a page size, but meta page 1 lies where another one puts it.
+    /// Meta page 1 is at offset `at`, which contradicts the `claimed` page size.
     PageSize { claimed: u32, at: u64 },
-    /// The metas claim two page sizes.
+    /// The two meta pages declare different page sizes.
     PageSizes { zero: u32, one: u32 },
-    /// The file ends before the high-water mark. `in_use`: the missing pages that the tree needs.
+    /// The file ends before the high-water mark. `in_use` lists the missing pages that the tree
+    /// needs.
     Short { length: u64, needed: u64, missing: Range<Pgid>, in_use: Vec<Pgid> },
     /// The high-water mark is not above every page in use.
     HighWater { hwm: Pgid, highest: Pgid },
-    /// The page itself, or one element of it.
+    /// A page or one of its elements is invalid.
     Page(Fault),
     /// A reference to a page at or above the high-water mark.
     Beyond { child: Pgid, hwm: Pgid },
-    /// A reference to a page that the file does not have.
+    /// A reference to a page past the end of the file.
     Missing { child: Pgid, length: u64 },
     /// A reference to a meta page.
     ToMeta { child: Pgid },
-    /// A reference to a page that is an ancestor.
+    /// A reference to an ancestor page.
     Cycle { child: Pgid },
-    /// A reference to a page that another one refers to.
+    /// A second reference to the same page.
     Twice { child: Pgid },
-    /// Overflow pages of this page belong to another one too.
+    /// One of this page's overflow pages also belongs to another page.
     Overlap { shared: Pgid },
-    /// A key that is not greater than the one before it.
+    /// A key that sorts before the previous key.
     Order { key: Vec<u8>, before: Vec<u8> },
     /// A key that occurs twice in a row.
     Duplicate { key: Vec<u8> },
-    /// A key less than the one by which an ancestor refers to this page.
+    /// A key below the lower bound that the parent branch sets for this page.
     BelowAncestor { key: Vec<u8>, bound: Vec<u8> },
-    /// A first key above the one by which the branch refers to this page. bbolt passes it, and never writes it:
-    /// a branch is written with the first keys of its pages. So a copy of a running database is torn.
+    /// A first key that is greater than the parent branch's key for this page.
+    ///
+    /// bbolt's check accepts this, but bbolt always writes the two keys equal. A difference
+    /// indicates a torn copy of a running database.
     NotAsReferred { key: Vec<u8>, referred: Vec<u8> },
-    /// A key not less than the next one of an ancestor.
+    /// A key at or above the upper bound that an ancestor branch sets for this page.
     AboveAncestor { key: Vec<u8>, bound: Vec<u8> },
-    /// A key that does not start where the element before it ends: bytes shared or left out.
+    /// A key that does not start where the previous element ends, which leaves a gap or an overlap.
     Layout { expected: u64, found: u64 },
-    /// Flags of an element that bbolt does not know.
+    /// Element flags that bbolt never writes.
     ElementFlags { flags: u32 },
-    /// No key, or one longer than bbolt writes.
+    /// A key that is empty or exceeds bbolt's limit.
     KeySize { ksize: usize },
-    /// A page without elements below a branch, or a branch without any.
+    /// An empty branch, or an empty leaf below a branch.
     NoElements,
-    /// The page that the meta names as freelist.
+    /// The freelist page is invalid.
     Freelist(Fault),
-    /// A page of the freelist that the tree reaches.
+    /// A page that stores the freelist is also part of the tree.
     FreelistInTree,
-    /// A free page below 2, or at or above the high-water mark, in the list that starts at byte
-    /// `list`.
+    /// A freelist entry below 2, or at or above the high-water mark. `list` is the file offset of
+    /// the freelist.
     FreeOutside { list: u64, free: Pgid, hwm: Pgid },
     /// A page that is listed as free twice.
     FreeTwice { free: Pgid },
-    /// A page that is listed as free and reachable.
+    /// A page that is listed as free but is reachable.
     FreeInUse { free: Pgid },
     /// Free pages that are not listed in ascending order.
     FreeOrder { free: Pgid },
@@ -95,22 +100,22 @@ pub enum Wrong {
 }
 
 impl Finding {
-    /// A finding that concerns no page.
-    pub(super) fn of_file(wrong: Wrong) -> Self {
+    /// Creates a finding about the file as a whole.
+    pub(super) fn of_file(wrong: Problem) -> Self {
         let (path, bucket) = (Vec::new(), Vec::new());
         Self { page: None, element: None, byte: None, path, bucket, inline: false, wrong }
     }
 
-    /// A finding in a page outside the tree.
-    pub(super) fn new(page: Pgid, byte: u64, wrong: Wrong) -> Self {
+    /// Creates a finding about a page outside the tree.
+    pub(super) fn new(page: Pgid, byte: u64, wrong: Problem) -> Self {
         Self { page: Some(page), byte: Some(byte), ..Self::of_file(wrong) }
     }
 
-    /// The page that the tree needs and the file has not.
+    /// Returns the missing page, if the finding is about a tree page past the end of the file.
     pub(super) fn reached_past_end(&self) -> Option<Pgid> {
         match self.wrong {
-            Wrong::Missing { child, .. } => Some(child),
-            Wrong::Page(Fault::PastEnd { .. }) => self.page,
+            Problem::Missing { child, .. } => Some(child),
+            Problem::Page(Fault::PastEnd { .. }) => self.page,
             _ => None,
         }
     }
@@ -118,29 +123,29 @@ impl Finding {
 
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.words(f, self.byte)
+        self.write_message(f, self.byte)
     }
 }
 
-/// A finding in words that leave out the byte, for whoever shows that beside them.
+/// Displays a finding without its byte offset, for callers that print the offset separately.
 pub struct WithoutByte<'f>(pub &'f Finding);
 
 impl fmt::Display for WithoutByte<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.words(f, None)
+        self.0.write_message(f, None)
     }
 }
 
 impl Finding {
-    /// Where in the file it is, as near as it can be told.
+    /// Returns the file offset of the problem. For a truncated file, this is the file's length.
     pub fn place(&self) -> Option<u64> {
         self.byte.or(match self.wrong {
-            Wrong::Short { length, .. } => Some(length),
+            Problem::Short { length, .. } => Some(length),
             _ => None,
         })
     }
 
-    fn words(&self, f: &mut fmt::Formatter<'_>, byte: Option<u64>) -> fmt::Result {
+    fn write_message(&self, f: &mut fmt::Formatter<'_>, byte: Option<u64>) -> fmt::Result {
         if let Some(page) = self.page {
             write!(f, "page {page}")?;
             if !self.bucket.is_empty() {
@@ -166,7 +171,7 @@ impl Finding {
     }
 }
 
-impl fmt::Display for Wrong {
+impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = |key: &[u8]| format!("\"{}\"", key.escape_ascii());
         match self {

@@ -6,9 +6,9 @@
 //!             page: id, flags, table, element positions, order, bounds that the ancestors set
 //!        -> freelist against the marks
 //! ```
-//! The walk runs on all cores and stops at the first finding; only then a second walk, on one core
-//! and in key order, lists every finding. So a sound file is checked fast, and a damaged one gives
-//! the same list each time.
+//! The first walk runs on all cores and stops at the first finding. If there is one, a second walk
+//! runs on one core in key order and lists every finding. A healthy file is therefore checked
+//! quickly, and a damaged file always produces the same list.
 
 mod finding;
 mod walk;
@@ -16,7 +16,9 @@ mod walk;
 use std::ops::Range;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-pub use finding::{Finding, WithoutByte, Wrong};
+#[doc(hidden)]
+pub use finding::Problem as Wrong;
+pub use finding::{Finding, Problem, WithoutByte};
 use walk::{FREE, REACHABLE};
 
 use super::meta::Meta;
@@ -25,30 +27,32 @@ use super::reader::{Metas, Reader, meta_at};
 use super::tx::Tx;
 use crate::disk::{self, Fields, Image};
 
-/// What a check found, and how many pages it saw.
+/// The findings of a check, and its page counts.
 #[derive(Debug, Default)]
 pub struct Report {
-    /// In the order of the walk: metas, length, pages in key order, freelist. Empty: sound.
+    /// The findings in this order: meta pages, file length, tree pages in key order, freelist. The
+    /// list is empty for a healthy file.
     pub findings: Vec<Finding>,
-    /// Pages that the tree reaches, metas and a stored freelist included.
+    /// The number of pages in use, including the meta pages and a stored freelist.
     pub in_use: u64,
-    /// The high-water mark, and how many pages below it the file has.
+    /// The high-water mark.
     pub hwm: u64,
+    /// The number of pages below the high-water mark that the file contains.
     pub present: u64,
 }
 
-/// Checks a whole file. Fails only where its bytes cannot be read.
+/// Checks a whole file. Damage is reported as findings, so this fails only on a read error.
 pub fn check(image: &dyn Image) -> Result<Report, disk::Error> {
     let mut report = Report::default();
     if image.is_empty() {
-        report.findings.push(Finding::of_file(Wrong::Empty));
+        report.findings.push(Finding::of_file(Problem::Empty));
         return Ok(report);
     }
     let metas = Metas::read(image)?;
     check_metas(image, &metas, &mut report.findings)?;
     let Ok(reader) = Reader::open(image) else {
         let (page_size, leaves) = guess_page_size(image)?;
-        report.findings.push(Finding::of_file(Wrong::NoMeta {
+        report.findings.push(Finding::of_file(Problem::NoMeta {
             length: image.len(),
             page_size,
             leaves,
@@ -69,23 +73,24 @@ pub fn check(image: &dyn Image) -> Result<Report, disk::Error> {
     Ok(report)
 }
 
-/// Checks the tree below one page, as `bbolt check --from-page` does: no freelist, no unreachable
-/// pages.
+/// Checks the subtree at `page`, like `bbolt check --from-page`. This does not check the freelist
+/// or look for unreachable pages.
 pub fn check_below(tx: &Tx<'_>, page: Pgid) -> Result<Vec<Finding>, disk::Error> {
     walk::below(tx, &Marks::new(tx), page)
 }
 
-/// The pages that the tree of a view reaches.
+/// The set of pages that are reachable from a transaction's root.
 pub struct Reached(Marks);
 
 impl Reached {
-    /// Whether the tree reaches page `id`; the metas and a freelist are in no tree.
+    /// Returns whether page `id` is reachable. The meta pages and the freelist are not part of the
+    /// tree.
     pub fn contains(&self, id: Pgid) -> bool {
         self.0.get(id.0) & REACHABLE != 0
     }
 }
 
-/// Walks the tree for the pages it reaches. Damage only makes it reach fewer.
+/// Returns the reachable pages. Damage is not an error here, but can make the set smaller.
 pub fn reachable(tx: &Tx<'_>) -> Result<Reached, disk::Error> {
     let mut marks = Marks::new(tx);
     if !walk::all_cores(tx, &marks)? {
@@ -95,19 +100,19 @@ pub fn reachable(tx: &Tx<'_>) -> Result<Reached, disk::Error> {
     Ok(Reached(marks))
 }
 
-/// What is known of each page that the file has.
+/// The `REACHABLE` and `FREE` flags of each page in the file.
 struct Marks {
     pages: Vec<AtomicU8>,
 }
 
 impl Marks {
     fn new(tx: &Tx<'_>) -> Self {
-        // By the file, not by the high-water mark: pages above it are looked at too.
+        // Size the table by the file, because the walk also visits pages above the high-water mark.
         let count = usize::try_from(tx.reader().file_pages()).unwrap_or(usize::MAX);
         Self { pages: std::iter::repeat_with(AtomicU8::default).take(count).collect() }
     }
 
-    /// Sets a mark; whether it was set before. A page that the file has not is never marked.
+    /// Sets a mark, and returns whether it was already set. Ignores pages past the end of the file.
     fn set(&self, id: u64, mark: u8) -> bool {
         let page = usize::try_from(id).ok().and_then(|id| self.pages.get(id));
         page.is_some_and(|page| page.fetch_or(mark, Ordering::Relaxed) & mark != 0)
@@ -128,7 +133,7 @@ impl Marks {
     }
 }
 
-/// Both meta pages, each by itself and against the other.
+/// Checks each meta page, and that the two agree on the page size.
 fn check_metas(
     image: &dyn Image,
     metas: &Metas,
@@ -139,7 +144,7 @@ fn check_metas(
         match page {
             Err(fault) => {
                 let size = u64::from(metas.page_size.unwrap_or(4096));
-                let wrong = Wrong::Meta { fault, page: at..at.saturating_add(size) };
+                let wrong = Problem::Meta { fault, page: at..at.saturating_add(size) };
                 findings.push(Finding::new(id, at + fault.byte(), wrong));
             }
             Ok(_) => {
@@ -148,13 +153,13 @@ fn check_metas(
                 if let Ok(header) = header
                     && (header.id != id || header.kind() != Some(Kind::Meta))
                 {
-                    findings.push(Finding::new(id, at, Wrong::MetaHeader(header)));
+                    findings.push(Finding::new(id, at, Problem::MetaHeader(header)));
                 }
             }
         }
     }
     let Some(claimed) = metas.page_size else { return Ok(()) };
-    // A page size that the file does not have: page 1 is not where it would put it.
+    // Look for meta page 1 at an offset that contradicts the declared page size.
     for shift in 9..=24 {
         let at = 1u64 << shift;
         let elsewhere = at != u64::from(claimed) && metas.pages.iter().any(Result::is_err);
@@ -163,7 +168,7 @@ fn check_metas(
             let header = PageHeader::decode(&mut Fields::new(&bytes));
             if header.is_ok_and(|header| header.id == Pgid(1) && header.kind() == Some(Kind::Meta))
             {
-                findings.push(Finding::new(Pgid(0), 24, Wrong::PageSize { claimed, at }));
+                findings.push(Finding::new(Pgid(0), 24, Problem::PageSize { claimed, at }));
             }
         }
     }
@@ -172,13 +177,13 @@ fn check_metas(
         && zero != one
     {
         let [_, at] = metas.at;
-        findings.push(Finding::new(Pgid(1), at + 24, Wrong::PageSizes { zero, one }));
+        findings.push(Finding::new(Pgid(1), at + 24, Problem::PageSizes { zero, one }));
     }
     Ok(())
 }
 
-/// What needs the marks of a finished walk: length, high-water mark, freelist. `found` are the
-/// findings of the walk itself; the length goes before them.
+/// Checks the file length, the high-water mark and the freelist against the marks of a finished
+/// walk. The result includes `found`, the walk's own findings, before those of the freelist.
 fn check_pages(
     tx: &Tx<'_>,
     marks: &Marks,
@@ -196,7 +201,7 @@ fn check_pages(
         let first = image.len() / page_size;
         let missing = Pgid(first)..meta.hwm;
         let length = image.len();
-        let wrong = Wrong::Short { length, needed, missing, in_use };
+        let wrong = Problem::Short { length, needed, missing, in_use };
         findings.push(Finding::of_file(wrong));
     }
     if let Some(highest) = marks.highest(REACHABLE)
@@ -204,7 +209,7 @@ fn check_pages(
     {
         let current = tx.reader().metas().current().unwrap_or(0);
         let at = tx.reader().metas().at.get(current).copied().unwrap_or(0);
-        let wrong = Wrong::HighWater { hwm: meta.hwm, highest: Pgid(highest) };
+        let wrong = Problem::HighWater { hwm: meta.hwm, highest: Pgid(highest) };
         findings.push(Finding::new(Pgid(current as u64), at + 56, wrong));
     }
     findings.append(&mut found);
@@ -212,7 +217,7 @@ fn check_pages(
     Ok(findings)
 }
 
-/// A stored freelist against what the tree reaches.
+/// Compares a stored freelist with the reachable pages.
 fn check_freelist(
     tx: &Tx<'_>,
     meta: &Meta,
@@ -221,18 +226,18 @@ fn check_freelist(
 ) -> Result<(), disk::Error> {
     let Some(id) = meta.freelist_page() else { return Ok(()) };
     let offset = tx.reader().offset(id);
-    // Above the high-water mark it is still read, so that the rest can be said.
+    // Read the freelist even if it is above the high-water mark, to report its other problems.
     let limit = Pgid(tx.reader().file_pages().max(meta.hwm.0));
     if id >= meta.hwm {
         let fault = Fault::BeyondHighWater { hwm: meta.hwm };
-        findings.push(Finding::new(id, offset, Wrong::Freelist(fault)));
+        findings.push(Finding::new(id, offset, Problem::Freelist(fault)));
     }
     let page = match tx.reader().page(id, limit)? {
         Ok(page) => page,
         Err(fault) => {
             let (byte, _, _) = fault.describe();
             let at = offset.saturating_add(byte);
-            findings.push(Finding::new(id, at, Wrong::Freelist(fault)));
+            findings.push(Finding::new(id, at, Problem::Freelist(fault)));
             return Ok(());
         }
     };
@@ -240,18 +245,18 @@ fn check_freelist(
         && found != Kind::Freelist
     {
         let fault = Fault::Kind { expected: "freelist", found };
-        findings.push(Finding::new(id, offset + 8, Wrong::Freelist(fault)));
+        findings.push(Finding::new(id, offset + 8, Problem::Freelist(fault)));
         return Ok(());
     }
     for page in id.0..=id.0.saturating_add(page.header().overflow.into()) {
         if marks.set(page, REACHABLE) {
-            findings.push(Finding::new(Pgid(page), offset, Wrong::FreelistInTree));
+            findings.push(Finding::new(Pgid(page), offset, Problem::FreelistInTree));
         }
     }
     let ids = match page.free_ids() {
         Ok(ids) => ids,
         Err(fault) => {
-            findings.push(Finding::new(id, offset + 10, Wrong::Freelist(fault)));
+            findings.push(Finding::new(id, offset + 10, Problem::Freelist(fault)));
             return Ok(());
         }
     };
@@ -259,18 +264,18 @@ fn check_freelist(
     let mut before = None;
     for (index, free) in ids.enumerate() {
         let wrong = if free.0 < 2 || free >= meta.hwm {
-            Some(Wrong::FreeOutside { list: offset, free, hwm: meta.hwm })
+            Some(Problem::FreeOutside { list: offset, free, hwm: meta.hwm })
         } else if marks.set(free.0, FREE) {
-            Some(Wrong::FreeTwice { free })
+            Some(Problem::FreeTwice { free })
         } else if marks.get(free.0) & REACHABLE != 0 {
-            Some(Wrong::FreeInUse { free })
+            Some(Problem::FreeInUse { free })
         } else if before.is_some_and(|before| before >= free) {
-            Some(Wrong::FreeOrder { free })
+            Some(Problem::FreeOrder { free })
         } else {
             None
         };
-        // What follows a page that cannot be free is not out of order for that.
-        if !matches!(wrong, Some(Wrong::FreeOutside { .. })) {
+        // Ignore an out-of-range entry for ordering, so that its successor is not reported too.
+        if !matches!(wrong, Some(Problem::FreeOutside { .. })) {
             before = Some(free);
         }
         if let Some(wrong) = wrong {
@@ -278,7 +283,8 @@ fn check_freelist(
             findings.push(Finding { element: Some(index), ..Finding::new(id, at, wrong) });
         }
     }
-    // Pages that the file lacks are named by its length; an absurd mark costs nothing here.
+    // `Problem::Short` covers the missing pages. Stopping at the end of the file also bounds the
+    // loop if the high-water mark is corrupt.
     let present = meta.hwm.0.min(tx.reader().file_pages());
     let mut lost: Option<Range<u64>> = None;
     for page in 2..=present {
@@ -290,7 +296,7 @@ fn check_freelist(
                 if let Some(range) = lost.take() {
                     let pages = Pgid(range.start)..Pgid(range.end);
                     let at = tx.reader().offset(pages.start);
-                    findings.push(Finding::new(pages.start, at, Wrong::Unreachable { pages }));
+                    findings.push(Finding::new(pages.start, at, Problem::Unreachable { pages }));
                 }
             }
         }
@@ -298,13 +304,14 @@ fn check_freelist(
     Ok(())
 }
 
-/// Bytes after which it pays to ask again where the file has a hole.
-const BETWEEN: u64 = 1 << 20;
+/// The number of bytes scanned between two checks for a hole in a sparse file.
+const HOLE_CHECK_INTERVAL: u64 = 1 << 20;
 
 /// The number of leaves that settles the page size, so that other sizes need no scan.
 const CONCLUSIVE_LEAVES: u64 = 1000;
 
-/// Returns the page size at which most leaves have the ID of their position, and their number.
+/// Returns the page size at which the most leaves have an ID that matches their position, and the
+/// number of those leaves.
 pub(crate) fn guess_page_size(image: &dyn Image) -> Result<(u32, u64), disk::Error> {
     let mut best = (4096, 0);
     for shift in (12..=16).chain(9..12) {
@@ -312,13 +319,13 @@ pub(crate) fn guess_page_size(image: &dyn Image) -> Result<(u32, u64), disk::Err
             break;
         }
         let (size, mut leaves) = (1u32 << shift, 0);
-        let (mut id, mut asked) = (2, 0);
+        let (mut id, mut next_hole_check) = (2, 0);
         while id < image.len() / u64::from(size) {
             let at = id * u64::from(size);
-            if at >= asked {
-                // In a hole there is no page.
+            if at >= next_hole_check {
+                // Skip holes, which contain no pages.
                 let Some(data) = image.data_from(at) else { break };
-                asked = data.saturating_add(BETWEEN);
+                next_hole_check = data.saturating_add(HOLE_CHECK_INTERVAL);
                 if data / u64::from(size) > id {
                     id = data / u64::from(size);
                     continue;

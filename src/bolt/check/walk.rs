@@ -5,32 +5,32 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use super::Marks;
-use super::finding::{Finding, Wrong};
+use super::finding::{Finding, Problem};
 use crate::bolt::bucket::{Bucket, Root};
 use crate::bolt::cursor::DEPTH;
 use crate::bolt::page::{Fault, Page, PageHeader, Pgid};
 use crate::bolt::tx::Tx;
 use crate::disk;
 
-/// Marks of a page.
+/// The flags that [`Marks`] stores for each page.
 pub(super) const REACHABLE: u8 = 1;
 pub(super) const FREE: u8 = 2;
 
-/// Longest key that bbolt writes.
+/// The longest key that bbolt writes.
 const MAX_KEY_BYTES: usize = 32768;
-/// Enough pieces of work that the cores end at about the same time.
-const PIECES: usize = 256;
+/// The number of subtrees to divide among the threads, so that they finish at about the same time.
+const MIN_SUBTREES: usize = 256;
 
-/// A page to be checked: how it was reached, and which keys it may hold.
+/// A page to check, with the path that leads to it and the bounds on its keys.
 #[derive(Clone)]
 struct Task {
     id: Pgid,
-    /// Ancestors, root first.
+    /// The ancestor pages, root first.
     path: Vec<Pgid>,
     bucket: Arc<Vec<Vec<u8>>>,
     low: Option<Vec<u8>>,
     high: Option<Vec<u8>>,
-    /// Who refers to it: page, element, byte.
+    /// The page, element index and file offset of the reference to this page.
     from: (Pgid, Option<usize>, u64),
 }
 
@@ -38,7 +38,7 @@ struct Walk<'w, 'i> {
     tx: &'w Tx<'i>,
     marks: &'w Marks,
     findings: Vec<Finding>,
-    /// End at the first finding, of this walk or another.
+    /// If present, the walk ends at its own first finding, or when another thread sets the flag.
     stop: Option<&'w AtomicBool>,
 }
 
@@ -53,28 +53,28 @@ fn task_at(id: Pgid, from: (Pgid, Option<usize>, u64)) -> Task {
     Task { id, path: Vec::new(), bucket: Arc::default(), low: None, high: None, from }
 }
 
-/// Lists every finding, in key order.
+/// Returns every finding, in key order.
 pub(super) fn in_order(tx: &Tx<'_>, marks: &Marks) -> Result<Vec<Finding>, disk::Error> {
     let mut walk = Walk { tx, marks, findings: Vec::new(), stop: None };
-    walk.whole(root_task(tx))?;
+    walk.check_subtree(root_task(tx))?;
     Ok(walk.findings)
 }
 
-/// As [`in_order`], below one page.
+/// Returns every finding in the subtree at page `id`, in key order.
 pub(super) fn below(tx: &Tx<'_>, marks: &Marks, id: Pgid) -> Result<Vec<Finding>, disk::Error> {
     let mut walk = Walk { tx, marks, findings: Vec::new(), stop: None };
-    walk.whole(task_at(id, (id, None, tx.reader().offset(id))))?;
+    walk.check_subtree(task_at(id, (id, None, tx.reader().offset(id))))?;
     Ok(walk.findings)
 }
 
-/// Walks on all cores until there is a finding; whether there is none.
+/// Walks the tree on all cores, and stops at the first finding. Returns true if there is none.
 pub(super) fn all_cores(tx: &Tx<'_>, marks: &Marks) -> Result<bool, disk::Error> {
     let stop = AtomicBool::new(false);
     let mut walk = Walk { tx, marks, findings: Vec::new(), stop: Some(&stop) };
-    // Breadth first until there is enough for everyone.
+    // Expand the tree breadth first until there are enough subtrees for all threads.
     let mut tasks = std::collections::VecDeque::from([root_task(tx)]);
     let mut visited = 0;
-    while tasks.len() < PIECES && visited < 4 * PIECES {
+    while tasks.len() < MIN_SUBTREES && visited < 4 * MIN_SUBTREES {
         let Some(task) = tasks.pop_front() else { break };
         visited += 1;
         walk.visit(&task, &mut |child| tasks.push_back(child))?;
@@ -90,7 +90,7 @@ pub(super) fn all_cores(tx: &Tx<'_>, marks: &Marks) -> Result<bool, disk::Error>
             if stop.load(Ordering::Relaxed) {
                 break;
             }
-            walk.whole(task.clone())?;
+            walk.check_subtree(task.clone())?;
             if !walk.findings.is_empty() {
                 stop.store(true, Ordering::Relaxed);
             }
@@ -99,12 +99,12 @@ pub(super) fn all_cores(tx: &Tx<'_>, marks: &Marks) -> Result<bool, disk::Error>
     };
     let cores = std::thread::available_parallelism().map_or(1, usize::from).min(16);
     std::thread::scope(|threads| {
-        // Where no thread can be had, this one does it all.
+        // If no thread can be started, the calling thread does all the work.
         let spawn = |_| std::thread::Builder::new().spawn_scoped(threads, work).ok();
         let others: Vec<_> = (1..cores).map_while(spawn).collect();
         let mut results = vec![work()];
         results.extend(others.into_iter().map(|other| {
-            // A panic there is a defect of ours; it is passed on, not swallowed.
+            // A panic in a worker is a bug, so propagate it.
             other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         }));
         results.into_iter().try_fold(true, |all, one| Ok(all & one?))
@@ -112,12 +112,13 @@ pub(super) fn all_cores(tx: &Tx<'_>, marks: &Marks) -> Result<bool, disk::Error>
 }
 
 impl<'i> Walk<'_, 'i> {
-    /// A page and everything below it. Depth is bounded by [`DEPTH`], breadth by the marks.
-    fn whole(&mut self, task: Task) -> Result<(), disk::Error> {
+    /// Checks a page and all its descendants. [`DEPTH`] bounds the depth, and the marks prevent a
+    /// second visit to any page.
+    fn check_subtree(&mut self, task: Task) -> Result<(), disk::Error> {
         if self.stop.is_some_and(|stop| stop.load(Ordering::Relaxed)) {
             return Ok(());
         }
-        // One page's children at a time: what waits is bounded by the depth.
+        // The stack holds the children of one page per level, so the depth bounds its size.
         let mut waiting = vec![vec![task]];
         while let Some(level) = waiting.last_mut() {
             let Some(task) = level.pop() else {
@@ -135,9 +136,16 @@ impl<'i> Walk<'_, 'i> {
         Ok(())
     }
 
-    fn add(&mut self, task: &Task, here: bool, element: Option<usize>, byte: u64, wrong: Wrong) {
+    fn add(
+        &mut self,
+        task: &Task,
+        in_own_page: bool,
+        element: Option<usize>,
+        byte: u64,
+        wrong: Problem,
+    ) {
         let mut path = task.path.clone();
-        let page = if here {
+        let page = if in_own_page {
             path.push(task.id);
             task.id
         } else {
@@ -154,61 +162,61 @@ impl<'i> Walk<'_, 'i> {
         });
     }
 
-    /// Something wrong with the reference that led to the task's page.
-    fn reference(&mut self, task: &Task, wrong: Wrong) {
+    /// Records a problem with the reference to the task's page.
+    fn report_reference(&mut self, task: &Task, wrong: Problem) {
         self.add(task, false, task.from.1, task.from.2, wrong);
     }
 
-    /// Checks one page, and gives the pages it refers to.
-    fn visit(&mut self, task: &Task, give: &mut dyn FnMut(Task)) -> Result<(), disk::Error> {
+    /// Checks one page, and calls `enqueue` for each of its children.
+    fn visit(&mut self, task: &Task, enqueue: &mut dyn FnMut(Task)) -> Result<(), disk::Error> {
         let (tx, id) = (self.tx, task.id);
         let hwm = tx.meta().hwm;
         if id.0 < 2 {
-            self.reference(task, Wrong::ToMeta { child: id });
+            self.report_reference(task, Problem::ToMeta { child: id });
             return Ok(());
         }
         if id >= hwm {
-            self.reference(task, Wrong::Beyond { child: id, hwm });
+            self.report_reference(task, Problem::Beyond { child: id, hwm });
         }
         if task.path.contains(&id) {
-            self.reference(task, Wrong::Cycle { child: id });
+            self.report_reference(task, Problem::Cycle { child: id });
             return Ok(());
         }
         if task.path.len() >= DEPTH {
-            self.reference(task, Wrong::Page(Fault::Depth));
+            self.report_reference(task, Problem::Page(Fault::Depth));
             return Ok(());
         }
         if self.marks.set(id.0, REACHABLE) {
-            self.reference(task, Wrong::Twice { child: id });
+            self.report_reference(task, Problem::Twice { child: id });
             return Ok(());
         }
-        // What lies above the high-water mark, but in the file, is still looked at.
+        // Also check pages that are above the high-water mark but inside the file.
         let limit = Pgid(hwm.0.max(tx.reader().file_pages()));
         let offset = tx.reader().offset(id);
         let page = match tx.reader().page(id, limit)? {
             Ok(page) => page,
             Err(Fault::PastEnd { length, .. }) => {
                 if id < hwm {
-                    self.reference(task, Wrong::Missing { child: id, length });
+                    self.report_reference(task, Problem::Missing { child: id, length });
                 }
                 return Ok(());
             }
-            // Said of the reference already.
+            // This was already reported for the reference.
             Err(Fault::BeyondHighWater { .. }) => return Ok(()),
             Err(fault) => {
                 let (byte, _, _) = fault.describe();
-                self.add(task, true, None, offset.saturating_add(byte), Wrong::Page(fault));
+                self.add(task, true, None, offset.saturating_add(byte), Problem::Page(fault));
                 return Ok(());
             }
         };
         let overflow = u64::from(page.header().overflow);
         if overflow > 0 && id < hwm && id.0 + overflow >= hwm.0 {
             let fault = Fault::Overflow { overflow: page.header().overflow, hwm };
-            self.add(task, true, None, offset + 12, Wrong::Page(fault));
+            self.add(task, true, None, offset + 12, Problem::Page(fault));
         }
         for shared in id.0 + 1..=id.0 + overflow {
             if self.marks.set(shared, REACHABLE) {
-                self.add(task, true, None, offset + 12, Wrong::Overlap { shared: Pgid(shared) });
+                self.add(task, true, None, offset + 12, Problem::Overlap { shared: Pgid(shared) });
             }
         }
         let (header, at) = (*page.header(), page.offset());
@@ -216,64 +224,79 @@ impl<'i> Walk<'_, 'i> {
             Ok(page) => page,
             Err(fault) => {
                 let (byte, _, _) = fault.describe();
-                self.add(task, true, None, at + byte, Wrong::Page(fault));
+                self.add(task, true, None, at + byte, Problem::Page(fault));
                 return Ok(());
             }
         };
         if page.count() == 0
             && (!task.path.is_empty() && self.below_branch(task) || !page.is_leaf())
         {
-            self.add(task, true, None, at + 10, Wrong::NoElements);
+            self.add(task, true, None, at + 10, Problem::NoElements);
         }
         if page.is_leaf() {
-            self.leaf(task, &page, false, give);
+            self.check_leaf(task, &page, false, enqueue);
         } else {
-            self.branch(task, &page, give);
+            self.branch(task, &page, enqueue);
         }
         Ok(())
     }
 
-    /// Whether the page is a child of a branch, not the root of a bucket.
+    /// Returns whether the page is a child of a branch, as opposed to the root of a bucket.
     fn below_branch(&self, task: &Task) -> bool {
         task.low.is_some() || task.high.is_some()
     }
 
-    fn leaf(&mut self, task: &Task, page: &Page<'i>, inline: bool, give: &mut dyn FnMut(Task)) {
-        let mut keys = Keys::new(page);
+    fn check_leaf(
+        &mut self,
+        task: &Task,
+        page: &Page<'i>,
+        inline: bool,
+        enqueue: &mut dyn FnMut(Task),
+    ) {
+        let mut keys = KeyChecker::new(page);
         for index in 0..page.count() {
             let element = page.leaf_range(index);
             let (flags, start, middle, end) = match element {
                 Ok(range) => range,
                 Err(fault) => {
-                    let byte = keys.byte_of(index);
-                    self.add_in(task, inline, index, byte, Wrong::Page(fault));
-                    keys.lost();
+                    let byte = keys.element_offset(index);
+                    self.report_element(task, inline, index, byte, Problem::Page(fault));
+                    keys.skip_invalid();
                     continue;
                 }
             };
             let key = page.bytes().get(start..middle).unwrap_or_default();
             keys.next(task, index, key, start, end, &mut |byte, wrong| {
-                self.add_in(task, inline, index, byte, wrong);
+                self.report_element(task, inline, index, byte, wrong);
             });
             if flags > 1 {
-                let byte = keys.byte_of(index);
-                self.add_in(task, inline, index, byte, Wrong::ElementFlags { flags });
+                let byte = keys.element_offset(index);
+                self.report_element(task, inline, index, byte, Problem::ElementFlags { flags });
             }
             if flags & 1 != 0 {
-                self.bucket(task, page, inline, index, key, give);
+                self.bucket(task, page, inline, index, key, enqueue);
             }
         }
-        keys.end(task, &mut |index, byte, wrong| self.add_in(task, inline, index, byte, wrong));
+        keys.end(task, &mut |index, byte, wrong| {
+            self.report_element(task, inline, index, byte, wrong)
+        });
     }
 
-    fn add_in(&mut self, task: &Task, inline: bool, element: usize, byte: u64, wrong: Wrong) {
+    fn report_element(
+        &mut self,
+        task: &Task,
+        inline: bool,
+        element: usize,
+        byte: u64,
+        wrong: Problem,
+    ) {
         self.add(task, true, Some(element), byte, wrong);
         if let Some(last) = self.findings.last_mut() {
             last.inline = inline;
         }
     }
 
-    /// The bucket that an element names.
+    /// Checks the bucket stored in a leaf element.
     fn bucket(
         &mut self,
         task: &Task,
@@ -281,12 +304,12 @@ impl<'i> Walk<'_, 'i> {
         inline: bool,
         index: usize,
         key: &[u8],
-        give: &mut dyn FnMut(Task),
+        enqueue: &mut dyn FnMut(Task),
     ) {
         let byte = page.offset() + (PageHeader::SIZE * (index + 1)) as u64;
         if inline {
             // bbolt never puts a bucket inside an inline one.
-            self.add_in(task, true, index, byte, Wrong::ElementFlags { flags: 1 });
+            self.report_element(task, true, index, byte, Problem::ElementFlags { flags: 1 });
             return;
         }
         let mut names = task.bucket.to_vec();
@@ -294,58 +317,72 @@ impl<'i> Walk<'_, 'i> {
         let bucket = Arc::new(names);
         match Bucket::of_element_or_fault(*self.tx, page, index) {
             Err(fault) => {
-                self.add_in(task, false, index, byte, Wrong::Page(fault));
+                self.report_element(task, false, index, byte, Problem::Page(fault));
             }
             Ok(found) => match found.root() {
                 Root::Page(root) => {
                     let mut path = task.path.clone();
                     path.push(task.id);
                     let from = (task.id, Some(index), byte);
-                    give(Task { path, bucket, ..task_at(*root, from) });
+                    enqueue(Task { path, bucket, ..task_at(*root, from) });
                 }
                 Root::Inline(inner) => {
                     let task = Task { bucket, low: None, high: None, ..task.clone() };
                     if inner.header().id != Pgid(0) {
                         let fault = Fault::Id { expected: Pgid(0), found: inner.header().id };
-                        self.add_in(&task, true, index, inner.offset(), Wrong::Page(fault));
+                        self.report_element(
+                            &task,
+                            true,
+                            index,
+                            inner.offset(),
+                            Problem::Page(fault),
+                        );
                     }
                     if inner.header().overflow != 0 {
                         let fault =
                             Fault::Overflow { overflow: inner.header().overflow, hwm: Pgid(0) };
-                        self.add_in(&task, true, index, inner.offset() + 12, Wrong::Page(fault));
+                        self.report_element(
+                            &task,
+                            true,
+                            index,
+                            inner.offset() + 12,
+                            Problem::Page(fault),
+                        );
                     }
-                    self.leaf(&task, inner, true, give);
+                    self.check_leaf(&task, inner, true, enqueue);
                 }
             },
         }
     }
 
-    fn branch(&mut self, task: &Task, page: &Page<'i>, give: &mut dyn FnMut(Task)) {
-        let mut keys = Keys::new(page);
+    fn branch(&mut self, task: &Task, page: &Page<'i>, enqueue: &mut dyn FnMut(Task)) {
+        let mut keys = KeyChecker::new(page);
         let mut children = Vec::with_capacity(page.count());
         for index in 0..page.count() {
             match page.branch_range(index) {
                 Ok((start, end, child)) => {
                     let key = page.bytes().get(start..end).unwrap_or_default();
                     keys.next(task, index, key, start, end, &mut |byte, wrong| {
-                        self.add_in(task, false, index, byte, wrong);
+                        self.report_element(task, false, index, byte, wrong);
                     });
                     children.push((child, index));
                 }
                 Err(fault) => {
-                    let byte = keys.byte_of(index);
-                    self.add_in(task, false, index, byte, Wrong::Page(fault));
-                    keys.lost();
+                    let byte = keys.element_offset(index);
+                    self.report_element(task, false, index, byte, Problem::Page(fault));
+                    keys.skip_invalid();
                 }
             }
         }
-        keys.end(task, &mut |index, byte, wrong| self.add_in(task, false, index, byte, wrong));
+        keys.end(task, &mut |index, byte, wrong| {
+            self.report_element(task, false, index, byte, wrong)
+        });
         let mut path = task.path.clone();
         path.push(task.id);
         let key_of = |index: usize| page.branch(index).ok().map(|element| element.key.to_vec());
         for (id, index) in children {
             let byte = page.offset() + (PageHeader::SIZE * (index + 1)) as u64 + 8;
-            give(Task {
+            enqueue(Task {
                 id,
                 path: path.clone(),
                 bucket: Arc::clone(&task.bucket),
@@ -357,32 +394,38 @@ impl<'i> Walk<'_, 'i> {
     }
 }
 
-/// The keys of one page, one after the other.
-struct Keys<'p> {
+/// Checks the layout and order of one page's keys as they are visited.
+struct KeyChecker<'p> {
     page_offset: u64,
     bytes: &'p [u8],
-    /// Where the next key has to start; none after an element that lies nowhere.
+    /// The page offset at which the next key must start. It is unknown after an invalid element.
     expected: Option<usize>,
-    before: Option<&'p [u8]>,
+    previous: Option<&'p [u8]>,
     last: Option<usize>,
 }
 
-/// A key for a message.
-fn cut(key: &[u8]) -> Vec<u8> {
+/// Truncates a key for use in a message.
+fn truncated(key: &[u8]) -> Vec<u8> {
     key.iter().take(64).copied().collect()
 }
 
-impl<'p> Keys<'p> {
+impl<'p> KeyChecker<'p> {
     fn new(page: &'p Page<'_>) -> Self {
         let expected = Some(PageHeader::SIZE * (page.count() + 1));
-        Self { page_offset: page.offset(), bytes: page.bytes(), expected, before: None, last: None }
+        Self {
+            page_offset: page.offset(),
+            bytes: page.bytes(),
+            expected,
+            previous: None,
+            last: None,
+        }
     }
 
-    fn byte_of(&self, index: usize) -> u64 {
+    fn element_offset(&self, index: usize) -> u64 {
         self.page_offset + (PageHeader::SIZE * (index + 1)) as u64
     }
 
-    fn lost(&mut self) {
+    fn skip_invalid(&mut self) {
         self.expected = None;
     }
 
@@ -393,48 +436,55 @@ impl<'p> Keys<'p> {
         key: &[u8],
         start: usize,
         end: usize,
-        add: &mut dyn FnMut(u64, Wrong),
+        add: &mut dyn FnMut(u64, Problem),
     ) {
         let at = self.page_offset + start as u64;
         if let Some(expected) = self.expected
             && expected != start
         {
             let expected = self.page_offset + expected as u64;
-            add(self.byte_of(index), Wrong::Layout { expected, found: at });
+            add(self.element_offset(index), Problem::Layout { expected, found: at });
         }
         self.expected = Some(end);
         if key.is_empty() || key.len() > MAX_KEY_BYTES {
-            add(self.byte_of(index), Wrong::KeySize { ksize: key.len() });
+            add(self.element_offset(index), Problem::KeySize { ksize: key.len() });
         }
-        match self.before {
+        match self.previous {
             Some(before) => match key.cmp(before) {
                 Order::Greater => {}
-                Order::Equal => add(at, Wrong::Duplicate { key: cut(key) }),
-                Order::Less => add(at, Wrong::Order { key: cut(key), before: cut(before) }),
+                Order::Equal => add(at, Problem::Duplicate { key: truncated(key) }),
+                Order::Less => {
+                    add(at, Problem::Order { key: truncated(key), before: truncated(before) })
+                }
             },
-            // Only the first key of a page in order can be too low for its ancestors. It is the very key
-            // that the branch has: a higher one means that the page was written anew, the branch was not.
+            // In a sorted page, only the first key can be below the lower bound. That key must
+            // equal the parent's key. A greater key means that the page was rewritten and the
+            // parent was not.
             None => match task.low.as_ref().map(|low| (low, key.cmp(low))) {
                 Some((low, Order::Less)) => {
-                    add(at, Wrong::BelowAncestor { key: cut(key), bound: cut(low) });
+                    add(at, Problem::BelowAncestor { key: truncated(key), bound: truncated(low) });
                 }
                 Some((low, Order::Greater)) if index == 0 => {
-                    add(at, Wrong::NotAsReferred { key: cut(key), referred: cut(low) });
+                    add(
+                        at,
+                        Problem::NotAsReferred { key: truncated(key), referred: truncated(low) },
+                    );
                 }
                 _ => {}
             },
         }
-        self.before = self.bytes.get(start..start + key.len());
+        self.previous = self.bytes.get(start..start + key.len());
         self.last = Some(index);
     }
 
-    /// After the last key, the only one of a page in order that can be too high.
-    fn end(&self, task: &Task, add: &mut dyn FnMut(usize, u64, Wrong)) {
-        if let (Some(key), Some(index), Some(high)) = (self.before, self.last, &task.high)
+    /// Checks the last key against the upper bound. In a sorted page, no other key can exceed the
+    /// bound unless this one does.
+    fn end(&self, task: &Task, add: &mut dyn FnMut(usize, u64, Problem)) {
+        if let (Some(key), Some(index), Some(high)) = (self.previous, self.last, &task.high)
             && key >= high.as_slice()
         {
-            let wrong = Wrong::AboveAncestor { key: cut(key), bound: cut(high) };
-            add(index, self.byte_of(index), wrong);
+            let wrong = Problem::AboveAncestor { key: truncated(key), bound: truncated(high) };
+            add(index, self.element_offset(index), wrong);
         }
     }
 }
