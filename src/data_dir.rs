@@ -20,21 +20,21 @@ use crate::bolt::{MetaFault, Metas, trailer};
 use crate::disk::{self, Image, Positioned};
 use crate::{snap, wal};
 
-/// What a path names.
+/// The kind of file or directory at a path.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Kind {
     DataDir(DataDir),
-    /// A database, as a server writes it.
+    /// A database file, as a server writes it.
     Database(PathBuf),
-    /// A saved snapshot: a database, and behind it 32 bytes of SHA-256, if they are not lost.
+    /// A saved snapshot: a database, normally followed by its SHA-256.
     Snapshot(PathBuf),
-    /// A segment of a log.
+    /// A WAL segment.
     Segment(PathBuf),
-    /// A `.snap`, or one that a server has set aside.
+    /// A `.snap` file, or a `.snap.broken` file that a server renamed.
     Snap(PathBuf),
 }
 
-/// Why a path names none of these.
+/// The reason that a path cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{}: {source}", path.display())]
@@ -48,23 +48,26 @@ pub enum Error {
         ))
     )]
     NoDataDir { path: PathBuf, above: Option<PathBuf> },
-    /// A file where a folder has to be.
+    /// A data directory was expected, but the path is a file.
     #[error("{}: expected a data directory, found {found}", path.display())]
-    File { path: PathBuf, found: Found },
-    /// A file that has no keys in it.
+    File { path: PathBuf, found: UnexpectedFile },
+    /// The file is a WAL segment or a `.snap`, and has no database.
     #[error("{}: expected a database, a saved snapshot or a data directory, found {found}", path.display())]
-    NoDatabase { path: PathBuf, found: Found },
+    NoDatabase { path: PathBuf, found: UnexpectedFile },
 }
 
-/// A file that is not what was asked for: what it is, and what shows it.
+/// A file of the wrong kind. Its message says what the file is, and how to use it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Found {
+pub struct UnexpectedFile {
     kind: Kind,
-    /// The data directory that it lies in, if it lies where a server puts it.
+    /// The enclosing data directory, if the file is at its standard location in one.
     directory: Option<PathBuf>,
 }
 
-impl Found {
+#[doc(hidden)]
+pub use self::UnexpectedFile as Found;
+
+impl UnexpectedFile {
     fn new(kind: Kind) -> Self {
         let file = match &kind {
             Kind::Segment(file)
@@ -73,10 +76,10 @@ impl Found {
             | Kind::Snapshot(file) => file.as_path(),
             Kind::DataDir(_) => Path::new(""),
         };
-        let folder = if matches!(kind, Kind::Segment(_)) { "wal" } else { "snap" };
+        let dir = if matches!(kind, Kind::Segment(_)) { "wal" } else { "snap" };
         let directory = file
             .parent()
-            .filter(|parent| parent.ends_with(Path::new("member").join(folder)))
+            .filter(|parent| parent.ends_with(Path::new("member").join(dir)))
             .and_then(|parent| parent.ancestors().nth(2))
             .map(|above| if above.as_os_str().is_empty() { Path::new(".") } else { above })
             .map(Path::to_owned);
@@ -84,7 +87,7 @@ impl Found {
     }
 }
 
-impl fmt::Display for Found {
+impl fmt::Display for UnexpectedFile {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let directory =
             self.directory.as_ref().map_or("DIR".to_owned(), |found| found.display().to_string());
@@ -110,14 +113,15 @@ impl fmt::Display for Found {
 }
 
 impl Kind {
-    /// Looks at what is there. A file named `db` is a database, as etcd names it. Any other is what
-    /// its content says: a log's segment and a `.snap` tell by their first record, and by their
-    /// name where that is broken.
+    /// Detects what `path` contains.
+    ///
+    /// A file named `db` is always a database. Other files are identified by their content. A WAL
+    /// segment or `.snap` whose first record is damaged is identified by its name.
     ///
     /// # Errors
-    /// Nothing is there, a folder that is no data directory, or no regular file.
+    /// Fails if the path cannot be read, or is neither a data directory nor a regular file.
     pub fn of(path: &Path) -> Result<Self, Error> {
-        let found = look(path)?;
+        let found = stat(path)?;
         if found.is_dir() {
             return DataDir::open(path).map(Self::DataDir);
         }
@@ -127,7 +131,7 @@ impl Kind {
 
     fn of_image(path: &Path, image: &dyn Image) -> Result<Self, disk::Error> {
         let path = path.to_owned();
-        // Through a link: `db` may be a link's name or its target's.
+        // Either a symlink or its target may have the name `db`.
         let named_db = |path: &Path| path.file_name().is_some_and(|name| name == "db");
         if named_db(&path) || std::fs::canonicalize(&path).is_ok_and(|target| named_db(&target)) {
             return Ok(Self::Database(path));
@@ -138,15 +142,15 @@ impl Kind {
         };
         if !metas.pages.iter().any(is_meta) {
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            if wal::begins(image)? || wal::is_named_segment(&name) {
+            if wal::has_segment_header(image)? || wal::is_named_segment(&name) {
                 return Ok(Self::Segment(path));
             }
-            if snap::begins(image)? || snap::is_named_snap(&name) {
+            if snap::has_envelope(image)? || snap::is_named_snap(&name) {
                 return Ok(Self::Snap(path));
             }
         }
-        // A database is a multiple of 512 bytes long. A snapshot that has lost its SHA-256 is still
-        // told from a database by its metas, and by having nothing behind its last page.
+        // A database's length is a multiple of 512. A snapshot that has lost its SHA-256 is
+        // recognized by its meta pages, and by the absence of unused space after its last page.
         let saved = trailer::offset(image.len()).is_some()
             || metas
                 .copied_pages()
@@ -154,20 +158,20 @@ impl Kind {
         Ok(if saved { Self::Snapshot(path) } else { Self::Database(path) })
     }
 
-    /// As [`Kind::of`], of what has a database.
+    /// Like [`Kind::of`], but accepts only a path that contains a database.
     ///
     /// # Errors
-    /// As well: it is a file that has none.
+    /// Also fails for a WAL segment or a `.snap` file.
     pub fn with_database(path: &Path) -> Result<Self, Error> {
         match Self::of(path)? {
             found @ (Self::Segment(_) | Self::Snap(_)) => {
-                Err(Error::NoDatabase { path: path.to_owned(), found: Found::new(found) })
+                Err(Error::NoDatabase { path: path.to_owned(), found: UnexpectedFile::new(found) })
             }
             found => Ok(found),
         }
     }
 
-    /// The file to read: of a data directory its database.
+    /// Returns the file to read. For a data directory, this is its database.
     pub fn file(&self) -> PathBuf {
         match self {
             Self::DataDir(directory) => directory.database(),
@@ -179,24 +183,21 @@ impl Kind {
     }
 }
 
-/// What is there, links followed.
-fn look(path: &Path) -> Result<std::fs::Metadata, Error> {
+/// Returns the metadata of `path`, following symlinks.
+fn stat(path: &Path) -> Result<std::fs::Metadata, Error> {
     std::fs::metadata(path).map_err(|source| Error::Io { path: path.to_owned(), source })
 }
 
-/// Whether there is a folder of that name.
-///
-/// # Errors
-/// It cannot be told, as where a folder must not be looked into.
-fn is_folder(path: &Path) -> Result<bool, Error> {
-    match look(path) {
+/// Returns whether `path` is a directory. Any error other than "not found" is returned.
+fn is_directory(path: &Path) -> Result<bool, Error> {
+    match stat(path) {
         Ok(found) => Ok(found.is_dir()),
         Err(Error::Io { source, .. }) if source.kind() == io::ErrorKind::NotFound => Ok(false),
         Err(error) => Err(error),
     }
 }
 
-/// A data directory, by the folder `member` in it.
+/// The paths of a data directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DataDir {
     member: PathBuf,
@@ -204,19 +205,20 @@ pub struct DataDir {
 }
 
 impl DataDir {
-    /// The data directory at `path`, or the one whose `member` folder it is.
+    /// Opens the data directory at `path`. The path of its `member` directory is also accepted.
     ///
     /// # Errors
-    /// There is nothing, a file, a folder without `member`, or one that must not be looked into.
+    /// Fails if the path cannot be read, is a file, or has no `member`, `snap` or `wal`
+    /// subdirectory.
     pub fn open(path: &Path) -> Result<Self, Error> {
-        if !look(path)?.is_dir() {
-            let found = Found::new(Kind::of(path)?);
+        if !stat(path)?.is_dir() {
+            let found = UnexpectedFile::new(Kind::of(path)?);
             return Err(Error::File { path: path.to_owned(), found });
         }
         let mut member = path.join("member");
-        if !is_folder(&member)? {
-            if !(is_folder(&path.join("snap"))? || is_folder(&path.join("wal"))?) {
-                let above = above(path);
+        if !is_directory(&member)? {
+            if !(is_directory(&path.join("snap"))? || is_directory(&path.join("wal"))?) {
+                let above = enclosing_data_dir(path);
                 return Err(Error::NoDataDir { path: path.to_owned(), above });
             }
             member = path.to_owned();
@@ -225,20 +227,20 @@ impl DataDir {
         Ok(Self { member, wal })
     }
 
-    /// The one that `path` would be, whatever is there.
+    /// Returns the layout for a data directory at `path`, without accessing the filesystem.
     pub fn at(path: &Path) -> Self {
         let member = path.join("member");
         let wal = member.join("wal");
         Self { member, wal }
     }
 
-    /// The same with its log elsewhere.
+    /// Sets the WAL directory.
     #[must_use]
     pub fn with_wal(self, wal: PathBuf) -> Self {
         Self { wal, ..self }
     }
 
-    /// The same with its log in that folder, if one is named.
+    /// Sets the WAL directory, if one is given.
     #[must_use]
     pub fn with_wal_in(self, wal: Option<&Path>) -> Self {
         match wal {
@@ -247,7 +249,7 @@ impl DataDir {
         }
     }
 
-    /// The folder of the database and the `.snap` files.
+    /// Returns the directory that holds the database and the `.snap` files.
     pub fn snap(&self) -> PathBuf {
         self.member.join("snap")
     }
@@ -256,14 +258,14 @@ impl DataDir {
         self.snap().join("db")
     }
 
-    /// The folder of the log's segments.
+    /// Returns the WAL directory.
     pub fn wal(&self) -> &Path {
         &self.wal
     }
 }
 
-/// The data directory whose folder `snap` or `wal` this is.
-fn above(path: &Path) -> Option<PathBuf> {
+/// Returns the enclosing data directory, if `path` is its `member/snap` or `member/wal`.
+fn enclosing_data_dir(path: &Path) -> Option<PathBuf> {
     let path = std::fs::canonicalize(path).ok()?;
     let inner = path.file_name().is_some_and(|name| name == "snap" || name == "wal");
     let member = path.parent().filter(|parent| inner && parent.ends_with("member"))?;
@@ -275,9 +277,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_is_what_its_name_and_content_say() {
-        let folder = tempfile::tempdir().unwrap();
-        let root = folder.path();
+    fn path_kind_is_detected_from_name_and_content() {
+        let dir = tempfile::tempdir().unwrap();
+        let root = dir.path();
         let data = root.join("data");
         std::fs::create_dir_all(data.join("member/snap")).unwrap();
         let database = data.join("member/snap/db");
@@ -292,11 +294,11 @@ mod tests {
         assert_eq!(Kind::of(&data).unwrap(), Kind::DataDir(opened.clone()));
         assert_eq!(Kind::of(&data.join("member")).unwrap(), Kind::DataDir(opened));
         assert_eq!(Kind::of(&database).unwrap(), Kind::Database(database.clone()));
-        // A length that leaves room for a SHA-256 says what it is for.
+        // A length of 32 more than a multiple of 512 indicates a snapshot.
         assert_eq!(Kind::of(&saved).unwrap(), Kind::Database(saved.clone()));
         std::fs::write(&saved, [7; 544]).unwrap();
         assert_eq!(Kind::of(&saved).unwrap(), Kind::Snapshot(saved.clone()));
-        // A segment by its first record, one that is broken by its name.
+        // A segment is recognized by its first record, or by its name if it is damaged.
         std::fs::write(&saved, [4, 0, 0, 0, 0, 0, 0, 0x84, 8, 4, 16, 0, 0, 0, 0, 0]).unwrap();
         assert_eq!(Kind::of(&saved).unwrap(), Kind::Segment(saved.clone()));
         assert!(matches!(Kind::with_database(&saved), Err(Error::NoDatabase { .. })));
@@ -309,7 +311,7 @@ mod tests {
             let want = if is_segment { Kind::Segment(file) } else { Kind::Snap(file) };
             assert_eq!(kind, want);
         }
-        // And a `.snap` by its envelope.
+        // A `.snap` is also recognized by its envelope.
         std::fs::write(&saved, [8, 5, 0x12, 3, 1, 2, 3]).unwrap();
         assert_eq!(Kind::of(&saved).unwrap(), Kind::Snap(saved));
         let found = DataDir::open(&database).unwrap_err().to_string();

@@ -10,11 +10,15 @@
 
 use bytes::{Buf as _, Bytes, BytesMut};
 
-/// Bytes before a message.
-pub const HEAD: usize = 5;
+/// The size of the header before each message.
+pub const HEADER_BYTES: usize = 5;
+#[doc(hidden)]
+pub use self::HEADER_BYTES as HEAD;
 
-/// Cuts the DATA of a stream into messages. A message inside one chunk is a slice of it; nothing is
-/// reserved for one that is only announced.
+/// Splits the DATA frames of a stream into messages.
+///
+/// A message inside one chunk is returned without a copy. Memory use depends on the bytes received,
+/// so a large declared length alone allocates nothing.
 #[derive(Debug, Default)]
 pub struct Frames {
     chunk: Bytes,
@@ -23,7 +27,7 @@ pub struct Frames {
 }
 
 impl Frames {
-    /// Takes the next chunk.
+    /// Adds the next chunk of the stream.
     pub fn push(&mut self, chunk: Bytes) {
         if self.is_empty() {
             self.chunk = chunk;
@@ -31,12 +35,12 @@ impl Frames {
         }
         let need = self.len() + chunk.len();
         if need > self.joined.capacity() {
-            // Room for the message that is being joined, but not far beyond what has come of it.
-            let whole = self.head().map_or(need, |(_, size)| size.saturating_add(HEAD));
-            let room = whole.clamp(need, need.saturating_mul(4));
-            // That of the message before, if nobody has anything of it any more.
-            if !(self.joined.is_empty() && self.joined.try_reclaim(room)) {
-                let mut joined = BytesMut::with_capacity(room);
+            // Reserve space for the whole message, but at most four times the bytes received.
+            let total = self.head().map_or(need, |(_, size)| size.saturating_add(HEADER_BYTES));
+            let capacity = total.clamp(need, need.saturating_mul(4));
+            // Reuse the previous message's buffer if nothing else refers to it.
+            if !(self.joined.is_empty() && self.joined.try_reclaim(capacity)) {
+                let mut joined = BytesMut::with_capacity(capacity);
                 joined.extend_from_slice(&self.joined);
                 self.joined = joined;
             }
@@ -45,47 +49,47 @@ impl Frames {
         self.joined.extend_from_slice(&chunk);
     }
 
-    fn have(&self) -> &[u8] {
+    fn buffered(&self) -> &[u8] {
         if self.chunk.is_empty() { &self.joined } else { &self.chunk }
     }
 
-    /// Flag and length of the first message, once they are there.
+    /// Returns the compression flag and length of the next message, once its header has arrived.
     pub fn head(&self) -> Option<(u8, usize)> {
-        let mut head = self.have().get(..HEAD)?;
+        let mut head = self.buffered().get(..HEADER_BYTES)?;
         Some((head.get_u8(), head.get_u32() as usize))
     }
 
-    /// Takes the first message, without its head, if all of it is there.
+    /// Removes and returns the next message without its header, if it is complete.
     pub fn take(&mut self) -> Option<Bytes> {
         let (_, size) = self.head()?;
-        if self.len() - HEAD < size {
+        if self.len() - HEADER_BYTES < size {
             return None;
         }
         if self.chunk.is_empty() {
-            self.joined.advance(HEAD);
+            self.joined.advance(HEADER_BYTES);
             Some(self.joined.split_to(size).freeze())
         } else {
-            self.chunk.advance(HEAD);
+            self.chunk.advance(HEADER_BYTES);
             Some(self.chunk.split_to(size))
         }
     }
 
-    /// Bytes that are here and belong to no message taken.
+    /// Returns the number of buffered bytes.
     pub fn len(&self) -> usize {
-        self.have().len()
+        self.buffered().len()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.have().is_empty()
+        self.buffered().is_empty()
     }
 
-    /// Those of them that were copied, because their message spans chunks.
+    /// Returns the number of buffered bytes that were copied because their message spans chunks.
     pub fn copied(&self) -> usize {
         self.joined.len()
     }
 }
 
-/// `%XX` to bytes; what is not such a triple stays.
+/// Decodes `%XX` escapes. Invalid escapes are left unchanged.
 pub fn percent_decoded(text: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
@@ -122,18 +126,17 @@ mod tests {
     }
 
     proptest! {
-        /// However the bytes are cut into chunks, the same messages come out.
         #[test]
-        fn messages_survive_any_cut(
+        fn messages_are_the_same_for_any_chunking(
             messages in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..6),
-            cuts in prop::collection::vec(1usize..30, 1..20),
+            chunk_sizes in prop::collection::vec(1usize..30, 1..20),
         ) {
             let bytes = framed(&messages);
             let mut frames = Frames::default();
             let (mut out, mut at) = (Vec::new(), 0);
-            for cut in cuts.iter().cycle() {
+            for chunk_size in chunk_sizes.iter().cycle() {
                 if at == bytes.len() { break }
-                let end = (at + cut).min(bytes.len());
+                let end = (at + chunk_size).min(bytes.len());
                 frames.push(Bytes::copy_from_slice(&bytes[at..end]));
                 at = end;
                 while let Some(message) = frames.take() {
@@ -146,7 +149,7 @@ mod tests {
         }
 
         #[test]
-        fn any_bytes_are_cut_or_waited_for(bytes in prop::collection::vec(any::<u8>(), 0..64)) {
+        fn arbitrary_bytes_do_not_panic(bytes in prop::collection::vec(any::<u8>(), 0..64)) {
             let mut frames = Frames::default();
             frames.push(Bytes::from(bytes));
             while frames.take().is_some() {}
@@ -154,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn a_head_tells_before_its_message_is_there() {
+    fn header_is_available_before_the_message_is_complete() {
         let mut frames = Frames::default();
         frames.push(Bytes::from_static(&[1, 0, 0]));
         assert_eq!((frames.head(), frames.len(), frames.copied()), (None, 3, 0));
@@ -164,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_triple_stays() {
+    fn invalid_percent_escapes_are_left_unchanged() {
         assert_eq!(percent_decoded(b"a%20b%C3%A9 %zz%"), "a b\u{e9} %zz%".as_bytes());
     }
 }

@@ -10,8 +10,8 @@
 //! [`Snap::read`] decodes a file, and [`list`] classifies the files of a `snap` directory. The
 //! newest file is the last by name. Unlike etcd, reading never renames or deletes a file.
 //!
-//! To write a file, build the JSON with [`generate`] or [`carry`], then call [`encode`] and
-//! [`save`]. The file must be durable before its snapshot record is added to the WAL.
+//! To write a file, build the JSON with [`generate`] or [`update_membership`], then call [`encode`]
+//! and [`save`]. The file must be durable before its snapshot record is added to the WAL.
 
 #![cfg_attr(
     not(test),
@@ -33,20 +33,24 @@ use crate::pb::wire::{BYTES, Bad, Wire, conf_state, low_32};
 
 pub(crate) use store::Node;
 pub use store::{Attributes, Key, Member, Store};
-pub use v2::{Membership, carry, generate};
+pub use v2::{Membership, generate, update_membership};
 pub use write::{Chosen, Saved, choose, encode, purge, release_databases, remove_leftovers, save};
 
-/// Why a `.snap` file cannot be used.
+// Released names that must keep compiling.
+#[doc(hidden)]
+pub use self::{has_envelope as begins, update_membership as carry};
+
+/// The reason that a `.snap` file cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{}: the file is empty", file.display())]
     Empty { file: PathBuf },
-    /// No data, or a checksum of 0: etcd takes both for an empty snapshot.
+    /// The file has no data, or a checksum of 0. etcd treats both as an empty snapshot.
     #[error("{}: the snapshot is empty: {length} bytes of data, checksum {crc:08x}", file.display())]
     NoData { file: PathBuf, length: usize, crc: u32 },
     #[error("{}: crc mismatch: expected {stored:08x} as stored, found {computed:08x} over {length} bytes", file.display())]
     Crc { file: PathBuf, stored: u32, computed: u32, length: usize },
-    #[error("{}: expected a snapshot of at most {LONGEST} bytes, found a file of {length}", file.display())]
+    #[error("{}: expected a snapshot of at most {MAX_FILE_BYTES} bytes, found a file of {length}", file.display())]
     Long { file: PathBuf, length: u64 },
     #[error("{}: {length} bytes, most of which are a hole in the file", file.display())]
     Hollow { file: PathBuf, length: u64 },
@@ -61,7 +65,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// The byte of the file that is in the way, where there is one.
+    /// Returns the file offset of the problem, if it is known.
     pub fn byte(&self) -> Option<u64> {
         match self {
             Self::Corrupt(corrupt) => Some(corrupt.offset),
@@ -71,11 +75,11 @@ impl Error {
     }
 }
 
-/// A `.snap` holds the members and the v2 store, and is decoded in memory. No server writes one that is
-/// longer than this.
-const LONGEST: u64 = 1 << 32;
+/// The maximum size of a `.snap` file, which is decoded in memory. It holds only the members and
+/// the v2 store, so real files are smaller.
+const MAX_FILE_BYTES: u64 = 1 << 32;
 
-/// What the name of a `.snap` file says.
+/// The term and index in the name of a `.snap` file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SnapName {
     pub term: u64,
@@ -83,7 +87,8 @@ pub struct SnapName {
 }
 
 impl SnapName {
-    /// Of exactly 16 and 16 hexadecimal digits, as all versions write them.
+    /// Parses a name with two numbers of exactly 16 hexadecimal digits, as every etcd version
+    /// writes it.
     pub fn parse(name: &str) -> Option<Self> {
         let (term, index) = name.strip_suffix(".snap")?.split_once('-')?;
         Some(Self { term: hex(term)?, index: hex(index)? })
@@ -101,20 +106,20 @@ fn hex(digits: &str) -> Option<u64> {
     if all { u64::from_str_radix(digits, 16).ok() } else { None }
 }
 
-/// What a file in the snap folder is, by its name.
+/// The kind of a file in the `snap` directory, according to its name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FileKind {
-    /// Ends in `.snap`; the name is none if it is not one that etcd writes.
+    /// A `.snap` file. The value is `None` if the name does not have etcd's format.
     Snap(Option<SnapName>),
-    /// A database received from a leader, for the snapshot of that index.
+    /// A database received from a leader, with the index of its snapshot.
     SnapDb(Option<u64>),
     /// The database.
     Db,
-    /// A `.snap` that etcd could not read and set aside.
+    /// A `.snap` file that etcd could not read, and renamed.
     Broken,
-    /// A defragmentation that did not end.
+    /// The output of an interrupted defragmentation.
     DefragScratch,
-    /// A received database that is not complete.
+    /// An incomplete received database or `.snap` file.
     Partial,
     Other,
 }
@@ -139,16 +144,17 @@ impl FileKind {
     }
 }
 
-/// Whether a file's name says that it is a `.snap`, or was one before a server set it aside.
+/// Returns whether `name` is that of a `.snap` file, or of one that a server renamed as broken.
 pub fn is_named_snap(name: &str) -> bool {
     name.ends_with(".snap") || name.ends_with(".snap.broken")
 }
 
-/// Whether a file has the shape of an envelope: a checksum, and data up to the file's end.
+/// Returns whether a file looks like a snapshot envelope: a checksum, then data up to the end of
+/// the file.
 ///
 /// # Errors
-/// The bytes cannot be had.
-pub fn begins(image: &dyn Image) -> Result<bool, disk::Error> {
+/// Fails if the file cannot be read.
+pub fn has_envelope(image: &dyn Image) -> Result<bool, disk::Error> {
     let head = usize::try_from(image.len()).unwrap_or(usize::MAX).min(32);
     let head = image.bytes(0, head)?;
     let shape = || {
@@ -163,20 +169,20 @@ pub fn begins(image: &dyn Image) -> Result<bool, disk::Error> {
     Ok(shape().unwrap_or(false))
 }
 
-/// The files of a snap folder, sorted by name: the newest `.snap` is the last.
-pub fn list(folder: &Path) -> io::Result<Vec<(PathBuf, FileKind)>> {
+/// Lists the files of a `snap` directory, sorted by name. The newest `.snap` is the last one.
+pub fn list(directory: &Path) -> io::Result<Vec<(PathBuf, FileKind)>> {
     let mut names = Vec::new();
-    for entry in std::fs::read_dir(folder)? {
+    for entry in std::fs::read_dir(directory)? {
         names.push(entry?.file_name());
     }
     names.sort();
     Ok(names
         .into_iter()
-        .map(|name| (folder.join(&name), FileKind::of(&name.to_string_lossy())))
+        .map(|name| (directory.join(&name), FileKind::of(&name.to_string_lossy())))
         .collect())
 }
 
-/// One `.snap` file, its checksum right.
+/// A decoded `.snap` file whose checksum is valid.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Snap {
     pub file: PathBuf,
@@ -184,16 +190,16 @@ pub struct Snap {
     pub index: u64,
     pub term: u64,
     pub conf_state: ConfState,
-    /// The v2 store as JSON; not looked at yet.
+    /// The v2 store as unparsed JSON.
     data: Vec<u8>,
-    /// Where it begins in the file.
+    /// The file offset of `data`.
     data_at: u64,
 }
 
 impl Snap {
     /// Reads and decodes a file.
     pub fn read(path: &Path) -> Result<Self, Error> {
-        // Mapped: what a file claims to be long takes no memory.
+        // Map the file, so that a huge file can be rejected without allocating memory for it.
         let file = disk::open_read_only(path)?;
         let image = disk::image(path, &file, false)?;
         Self::from_image(&*image)
@@ -205,13 +211,13 @@ impl Snap {
         errors.into_iter().next().map_or(Ok(snap), Err)
     }
 
-    /// Decodes as much as possible after a checksum mismatch, and returns what was wrong.
+    /// Decodes as much as possible despite a checksum mismatch, and also returns the errors found.
     pub(crate) fn decode_leniently(image: &dyn Image) -> Result<(Self, Vec<Error>), Error> {
         let file = || image.path().to_owned();
-        if image.len() > LONGEST {
+        if image.len() > MAX_FILE_BYTES {
             return Err(Error::Long { file: file(), length: image.len() });
         }
-        if disk::is_hollow(image, 0, image.len()) {
+        if disk::has_large_hole(image, 0, image.len()) {
             return Err(Error::Hollow { file: file(), length: image.len() });
         }
         let length = usize::try_from(image.len()).unwrap_or(usize::MAX);
@@ -236,7 +242,7 @@ impl Snap {
         Ok((Self { file: file(), crc, index, term, conf_state, data, data_at }, errors))
     }
 
-    /// The v2 store's JSON.
+    /// Returns the JSON of the v2 store.
     pub fn json(&self) -> &[u8] {
         &self.data
     }
@@ -247,7 +253,7 @@ impl Snap {
     }
 }
 
-/// Where `part`, a slice of `whole`, begins in it.
+/// Returns the offset of the subslice `part` in `whole`.
 fn offset_in(whole: &[u8], part: &[u8]) -> u64 {
     (part.as_ptr() as usize).saturating_sub(whole.as_ptr() as usize) as u64
 }
@@ -329,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn an_envelope_opens() {
+    fn snap_decodes_and_any_damage_is_detected() {
         let metadata = [&field(1, &[8, 7, 0x28, 0])[..], &[0x10, 11, 0x18, 2]].concat();
         let raft = [field(1, b"{}"), field(2, &metadata)].concat();
         let content = sealed(&raft);
@@ -338,16 +344,16 @@ mod tests {
         assert_eq!(snap.conf_state.voters, [7]);
         let at = usize::try_from(snap.data_at).unwrap();
         assert_eq!(&content[at..at + 2], b"{}");
-        for place in 0..content.len() {
+        for offset in 0..content.len() {
             let mut flipped = content.clone();
-            flipped[place] ^= 0x01;
-            assert!(read(flipped).is_err(), "byte {place}");
-            assert!(read(content[..place].to_vec()).is_err(), "cut at {place}");
+            flipped[offset] ^= 0x01;
+            assert!(read(flipped).is_err(), "byte {offset}");
+            assert!(read(content[..offset].to_vec()).is_err(), "truncated at {offset}");
         }
     }
 
     #[test]
-    fn what_etcd_takes_for_empty_is_refused() {
+    fn empty_data_or_zero_checksum_is_rejected() {
         assert!(matches!(read(Vec::new()), Err(Error::Empty { .. })));
         assert!(matches!(read(vec![8, 1]), Err(Error::NoData { length: 0, crc: 1, .. })));
         let no_crc = field(2, b"data");
@@ -355,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn files_are_known_by_their_names() {
+    fn file_kind_is_detected_from_the_name() {
         let name = SnapName { term: 2, index: 0x2ca };
         assert_eq!(
             FileKind::of("0000000000000002-00000000000002ca.snap"),

@@ -38,10 +38,10 @@ impl AtomicFile {
         Ok((Self::new(path, file, Some(name.clone())), name))
     }
 
-    /// Uses the name `temporary` if it is free. Otherwise, this is [`AtomicFile::create`].
+    /// Uses the name `temporary` if it is free, and otherwise behaves like [`AtomicFile::create`].
     ///
-    /// An unlocked file of that name is removed, but the name is not reused. Its writer may be an
-    /// etcdctl, which takes no lock and would publish our unfinished file.
+    /// An unlocked file with that name is removed, but the name is not reused. The file may belong
+    /// to a running etcdctl, which takes no lock and would rename our unfinished file into place.
     pub(crate) fn create_at(path: &Path, temporary: &Path) -> io::Result<Self> {
         match remove_abandoned(temporary) {
             Ok(()) => return Self::create(path),
@@ -101,7 +101,7 @@ impl AtomicFile {
     /// Closes the file and makes its name durable. This needs read permission on the directory.
     pub(crate) fn sync_directory(self) -> io::Result<()> {
         let directory = File::open(parent_of(&self.path));
-        // A reader would take the lock for that of a running server.
+        // Release the lock, which a reader would mistake for that of a running server.
         let _ = self.file.unlock();
         directory?.sync_all()
     }

@@ -1,6 +1,6 @@
 //! Bounds-checked decoding of fixed-width fields.
 
-/// Too few bytes for the field asked for.
+/// The error for a field that extends past the end of the input.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("{wanted} bytes wanted, {left} left")]
 pub struct Short {
@@ -8,7 +8,7 @@ pub struct Short {
     pub left: usize,
 }
 
-/// Reads fixed-width fields off the front of a slice.
+/// Reads fixed-width fields from the front of a slice.
 #[derive(Debug, Clone)]
 pub struct Fields<'a> {
     rest: &'a [u8],
@@ -19,7 +19,7 @@ impl<'a> Fields<'a> {
         Self { rest: bytes }
     }
 
-    /// What has not been read yet.
+    /// Returns the unread bytes.
     pub fn rest(&self) -> &'a [u8] {
         self.rest
     }
@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_read_in_order_and_say_what_is_missing() {
+    fn fields_are_read_in_order_and_a_short_read_fails() {
         let mut fields = Fields::new(&[1, 2, 0, 3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4]);
         assert_eq!(fields.u8(), Ok(1));
         assert_eq!(fields.u16_le(), Ok(2));

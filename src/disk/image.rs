@@ -45,7 +45,7 @@ const MIN_SPARSE_CHECK: u64 = 64 << 20;
 /// Returns whether a large range contains a hole of 1 MiB or more.
 ///
 /// Decoders reject such a range, so that a sparse file cannot cause a huge allocation.
-pub fn is_hollow(image: &(impl Image + ?Sized), offset: u64, length: u64) -> bool {
+pub fn has_large_hole(image: &(impl Image + ?Sized), offset: u64, length: u64) -> bool {
     const STEP: u64 = 1 << 19;
     let end = offset.saturating_add(length);
     let mut at = if length < MIN_SPARSE_CHECK { end } else { offset };
@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_range_past_the_end_is_refused_before_it_is_allocated() {
+    fn range_past_the_end_is_rejected_without_allocating() {
         let image = Memory { name: "db".into(), content: vec![7; 10] };
         assert_eq!(image.bytes(2, 3).unwrap(), &[7, 7, 7][..]);
         for (offset, length) in [(0, 11), (11, 0), (u64::MAX, 1), (5, usize::MAX)] {

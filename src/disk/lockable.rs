@@ -1,4 +1,4 @@
-//! One open file, and the locks taken on it.
+//! Advisory file locks.
 
 use std::fs::File;
 use std::io;
@@ -12,11 +12,10 @@ use rustix::io::Errno;
 
 use super::{Error, Lock};
 
-/// A file that gives up its locks when the last holder of it in this process lets go: a handle, or
-/// a window that outlives it.
+/// A file that explicitly releases its locks when it is dropped. Handles and windows share it.
 ///
-/// Closing does that only when nobody else has the file open, and a child that another thread has
-/// just forked has, until it becomes its program.
+/// Closing the file is not enough. A child that another thread has just forked shares the open
+/// file, and would hold its locks until the child calls `exec`.
 #[derive(Debug)]
 pub struct Lockable {
     file: File,
@@ -40,33 +39,33 @@ impl Deref for Lockable {
 impl Drop for Lockable {
     fn drop(&mut self) {
         if *self.locked.get_mut() {
-            // Where one cannot be given up, it goes with the last who has it.
+            // If an unlock fails, the lock ends when the last descriptor is closed.
             let _ = flock(&self.file, FlockOperation::NonBlockingUnlock);
-            let _ = lock_description(&self.file, Take::Free);
+            let _ = ofd_lock(&self.file, LockAction::Unlock);
         }
     }
 }
 
 impl Lockable {
-    /// Takes a lock if it is free at this moment; false if another holds it.
+    /// Tries to take a lock without waiting. Returns false if a conflicting lock is held.
     pub(super) fn try_lock(&self, lock: Lock) -> io::Result<bool> {
         let locked = match lock {
             Lock::Database => flock(&self.file, FlockOperation::NonBlockingLockExclusive),
             Lock::DatabaseShared => flock(&self.file, FlockOperation::NonBlockingLockShared),
-            Lock::Segment => lock_description(&self.file, Take::Exclusive),
+            Lock::Segment => ofd_lock(&self.file, LockAction::Exclusive),
         };
-        let locked = outcome(lock, locked)?;
+        let locked = may_proceed(lock, locked)?;
         self.locked.fetch_or(locked, Ordering::Relaxed);
         Ok(locked)
     }
 
-    /// Takes a shared lock if it is free at this moment; false if a writer holds it.
+    /// Tries to take a shared lock without waiting. Returns false if a writer holds the file.
     pub fn try_lock_shared(&self, path: &Path) -> Result<bool, Error> {
         let failed = |source| Error::Io { file: path.to_owned(), source };
         self.try_lock(Lock::DatabaseShared).map_err(failed)
     }
 
-    /// Waits for a shared lock, looking every 50 ms as bbolt does; zero waits without end.
+    /// Waits for a shared lock, polling every 50 ms like bbolt. A zero `timeout` waits forever.
     pub fn lock_shared_within(&self, path: &Path, timeout: Duration) -> Result<(), Error> {
         const PAUSE: Duration = Duration::from_millis(50);
         let start = Instant::now();
@@ -80,10 +79,12 @@ impl Lockable {
     }
 }
 
-/// Where the filesystem gives no locks, a reader goes on without: what it reads is checked. A
-/// writer does not: that locks are not to be had says nothing about who else writes.
-fn outcome(lock: Lock, outcome: Result<(), Errno>) -> io::Result<bool> {
-    match outcome {
+/// Converts the result of a lock call to whether the caller may proceed.
+///
+/// If the filesystem does not support locks, a reader proceeds, because it validates what it reads.
+/// A writer gets an error, because another writer may be active.
+fn may_proceed(lock: Lock, result: Result<(), Errno>) -> io::Result<bool> {
+    match result {
         Ok(()) => Ok(true),
         Err(Errno::WOULDBLOCK | Errno::ACCESS) => Ok(false),
         Err(Errno::NOTSUP | Errno::NOLCK | Errno::NOSYS) if lock == Lock::DatabaseShared => {
@@ -93,20 +94,19 @@ fn outcome(lock: Lock, outcome: Result<(), Errno>) -> io::Result<bool> {
     }
 }
 
-/// What becomes of a lock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Take {
+enum LockAction {
     Exclusive,
-    Free,
+    Unlock,
 }
 
-/// The lock that etcd takes on a segment, or `flock` where the system knows no such lock.
+/// Takes or releases the open file description (OFD) lock that etcd uses for WAL segments.
 #[cfg(any(target_os = "linux", target_os = "android"))]
-fn lock_description(file: &File, take: Take) -> Result<(), Errno> {
+fn ofd_lock(file: &File, action: LockAction) -> Result<(), Errno> {
     use nix::fcntl::{FcntlArg, fcntl};
-    let kind = match take {
-        Take::Exclusive => nix::libc::F_WRLCK,
-        Take::Free => nix::libc::F_UNLCK,
+    let kind = match action {
+        LockAction::Exclusive => nix::libc::F_WRLCK,
+        LockAction::Unlock => nix::libc::F_UNLCK,
     };
     let whole = nix::libc::flock {
         l_type: kind as _,
@@ -117,21 +117,21 @@ fn lock_description(file: &File, take: Take) -> Result<(), Errno> {
     };
     match fcntl(file, FcntlArg::F_OFD_SETLK(&whole)) {
         Ok(_) => Ok(()),
-        // As etcd: an old kernel answers EINVAL, and gets the lock that it has.
-        Err(nix::errno::Errno::EINVAL) => flock_as(file, take),
+        // Old kernels have no OFD locks. Fall back to `flock`, as etcd does.
+        Err(nix::errno::Errno::EINVAL) => flock_as(file, action),
         Err(errno) => Err(Errno::from_raw_os_error(errno as i32)),
     }
 }
 
 #[cfg(not(any(target_os = "linux", target_os = "android")))]
-fn lock_description(file: &File, take: Take) -> Result<(), Errno> {
-    flock_as(file, take)
+fn ofd_lock(file: &File, action: LockAction) -> Result<(), Errno> {
+    flock_as(file, action)
 }
 
-fn flock_as(file: &File, take: Take) -> Result<(), Errno> {
-    match take {
-        Take::Exclusive => flock(file, FlockOperation::NonBlockingLockExclusive),
-        Take::Free => flock(file, FlockOperation::NonBlockingUnlock),
+fn flock_as(file: &File, action: LockAction) -> Result<(), Errno> {
+    match action {
+        LockAction::Exclusive => flock(file, FlockOperation::NonBlockingLockExclusive),
+        LockAction::Unlock => flock(file, FlockOperation::NonBlockingUnlock),
     }
 }
 
@@ -140,39 +140,39 @@ mod tests {
     use super::*;
     use crate::disk::{OnDisk, Open, Storage, open_read_only};
 
-    /// As on a share whose lock service is down.
+    /// These errors occur on a network filesystem whose lock service is down.
     #[test]
-    fn only_a_reader_does_without_a_lock() {
+    fn only_a_reader_proceeds_without_lock_support() {
         for errno in [Errno::NOLCK, Errno::NOTSUP, Errno::NOSYS] {
-            assert!(outcome(Lock::DatabaseShared, Err(errno)).unwrap());
+            assert!(may_proceed(Lock::DatabaseShared, Err(errno)).unwrap());
             for writes in [Lock::Database, Lock::Segment] {
-                assert!(outcome(writes, Err(errno)).is_err(), "{errno}");
+                assert!(may_proceed(writes, Err(errno)).is_err(), "{errno}");
             }
         }
     }
 
-    /// A child that was forked while it was held has it open still, and no use for it.
+    /// A duplicated descriptor stands in for a child that was forked while the lock was held.
     #[test]
-    fn a_lock_ends_with_who_took_it() {
+    fn lock_is_released_on_drop_despite_an_inherited_descriptor() {
         for lock in [Lock::Database, Lock::DatabaseShared, Lock::Segment] {
-            let folder = tempfile::tempdir().unwrap();
-            let path = folder.path().join("db");
+            let dir = tempfile::tempdir().unwrap();
+            let path = dir.path().join("db");
             let rival = if lock == Lock::Segment { lock } else { Lock::Database };
             for no_mmap in [false, true] {
                 let storage = OnDisk { no_mmap, locks: false };
                 let is_free = || {
-                    // Who never had it gives nothing up.
+                    // Closing a file that failed to get the lock must not release it.
                     storage.open(&path, Open::Write).unwrap().try_lock(rival).unwrap()
                 };
                 let held = storage.open(&path, Open::OrCreate(0o600)).unwrap();
                 assert!(held.try_lock(lock).unwrap());
                 let inherited = held.file().unwrap().try_clone().unwrap();
-                let renamed = held.named(&folder.path().join("new"));
+                let renamed = held.named(&dir.path().join("new"));
                 let window = held.window(4096).unwrap();
                 drop(held);
-                assert!(!is_free(), "{lock:?}: held by its other name");
+                assert!(!is_free(), "{lock:?}: held by the renamed handle");
                 drop(renamed);
-                assert!(!is_free() && !is_free(), "{lock:?}: held by who reads the file");
+                assert!(!is_free() && !is_free(), "{lock:?}: held by the window");
                 drop(window);
                 assert!(is_free(), "{lock:?}");
                 drop(inherited);
@@ -181,9 +181,9 @@ mod tests {
     }
 
     #[test]
-    fn an_inspectors_lock_ends_with_it() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("db");
+    fn read_only_lock_is_released_on_drop() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("db");
         let writer = OnDisk::default().open(&path, Open::New(0o600)).unwrap();
         let reader = open_read_only(&path).unwrap();
         assert!(reader.try_lock_shared(&path).unwrap());

@@ -16,12 +16,12 @@ use super::{Error, Image, Lockable, Window};
 #[derive(Debug)]
 pub struct Mapped {
     path: PathBuf,
-    /// None for an empty file, which cannot be mapped.
+    /// The map, or `None` for an empty file, which cannot be mapped.
     map: Option<memmap2::Mmap>,
-    /// How much of the map the file is known to fill.
+    /// The number of mapped bytes that the file is known to contain.
     length: AtomicU64,
-    /// Kept for a window, which needs the length, and for a large file, which may have holes. Other
-    /// files are closed, so that a WAL of many segments does not exhaust descriptors.
+    /// The open file. A window needs it for the length, and a large image needs it to find holes.
+    /// Other images close it, so that a WAL with many segments does not exhaust file descriptors.
     file: Option<Arc<Lockable>>,
     /// Whether mapped pages are locked in RAM.
     locks: bool,
@@ -34,9 +34,9 @@ impl Mapped {
     pub fn new(path: &Path, file: &File) -> Result<Self, Error> {
         let length = length_of(path, file)?;
         let map = Self::map(path, file, length)?;
-        // Without the file holes are read as the zeros that they are.
+        // If the descriptor cannot be duplicated, holes are read as zeros instead of being skipped.
         let file = if length >= MIN_HOLE_SEARCH { file.try_clone().ok() } else { None };
-        let file = file.map(|again| Arc::new(again.into()));
+        let file = file.map(|duplicate| Arc::new(duplicate.into()));
         Ok(Self { path: path.to_owned(), map, length: length.into(), file, locks: false })
     }
 
@@ -54,9 +54,9 @@ impl Mapped {
     }
 
     /// Locks part of the map in RAM until it is unmapped.
-    #[expect(unsafe_code, reason = "pages of the map are locked; see Safety")]
+    #[expect(unsafe_code, reason = "calls mlock; see the Safety comment")]
     fn lock(&self, bytes: &[u8]) -> Result<(), Error> {
-        // Safety: the bytes are there, and locking them changes none.
+        // Safety: `bytes` is a valid mapped range, and `mlock` does not modify it.
         unsafe { rustix::mm::mlock(bytes.as_ptr().cast_mut().cast(), bytes.len()) }.map_err(
             |errno| Error::Failed {
                 operation: "mlock (ulimit -l)",
@@ -66,7 +66,7 @@ impl Mapped {
         )
     }
 
-    #[expect(unsafe_code, reason = "the one map of the crate; see Safety")]
+    #[expect(unsafe_code, reason = "maps a file; see the Safety comment")]
     fn map(path: &Path, file: &File, length: u64) -> Result<Option<memmap2::Mmap>, Error> {
         if length == 0 {
             return Ok(None);
@@ -113,7 +113,7 @@ impl Image for Mapped {
         self.file.as_ref().map_or(Some(offset), |file| next_data(file, offset))
     }
 
-    #[expect(unsafe_code, reason = "pages of the map are given back; see Safety")]
+    #[expect(unsafe_code, reason = "calls madvise; see the Safety comment")]
     fn forget(&self, offset: u64, length: u64) {
         let Some(map) = &self.map else { return };
         let map_length = map.len() as u64;
@@ -134,8 +134,8 @@ impl Window for Mapped {
         let (Some(map), Some(file)) = (&self.map, &self.file) else { return Ok(self.len()) };
         let (before, now) = (self.len(), length_of(&self.path, file)?.min(map.len() as u64));
         if self.locks && before < now {
-            let place = |at| usize::try_from(at).expect("what a map shows fits usize");
-            self.lock(&map[place(before)..place(now)])?;
+            let index = |at| usize::try_from(at).expect("offsets inside a map fit usize");
+            self.lock(&map[index(before)..index(now)])?;
         }
         self.length.fetch_max(now, Ordering::AcqRel);
         Ok(self.len())

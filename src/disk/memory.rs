@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, RwLock};
 
 use super::{Error, Handle, Image, Lock, Name, Open, Storage, Window};
 
-/// A filesystem in memory. Clones are the same one.
+/// An in-memory filesystem. Clones share their contents.
 #[derive(Debug, Clone, Default)]
 pub struct InMemory {
     names: Arc<Mutex<BTreeMap<PathBuf, Node>>>,
@@ -19,7 +19,7 @@ pub struct InMemory {
 
 #[derive(Debug, Clone)]
 enum Node {
-    Folder,
+    Directory,
     File(Arc<Inode>),
 }
 
@@ -34,27 +34,27 @@ impl InMemory {
         Self::default()
     }
 
-    /// Every file and its content, by path.
+    /// Returns the content of every file, by path.
     pub fn files(&self) -> BTreeMap<PathBuf, Vec<u8>> {
         let names = self.names();
         let files = names.iter().filter_map(|(path, node)| match node {
-            Node::Folder => None,
+            Node::Directory => None,
             Node::File(inode) => Some((path.clone(), read(&inode.content).clone())),
         });
         files.collect()
     }
 
     fn names(&self) -> MutexGuard<'_, BTreeMap<PathBuf, Node>> {
-        self.names.lock().expect("no holder of the names panics")
+        self.names.lock().expect("the name table's lock is not poisoned")
     }
 }
 
 fn read(content: &RwLock<Vec<u8>>) -> std::sync::RwLockReadGuard<'_, Vec<u8>> {
-    content.read().expect("no writer of a file panics")
+    content.read().expect("the file's lock is not poisoned")
 }
 
-/// A path without `.` and root: the key that names go by.
-pub(super) fn plain(path: &Path) -> PathBuf {
+/// Reduces a path to its normal components, for use as a lookup key.
+pub(super) fn normalize(path: &Path) -> PathBuf {
     path.components().filter(|part| matches!(part, Component::Normal(_))).collect()
 }
 
@@ -64,7 +64,7 @@ pub(super) fn fault(operation: &'static str, file: &Path, kind: io::ErrorKind) -
 
 fn has_parent(names: &BTreeMap<PathBuf, Node>, key: &Path) -> bool {
     let parent = key.parent().unwrap_or(Path::new(""));
-    parent.as_os_str().is_empty() || matches!(names.get(parent), Some(Node::Folder))
+    parent.as_os_str().is_empty() || matches!(names.get(parent), Some(Node::Directory))
 }
 
 fn has_children(names: &BTreeMap<PathBuf, Node>, key: &Path) -> bool {
@@ -73,10 +73,10 @@ fn has_children(names: &BTreeMap<PathBuf, Node>, key: &Path) -> bool {
 
 impl Storage for InMemory {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error> {
-        let key = plain(path);
+        let key = normalize(path);
         let mut names = self.names();
         let inode = match (names.get(&key), open) {
-            (Some(Node::Folder), _) => return Err(Error::Directory { file: path.to_owned() }),
+            (Some(Node::Directory), _) => return Err(Error::Directory { file: path.to_owned() }),
             (Some(Node::File(_)), Open::New(_)) => {
                 return Err(fault("create", path, io::ErrorKind::AlreadyExists));
             }
@@ -99,7 +99,7 @@ impl Storage for InMemory {
     }
 
     fn rename(&self, from: &Path, to: &Path) -> Result<(), Error> {
-        let (old, new) = (plain(from), plain(to));
+        let (old, new) = (normalize(from), normalize(to));
         let mut names = self.names();
         let Some(node) = names.get(&old).cloned() else {
             return Err(fault("rename", from, io::ErrorKind::NotFound));
@@ -108,13 +108,15 @@ impl Storage for InMemory {
             return Err(fault("rename", from, io::ErrorKind::NotFound));
         }
         match (&node, names.get(&new)) {
-            (Node::Folder, Some(Node::File(_))) => {
+            (Node::Directory, Some(Node::File(_))) => {
                 return Err(fault("rename", from, io::ErrorKind::NotADirectory));
             }
-            (Node::File(_), Some(Node::Folder)) => {
+            (Node::File(_), Some(Node::Directory)) => {
                 return Err(fault("rename", from, io::ErrorKind::IsADirectory));
             }
-            (Node::Folder, Some(Node::Folder)) if old != new && has_children(&names, &new) => {
+            (Node::Directory, Some(Node::Directory))
+                if old != new && has_children(&names, &new) =>
+            {
                 return Err(fault("rename", from, io::ErrorKind::DirectoryNotEmpty));
             }
             _ => {}
@@ -131,26 +133,26 @@ impl Storage for InMemory {
     }
 
     fn remove(&self, path: &Path) -> Result<(), Error> {
-        let key = plain(path);
+        let key = normalize(path);
         let mut names = self.names();
         match names.get(&key) {
             Some(Node::File(_)) => {
                 names.remove(&key);
                 Ok(())
             }
-            Some(Node::Folder) => Err(fault("remove", path, io::ErrorKind::IsADirectory)),
+            Some(Node::Directory) => Err(fault("remove", path, io::ErrorKind::IsADirectory)),
             None => Err(fault("remove", path, io::ErrorKind::NotFound)),
         }
     }
 
     fn remove_dir(&self, path: &Path) -> Result<(), Error> {
-        let key = plain(path);
+        let key = normalize(path);
         let mut names = self.names();
         match names.get(&key) {
-            Some(Node::Folder) if has_children(&names, &key) => {
+            Some(Node::Directory) if has_children(&names, &key) => {
                 Err(fault("rmdir", path, io::ErrorKind::DirectoryNotEmpty))
             }
-            Some(Node::Folder) => {
+            Some(Node::Directory) => {
                 names.remove(&key);
                 Ok(())
             }
@@ -160,7 +162,7 @@ impl Storage for InMemory {
     }
 
     fn create_dir(&self, path: &Path, _mode: u32) -> Result<(), Error> {
-        let key = plain(path);
+        let key = normalize(path);
         let mut names = self.names();
         if key.as_os_str().is_empty() || names.contains_key(&key) {
             return Err(fault("mkdir", path, io::ErrorKind::AlreadyExists));
@@ -168,19 +170,19 @@ impl Storage for InMemory {
         if !has_parent(&names, &key) {
             return Err(fault("mkdir", path, io::ErrorKind::NotFound));
         }
-        names.insert(key, Node::Folder);
+        names.insert(key, Node::Directory);
         Ok(())
     }
 
     fn list(&self, path: &Path) -> Result<Vec<Name>, Error> {
-        let key = plain(path);
+        let key = normalize(path);
         let names = self.names();
-        if !key.as_os_str().is_empty() && !matches!(names.get(&key), Some(Node::Folder)) {
+        if !key.as_os_str().is_empty() && !matches!(names.get(&key), Some(Node::Directory)) {
             return Err(fault("list", path, io::ErrorKind::NotFound));
         }
         let inside = names.iter().filter(|(name, _)| name.parent() == Some(&key));
         let entries = inside.filter_map(|(name, node)| {
-            let is_dir = matches!(node, Node::Folder);
+            let is_dir = matches!(node, Node::Directory);
             Some(Name { name: name.file_name()?.to_owned(), is_dir })
         });
         Ok(entries.collect())
@@ -194,15 +196,15 @@ impl Storage for InMemory {
     }
 
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error> {
-        let key = plain(path);
+        let key = normalize(path);
         if key.as_os_str().is_empty() {
             return Ok(Some(true));
         }
-        Ok(self.names().get(&key).map(|node| matches!(node, Node::Folder)))
+        Ok(self.names().get(&key).map(|node| matches!(node, Node::Directory)))
     }
 }
 
-/// Who holds a lock: one open file.
+/// Identifies the open file that holds a lock.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Holder(u64);
 
@@ -213,38 +215,40 @@ impl Holder {
     }
 }
 
-/// The locks on one file: `flock` and description locks do not see each other.
+/// The locks on one file. As on Linux, `flock` locks and OFD locks are independent.
 #[derive(Debug, Default)]
 pub(super) struct Locks {
-    whole: Vec<(Holder, bool)>,
-    description: Option<Holder>,
+    /// Each `flock` holder, and whether its lock is exclusive.
+    flocks: Vec<(Holder, bool)>,
+    ofd_holder: Option<Holder>,
 }
 
 impl Locks {
     pub(super) fn try_lock(&mut self, holder: Holder, lock: Lock) -> bool {
         let exclusive = match lock {
             Lock::Segment => {
-                let free = self.description.is_none_or(|other| other == holder);
+                let free = self.ofd_holder.is_none_or(|other| other == holder);
                 if free {
-                    self.description = Some(holder);
+                    self.ofd_holder = Some(holder);
                 }
                 return free;
             }
             Lock::Database => true,
             Lock::DatabaseShared => false,
         };
-        let clash = |(other, theirs): &(Holder, bool)| *other != holder && (exclusive || *theirs);
-        if self.whole.iter().any(clash) {
+        let conflicts =
+            |(other, theirs): &(Holder, bool)| *other != holder && (exclusive || *theirs);
+        if self.flocks.iter().any(conflicts) {
             return false;
         }
-        self.whole.retain(|(other, _)| *other != holder);
-        self.whole.push((holder, exclusive));
+        self.flocks.retain(|(other, _)| *other != holder);
+        self.flocks.push((holder, exclusive));
         true
     }
 
     pub(super) fn release(&mut self, holder: Holder) {
-        self.whole.retain(|(other, _)| *other != holder);
-        self.description = self.description.filter(|other| *other != holder);
+        self.flocks.retain(|(other, _)| *other != holder);
+        self.ofd_holder = self.ofd_holder.filter(|other| *other != holder);
     }
 }
 
@@ -256,7 +260,7 @@ struct MemoryFile {
     lock: Arc<HeldLocks>,
 }
 
-/// Gives the locks of an open file back when its last handle goes.
+/// Releases the locks of an open file when its last handle is dropped.
 #[derive(Debug)]
 struct HeldLocks {
     inode: Arc<Inode>,
@@ -271,7 +275,7 @@ impl Drop for HeldLocks {
     }
 }
 
-/// Copies what there is from `offset` on into `buffer`.
+/// Copies `content` from `offset` into `buffer`, and returns the number of bytes copied.
 pub(super) fn copy_out(content: &[u8], buffer: &mut [u8], offset: u64) -> usize {
     let start = usize::try_from(offset).unwrap_or(usize::MAX).min(content.len());
     let count = buffer.len().min(content.len() - start);
@@ -279,9 +283,13 @@ pub(super) fn copy_out(content: &[u8], buffer: &mut [u8], offset: u64) -> usize 
     count
 }
 
-/// A length as an index, or "file too large".
-pub(super) fn index(operation: &'static str, file: &Path, length: u64) -> Result<usize, Error> {
-    // Lengths are counted as i64 by every filesystem; memory ends sooner.
+/// Converts a length to a usize, or fails with "file too large".
+pub(super) fn checked_len(
+    operation: &'static str,
+    file: &Path,
+    length: u64,
+) -> Result<usize, Error> {
+    // A vector cannot be longer than `isize::MAX`.
     match usize::try_from(length) {
         Ok(length) if length <= isize::MAX as usize => Ok(length),
         _ => Err(fault(operation, file, io::ErrorKind::FileTooLarge)),
@@ -297,7 +305,7 @@ impl MemoryFile {
     }
 
     fn content(&self) -> std::sync::RwLockWriteGuard<'_, Vec<u8>> {
-        self.inode.content.write().expect("no writer of a file panics")
+        self.inode.content.write().expect("the file's lock is not poisoned")
     }
 }
 
@@ -321,7 +329,7 @@ impl Handle for MemoryFile {
 
     fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), Error> {
         self.writable("write")?;
-        let end = index("write", &self.path, offset.saturating_add(bytes.len() as u64))?;
+        let end = checked_len("write", &self.path, offset.saturating_add(bytes.len() as u64))?;
         let mut content = self.content();
         if content.len() < end {
             content.resize(end, 0);
@@ -332,13 +340,13 @@ impl Handle for MemoryFile {
 
     fn set_length(&self, length: u64) -> Result<(), Error> {
         self.writable("truncate")?;
-        self.content().resize(index("truncate", &self.path, length)?, 0);
+        self.content().resize(checked_len("truncate", &self.path, length)?, 0);
         Ok(())
     }
 
     fn allocate(&self, length: u64) -> Result<(), Error> {
         self.writable("fallocate")?;
-        let length = index("fallocate", &self.path, length)?;
+        let length = checked_len("fallocate", &self.path, length)?;
         let mut content = self.content();
         if content.len() < length {
             content.resize(length, 0);
@@ -355,7 +363,7 @@ impl Handle for MemoryFile {
     }
 
     fn try_lock(&self, lock: Lock) -> Result<bool, Error> {
-        let mut locks = self.inode.locks.lock().expect("no holder of the locks panics");
+        let mut locks = self.inode.locks.lock().expect("the lock table's mutex is not poisoned");
         Ok(locks.try_lock(self.lock.holder, lock))
     }
 
@@ -364,7 +372,7 @@ impl Handle for MemoryFile {
             path: self.path.clone(),
             inode: self.inode.clone(),
             reserve,
-            shown: AtomicU64::new(0),
+            length: AtomicU64::new(0),
         };
         window.extend()?;
         Ok(Arc::new(window))
@@ -376,7 +384,7 @@ struct MemoryWindow {
     path: PathBuf,
     inode: Arc<Inode>,
     reserve: u64,
-    shown: AtomicU64,
+    length: AtomicU64,
 }
 
 impl Image for MemoryWindow {
@@ -385,14 +393,14 @@ impl Image for MemoryWindow {
     }
 
     fn len(&self) -> u64 {
-        self.shown.load(Ordering::Acquire)
+        self.length.load(Ordering::Acquire)
     }
 
     fn bytes(&self, offset: u64, length: usize) -> Result<Cow<'_, [u8]>, Error> {
         super::image::check_range(self, offset, length)?;
         let content = read(&self.inode.content);
-        let start = index("read", &self.path, offset)?;
-        // A file shortened under a window is its owner's mistake; it must not become a panic.
+        let start = checked_len("read", &self.path, offset)?;
+        // The caller must not truncate a file under a window, but return an error if it does.
         let Some(bytes) = content.get(start..start + length) else {
             return Err(fault("read", &self.path, io::ErrorKind::UnexpectedEof));
         };
@@ -403,7 +411,7 @@ impl Image for MemoryWindow {
 impl Window for MemoryWindow {
     fn extend(&self) -> Result<u64, Error> {
         let length = self.reserve.min(read(&self.inode.content).len() as u64);
-        self.shown.fetch_max(length, Ordering::AcqRel);
+        self.length.fetch_max(length, Ordering::AcqRel);
         Ok(self.len())
     }
 }

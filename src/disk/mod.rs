@@ -27,7 +27,7 @@ mod unsynced;
 pub(crate) use atomic_file::AtomicFile;
 pub use error::{Corrupt, Error};
 pub use fields::{Fields, Short};
-pub use image::{Image, Memory, is_hollow};
+pub use image::{Image, Memory, has_large_hole};
 pub use lockable::Lockable;
 pub use mapped::Mapped;
 #[cfg(any(test, feature = "test-util"))]
@@ -38,9 +38,16 @@ pub use real::OnDisk;
 #[cfg(feature = "browse")]
 pub(crate) use signals::SignalTrap;
 pub(crate) use signals::TerminationHook;
-pub use signals::{ignore_signal, outlive_signals, tell_of_lost_bytes};
+pub use signals::{discard_nonfatal_signals, exit_on_sigbus, ignore_signal};
 #[cfg(any(test, feature = "test-util"))]
 pub use simulator::Simulator;
 pub use sparse::copy_sparse;
-pub use storage::{Handle, Lock, Name, Open, Storage, Window, beside, clean, parent_of};
+pub use storage::{Handle, Lock, Name, Open, Storage, Window, clean, parent_of, with_suffix};
 pub use unsynced::Unsynced;
+
+// Released names that must keep compiling.
+#[doc(hidden)]
+pub use self::{
+    discard_nonfatal_signals as outlive_signals, exit_on_sigbus as tell_of_lost_bytes,
+    has_large_hole as is_hollow, with_suffix as beside,
+};

@@ -15,8 +15,9 @@ pub fn image(path: &Path, file: &File, no_mmap: bool) -> Result<Box<dyn Image>, 
     if !no_mmap && let Ok(mapped) = Mapped::new(path, file) {
         return Ok(Box::new(mapped));
     }
-    let again = file.try_clone().map_err(|source| Error::Io { file: path.to_owned(), source })?;
-    Ok(Box::new(Positioned::new(path, again.into())?))
+    let duplicate =
+        file.try_clone().map_err(|source| Error::Io { file: path.to_owned(), source })?;
+    Ok(Box::new(Positioned::new(path, duplicate.into())?))
 }
 
 /// Opens a regular file for reading.
@@ -28,8 +29,8 @@ pub fn open_read_only(path: &Path) -> Result<Lockable, Error> {
         return Err(Error::Directory { file: path.to_owned() });
     }
     if !meta.is_file() {
-        let what = format!("is a {}, not a file", special_file_kind(meta.file_type()));
-        return Err(failed(io::Error::new(io::ErrorKind::InvalidInput, what)));
+        let message = format!("is a {}, not a file", special_file_kind(meta.file_type()));
+        return Err(failed(io::Error::new(io::ErrorKind::InvalidInput, message)));
     }
     Ok(File::open(path).map_err(failed)?.into())
 }
@@ -59,9 +60,9 @@ mod tests {
 
     #[test]
     fn mapped_and_positioned_agree_and_an_empty_file_opens() {
-        let folder = tempfile::tempdir().unwrap();
+        let dir = tempfile::tempdir().unwrap();
         for content in [&b""[..], b"0123456789"] {
-            let path = folder.path().join("file");
+            let path = dir.path().join("file");
             std::fs::write(&path, content).unwrap();
             let mapped = Mapped::new(&path, &open_read_only(&path).unwrap()).unwrap();
             let positioned = Positioned::new(&path, open_read_only(&path).unwrap()).unwrap();
@@ -75,10 +76,10 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_and_a_fifo_are_refused_at_once() {
-        let folder = tempfile::tempdir().unwrap();
-        assert!(matches!(open_read_only(folder.path()), Err(Error::Directory { .. })));
-        let fifo = folder.path().join("fifo");
+    fn directory_and_fifo_are_rejected_without_blocking() {
+        let dir = tempfile::tempdir().unwrap();
+        assert!(matches!(open_read_only(dir.path()), Err(Error::Directory { .. })));
+        let fifo = dir.path().join("fifo");
         nix::unistd::mkfifo(&fifo, nix::sys::stat::Mode::S_IRUSR).unwrap();
         assert!(matches!(open_read_only(&fifo), Err(Error::Io { .. })));
     }

@@ -13,15 +13,15 @@ use std::sync::Arc;
 use rustix::fs::{FallocateFlags, fallocate};
 use rustix::io::Errno;
 
-use super::storage::copy_by_hand;
+use super::storage::copy_buffered;
 use super::{Error, Handle, Lock, Lockable, Mapped, Name, Open, Positioned, Storage, Window};
 
-/// The filesystem of this machine.
+/// The real filesystem.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct OnDisk {
-    /// Read files by position where a window is asked for, instead of mapping them.
+    /// Whether windows read with `pread` instead of mapping the file.
     pub no_mmap: bool,
-    /// What windows map is locked into memory, as far as the file goes. That it cannot be is an error.
+    /// Whether mapped windows lock the file's pages in RAM. A failure to lock them is an error.
     pub locks: bool,
 }
 
@@ -31,7 +31,7 @@ fn failed(operation: &'static str, file: &Path) -> impl FnOnce(io::Error) -> Err
 
 impl Storage for OnDisk {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error> {
-        // A FIFO would block the open for ever, and a device is no file of ours.
+        // Reject special files first, because opening a FIFO can block forever.
         match std::fs::metadata(path) {
             Ok(meta) if meta.is_dir() => return Err(Error::Directory { file: path.to_owned() }),
             Ok(meta) if !meta.is_file() => {
@@ -83,8 +83,8 @@ impl Storage for OnDisk {
     }
 
     fn sync_dir(&self, path: &Path) -> Result<(), Error> {
-        let folder = File::open(path).map_err(failed("open", path))?;
-        folder.sync_all().map_err(failed("fsync", path))
+        let dir = File::open(path).map_err(failed("open", path))?;
+        dir.sync_all().map_err(failed("fsync", path))
     }
 
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error> {
@@ -99,15 +99,16 @@ impl Storage for OnDisk {
     }
 
     fn resolve(&self, path: &Path) -> PathBuf {
-        let whole = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
-        let real = whole.ancestors().find_map(|above| {
-            let real = std::fs::canonicalize(above).ok()?;
-            Some(real.iter().chain(whole.strip_prefix(above).ok()?).collect())
+        let absolute = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+        let real = absolute.ancestors().find_map(|ancestor| {
+            let real = std::fs::canonicalize(ancestor).ok()?;
+            Some(real.iter().chain(absolute.strip_prefix(ancestor).ok()?).collect())
         });
-        real.unwrap_or(whole)
+        real.unwrap_or(absolute)
     }
 
-    /// As the trait's, but a link to a folder is removed, not followed.
+    /// Unlike the default implementation, this removes a symlink to a directory without following
+    /// it.
     fn remove_all(&self, path: &Path) -> Result<(), Error> {
         match std::fs::symlink_metadata(path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
@@ -174,14 +175,14 @@ impl Handle for OpenFile {
     }
 
     fn copy_from(&self, source: &dyn Handle, offset: u64, length: u64) -> Result<u64, Error> {
-        let Some(file) = source.file() else { return copy_by_hand(self, source, offset, length) };
+        let Some(file) = source.file() else { return copy_buffered(self, source, offset, length) };
         let mut copied = 0;
         while copied < length {
             match copy_within_kernel(file, &self.file, offset + copied, length - copied) {
                 Ok(0) => break,
                 Ok(count) => copied += count,
                 Err(Errno::INTR) => {}
-                // Not between these filesystems, or not by this kernel.
+                // The kernel or these filesystems do not support `copy_file_range`.
                 Err(
                     Errno::XDEV
                     | Errno::NOSYS
@@ -190,7 +191,7 @@ impl Handle for OpenFile {
                     | Errno::PERM
                     | Errno::TXTBSY,
                 ) => {
-                    let rest = copy_by_hand(self, source, offset + copied, length - copied)?;
+                    let rest = copy_buffered(self, source, offset + copied, length - copied)?;
                     return Ok(copied + rest);
                 }
                 Err(errno) => return Err(self.failed("copy")(errno.into())),
@@ -216,7 +217,7 @@ impl Handle for OpenFile {
             fallocate(&**self.file, FallocateFlags::empty(), 0, length)
         }) {
             Ok(()) => Ok(()),
-            // As etcd: where space cannot be claimed ahead the file is lengthened instead.
+            // Like etcd, only extend the file if the filesystem cannot preallocate.
             Err(Errno::NOTSUP | Errno::NOSYS) if self.length()? < length => self.set_length(length),
             Err(Errno::NOTSUP | Errno::NOSYS) => Ok(()),
             Err(errno) => Err(self.failed("fallocate")(errno.into())),
@@ -244,7 +245,8 @@ impl Handle for OpenFile {
     }
 }
 
-/// Copies without a detour through this process. 0 is the end of the source.
+/// Copies with `copy_file_range`, and returns the number of bytes copied, or 0 at the end of the
+/// source.
 #[cfg(any(target_os = "linux", target_os = "android"))]
 fn copy_within_kernel(from: &File, to: &File, at: u64, length: u64) -> Result<u64, Errno> {
     let (mut source, mut target) = (at, at);
@@ -266,7 +268,7 @@ mod tests {
 
     use super::*;
 
-    /// KiB that this process has locked.
+    /// Returns the locked memory of this process in KiB.
     fn locked() -> u64 {
         let status = std::fs::read_to_string("/proc/self/status").unwrap();
         let line = status.lines().find_map(|line| line.strip_prefix("VmLck:")).unwrap();
@@ -274,13 +276,13 @@ mod tests {
     }
 
     #[test]
-    fn what_a_window_shows_is_locked_and_that_it_cannot_be_is_an_error() {
-        let folder = tempfile::tempdir().unwrap();
+    fn window_locks_its_pages_and_reports_mlock_failure() {
+        let dir = tempfile::tempdir().unwrap();
         let disk = OnDisk { locks: true, ..OnDisk::default() };
-        let file = disk.open(&folder.path().join("db"), Open::New(0o600)).unwrap();
+        let file = disk.open(&dir.path().join("db"), Open::New(0o600)).unwrap();
         file.write_at(&[1; 5000], 0).unwrap();
         let window = file.window(1 << 20).unwrap();
-        assert_eq!(locked(), 8, "what is reserved is not");
+        assert_eq!(locked(), 8, "reserved address space is not locked");
         file.write_at(&[2; 5000], 5000).unwrap();
         assert_eq!(window.extend().unwrap(), 10_000);
         assert_eq!((locked(), window.extend().unwrap()), (12, 10_000));
@@ -288,7 +290,7 @@ mod tests {
         assert_eq!(locked(), 0);
         let before = getrlimit(Resource::Memlock);
         setrlimit(Resource::Memlock, Rlimit { current: Some(0), ..before }).unwrap();
-        // Root may lock whatever the limit is: this thread alone becomes somebody else.
+        // Root is exempt from the limit, so drop privileges on this thread only.
         let refused = std::thread::spawn(move || {
             let nobody = Uid::from_raw(65534);
             if rustix::process::geteuid().is_root() {

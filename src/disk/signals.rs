@@ -20,7 +20,7 @@ fn set_handler(signal: Signal, handler: SigHandler) -> nix::Result<SigAction> {
 /// Makes SIGBUS print an error and exit with the code `exit`.
 ///
 /// The signal is raised when a mapped file is truncated, or the disk fails, during a read.
-pub fn tell_of_lost_bytes(exit: u8) {
+pub fn exit_on_sigbus(exit: u8) {
     static EXIT: AtomicU8 = AtomicU8::new(1);
     extern "C" fn report(_signal: libc::c_int) {
         const MESSAGE: &[u8] = b"Error: a file became shorter while it was read, or a disk failed \
@@ -39,7 +39,7 @@ pub fn tell_of_lost_bytes(exit: u8) {
 /// Discards the signals that Go programs discard, such as SIGUSR1 and SIGXFSZ.
 ///
 /// A write beyond `ulimit -f` then fails with EFBIG. Child processes keep the default actions.
-pub fn outlive_signals() {
+pub fn discard_nonfatal_signals() {
     use Signal::{SIGALRM, SIGPROF, SIGUSR1, SIGUSR2, SIGVTALRM, SIGXCPU, SIGXFSZ};
     extern "C" fn discard(_signal: libc::c_int) {}
     for signal in [SIGXFSZ, SIGUSR1, SIGUSR2, SIGALRM, SIGVTALRM, SIGPROF, SIGXCPU] {
@@ -69,7 +69,7 @@ pub(crate) struct TerminationHook {
 }
 
 impl TerminationHook {
-    /// Installs the hook. A process has one cleanup function: the first that it passes here.
+    /// Installs the hook. Only the `cleanup` of the first call in a process is used.
     pub(crate) fn install(cleanup: fn()) -> Self {
         static STARTED: OnceLock<bool> = OnceLock::new();
         extern "C" fn wake(signal: libc::c_int) {
@@ -114,11 +114,11 @@ fn start_cleanup_thread(cleanup: fn()) -> io::Result<()> {
             && let Ok(signal) = Signal::try_from(i32::from(number[0]))
         {
             cleanup();
-            // End by the signal, so that a calling shell stops too.
+            // Terminate with the same signal, so that a calling shell stops too.
             let _ = set_handler(signal, SigHandler::SigDfl);
             let _ = SigSet::from(signal).thread_unblock();
             let _ = raise(signal);
-            // The first process of a container survives a signal's default action.
+            // PID 1 in a container is not terminated by a signal's default action.
             std::process::exit(128 + signal as i32);
         }
     })?;

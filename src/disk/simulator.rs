@@ -1,21 +1,21 @@
 //! A deterministic filesystem that injects I/O errors and power failures.
 //!
 //! ```text
-//!   file     now       what reads show
-//!            disk      what is durable
-//!            unsynced  per 512-byte sector: every content it has had since the last sync
-//!   folder   now, disk names, as seen and as durable
-//!            pending   creations, renames and removals since the folder was synced, in order
+//!   file       visible    the content that reads return
+//!              durable    the content on disk
+//!              unsynced   per 512-byte sector, its versions since the last sync
+//!   directory  visible, durable    its entries, as seen and on disk
+//!              pending    creations, renames and removals since the last sync, in order
 //!
-//!   power loss: each unsynced sector keeps its old content or takes one of its newer ones, each
-//!   pending name happens or does not; a sector is never half old and half new
+//!   power loss: each unsynced sector keeps its old content or gets one of its newer versions, and
+//!   each pending change is applied or lost; a sector is never partly written
 //! ```
 //!
 //! Operations that modify something are numbered from 0. If the machine stops at one, its effect
 //! may or may not survive. As on Linux, a failed sync drops the unwritten data although reads
 //! still return it. A single-threaded run is reproducible from its seed.
 
-mod folder;
+mod directory;
 mod handle;
 mod inode;
 mod random;
@@ -27,26 +27,26 @@ use std::io;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use folder::{Change, Folder};
+use directory::{Change, Directory};
 use handle::SimulatedFile;
 use inode::{Inode, SECTOR, put_sector, sector_of};
 pub use random::Random;
 
-use super::memory::{fault, plain};
+use super::memory::{fault, normalize};
 use super::{Error, Handle, Name, Open, Storage};
 
-/// How an operation fails.
+/// An error to inject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
-    /// ENOSPC. A write has written nothing.
+    /// ENOSPC. A write writes nothing.
     NoSpace,
-    /// EIO. A write may have written any part.
+    /// EIO. A write may write a prefix of its data.
     Io,
-    /// A write has written a part and then found no space; any other operation: as `NoSpace`.
+    /// ENOSPC. A write may write a prefix of its data.
     Short,
 }
 
-/// Runs `run` for each seed; a panic inside names the seed that replays it.
+/// Calls `run` with each seed. If it panics, the panic message names the seed.
 pub fn each_seed(seeds: impl IntoIterator<Item = u64>, run: impl Fn(u64)) {
     for seed in seeds {
         let outcome = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| run(seed)));
@@ -55,13 +55,13 @@ pub fn each_seed(seeds: impl IntoIterator<Item = u64>, run: impl Fn(u64)) {
                 .downcast_ref::<String>()
                 .map(String::as_str)
                 .or_else(|| payload.downcast_ref::<&str>().copied())
-                .unwrap_or("a panic without a text");
+                .unwrap_or("a panic without a message");
             panic!("seed {seed} replays this: {text}");
         }
     }
 }
 
-/// The filesystem. Clones are the same one.
+/// A simulated filesystem. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Simulator {
     state: Arc<Mutex<State>>,
@@ -71,32 +71,32 @@ pub struct Simulator {
 struct State {
     seed: u64,
     random: Random,
-    /// Files and folders by number; 0 is the root.
+    /// All files and directories, by node number. Node 0 is the root.
     nodes: Vec<Node>,
     operations: u64,
     faults: BTreeMap<u64, Fault>,
     stop_at: Option<u64>,
     stopped: bool,
-    story: Vec<String>,
+    history: Vec<String>,
 }
 
 #[derive(Debug, Clone)]
 enum Node {
     File(Box<Inode>),
-    Folder(Folder),
+    Directory(Directory),
 }
 
-/// What an operation is to do.
+/// The outcome that the simulator has chosen for an operation.
 enum Step {
-    Go,
+    Succeed,
     Fail(Fault),
-    /// The machine stops here; the operation was begun.
+    /// The machine stops during the operation.
     Stop,
 }
 
 impl Simulator {
     pub fn new(seed: u64) -> Self {
-        Self::with(seed, Random::new(seed), vec![Node::Folder(Folder::default())])
+        Self::with(seed, Random::new(seed), vec![Node::Directory(Directory::default())])
     }
 
     fn with(seed: u64, random: Random, nodes: Vec<Node>) -> Self {
@@ -108,7 +108,7 @@ impl Simulator {
             faults: BTreeMap::new(),
             stop_at: None,
             stopped: false,
-            story: Vec::new(),
+            hihistory: Vec::new(),
         };
         Self { state: Arc::new(Mutex::new(state)) }
     }
@@ -117,79 +117,81 @@ impl Simulator {
         self.state.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
     }
 
-    /// How many operations there have been; the number of the next one.
+    /// Returns the number of operations so far, which is also the number of the next operation.
     pub fn operations(&self) -> u64 {
         self.state().operations
     }
 
-    /// Operation `operation` will fail.
+    /// Makes the operation with the given number fail.
     pub fn fail_at(&self, operation: u64, fault: Fault) {
         self.state().faults.insert(operation, fault);
     }
 
-    /// The machine will stop in operation `operation`; it and all after it fail.
+    /// Stops the machine during the operation with the given number. That operation and all later
+    /// ones fail.
     pub fn stop_at(&self, operation: u64) {
         self.state().stop_at = Some(operation);
     }
 
-    /// Whether the machine has stopped.
+    /// Returns whether the machine has stopped.
     pub fn stopped(&self) -> bool {
         self.state().stopped
     }
 
-    /// The machine after a loss of power, at any time: a new filesystem with what has survived, all
-    /// of it durable. Asked again, it may answer otherwise.
+    /// Simulates a power failure, and returns a new filesystem with the data that survived. Each
+    /// call may produce a different result.
     pub fn after_power_loss(&self) -> Self {
         let mut state = self.state();
         let mut random = Random::new(state.random.draw());
         let mut nodes = state.nodes.clone();
         for node in &mut nodes {
             match node {
-                Node::Folder(folder) => {
-                    folder.settle(&mut random);
-                    folder.now = folder.disk.clone();
+                Node::Directory(directory) => {
+                    directory.persist_randomly(&mut random);
+                    directory.visible = directory.durable.clone();
                 }
                 Node::File(inode) => {
-                    inode.settle(&mut random);
-                    inode.now = inode.disk.clone();
+                    inode.persist_randomly(&mut random);
+                    inode.visible = inode.durable.clone();
                 }
             }
         }
         Self::with(state.seed, random, nodes)
     }
 
-    /// The machine after the process alone has died: all that was written shows, synced or not;
-    /// what a failed sync had dropped shows or does not.
+    /// Simulates the death of the process, and returns the resulting filesystem.
+    ///
+    /// Unsynced writes stay visible. Data that a failed sync dropped may or may not be visible.
     pub fn after_kill(&self) -> Self {
         let mut state = self.state();
         let mut random = Random::new(state.random.draw());
         let mut nodes = state.nodes.clone();
         for node in &mut nodes {
             let Node::File(inode) = node else { continue };
-            for sector in 0..inode.now.len().div_ceil(SECTOR) {
-                let on_disk = sector_of(&inode.disk, sector).to_vec();
+            for sector in 0..inode.visible.len().div_ceil(SECTOR) {
+                let on_disk = sector_of(&inode.durable, sector).to_vec();
                 let dropped = !inode.unsynced.contains_key(&sector)
-                    && on_disk.len() == sector_of(&inode.now, sector).len()
-                    && on_disk != sector_of(&inode.now, sector);
+                    && on_disk.len() == sector_of(&inode.visible, sector).len()
+                    && on_disk != sector_of(&inode.visible, sector);
                 if dropped && random.one_in(2) {
-                    put_sector(&mut inode.now, sector, &on_disk);
+                    put_sector(&mut inode.visible, sector, &on_disk);
                 }
             }
         }
         Self::with(state.seed, random, nodes)
     }
 
-    /// All operations so far, a line each: number, operation, file.
+    /// Returns one line for each operation so far, with its number, name and path.
     pub fn history(&self) -> Vec<String> {
-        self.state().story.clone()
+        self.state().history.clone()
     }
 
-    /// The seed and the last operations, for the message of a failed test.
+    /// Returns the seed and the last 40 operations, for a test's failure message.
     pub fn story(&self) -> String {
         let state = self.state();
         let mut text = format!("seed {}, {} operations", state.seed, state.operations);
-        let skip = state.story.len().saturating_sub(40);
-        for line in &state.story[skip..] {
+        let skip = state.history.len().saturating_sub(40);
+        for line in &state.history[skip..] {
             let _ = write!(text, "\n  {line}");
         }
         text
@@ -198,7 +200,7 @@ impl Simulator {
 
 impl State {
     fn step(&mut self, operation: &'static str, path: &Path) -> Result<Step, Error> {
-        self.up(operation, path)?;
+        self.check_running(operation, path)?;
         let number = self.operations;
         self.operations += 1;
         let fault = self.faults.get(&number).copied();
@@ -208,21 +210,21 @@ impl State {
             (false, Some(fault)) => format!(" ({fault:?})"),
             (false, None) => String::new(),
         };
-        self.story.push(format!("{number} {operation} {}{outcome}", path.display()));
+        self.history.push(format!("{number} {operation} {}{outcome}", path.display()));
         if stop {
             self.stopped = true;
             return Ok(Step::Stop);
         }
-        Ok(fault.map_or(Step::Go, Step::Fail))
+        Ok(fault.map_or(Step::Succeed, Step::Fail))
     }
 
-    fn up(&self, operation: &'static str, path: &Path) -> Result<(), Error> {
+    fn check_running(&self, operation: &'static str, path: &Path) -> Result<(), Error> {
         if self.stopped { Err(stopped(operation, path)) } else { Ok(()) }
     }
 
-    fn folder(&mut self, number: usize) -> Option<&mut Folder> {
+    fn directory(&mut self, number: usize) -> Option<&mut Directory> {
         match self.nodes.get_mut(number)? {
-            Node::Folder(folder) => Some(folder),
+            Node::Directory(directory) => Some(directory),
             Node::File(_) => None,
         }
     }
@@ -230,51 +232,51 @@ impl State {
     fn file(&mut self, number: usize) -> &mut Inode {
         match self.nodes.get_mut(number) {
             Some(Node::File(inode)) => inode,
-            _ => unreachable!("a handle is of a file, and nodes are never removed"),
+            _ => unreachable!("a handle refers to a file, and nodes are never removed"),
         }
     }
 
     fn find(&self, path: &Path) -> Option<usize> {
         let mut at = 0;
-        for part in plain(path).components() {
-            let Node::Folder(folder) = self.nodes.get(at)? else { return None };
-            at = *folder.now.get(part.as_os_str())?;
+        for part in normalize(path).components() {
+            let Node::Directory(directory) = self.nodes.get(at)? else { return None };
+            at = *directory.visible.get(part.as_os_str())?;
         }
         Some(at)
     }
 
-    /// The folder that a name is, or would be, in, and the name.
-    fn place(&self, operation: &'static str, path: &Path) -> Result<(usize, OsString), Error> {
-        let key = plain(path);
+    /// Returns the node of the parent directory of `path`, and the file name.
+    fn locate(&self, operation: &'static str, path: &Path) -> Result<(usize, OsString), Error> {
+        let key = normalize(path);
         let missing = || fault(operation, path, io::ErrorKind::NotFound);
         let parent = self.find(key.parent().ok_or_else(missing)?).ok_or_else(missing)?;
         match &self.nodes[parent] {
-            Node::Folder(_) => Ok((parent, key.file_name().ok_or_else(missing)?.to_owned())),
+            Node::Directory(_) => Ok((parent, key.file_name().ok_or_else(missing)?.to_owned())),
             Node::File(_) => Err(fault(operation, path, io::ErrorKind::NotADirectory)),
         }
     }
 
-    fn is_folder(&self, number: usize) -> bool {
-        matches!(self.nodes[number], Node::Folder(_))
+    fn is_directory(&self, number: usize) -> bool {
+        matches!(self.nodes[number], Node::Directory(_))
     }
 
-    fn is_full(&self, number: usize) -> bool {
-        matches!(&self.nodes[number], Node::Folder(folder) if !folder.now.is_empty())
+    fn has_entries(&self, number: usize) -> bool {
+        matches!(&self.nodes[number], Node::Directory(directory) if !directory.visible.is_empty())
     }
 
-    /// Makes a change of names, unless the operation fails here.
-    fn rename_step(
+    /// Applies changes to directory entries as one operation, unless a fault is injected.
+    fn change_entries(
         &mut self,
         operation: &'static str,
         path: &Path,
         changes: Vec<(usize, Change)>,
     ) -> Result<(), Error> {
         let step = self.step(operation, path)?;
-        if let Step::Fail(how) = step {
-            return Err(how.error(operation, path));
+        if let Step::Fail(injected) = step {
+            return Err(injected.error(operation, path));
         }
-        for (folder, change) in changes {
-            self.folder(folder).expect("checked by place").change(change);
+        for (directory, change) in changes {
+            self.directory(directory).expect("`locate` checked the directory").change(change);
         }
         if matches!(step, Step::Stop) { Err(stopped(operation, path)) } else { Ok(()) }
     }
@@ -298,9 +300,9 @@ impl Fault {
 impl Storage for Simulator {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error> {
         let mut state = self.state();
-        state.up("open", path)?;
+        state.check_running("open", path)?;
         let node = match (state.find(path), open) {
-            (Some(node), _) if state.is_folder(node) => {
+            (Some(node), _) if state.is_directory(node) => {
                 return Err(Error::Directory { file: path.to_owned() });
             }
             (Some(_), Open::New(_)) => {
@@ -311,10 +313,14 @@ impl Storage for Simulator {
                 return Err(fault("open", path, io::ErrorKind::NotFound));
             }
             (None, Open::OrCreate(_) | Open::New(_)) => {
-                let (folder, name) = state.place("create", path)?;
+                let (directory, name) = state.locate("create", path)?;
                 let node = state.nodes.len();
                 state.nodes.push(Node::File(Box::default()));
-                state.rename_step("create", path, vec![(folder, Change::Link(name, node))])?;
+                state.change_entries(
+                    "create",
+                    path,
+                    vec![(directory, Change::Link(name, node))],
+                )?;
                 node
             }
         };
@@ -326,39 +332,39 @@ impl Storage for Simulator {
         let mut state = self.state();
         let failed = |kind| fault("rename", from, kind);
         let node = state.find(from).ok_or_else(|| failed(io::ErrorKind::NotFound))?;
-        let (old_folder, old_name) = state.place("rename", from)?;
-        let (new_folder, new_name) = state.place("rename", to)?;
+        let (old_parent, old_name) = state.locate("rename", from)?;
+        let (new_parent, new_name) = state.locate("rename", to)?;
         match state.find(to) {
-            Some(other) if state.is_folder(node) && !state.is_folder(other) => {
+            Some(other) if state.is_directory(node) && !state.is_directory(other) => {
                 return Err(failed(io::ErrorKind::NotADirectory));
             }
-            Some(other) if !state.is_folder(node) && state.is_folder(other) => {
+            Some(other) if !state.is_directory(node) && state.is_directory(other) => {
                 return Err(failed(io::ErrorKind::IsADirectory));
             }
-            Some(other) if other != node && state.is_full(other) => {
+            Some(other) if other != node && state.has_entries(other) => {
                 return Err(failed(io::ErrorKind::DirectoryNotEmpty));
             }
             _ => {}
         }
-        let changes = if old_folder == new_folder {
-            vec![(old_folder, Change::Rename(old_name, new_name, node))]
+        let changes = if old_parent == new_parent {
+            vec![(old_parent, Change::Rename(old_name, new_name, node))]
         } else {
-            // Two folders are made durable apart from each other.
-            vec![(new_folder, Change::Link(new_name, node)), (old_folder, Change::Unlink(old_name))]
+            // The two directories become durable independently.
+            vec![(new_parent, Change::Link(new_name, node)), (old_parent, Change::Unlink(old_name))]
         };
-        state.rename_step("rename", from, changes)
+        state.change_entries("rename", from, changes)
     }
 
     fn remove(&self, path: &Path) -> Result<(), Error> {
         let mut state = self.state();
         match state.find(path) {
             None => Err(fault("remove", path, io::ErrorKind::NotFound)),
-            Some(node) if state.is_folder(node) => {
+            Some(node) if state.is_directory(node) => {
                 Err(fault("remove", path, io::ErrorKind::IsADirectory))
             }
             Some(_) => {
-                let (folder, name) = state.place("remove", path)?;
-                state.rename_step("remove", path, vec![(folder, Change::Unlink(name))])
+                let (directory, name) = state.locate("remove", path)?;
+                state.change_entries("remove", path, vec![(directory, Change::Unlink(name))])
             }
         }
     }
@@ -367,15 +373,15 @@ impl Storage for Simulator {
         let mut state = self.state();
         match state.find(path) {
             None => Err(fault("rmdir", path, io::ErrorKind::NotFound)),
-            Some(node) if !state.is_folder(node) => {
+            Some(node) if !state.is_directory(node) => {
                 Err(fault("rmdir", path, io::ErrorKind::NotADirectory))
             }
-            Some(node) if state.is_full(node) => {
+            Some(node) if state.has_entries(node) => {
                 Err(fault("rmdir", path, io::ErrorKind::DirectoryNotEmpty))
             }
             Some(_) => {
-                let (folder, name) = state.place("rmdir", path)?;
-                state.rename_step("rmdir", path, vec![(folder, Change::Unlink(name))])
+                let (directory, name) = state.locate("rmdir", path)?;
+                state.change_entries("rmdir", path, vec![(directory, Change::Unlink(name))])
             }
         }
     }
@@ -385,40 +391,41 @@ impl Storage for Simulator {
         if state.find(path).is_some() {
             return Err(fault("mkdir", path, io::ErrorKind::AlreadyExists));
         }
-        let (folder, name) = state.place("mkdir", path)?;
+        let (directory, name) = state.locate("mkdir", path)?;
         let node = state.nodes.len();
-        state.nodes.push(Node::Folder(Folder::default()));
-        state.rename_step("mkdir", path, vec![(folder, Change::Link(name, node))])
+        state.nodes.push(Node::Directory(Directory::default()));
+        state.change_entries("mkdir", path, vec![(directory, Change::Link(name, node))])
     }
 
     fn list(&self, path: &Path) -> Result<Vec<Name>, Error> {
         let state = self.state();
-        state.up("list", path)?;
-        let Some(Node::Folder(folder)) = state.find(path).map(|node| &state.nodes[node]) else {
+        state.check_running("list", path)?;
+        let Some(Node::Directory(directory)) = state.find(path).map(|node| &state.nodes[node])
+        else {
             return Err(fault("list", path, io::ErrorKind::NotFound));
         };
-        let names = folder.now.iter();
-        let entry = |(name, node): (&OsString, &usize)| (name.clone(), state.is_folder(*node));
+        let names = directory.visible.iter();
+        let entry = |(name, node): (&OsString, &usize)| (name.clone(), state.is_directory(*node));
         Ok(names.map(entry).map(|(name, is_dir)| Name { name, is_dir }).collect())
     }
 
     fn sync_dir(&self, path: &Path) -> Result<(), Error> {
         let mut state = self.state();
-        let Some(node) = state.find(path).filter(|node| state.is_folder(*node)) else {
+        let Some(node) = state.find(path).filter(|node| state.is_directory(*node)) else {
             return Err(fault("fsync", path, io::ErrorKind::NotFound));
         };
         let step = state.step("sync folder", path)?;
         let mut random = Random::new(state.random.draw());
-        let folder = state.folder(node).expect("filtered above");
+        let directory = state.directory(node).expect("filtered above");
         match step {
-            Step::Go => {
-                folder.pending.clear();
-                folder.disk = folder.now.clone();
+            Step::Succeed => {
+                directory.pending.clear();
+                directory.durable = directory.visible.clone();
                 Ok(())
             }
-            Step::Fail(how) => {
-                folder.settle(&mut random);
-                Err(how.error("fsync", path))
+            Step::Fail(injected) => {
+                directory.persist_randomly(&mut random);
+                Err(injected.error("fsync", path))
             }
             Step::Stop => Err(stopped("fsync", path)),
         }
@@ -426,8 +433,8 @@ impl Storage for Simulator {
 
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error> {
         let state = self.state();
-        state.up("stat", path)?;
-        Ok(state.find(path).map(|node| state.is_folder(node)))
+        state.check_running("stat", path)?;
+        Ok(state.find(path).map(|node| state.is_directory(node)))
     }
 }
 

@@ -18,11 +18,11 @@ pub(super) fn next_data(file: &File, offset: u64) -> Option<u64> {
     }
 }
 
-/// Copies a file to one that is not there yet, with its mode: as a share of the same blocks where the
-/// filesystem can, else what is stored of it.
+/// Copies a file and its permission bits to a new path. Uses a reflink if the filesystem supports
+/// it, and otherwise preserves holes.
 ///
 /// # Errors
-/// It cannot be read, or the copy not be made or written.
+/// Fails if `to` exists, or on an I/O error.
 pub fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
     let mut source = File::open(from)?;
     let metadata = source.metadata()?;
@@ -41,7 +41,7 @@ pub fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
         target.seek(SeekFrom::Start(data))?;
         let copied = io::copy(&mut (&source).take(end - data), &mut target)?;
         if copied < end - data {
-            // It has become shorter meanwhile.
+            // The source was truncated during the copy.
             return target.set_len(data + copied);
         }
         at = end;
@@ -49,11 +49,11 @@ pub fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Where the next hole begins.
+/// Returns the offset of the next hole, or `length` if there is none.
 fn next_hole(file: &File, offset: u64, length: u64) -> io::Result<u64> {
     match rustix::fs::seek(file, rustix::fs::SeekFrom::Hole(offset)) {
         Ok(hole) => Ok(hole.clamp(offset, length)),
-        // A filesystem that knows of none, or a file that has become shorter.
+        // The filesystem does not report holes, or the file was truncated.
         Err(Errno::INVAL | Errno::NOTSUP | Errno::NXIO) => Ok(length),
         Err(error) => Err(error.into()),
     }
@@ -68,8 +68,8 @@ mod tests {
 
     #[test]
     fn holes_stay_holes() {
-        let folder = tempfile::tempdir().unwrap();
-        let (from, to) = (folder.path().join("from"), folder.path().join("to"));
+        let dir = tempfile::tempdir().unwrap();
+        let (from, to) = (dir.path().join("from"), dir.path().join("to"));
         let file = File::create(&from).unwrap();
         file.set_len(64 << 20).unwrap();
         file.write_all_at(b"first", 0).unwrap();
@@ -80,7 +80,7 @@ mod tests {
         assert!(fs::read(&from).unwrap() == fs::read(&to).unwrap());
         File::open(&to).unwrap().sync_all().unwrap();
         let taken = |path: &Path| fs::metadata(path).unwrap().blocks() * 512;
-        // Some filesystems store zeros instead, or in larger pieces.
+        // Some filesystems have no holes, or allocate in larger units.
         if taken(&from) < 1 << 20 {
             assert!(taken(&to) < 1 << 20, "{} bytes", taken(&to));
         }
@@ -89,8 +89,8 @@ mod tests {
 
     #[test]
     fn a_file_without_holes_is_copied_whole() {
-        let folder = tempfile::tempdir().unwrap();
-        let (from, to) = (folder.path().join("from"), folder.path().join("to"));
+        let dir = tempfile::tempdir().unwrap();
+        let (from, to) = (dir.path().join("from"), dir.path().join("to"));
         for bytes in [Vec::new(), vec![7; 1], vec![7; (1 << 20) + 5]] {
             fs::write(&from, &bytes).unwrap();
             copy_sparse(&from, &to).unwrap();

@@ -1,13 +1,13 @@
 //! The filesystem traits that writers use.
 //!
 //! ```text
-//!            Storage (folders, names, opening)
+//!            Storage (paths and directories)
 //!           /             |              \
-//!     OnDisk          InMemory         Simulator (seeded: forgets, tears, fails, crashes)
+//!     OnDisk          InMemory         Simulator (injects errors and crashes from a seed)
 //!        |                |                |
 //!     Handle            Handle           Handle   (one open file: read_at, write_at, sync, lock)
 //!        |                |                |
-//!     Window            Window           Window   (the file as an `Image` while it goes on growing)
+//!     Window            Window           Window   (an `Image` of a file that is still growing)
 //! ```
 //!
 //! A file's contents and growth are durable after `sync_data` or `sync_all`. A truncation needs
@@ -27,29 +27,30 @@ use super::{Error, Image};
 /// How a file is opened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Open {
-    /// It must be there; read only.
+    /// Opens an existing file for reading.
     Read,
-    /// It must be there; read and write.
+    /// Opens an existing file for reading and writing.
     Write,
-    /// Made if it is not there, with these permission bits (less the umask); read and write.
+    /// Opens a file for reading and writing. Creates it if necessary, with these permission bits
+    /// minus the umask.
     OrCreate(u32),
-    /// It must not be there; made with these permission bits (less the umask).
+    /// Creates a file with these permission bits minus the umask. Fails if it exists.
     New(u32),
 }
 
-/// Which lock a file of this kind carries, as etcd takes them.
+/// The kinds of file lock that etcd uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Lock {
-    /// `flock(LOCK_EX)`: how bbolt holds `db`.
+    /// `flock(LOCK_EX)`, which bbolt takes on a database that it writes.
     Database,
-    /// `flock(LOCK_SH)`: how a reader holds `db` still.
+    /// `flock(LOCK_SH)`, which a reader takes on a database to keep writers out.
     DatabaseShared,
-    /// A write lock of the open file description over the whole file (`F_OFD_SETLK`): how etcd
-    /// holds each `.wal`. `flock` where the system has none.
+    /// An `F_OFD_SETLK` write lock on the whole file, which etcd takes on WAL segments. Systems
+    /// without it use `flock`.
     Segment,
 }
 
-/// One name in a folder.
+/// A directory entry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Name {
     pub name: OsString,
@@ -58,44 +59,46 @@ pub struct Name {
 
 /// A filesystem.
 ///
-/// Paths are taken as they are; a relative one is relative to the working directory (the real
-/// one) or to the root (the others).
+/// [`OnDisk`](super::OnDisk) resolves a relative path against the working directory. The in-memory
+/// implementations resolve it against their root.
 pub trait Storage: Send + Sync + Debug {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error>;
 
-    /// Replaces `to` if it is there, in one step, for files and for folders that are empty.
+    /// Renames a file or directory. An existing file or empty directory at `to` is replaced
+    /// atomically.
     fn rename(&self, from: &Path, to: &Path) -> Result<(), Error>;
 
     /// Removes a file.
     fn remove(&self, path: &Path) -> Result<(), Error>;
 
-    /// Removes an empty folder.
+    /// Removes an empty directory.
     fn remove_dir(&self, path: &Path) -> Result<(), Error>;
 
-    /// Makes one folder with these permission bits (less the umask); its parent must be there.
+    /// Creates a directory with these permission bits minus the umask. Its parent must exist.
     fn create_dir(&self, path: &Path, mode: u32) -> Result<(), Error>;
 
-    /// The names in a folder, sorted.
+    /// Returns the entries of a directory, sorted by name.
     fn list(&self, path: &Path) -> Result<Vec<Name>, Error>;
 
-    /// Makes the names in this folder durable.
+    /// Makes the entries of a directory durable.
     fn sync_dir(&self, path: &Path) -> Result<(), Error>;
 
-    /// Whether there is a folder (`Some(true)`), a file (`Some(false)`) or nothing of this name.
+    /// Returns `Some(true)` for a directory, `Some(false)` for a file, and `None` if the path does
+    /// not exist.
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error>;
 
-    /// Whether there is anything of this name.
+    /// Returns whether the path exists.
     fn exists(&self, path: &Path) -> Result<bool, Error> {
         Ok(self.kind(path)?.is_some())
     }
 
-    /// The whole path, links followed as far as it is there: two paths lead to one place if they
-    /// are the same then. Where there are no links, the path itself.
+    /// Returns a canonical form of `path`, for comparison with other paths. Symlinks are resolved
+    /// in the part of the path that exists. The default returns `path` unchanged.
     fn resolve(&self, path: &Path) -> PathBuf {
         path.to_owned()
     }
 
-    /// Makes a folder and those above it that are missing, each made durable in its parent.
+    /// Creates a directory and its missing ancestors, and syncs the parent of each.
     fn create_dir_all(&self, path: &Path, mode: u32) -> Result<(), Error> {
         if path.as_os_str().is_empty() || self.kind(path)? == Some(true) {
             return Ok(());
@@ -107,10 +110,12 @@ pub trait Storage: Send + Sync + Debug {
         self.sync_dir(parent_of(path))
     }
 
-    /// Makes a folder's own name durable, and those of the `levels` folders above it: an earlier
-    /// process may have made them and died before it could. A folder that we may not read was not
-    /// made by us, and ends the climb; so does one above the first that cannot be synced at all, or
-    /// is read-only: a mount lies between.
+    /// Makes the directory entries of `path` and of its `levels` nearest ancestors durable. An
+    /// earlier process may have created them and crashed before syncing them.
+    ///
+    /// The walk stops without an error at an unreadable directory, which etcdkit cannot have
+    /// created. Above the direct parent, it also stops at a directory that is read-only or does not
+    /// support fsync, because that is on another mount.
     fn sync_above(&self, path: &Path, levels: usize) -> Result<(), Error> {
         use std::io::ErrorKind::{InvalidInput, PermissionDenied, ReadOnlyFilesystem};
         let mut at = path;
@@ -134,7 +139,7 @@ pub trait Storage: Send + Sync + Debug {
         Ok(())
     }
 
-    /// Removes a file, or a folder with all that is in it; nothing there is no error.
+    /// Removes a file, or a directory with its contents. A missing path is not an error.
     fn remove_all(&self, path: &Path) -> Result<(), Error> {
         match self.kind(path)? {
             None => Ok(()),
@@ -149,7 +154,7 @@ pub trait Storage: Send + Sync + Debug {
     }
 }
 
-/// The folder a path is in: `.` for a bare name.
+/// Returns the directory that contains `path`, which is `.` for a bare file name.
 pub fn parent_of(path: &Path) -> &Path {
     match path.parent() {
         Some(parent) if !parent.as_os_str().is_empty() => parent,
@@ -158,7 +163,7 @@ pub fn parent_of(path: &Path) -> &Path {
     }
 }
 
-/// As Go joins paths: `.` goes, and `..` takes the name before it, without a look at the disk.
+/// Resolves `.` and `..` lexically, like Go's `filepath.Clean`.
 pub fn clean(path: &Path) -> PathBuf {
     let mut clean = PathBuf::new();
     for part in path.components() {
@@ -172,8 +177,8 @@ pub fn clean(path: &Path) -> PathBuf {
     if clean.as_os_str().is_empty() { PathBuf::from(".") } else { clean }
 }
 
-/// The path with `suffix` added to its last name: beside it, also where it ends in a slash.
-pub fn beside(path: &Path, suffix: &str) -> PathBuf {
+/// Appends `suffix` to the last component of `path`, ignoring a trailing slash.
+pub fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.file_name().unwrap_or_default().to_owned();
     name.push(suffix);
     path.with_file_name(name)
@@ -181,74 +186,79 @@ pub fn beside(path: &Path, suffix: &str) -> PathBuf {
 
 /// One open file.
 pub trait Handle: Send + Sync + Debug {
-    /// The name it was opened by; a rename does not change it.
+    /// Returns the path that the file was opened with. A rename does not change it.
     fn path(&self) -> &Path;
 
-    /// The same open file, with its locks, under the name that it has been given since.
+    /// Returns a handle that shares this open file and its locks, but reports `path`. Use it after
+    /// a rename.
     fn named(&self, path: &Path) -> Arc<dyn Handle>;
 
-    /// Whether the file is still the one that its path names.
+    /// Returns whether the handle's path still refers to this file.
     fn is_current(&self) -> Result<bool, Error> {
         Ok(true)
     }
 
-    /// Length in bytes, now.
+    /// Returns the current length in bytes.
     fn length(&self) -> Result<u64, Error>;
 
-    /// Fills `buffer` from `offset` on, less where the file ends; how many bytes were read.
+    /// Reads into `buffer` from `offset`, and returns the number of bytes read. The count is short
+    /// only at the end of the file.
     fn read_at(&self, buffer: &mut [u8], offset: u64) -> Result<usize, Error>;
 
-    /// Writes all of `bytes`; the file grows where they reach beyond its end. After an error any
+    /// Writes all of `bytes` at `offset`, and extends the file if necessary. After an error, any
     /// part of them may have been written.
     fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), Error>;
 
-    /// Copies up to `length` bytes from the same offset of another file; how many there were, which
-    /// is less only where that file ends. An error names the file that it is about, and this one
-    /// where that cannot be told.
+    /// Copies up to `length` bytes at `offset` in `source` to the same offset in this file. Returns
+    /// the number of bytes copied, which is short only at the end of `source`.
+    ///
+    /// An error names the file that failed, or this file if that is unknown.
     fn copy_from(&self, source: &dyn Handle, offset: u64, length: u64) -> Result<u64, Error> {
-        copy_by_hand(self, source, offset, length)
+        copy_buffered(self, source, offset, length)
     }
 
-    /// The file itself, where it is one of this machine.
+    /// Returns the underlying file, if this handle is on the real filesystem.
     fn file(&self) -> Option<&File> {
         None
     }
 
-    /// Cuts the file, or lengthens it with zeros that take no space.
+    /// Truncates the file, or extends it with a hole.
     fn set_length(&self, length: u64) -> Result<(), Error>;
 
-    /// Sees to it that the file is at least `length` bytes long and that they have their space.
-    /// Where the filesystem cannot, it only lengthens the file, as etcd does.
+    /// Reserves disk space for the first `length` bytes, and extends the file if necessary. Like
+    /// etcd, this only extends the file if the filesystem cannot reserve space.
     fn allocate(&self, length: u64) -> Result<(), Error>;
 
-    /// `fdatasync`: bytes, and what is needed to read them.
+    /// Calls `fdatasync`, which syncs the data and the metadata needed to read it.
     fn sync_data(&self) -> Result<(), Error>;
 
-    /// `fsync`: bytes, length, and all else about the file.
+    /// Calls `fsync`, which syncs the data and all metadata.
     fn sync_all(&self) -> Result<(), Error>;
 
-    /// Takes a lock if it is free now; false if another holds it. It goes with the handle, or on a
-    /// real file with the last window of it.
+    /// Tries to take a lock without waiting. Returns false if a conflicting lock is held.
+    ///
+    /// The lock is released when the handle is dropped. On the real filesystem, its windows must be
+    /// dropped too.
     fn try_lock(&self, lock: Lock) -> Result<bool, Error>;
 
-    /// The file as an image that follows its growth, up to `reserve` bytes in all.
+    /// Returns an image of the file that can grow with it, up to `reserve` bytes.
     fn window(&self, reserve: u64) -> Result<Arc<dyn Window>, Error>;
 }
 
-/// Copies by reading and writing.
-pub(super) fn copy_by_hand(
+/// Implements [`Handle::copy_from`] with reads and writes.
+pub(super) fn copy_buffered(
     target: &(impl Handle + ?Sized),
     source: &dyn Handle,
     offset: u64,
     length: u64,
 ) -> Result<u64, Error> {
-    // What fits the processor's cache is written from there.
-    let mut piece = [0; 64 << 10];
+    // The buffer is small enough to stay in the CPU cache.
+    let mut chunk = [0; 64 << 10];
     let mut copied = 0;
     while copied < length {
-        let size = usize::try_from(length - copied).map_or(piece.len(), |l| l.min(piece.len()));
-        let count = source.read_at(&mut piece[..size], offset + copied)?;
-        target.write_at(&piece[..count], offset + copied)?;
+        let size = usize::try_from(length - copied).map_or(chunk.len(), |l| l.min(chunk.len()));
+        let count = source.read_at(&mut chunk[..size], offset + copied)?;
+        target.write_at(&chunk[..count], offset + copied)?;
         copied += count as u64;
         if count < size {
             break;
@@ -257,12 +267,13 @@ pub(super) fn copy_by_hand(
     Ok(copied)
 }
 
-/// A file that its owner goes on writing, as an image. Bytes that a reader holds must not be
-/// written to: the owner keeps to copy-on-write. The file must never be shortened below a length
-/// that a window has shown.
+/// An image of a file that is still being written.
+///
+/// The writer must not modify bytes that a reader holds, and must not truncate the file below the
+/// window's length.
 pub trait Window: Image {
-    /// Looks at the file's length again and shows what has been added, up to the reservation; the
-    /// length shown from now on. A file beyond the reservation wants a new window.
+    /// Extends the window to the file's current length, and returns the window's new length. A file
+    /// that outgrows the reservation needs a new window.
     fn extend(&self) -> Result<u64, Error>;
 }
 
@@ -271,8 +282,8 @@ mod tests {
     use super::*;
     use crate::disk::{InMemory, OnDisk, Simulator};
 
-    /// Everything that writers lean on, asked of one implementation.
-    fn behaves(storage: &dyn Storage, root: &Path) {
+    /// Checks the behavior that writers rely on.
+    fn check_contract(storage: &dyn Storage, root: &Path) {
         let wal = root.join("member/wal");
         storage.create_dir_all(&wal, 0o700).unwrap();
         storage.create_dir_all(&wal, 0o700).unwrap();
@@ -290,7 +301,7 @@ mod tests {
         assert_eq!(window.len(), 1000);
         file.write_at(b"hello", 998).unwrap();
         assert_eq!(window.bytes(998, 2).unwrap(), &b"he"[..]);
-        assert!(window.bytes(998, 5).is_err(), "not shown before it is asked to look");
+        assert!(window.bytes(998, 5).is_err(), "not visible before `extend`");
         assert_eq!(window.extend().unwrap(), 1003);
         assert_eq!(window.bytes(998, 5).unwrap(), &b"hello"[..]);
         file.set_length(5000).unwrap();
@@ -311,7 +322,7 @@ mod tests {
         assert!(file.try_lock(Lock::Segment).unwrap(), "held already");
         assert!(!second.try_lock(Lock::Segment).unwrap());
         drop(file);
-        assert!(second.try_lock(Lock::Segment).unwrap(), "goes with the handle");
+        assert!(second.try_lock(Lock::Segment).unwrap(), "released with the handle");
         let third = storage.open(&path, Open::Write).unwrap();
         assert!(second.try_lock(Lock::DatabaseShared).unwrap());
         assert!(third.try_lock(Lock::DatabaseShared).unwrap());
@@ -323,7 +334,10 @@ mod tests {
         assert_eq!(renamed.path(), named);
         drop(second);
         let fourth = storage.open(&named, Open::Write).unwrap();
-        assert!(!fourth.try_lock(Lock::Segment).unwrap(), "the lock is the open file's");
+        assert!(
+            !fourth.try_lock(Lock::Segment).unwrap(),
+            "the renamed handle still holds the lock"
+        );
         drop(renamed);
         assert!(fourth.try_lock(Lock::Segment).unwrap());
         storage.sync_dir(&wal).unwrap();
@@ -337,7 +351,7 @@ mod tests {
         let other = root.join("member/wal.tmp");
         storage.create_dir(&other, 0o700).unwrap();
         assert!(storage.create_dir(&other, 0o700).is_err());
-        assert!(storage.rename(&other, &wal).is_err(), "a folder that is not empty stays");
+        assert!(storage.rename(&other, &wal).is_err(), "a non-empty directory is not replaced");
         storage.open(&other.join("1.wal"), Open::OrCreate(0o600)).unwrap();
         storage.remove_all(&wal).unwrap();
         storage.remove_all(&wal).unwrap();
@@ -355,21 +369,21 @@ mod tests {
     }
 
     #[test]
-    fn the_real_one_behaves() {
+    fn on_disk_meets_the_contract() {
         for no_mmap in [false, true] {
-            let folder = tempfile::tempdir().unwrap();
-            behaves(&OnDisk { no_mmap, locks: false }, folder.path());
+            let dir = tempfile::tempdir().unwrap();
+            check_contract(&OnDisk { no_mmap, locks: false }, dir.path());
         }
     }
 
     #[test]
-    fn the_simulator_behaves() {
-        behaves(&Simulator::new(1), Path::new("/data"));
+    fn simulator_meets_the_contract() {
+        check_contract(&Simulator::new(1), Path::new("/data"));
     }
 
     #[test]
-    fn the_one_in_memory_behaves() {
-        behaves(&InMemory::new(), Path::new("/data"));
-        behaves(&InMemory::new(), Path::new(""));
+    fn in_memory_meets_the_contract() {
+        check_contract(&InMemory::new(), Path::new("/data"));
+        check_contract(&InMemory::new(), Path::new(""));
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::{Error, Handle, Lock, Name, Open, Storage, Window};
 
-/// Another storage, whose syncs do nothing.
+/// Wraps a storage, and makes every sync a no-op.
 #[derive(Debug, Clone)]
 pub struct Unsynced<S>(pub S);
 
@@ -99,7 +99,7 @@ mod tests {
     use crate::disk::{InMemory, Simulator};
 
     #[test]
-    fn what_was_written_is_read_and_no_disk_was_waited_for() {
+    fn writes_and_reads_reach_the_inner_storage() {
         let simulator = Simulator::new(7);
         let storage = Unsynced(simulator.clone());
         storage.create_dir_all(Path::new("a/b"), 0o700).unwrap();

@@ -1,4 +1,4 @@
-//! The v2 store that a `.snap` carries: membership, the cluster version, and v2 keys if there are.
+//! Decodes the v2 store in a `.snap` file: the membership, the cluster version and any v2 keys.
 //!
 //! ```text
 //!  /0/members/<hex id>/raftAttributes   {"peerURLs":["http://.."],"isLearner":true}
@@ -10,7 +10,8 @@
 //!           Children null: a key; an object, even an empty one: a directory
 //! ```
 //!
-//! Until 3.5 this is the membership a server starts from; 3.6 and 3.7 write it for older ones.
+//! Up to etcd 3.5, a server loads its membership from this store. etcd 3.6 and 3.7 write it only
+//! for compatibility with older versions.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -20,12 +21,12 @@ use serde::Deserialize;
 use crate::disk::Corrupt;
 use crate::pb::json::null_is_default;
 
-/// What the zero time of Go looks like: no expiry.
+/// Go's zero time, which means that a node does not expire.
 pub(super) const NO_EXPIRY: &str = "0001-01-01T00:00:00Z";
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-struct Top {
+struct StoreJson {
     root: Node,
     #[serde(default)]
     current_index: u64,
@@ -47,7 +48,7 @@ pub(crate) struct Node {
 impl Node {
     /// Decodes the tree without interpreting it. The JSON parser limits its depth.
     pub(crate) fn root(json: &[u8]) -> Option<Self> {
-        serde_json::from_str::<Top>(&String::from_utf8_lossy(json)).ok().map(|top| top.root)
+        serde_json::from_str::<StoreJson>(&String::from_utf8_lossy(json)).ok().map(|top| top.root)
     }
 
     pub(crate) fn expires(&self) -> Option<&str> {
@@ -63,7 +64,7 @@ struct RaftAttributes {
     is_learner: bool,
 }
 
-/// What a member publishes of itself, as the store and a v2 request carry it.
+/// The attributes that a member publishes. The store and v2 requests use the same JSON.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 pub struct Attributes {
@@ -73,31 +74,31 @@ pub struct Attributes {
 }
 
 impl Attributes {
-    /// The member whose attributes are at a path of the store, if the path is such a one.
+    /// Returns the member ID, if `path` has the form `/0/members/<id>/attributes`.
     pub fn member_at(path: &str) -> Option<u64> {
         let id = path.strip_prefix("/0/members/")?.strip_suffix("/attributes")?;
         u64::from_str_radix(id, 16).ok()
     }
 }
 
-/// A member as the store has it.
+/// A member in the v2 store.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Member {
     pub id: u64,
-    /// Empty until the member has published itself, as are the client URLs.
+    /// The name. It and `client_urls` are empty until the member has published its attributes.
     pub name: String,
     pub peer_urls: Vec<String>,
     pub client_urls: Vec<String>,
     pub is_learner: bool,
 }
 
-/// A v2 key of a user.
+/// A user's key or directory in the v2 store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Key {
     pub path: String,
     pub value: String,
     pub modified_index: u64,
-    /// When it expires, as written; none if it does not.
+    /// The expiry time as stored, or `None` if the key does not expire.
     pub expires: Option<String>,
     pub is_directory: bool,
 }
@@ -105,15 +106,15 @@ pub struct Key {
 /// A v2 store.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Store {
-    /// Of v2 changes; unrelated to raft.
+    /// The store's own change counter, which is unrelated to raft indexes.
     pub current_index: u64,
     /// The cluster version.
     pub version: Option<String>,
-    /// By id.
+    /// The members, sorted by ID.
     pub members: Vec<Member>,
-    /// Ids of members removed.
+    /// The IDs of removed members.
     pub removed: Vec<u64>,
-    /// Keys and directories of users: everything outside `/0`.
+    /// All keys and directories other than the cluster metadata in `/0`.
     pub user_keys: Vec<Key>,
 }
 
@@ -126,17 +127,17 @@ impl Store {
             expected: expected.to_owned(),
             found,
         };
-        let top: Top = serde_json::from_slice(json).map_err(|error| {
-            let place = place_of(json, error.line(), error.column());
-            corrupt(at + place, "a v2 store as JSON", error.to_string())
+        let top: StoreJson = serde_json::from_slice(json).map_err(|error| {
+            let offset = byte_offset(json, error.line(), error.column());
+            corrupt(at + offset, "a v2 store as JSON", error.to_string())
         })?;
         let mut store = Self { current_index: top.current_index, ..Self::default() };
         for (name, node) in top.root.children.into_iter().flatten() {
             if name == "0" {
-                let wrong = store.cluster(node);
-                wrong.map_err(|(expected, found)| corrupt(at, expected, found))?;
+                let result = store.read_cluster(node);
+                result.map_err(|(expected, found)| corrupt(at, expected, found))?;
             } else {
-                store.user(node, true);
+                store.add_user_keys(node, true);
             }
         }
         store.members.sort_by_key(|member| member.id);
@@ -144,8 +145,8 @@ impl Store {
         Ok(store)
     }
 
-    /// Takes in `/0`. An error names what was expected and what is there.
-    fn cluster(&mut self, node: Node) -> Result<(), (&'static str, String)> {
+    /// Reads the `/0` directory. An error is a pair of what was expected and what was found.
+    fn read_cluster(&mut self, node: Node) -> Result<(), (&'static str, String)> {
         for (name, node) in node.children.into_iter().flatten() {
             match name.as_str() {
                 "version" => self.version = Some(node.value),
@@ -159,14 +160,15 @@ impl Store {
                         self.removed.push(member_id(&id)?);
                     }
                 }
-                _ => self.user(node, false),
+                _ => self.add_user_keys(node, false),
             }
         }
         Ok(())
     }
 
-    /// Takes in a tree of user keys, breadth last; its top directory is not listed itself.
-    fn user(&mut self, node: Node, top: bool) {
+    /// Adds a tree of user keys in depth-first order. If `top` is set, the root directory is
+    /// omitted.
+    fn add_user_keys(&mut self, node: Node, top: bool) {
         let mut stack = vec![(node, top)];
         while let Some((node, top)) = stack.pop() {
             let is_directory = node.children.is_some();
@@ -215,8 +217,8 @@ fn member(id: &str, node: Node) -> Result<Member, (&'static str, String)> {
     Ok(found)
 }
 
-/// The byte at which serde_json stopped, from the start of the text.
-fn place_of(json: &[u8], line: usize, column: usize) -> u64 {
+/// Converts serde_json's line and column to a byte offset.
+fn byte_offset(json: &[u8], line: usize, column: usize) -> u64 {
     let before: usize =
         json.split(|&byte| byte == b'\n').take(line.saturating_sub(1)).map(|l| l.len() + 1).sum();
     (before + column.saturating_sub(1)) as u64
@@ -257,9 +259,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_json_is_said_with_its_byte() {
-        let wrong = Store::decode(Path::new("1.snap"), 100, b"<}").unwrap_err();
-        assert_eq!(wrong.offset, 100);
+    fn invalid_json_is_reported_with_its_offset() {
+        let result = Store::decode(Path::new("1.snap"), 100, b"<}").unwrap_err();
+        assert_eq!(result.offset, 100);
         let deep =
             format!("{{\"Root\":{}{}}}", "{\"Children\":{\"a\":".repeat(300), "}".repeat(600));
         assert!(Store::decode(Path::new("1.snap"), 0, deep.as_bytes()).is_err());

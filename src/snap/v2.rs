@@ -1,9 +1,8 @@
 //! Writes the JSON of the v2 store, either from scratch or by updating an older one.
 //!
 //! ```text
-//!   generate   members, removed, version  ->  {"Root":{.. /0 .. /1 {}},"WatcherHub":..}   3.6, 3.7
-//!   carry      {"Root":{.. /0 .. /1 keys of users ..},..}, the same                       3.4, 3.5
-//!                       ^^^^ rewritten where it differs; all else byte for byte
+//!   generate            builds a store from the membership alone                 etcd 3.6, 3.7
+//!   update_membership   rewrites /0 in an older store, and keeps the users' keys   etcd 3.4, 3.5
 //! ```
 //!
 //! The store's indexes count changes from 1 in this order: each member's raftAttributes and
@@ -21,14 +20,14 @@ use crate::pb::write::{Release, json_string};
 
 use super::store::{Member, NO_EXPIRY, Store};
 
-/// What a `.snap` says of the cluster.
+/// The cluster membership to store in a `.snap` file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Membership<'a> {
-    /// By id.
+    /// The members, sorted by ID.
     pub members: &'a [Member],
-    /// Ids of members that were removed.
+    /// The IDs of removed members.
     pub removed: &'a [u64],
-    /// The cluster version, `3.5.0`.
+    /// The cluster version, such as `3.5.0`.
     pub version: Option<&'a str>,
 }
 
@@ -39,10 +38,10 @@ impl<'a> From<&'a Store> for Membership<'a> {
     }
 }
 
-/// Slots of the store's list of past events.
-const EVENTS: usize = 1000;
+/// The capacity of the store's event history.
+const EVENT_CAPACITY: usize = 1000;
 
-/// A node's path, value and the action that made it.
+/// One write to the store.
 struct Change {
     action: &'static str,
     path: String,
@@ -53,7 +52,7 @@ impl Change {
     fn event(&self, index: u64) -> String {
         let mut out = format!("{{\"action\":\"{}\",\"node\":{{\"key\":", self.action);
         json_string(&mut out, &self.path);
-        // A value that is there is written though it be empty.
+        // etcd writes the value even if it is empty.
         out.push_str(",\"value\":");
         json_string(&mut out, &self.value);
         let _ = write!(out, ",\"modifiedIndex\":{index},\"createdIndex\":{index}}}}}");
@@ -63,8 +62,8 @@ impl Change {
 
 fn strings(list: &[String]) -> String {
     let mut out = String::from("[");
-    for (place, text) in list.iter().enumerate() {
-        if place > 0 {
+    for (position, text) in list.iter().enumerate() {
+        if position > 0 {
             out.push(',');
         }
         json_string(&mut out, text);
@@ -72,14 +71,14 @@ fn strings(list: &[String]) -> String {
     out + "]"
 }
 
-/// As Go writes it: a list that is nil is null, not empty.
+/// Encodes a member's raft attributes. Go encodes a nil list as `null`.
 fn raft_attributes(member: &Member) -> String {
     let urls = if member.peer_urls.is_empty() { "null".into() } else { strings(&member.peer_urls) };
     let learner = if member.is_learner { ",\"isLearner\":true" } else { "" };
     format!("{{\"peerURLs\":{urls}{learner}}}")
 }
 
-/// None until the member has published itself.
+/// Encodes a member's attributes. Returns `None` if the member has not published them.
 fn attributes(member: &Member) -> Option<String> {
     if member.client_urls.is_empty() {
         return None;
@@ -100,7 +99,7 @@ fn member_path(id: u64) -> String {
 }
 
 impl Membership<'_> {
-    /// The nodes it takes, in the order they are made.
+    /// Returns the writes that build this membership, in order.
     fn changes(&self) -> Vec<Change> {
         let mut changes = Vec::new();
         for member in self.members {
@@ -124,18 +123,18 @@ impl Membership<'_> {
     }
 }
 
-/// A node as it is written: a file, or a folder of nodes sorted by name.
+/// A key, or a directory whose children are sorted by name.
 struct Node {
     created: u64,
     modified: u64,
     value: String,
     children: Option<Vec<(String, Node)>>,
-    /// As it was found, where it has not changed.
+    /// The original JSON of an unchanged key.
     raw: Option<String>,
 }
 
 impl Node {
-    fn folder(index: u64) -> Self {
+    fn directory(index: u64) -> Self {
         Self {
             created: index,
             modified: index,
@@ -150,22 +149,22 @@ impl Node {
         children.iter_mut().find(|(other, _)| other == name).map(|(_, node)| node)
     }
 
-    /// Adds or replaces the file at a path below this folder; folders on the way are made.
+    /// Adds or replaces the key at a relative path, and creates any missing directories.
     fn put(&mut self, path: &str, node: Self) {
         let (name, rest) = path.split_once('/').map_or((path, None), |(a, b)| (a, Some(b)));
         let index = node.modified;
         let children = self.children.get_or_insert_default();
-        let place = children.binary_search_by(|(other, _)| other.as_str().cmp(name));
-        match (rest, place) {
-            (None, Ok(place)) => {
-                if let Some((_, old)) = children.get_mut(place) {
+        let position = children.binary_search_by(|(other, _)| other.as_str().cmp(name));
+        match (rest, position) {
+            (None, Ok(position)) => {
+                if let Some((_, old)) = children.get_mut(position) {
                     *old = node;
                 }
             }
-            (None, Err(place)) => children.insert(place, (name.to_owned(), node)),
-            (Some(rest), place) => {
-                if let Err(place) = place {
-                    children.insert(place, (name.to_owned(), Self::folder(index)));
+            (None, Err(position)) => children.insert(position, (name.to_owned(), node)),
+            (Some(rest), position) => {
+                if let Err(position) = position {
+                    children.insert(position, (name.to_owned(), Self::directory(index)));
                 }
                 if let Some(child) = self.child(name) {
                     child.put(rest, node);
@@ -190,8 +189,8 @@ impl Node {
             None => out.push_str("null"),
             Some(children) => {
                 out.push('{');
-                for (place, (name, node)) in children.iter().enumerate() {
-                    if place > 0 {
+                for (position, (name, node)) in children.iter().enumerate() {
+                    if position > 0 {
                         out.push(',');
                     }
                     json_string(out, name);
@@ -205,20 +204,20 @@ impl Node {
     }
 }
 
-/// The store as etcd generates it for a new snapshot, and as `snapshot restore` does.
+/// Builds the store that etcd generates for a new snapshot, and in `snapshot restore`.
 pub fn generate(membership: &Membership<'_>, release: Release) -> Vec<u8> {
     let changes = membership.changes();
-    let mut root = Node::folder(0);
-    root.children = Some(vec![("0".into(), Node::folder(0)), ("1".into(), Node::folder(0))]);
-    let mut events = vec!["null".to_owned(); EVENTS];
+    let mut root = Node::directory(0);
+    root.children = Some(vec![("0".into(), Node::directory(0)), ("1".into(), Node::directory(0))]);
+    let mut events = vec!["null".to_owned(); EVENT_CAPACITY];
     let mut created = 0;
-    for (place, change) in changes.iter().enumerate() {
-        let index = place as u64 + 1;
+    for (position, change) in changes.iter().enumerate() {
+        let index = position as u64 + 1;
         let value = change.value.clone();
         let node = Node { created: index, modified: index, value, children: None, raw: None };
         root.put(change.path.trim_start_matches('/'), node);
         created += u64::from(change.action == "create");
-        if let Some(slot) = events.get_mut(place % EVENTS) {
+        if let Some(slot) = events.get_mut(position % EVENT_CAPACITY) {
             *slot = change.event(index);
         }
     }
@@ -226,21 +225,21 @@ pub fn generate(membership: &Membership<'_>, release: Release) -> Vec<u8> {
 
     let mut out = String::from("{\"Root\":");
     root.write(&mut out, "");
-    let size = count.min(EVENTS);
-    let (back, oldest) = (count % EVENTS, if count == 0 { 0 } else { count - size + 1 });
-    let front = if size < EVENTS { 0 } else { back };
+    let size = count.min(EVENT_CAPACITY);
+    let (back, oldest) = (count % EVENT_CAPACITY, if count == 0 { 0 } else { count - size + 1 });
+    let front = if size < EVENT_CAPACITY { 0 } else { back };
     let events = events.join(",");
     let _ = write!(
         out,
         ",\"WatcherHub\":{{\"EventHistory\":{{\"Queue\":{{\"Events\":[{events}],\"Size\":{size},\
-         \"Front\":{front},\"Back\":{back},\"Capacity\":{EVENTS}}},\"StartIndex\":{oldest},\
+         \"Front\":{front},\"Back\":{back},\"Capacity\":{EVENT_CAPACITY}}},\"StartIndex\":{oldest},\
          \"LastIndex\":{count}}}}},\"CurrentIndex\":{count}"
     );
-    // Since 3.6 the store is first asked whether it has members, which fails.
-    let asked = u64::from(release >= Release::V3_6);
+    // Since 3.6, etcd first reads the members from the empty store, which counts as a failed get.
+    let failed_gets = u64::from(release >= Release::V3_6);
     let _ = write!(
         out,
-        ",\"Stats\":{{\"getsSuccess\":0,\"getsFail\":{asked},\"setsSuccess\":{},\"setsFail\":0,\
+        ",\"Stats\":{{\"getsSuccess\":0,\"getsFail\":{failed_gets},\"setsSuccess\":{},\"setsFail\":0,\
          \"deleteSuccess\":0,\"deleteFail\":0,\"updateSuccess\":0,\"updateFail\":0,\
          \"createSuccess\":{created},\"createFail\":0,\"compareAndSwapSuccess\":0,\
          \"compareAndSwapFail\":0,\"compareAndDeleteSuccess\":0,\"compareAndDeleteFail\":0,\
@@ -250,7 +249,7 @@ pub fn generate(membership: &Membership<'_>, release: Release) -> Vec<u8> {
     out.into_bytes()
 }
 
-/// The members of a JSON object as they stand, in order.
+/// The fields of a JSON object in their original order, with unparsed values.
 struct Object<'a>(Vec<(String, &'a RawValue)>);
 
 impl<'a> Object<'a> {
@@ -281,11 +280,11 @@ impl<'a> Object<'a> {
         self.0.iter().find(|(other, _)| other == name).map(|(_, raw)| raw.get())
     }
 
-    /// The object again, with other text for some of its members.
+    /// Encodes the object, with the values of the `changed` fields replaced.
     fn with(&self, changed: &[(&str, &str)]) -> String {
         let mut out = String::from("{");
-        for (place, (name, raw)) in self.0.iter().enumerate() {
-            if place > 0 {
+        for (position, (name, raw)) in self.0.iter().enumerate() {
+            if position > 0 {
                 out.push(',');
             }
             json_string(&mut out, name);
@@ -297,8 +296,8 @@ impl<'a> Object<'a> {
     }
 }
 
-/// A file or folder of `/0` as it stands in a store.
-fn take(json: &str) -> Result<Node, serde_json::Error> {
+/// Parses a key or directory under `/0`.
+fn parse_node(json: &str) -> Result<Node, serde_json::Error> {
     let fields = Object::read(json)?;
     let number = |name| fields.get(name).map_or(Ok(0), serde_json::from_str::<u64>);
     let value = fields.get("Value").map_or(Ok(String::new()), serde_json::from_str)?;
@@ -306,7 +305,7 @@ fn take(json: &str) -> Result<Node, serde_json::Error> {
         None | Some("null") => None,
         Some(raw) => {
             let each = Object::read(raw)?.0.into_iter();
-            let child = |(name, raw): (String, &RawValue)| Ok((name, take(raw.get())?));
+            let child = |(name, raw): (String, &RawValue)| Ok((name, parse_node(raw.get())?));
             let mut children = each.map(child).collect::<Result<Vec<_>, serde_json::Error>>()?;
             children.sort_by(|(a, _), (b, _)| a.cmp(b));
             Some(children)
@@ -317,10 +316,15 @@ fn take(json: &str) -> Result<Node, serde_json::Error> {
     Ok(Node { created, modified, value, children, raw })
 }
 
-/// An older store with the membership as it is now. Users' keys with their TTLs, the history of
-/// events, the counters: everything outside `/0` stays byte for byte, and if the membership is the
-/// same, so does all of it. `file` is what messages name.
-pub fn carry(file: &Path, json: &[u8], membership: &Membership<'_>) -> Result<Vec<u8>, Corrupt> {
+/// Returns the store `json` with its membership replaced. `file` is used in error messages.
+///
+/// Only `/0` and the current index change. User keys, TTLs, the event history and the counters are
+/// kept byte for byte. If the membership is unchanged, the input is returned as is.
+pub fn update_membership(
+    file: &Path,
+    json: &[u8],
+    membership: &Membership<'_>,
+) -> Result<Vec<u8>, Corrupt> {
     let old = Store::decode(file, 0, json)?;
     let now = Store {
         members: membership.members.to_vec(),
@@ -331,24 +335,25 @@ pub fn carry(file: &Path, json: &[u8], membership: &Membership<'_>) -> Result<Ve
     if now == old {
         return Ok(json.to_vec());
     }
-    let wrong = |found: String| Corrupt {
+    let corrupt = |found: String| Corrupt {
         file: file.to_owned(),
         offset: 0,
         expected: "a v2 store as etcd writes it".to_owned(),
         found,
     };
-    let unlike = |error: serde_json::Error| wrong(error.to_string());
-    let missing = |name: &str| wrong(format!("one without {name}"));
-    let text = std::str::from_utf8(json).map_err(|error| wrong(error.to_string()))?;
-    let top = Object::read(text).map_err(unlike)?;
-    let root = Object::read(top.get("Root").ok_or_else(|| missing("Root"))?).map_err(unlike)?;
+    let invalid_json = |error: serde_json::Error| corrupt(error.to_string());
+    let missing = |name: &str| corrupt(format!("one without {name}"));
+    let text = std::str::from_utf8(json).map_err(|error| corrupt(error.to_string()))?;
+    let top = Object::read(text).map_err(invalid_json)?;
+    let root =
+        Object::read(top.get("Root").ok_or_else(|| missing("Root"))?).map_err(invalid_json)?;
     let names = root.get("Children").ok_or_else(|| missing("/"))?;
-    let names = Object::read(names).map_err(unlike)?;
+    let names = Object::read(names).map_err(invalid_json)?;
     let cluster = names.get("0").ok_or_else(|| missing("/0"))?;
-    let mut cluster = take(cluster).map_err(unlike)?;
+    let mut cluster = parse_node(cluster).map_err(invalid_json)?;
 
     let mut index = old.current_index;
-    cluster.bring_up(membership, &mut index);
+    cluster.apply_membership(membership, &mut index);
     let mut zero = String::new();
     cluster.write(&mut zero, "/0");
     let names = names.with(&[("0", &zero)]);
@@ -358,8 +363,8 @@ pub fn carry(file: &Path, json: &[u8], membership: &Membership<'_>) -> Result<Ve
 }
 
 impl Node {
-    /// Makes `/0` say what the membership says; each change takes the next index.
-    fn bring_up(&mut self, membership: &Membership<'_>, index: &mut u64) {
+    /// Updates the `/0` directory to match `membership`. Each change uses the next index.
+    fn apply_membership(&mut self, membership: &Membership<'_>, index: &mut u64) {
         if let Some(members) = self.child("members") {
             let stays = |name: &str| {
                 let id = u64::from_str_radix(name, 16);
@@ -367,7 +372,7 @@ impl Node {
             };
             let children = members.children.get_or_insert_default();
             children.retain(|(name, _)| {
-                // A removal takes an index of its own, and one for the note of it.
+                // A removal uses one index here, and another for its key in `removed_members`.
                 *index += u64::from(!stays(name));
                 stays(name)
             });
@@ -379,13 +384,12 @@ impl Node {
                 continue;
             }
             *index += 1;
-            // As etcd: `set` makes a new node, an update of the raft attributes keeps its birth.
-            let born = old.filter(|_| change.action == "create").map_or(*index, |old| old.created);
+            // As in etcd, `set` creates a new node, but an update of the raft attributes keeps its
+            // created index.
+            let created =
+                old.filter(|_| change.action == "create").map_or(*index, |old| old.created);
             let value = change.value;
-            self.put(
-                path,
-                Self { created: born, modified: *index, value, children: None, raw: None },
-            );
+            self.put(path, Self { created, modified: *index, value, children: None, raw: None });
         }
     }
 

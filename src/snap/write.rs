@@ -1,14 +1,14 @@
 //! Saves, selects and purges `.snap` files.
 //!
 //! ```text
-//!   save    tmp-<term>-<index> written, synced; renamed to <name>; directory synced
-//!           then, and only then, the log's snapshot record
-//!   choose  the newest file that opens and has its record in the log     3.4, 3.5, 3.6
-//!   purge   the oldest, down to a number
+//!   save    write and sync tmp-<term>-<index>, rename it, sync the directory
+//!           only then may the caller add the snapshot record to the WAL
+//!   choose  the newest readable file that has a record in the WAL     etcd 3.4, 3.5, 3.6
+//!   purge   remove the oldest files, down to a given number
 //! ```
 //!
-//! Unlike in etcd, a file gets its final name only when it is complete. Both servers remove a
-//! leftover `tmp*` file at the next start.
+//! Unlike in etcd, a file gets its final name only when it is complete. Both etcd and `ekd` remove
+//! a leftover `tmp*` file at the next start.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -19,10 +19,10 @@ use crate::pb::write::{self, Release};
 
 use super::{Error, FileKind, Snap, SnapName};
 
-/// Permission bits of a `.snap`, less the umask.
+/// The permission bits of a `.snap` file, before the umask.
 const MODE: u32 = 0o666;
 
-/// The bytes of a `.snap`: a v2 store as JSON, in a raft snapshot, in an envelope.
+/// Encodes a `.snap` file: the v2 store's JSON, inside a raft snapshot, inside an envelope.
 pub fn encode(name: SnapName, json: &[u8], conf_state: &ConfState, release: Release) -> Vec<u8> {
     let mut metadata = Vec::new();
     write::bytes(&mut metadata, 1, &write::conf_state(conf_state, release));
@@ -37,54 +37,56 @@ pub fn encode(name: SnapName, json: &[u8], conf_state: &ConfState, release: Rele
     out
 }
 
-/// A `.snap` that was written.
+/// The result of [`save`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Saved {
     pub path: PathBuf,
-    /// How long its sync took.
+    /// The duration of the file's fsync.
     pub synced: Duration,
 }
 
-/// Writes a `.snap` into a snap folder; it is durable, name and all, when this returns. One of the
-/// same name is replaced in one step.
+/// Durably writes a `.snap` file into `directory`. An existing file with the same name is replaced
+/// atomically.
 pub fn save(
     storage: &dyn Storage,
-    folder: &Path,
+    directory: &Path,
     name: SnapName,
     bytes: &[u8],
 ) -> Result<Saved, disk::Error> {
-    // Not with a `.snap` at its end: that would be listed as one.
-    let making = folder.join(format!("tmp-{:016x}-{:016x}", name.term, name.index));
-    storage.remove_all(&making)?;
-    let file = storage.open(&making, Open::New(MODE))?;
+    // The temporary name must not end in `.snap`, or it would be listed as a snapshot.
+    let temporary = directory.join(format!("tmp-{:016x}-{:016x}", name.term, name.index));
+    storage.remove_all(&temporary)?;
+    let file = storage.open(&temporary, Open::New(MODE))?;
     file.write_at(bytes, 0)?;
-    let begun = Instant::now();
+    let started = Instant::now();
     file.sync_all()?;
-    let synced = begun.elapsed();
-    let path = folder.join(name.to_string());
-    storage.rename(&making, &path)?;
-    storage.sync_dir(folder)?;
+    let synced = started.elapsed();
+    let path = directory.join(name.to_string());
+    storage.rename(&temporary, &path)?;
+    storage.sync_dir(directory)?;
     Ok(Saved { path, synced })
 }
 
-/// The snapshot to start from, and what was passed over on the way to it.
+/// The result of [`choose`].
 #[derive(Debug, Default)]
 pub struct Chosen {
     pub snap: Option<Snap>,
-    /// Newer files that cannot be used.
+    /// The errors of the newer files that could not be decoded.
     pub unusable: Vec<Error>,
 }
 
-/// The newest `.snap` that can be read and that the log knows of. As etcd up to 3.6; 3.7 starts from
-/// the log's last snapshot record, whether there is a file or not. Unlike etcd, a file that cannot
-/// be read is not renamed.
+/// Returns the newest `.snap` file that decodes and for which `known` is true. `known` should
+/// report whether the WAL has a record of that snapshot.
+///
+/// This is the rule of etcd up to 3.6. etcd 3.7 starts from the WAL's last snapshot record, even if
+/// it has no file. Unlike etcd, this does not rename an unreadable file.
 pub fn choose(
     storage: &dyn Storage,
-    folder: &Path,
+    directory: &Path,
     known: impl Fn(SnapName) -> bool,
 ) -> Result<Chosen, disk::Error> {
     let mut chosen = Chosen::default();
-    for path in files(storage, folder)?.into_iter().rev() {
+    for path in files(storage, directory)?.into_iter().rev() {
         let file = storage.open(&path, Open::Read)?;
         let window = file.window(file.length()?)?;
         match Snap::from_image(&window) {
@@ -101,22 +103,23 @@ pub fn choose(
     Ok(chosen)
 }
 
-/// The `.snap` files of a folder, oldest first.
-fn files(storage: &dyn Storage, folder: &Path) -> Result<Vec<PathBuf>, disk::Error> {
-    let names = storage.list(folder)?.into_iter();
+/// Returns the `.snap` files of a directory, oldest first.
+fn files(storage: &dyn Storage, directory: &Path) -> Result<Vec<PathBuf>, disk::Error> {
+    let names = storage.list(directory)?.into_iter();
     let is_snap = |name: &disk::Name| {
         !name.is_dir && matches!(FileKind::of(&name.name.to_string_lossy()), FileKind::Snap(_))
     };
-    Ok(names.filter(is_snap).map(|name| folder.join(name.name)).collect())
+    Ok(names.filter(is_snap).map(|name| directory.join(name.name)).collect())
 }
 
-/// Removes the oldest `.snap` files until at most `keep` are left; 0 keeps all. What was removed.
+/// Removes the oldest `.snap` files until at most `keep` remain, and returns their paths. A `keep`
+/// of 0 removes none.
 pub fn purge(
     storage: &dyn Storage,
-    folder: &Path,
+    directory: &Path,
     keep: usize,
 ) -> Result<Vec<PathBuf>, disk::Error> {
-    let mut files = files(storage, folder)?;
+    let mut files = files(storage, directory)?;
     files.truncate(if keep == 0 { 0 } else { files.len().saturating_sub(keep) });
     for path in &files {
         storage.remove(path)?;
@@ -124,17 +127,17 @@ pub fn purge(
     Ok(files)
 }
 
-/// Removes databases that were received for a snapshot older than one at `index`.
+/// Removes the `.snap.db` files below `index`, and returns their paths.
 pub fn release_databases(
     storage: &dyn Storage,
-    folder: &Path,
+    directory: &Path,
     index: u64,
 ) -> Result<Vec<PathBuf>, disk::Error> {
     let mut removed = Vec::new();
-    for name in storage.list(folder)? {
+    for name in storage.list(directory)? {
         match FileKind::of(&name.name.to_string_lossy()) {
             FileKind::SnapDb(Some(of)) if of < index => {
-                let path = folder.join(&name.name);
+                let path = directory.join(&name.name);
                 storage.remove(&path)?;
                 removed.push(path);
             }
@@ -144,14 +147,17 @@ pub fn release_databases(
     Ok(removed)
 }
 
-/// Removes what an interrupted write, reception or defragmentation left behind, as etcd does at
-/// boot: `tmp*` and `db.tmp*`. Nobody else may be writing to the folder.
-pub fn remove_leftovers(storage: &dyn Storage, folder: &Path) -> Result<Vec<PathBuf>, disk::Error> {
+/// Removes the `tmp*` and `db.tmp*` files of interrupted operations, as etcd does at startup. No
+/// other process may be writing to the directory.
+pub fn remove_leftovers(
+    storage: &dyn Storage,
+    directory: &Path,
+) -> Result<Vec<PathBuf>, disk::Error> {
     let mut removed = Vec::new();
-    for name in storage.list(folder)? {
+    for name in storage.list(directory)? {
         let kind = FileKind::of(&name.name.to_string_lossy());
         if !name.is_dir && matches!(kind, FileKind::Partial | FileKind::DefragScratch) {
-            let path = folder.join(&name.name);
+            let path = directory.join(&name.name);
             storage.remove(&path)?;
             removed.push(path);
         }

@@ -8,63 +8,67 @@ mod finding;
 
 use std::path::Path;
 
-use finding::never_written;
-pub use finding::{Fault, Finding, Severity, Unserved};
+use finding::describe_zero_sector;
+pub use finding::{Fault, Finding, Severity, UnsupportedRequest};
 
 use crate::pb::raftpb::HardState;
 
 use super::cursor::{Break, BreakKind, Cursor, Located, Position};
 use super::frame::RecordKind;
+use super::leader_snapshot::LeaderSnapshot;
 use super::log::{Live, Start, describe};
 use super::order::Order;
 use super::payload::{
     self, ConfChange, ConfChangeType, Entry, EntryKind, Metadata, SnapshotRecord,
 };
-use super::received::Received;
 use super::segment::{SegmentName, Wal};
 
 /// The number of findings that are listed. The rest are only counted.
 const MAX_LISTED: usize = 1000;
 
-/// An entry that changes who is a member, unless a server refuses that.
+/// A membership change in the log. A server may still reject it when it applies the entry.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Change {
     pub at: Position,
     pub index: u64,
     pub node_id: u64,
     pub kind: ConfChangeType,
-    /// The member as JSON; empty for a removal.
+    /// The member as JSON. It is empty for a removal.
     pub context: Box<[u8]>,
 }
 
-/// What a log holds, and what is wrong with it.
+/// A summary of a log's content, and the problems found in it.
 #[derive(Debug, Default)]
 pub struct Report {
     pub metadata: Option<Metadata>,
-    /// The last one.
+    /// The last hard state.
     pub hard_state: Option<HardState>,
-    /// Index of the first entry still in the log.
+    /// The index of the first entry that is still in the log.
     pub first_index: Option<u64>,
-    /// From where on none is missing: that, or what follows the newest snapshot that a leader sent in
-    /// place of entries.
+    /// The index from which the log has no gap. This is `first_index`, or the index after the
+    /// newest snapshot that was received from a leader.
     pub whole_from: Option<u64>,
-    /// Index and term of the last entry that etcd would read, or of a snapshot that came in its place.
+    /// The index and term of the last entry that etcd would read, or of a later snapshot from a
+    /// leader.
     pub last: Option<(u64, u64)>,
-    /// Snapshot records in the order written, above the commit index or not.
+    /// All snapshot records in the order written, including uncommitted ones.
     pub snapshots: Vec<SnapshotRecord>,
-    /// Where each of them stands: segment and byte.
+    /// The segment and offset of each record in `snapshots`.
     pub snapshots_at: Vec<(usize, u64)>,
-    /// Which entries later ones have not replaced.
+    /// The entries that later ones have not overwritten.
     pub live: Live,
-    /// Membership changes in the order written, replaced by later ones or not.
+    /// All membership changes in the order written, including overwritten ones.
     pub changes: Vec<Change>,
-    /// Records of all segments up to where etcd stops reading.
+    /// The number of records that etcd would read.
     pub records: u64,
-    /// The name a segment after the last one has, if the last one was closed for another: etcd
-    /// cuts it off behind its last record then. A copied or trimmed one looks the same.
+    /// The name that the next segment would have, if the last segment ends exactly at its last
+    /// record.
+    ///
+    /// etcd truncates a segment that way when it starts a new one, so a segment may be missing. A
+    /// copied or trimmed segment can look the same.
     pub follower: Option<SegmentName>,
-    /// Index of the last entry found beyond that: behind a zero length field, a torn record or a
-    /// length field that reaches too far.
+    /// The index of the last entry that etcd would not read, because it follows a zero length
+    /// field, a torn record or an oversized length field.
     pub beyond: Option<u64>,
     pub findings: Vec<Finding>,
 }
@@ -86,32 +90,36 @@ pub fn check(wal: &Wal) -> Report {
 struct Walk<'a> {
     wal: &'a Wal,
     report: Report,
-    /// The segment the last event came from.
+    /// The segment of the previous event.
     segment: Option<usize>,
-    /// In this segment: the commit index its first hard state had before any entry, if any.
-    head_commit: Option<u64>,
+    /// The commit index of the hard state that precedes this segment's first entry.
+    header_commit: Option<u64>,
     entry_seen: bool,
-    /// Records were lost since the last entry: a gap is no finding of its own.
+    /// Whether records were lost since the last entry. The resulting gap is not reported
+    /// separately.
     lost: bool,
     state_at: Option<(usize, u64)>,
-    received: Received,
-    /// Gaps that a snapshot record explains if a hard state commits it yet, and its index.
-    unproved: Vec<((usize, u64), Fault, u64)>,
+    leader_snapshot: LeaderSnapshot,
+    /// Gaps that follow a snapshot record, each with the snapshot's index. A gap is reported unless
+    /// a later hard state commits that index.
+    unconfirmed: Vec<((usize, u64), Fault, u64)>,
     order: Order,
-    /// Records of a right checksum so far, and for each checksum finding how many there were.
-    whole: u64,
-    crc: Vec<(usize, u64)>,
-    hidden: Option<usize>,
-    /// The previous record past the end is a hard state.
+    /// The number of records with a valid checksum so far.
+    valid_records: u64,
+    /// The index of each checksum finding, and the value of `valid_records` at that point.
+    crc_findings: Vec<(usize, u64)>,
+    /// The index of this segment's `Hidden` finding.
+    hidden_finding: Option<usize>,
+    /// Whether the previous record after the end of the readable log was a hard state.
     after_state: bool,
-    /// What looks torn, and whether a hard state has followed it: an entry after that is of a later
-    /// batch, which is written when the one before has been synced.
+    /// The location of an apparent torn write, and whether a hard state has followed it. An entry
+    /// after that hard state belongs to a later batch, which proves that the torn batch was synced.
     torn: Option<((usize, u64), bool)>,
-    /// etcd reads no further.
+    /// Whether etcd would have stopped reading by now.
     ended: bool,
-    /// Findings that are not listed, and the worst of them.
-    more: (u64, Severity),
-    /// Just past the last record.
+    /// The number of unlisted findings, and their highest severity.
+    unlisted: (u64, Severity),
+    /// The position just past the last record.
     end: Option<(usize, u64)>,
 }
 
@@ -121,28 +129,34 @@ impl<'a> Walk<'a> {
             wal,
             report: Report::default(),
             segment: None,
-            head_commit: None,
+            header_commit: None,
             entry_seen: false,
             lost: false,
             state_at: None,
-            received: Received::default(),
-            unproved: Vec::new(),
+            leader_snapshot: LeaderSnapshot::default(),
+            unconfirmed: Vec::new(),
             order: Order::default(),
-            whole: 0,
-            crc: Vec::new(),
-            hidden: None,
+            valid_records: 0,
+            crc_findings: Vec::new(),
+            hidden_finding: None,
             after_state: false,
             torn: None,
             ended: false,
-            more: (0, Severity::Torn),
+            unlisted: (0, Severity::Torn),
             end: None,
         }
     }
 
-    fn find(&mut self, segment: usize, offset: Option<u64>, severity: Severity, fault: Fault) {
+    fn add_finding(
+        &mut self,
+        segment: usize,
+        offset: Option<u64>,
+        severity: Severity,
+        fault: Fault,
+    ) {
         if self.report.findings.len() >= MAX_LISTED {
-            let (count, worst) = self.more;
-            self.more = (count + 1, worst.max(severity));
+            let (count, worst) = self.unlisted;
+            self.unlisted = (count + 1, worst.max(severity));
             return;
         }
         let file = self.wal.path(segment).to_owned();
@@ -150,48 +164,48 @@ impl<'a> Walk<'a> {
     }
 
     fn damaged(&mut self, segment: usize, offset: u64, fault: Fault) {
-        self.find(segment, Some(offset), Severity::Damaged, fault);
+        self.add_finding(segment, Some(offset), Severity::Damaged, fault);
     }
 
     fn name(&self, segment: usize) -> Option<SegmentName> {
         self.wal.segments().get(segment).map(|segment| segment.name)
     }
 
-    /// Looks at the names and lengths of the segments up to the one an event came from.
-    fn enter(&mut self, segment: usize) {
+    /// Checks the name and length of each new segment, up to and including `segment`.
+    fn enter_segment(&mut self, segment: usize) {
         let from = self.segment.map_or(0, |last| last + 1);
-        for passed in from..=segment {
-            self.head_commit = None;
+        for current in from..=segment {
+            self.header_commit = None;
             self.entry_seen = false;
-            self.hidden = None;
-            let before = passed.checked_sub(1).and_then(|before| self.name(before));
-            if let (Some(after), Some(name)) = (before, self.name(passed)) {
+            self.hidden_finding = None;
+            let before = current.checked_sub(1).and_then(|before| self.name(before));
+            if let (Some(after), Some(name)) = (before, self.name(current)) {
                 if after.sequence >= name.sequence {
                     self.lost = true;
                     let fault = Fault::SameSequence { other: after };
-                    self.find(passed, None, Severity::Damaged, fault);
+                    self.add_finding(current, None, Severity::Damaged, fault);
                 } else if after.sequence + 1 != name.sequence {
                     self.lost = true;
                     let (first, last) = (after.sequence + 1, name.sequence - 1);
                     let fault = Fault::MissingSegments { first, last };
-                    self.find(passed, None, Severity::Damaged, fault);
+                    self.add_finding(current, None, Severity::Damaged, fault);
                 }
             }
-            let empty = self.wal.segments().get(passed).is_some_and(|s| s.image().is_empty());
+            let empty = self.wal.segments().get(current).is_some_and(|s| s.image().is_empty());
             if empty {
-                self.find(passed, None, Severity::Damaged, Fault::EmptySegment);
+                self.add_finding(current, None, Severity::Damaged, Fault::EmptySegment);
             }
-            self.segment = Some(passed);
+            self.segment = Some(current);
         }
     }
 
-    /// The index an entry at this place has to have.
+    /// Returns the index that the next entry should have.
     fn next_index(&self) -> Option<u64> {
         self.report.last.and_then(|(last, _)| last.checked_add(1))
     }
 
     fn stop(&mut self, stop: &Break) {
-        self.enter(stop.at.segment);
+        self.enter_segment(stop.at.segment);
         let last_segment = stop.at.segment + 1 == self.wal.segments().len();
         let severity = |torn: bool| if torn { Severity::Torn } else { Severity::Damaged };
         let (severity, fault) = match &stop.kind {
@@ -216,7 +230,7 @@ impl<'a> Walk<'a> {
                          byte {next}"
                     )),
                     (None, Some(empty)) => {
-                        sentence = format!("{sentence}; {}", never_written(*empty));
+                        sentence = format!("{sentence}; {}", describe_zero_sector(*empty));
                     }
                     (None, None) => {}
                 }
@@ -227,21 +241,21 @@ impl<'a> Walk<'a> {
                 let entry = if *kind == RecordKind::Entry { self.next_index() } else { None };
                 let (stored, computed, kind) = (*stored, *computed, *kind);
                 if self.report.findings.len() < MAX_LISTED {
-                    self.crc.push((self.report.findings.len(), self.whole));
+                    self.crc_findings.push((self.report.findings.len(), self.valid_records));
                 }
                 let (whole_after, empty) = (0, *torn);
                 let fault = Fault::Crc { stored, computed, kind, entry, whole_after, empty };
                 (severity(torn.is_some()), fault)
             }
             BreakKind::Chain { stored, computed } => {
-                // With segments missing in between this says nothing new.
+                // A mismatch is expected after lost records, which are already reported.
                 if self.lost {
                     return;
                 }
                 (Severity::Damaged, Fault::Chain { stored: *stored, computed: *computed })
             }
             BreakKind::Hidden { next_frame, torn } => {
-                self.hidden = Some(self.report.findings.len());
+                self.hidden_finding = Some(self.report.findings.len());
                 let next_frame = *next_frame;
                 let last_entry = None;
                 (severity(*torn), Fault::Hidden { next_frame, records: 0, last_entry })
@@ -250,7 +264,7 @@ impl<'a> Walk<'a> {
                 (Severity::Damaged, Fault::Hollow { sentence: describe(&stop.kind) })
             }
             BreakKind::Disk(error) => {
-                // It names the file itself; a finding has it already.
+                // Remove the file name from the message, because the finding includes it.
                 let (text, file) = (error.to_string(), self.wal.path(stop.at.segment));
                 let named = format!("{}: ", file.display());
                 let text = text.strip_prefix(&named).unwrap_or(&text);
@@ -262,17 +276,17 @@ impl<'a> Walk<'a> {
         if severity == Severity::Torn {
             self.torn = Some(((stop.at.segment, stop.at.offset), false));
         }
-        self.find(stop.at.segment, Some(stop.at.offset), severity, fault);
+        self.add_finding(stop.at.segment, Some(stop.at.offset), severity, fault);
     }
 
     fn record(&mut self, located: &Located<'_>) {
-        self.enter(located.at.segment);
+        self.enter_segment(located.at.segment);
         self.end = Some((located.at.segment, located.at.offset + located.length));
         if located.checked && located.record.kind != RecordKind::Crc {
-            self.whole += 1;
+            self.valid_records += 1;
         }
         if located.hidden || self.ended {
-            self.beyond(located);
+            self.unread_record(located);
             return;
         }
         self.report.records += 1;
@@ -290,18 +304,18 @@ impl<'a> Walk<'a> {
             }
             RecordKind::State => payload::hard_state(record.data()).map(|state| {
                 if !self.entry_seen {
-                    self.head_commit = Some(state.commit());
+                    self.header_commit = Some(state.commit());
                 }
                 if located.checked {
                     let (last, commit) = (self.last_index(), state.commit());
-                    if let Some(start) = self.received.state(last, commit) {
-                        self.go_on(located.at, start);
+                    if let Some(start) = self.leader_snapshot.state(last, commit) {
+                        self.continue_from(located.at, start);
                     }
-                    self.unproved.retain(|(_, _, index)| *index > commit);
+                    self.unconfirmed.retain(|(_, _, index)| *index > commit);
                 }
                 self.report.hard_state = Some(state);
                 self.state_at = Some((segment, offset));
-                // What a wrong checksum covers may be any number.
+                // The content of a record with a bad checksum cannot be trusted.
                 if located.checked {
                     for fault in self.order.state(state) {
                         self.damaged(segment, offset, fault);
@@ -309,12 +323,12 @@ impl<'a> Walk<'a> {
                 }
             }),
             RecordKind::Snapshot => SnapshotRecord::decode(record.data()).map(|snapshot| {
-                let wrong = self.order.snapshot(&snapshot).filter(|_| located.checked);
-                if let Some(fault) = wrong {
+                let faults = self.order.snapshot(&snapshot).filter(|_| located.checked);
+                if let Some(fault) = faults {
                     self.damaged(segment, offset, fault);
                 }
                 if located.checked && self.report.last.is_some() {
-                    self.received.snapshot(self.last_index(), &snapshot);
+                    self.leader_snapshot.snapshot(self.last_index(), &snapshot);
                 }
                 self.report.snapshots.push(snapshot);
                 self.report.snapshots_at.push((segment, offset));
@@ -329,11 +343,11 @@ impl<'a> Walk<'a> {
         };
         if let Err(bad) = decoded {
             if record.kind == RecordKind::Entry && self.report.last.is_some() {
-                self.damaged_entry();
+                self.skip_damaged_entry();
             } else {
                 self.lost = true;
             }
-            // A record of a wrong checksum has been reported already.
+            // A record with a bad checksum has already been reported.
             if located.checked {
                 let fault = Fault::Payload { kind: record.kind, sentence: bad.to_string() };
                 self.damaged(segment, offset, fault);
@@ -341,8 +355,8 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// A record where etcd does not read.
-    fn beyond(&mut self, located: &Located<'_>) {
+    /// Handles a record in a part of the log that etcd would not read.
+    fn unread_record(&mut self, located: &Located<'_>) {
         let entry = match located.record.kind {
             RecordKind::Entry => Entry::decode(located.record.data()).ok(),
             _ => None,
@@ -357,19 +371,19 @@ impl<'a> Walk<'a> {
         // The first record after a gap cannot be checked, but the next one continues its checksum.
         let is_state = located.record.kind == RecordKind::State;
         let after_state = std::mem::replace(&mut self.after_state, is_state);
-        if let Some((place, state)) = self.torn.filter(|_| located.checked) {
+        if let Some((slot, state)) = self.torn.filter(|_| located.checked) {
             match (located.record.kind, entry) {
-                (RecordKind::State, _) => self.torn = Some((place, true)),
-                (_, Some(_)) if !follows_entry => self.torn = Some((place, false)),
+                (RecordKind::State, _) => self.torn = Some((slot, true)),
+                (_, Some(_)) if !follows_entry => self.torn = Some((slot, false)),
                 (_, Some(entry)) if state || after_state => {
                     self.torn = None;
                     let (entry, byte) = (entry.index, located.at.offset);
-                    self.damaged(place.0, place.1, Fault::Synced { entry, byte });
+                    self.damaged(slot.0, slot.1, Fault::Synced { entry, byte });
                 }
                 _ => {}
             }
         }
-        let finding = self.hidden.and_then(|place| self.report.findings.get_mut(place));
+        let finding = self.hidden_finding.and_then(|slot| self.report.findings.get_mut(slot));
         if let Some(Finding { fault: Fault::Hidden { records, last_entry, .. }, .. }) = finding {
             *records += 1;
             if let Some(entry) = entry {
@@ -380,29 +394,29 @@ impl<'a> Walk<'a> {
 
     fn entry(&mut self, located: &Located<'_>, entry: &Entry<'_>) {
         let (segment, offset) = (located.at.segment, located.at.offset);
-        // As etcd: no start lies below it, so it is passed by.
+        // etcd skips an entry with index 0, because no snapshot can precede it.
         if entry.index == 0 && located.checked {
             self.damaged(segment, offset, Fault::NoIndex);
             return;
         }
         if !self.entry_seen {
             self.entry_seen = true;
-            self.first_of_segment(segment, entry.index);
+            self.check_segment_name(segment, entry.index);
         }
         let lost = std::mem::take(&mut self.lost);
         match self.report.last {
-            // What a wrong checksum covers may be any number: not to be gone on from.
-            Some(_) if !located.checked => self.damaged_entry(),
+            // The index in a record with a bad checksum cannot be trusted.
+            Some(_) if !located.checked => self.skip_damaged_entry(),
             Some((last, _)) => {
                 if entry.index <= last {
-                    self.report.live.cut(located.at, entry.index);
+                    self.report.live.truncate(located.at, entry.index);
                 }
                 if entry.index > last.saturating_add(1) && !lost {
                     let gap = Fault::Gap { after: last, found: entry.index };
-                    match self.received.entry(last, entry.index) {
+                    match self.leader_snapshot.entry(last, entry.index) {
                         Some(start) => {
-                            self.go_on(located.at, start);
-                            self.unproved.push(((segment, offset), gap, start.index));
+                            self.continue_from(located.at, start);
+                            self.unconfirmed.push(((segment, offset), gap, start.index));
                         }
                         None => self.damaged(segment, offset, gap),
                     }
@@ -416,7 +430,7 @@ impl<'a> Walk<'a> {
             }
         }
         if !located.checked {
-            self.order.lose();
+            self.order.reset();
             return;
         }
         if entry.kind == EntryKind::ConfChange
@@ -425,54 +439,55 @@ impl<'a> Walk<'a> {
             let (at, index, context) = (located.at, entry.index, context.into());
             self.report.changes.push(Change { at, index, node_id, kind, context });
         }
-        let wrong = self.order.entry(entry, !lost).into_iter().chain(entry.content_fault());
-        wrong.for_each(|fault| self.damaged(segment, offset, fault));
+        let faults = self.order.entry(entry, !lost).into_iter().chain(entry.content_fault());
+        faults.for_each(|fault| self.damaged(segment, offset, fault));
     }
 
     fn last_index(&self) -> u64 {
         self.report.last.map_or(0, |(index, _)| index)
     }
 
-    /// Goes on from a snapshot that came in place of entries.
-    fn go_on(&mut self, at: Position, start: Start) {
+    /// Continues the log from a snapshot that was received from a leader.
+    fn continue_from(&mut self, at: Position, start: Start) {
         let commit = self.report.hard_state.map_or(0, |state| state.commit());
         let base = self.report.whole_from.unwrap_or(0);
-        self.report.live.pass(at, commit.saturating_add(1).max(base), self.last_index());
+        self.report.live.cover(at, commit.saturating_add(1).max(base), self.last_index());
         self.report.last = Some((start.index, start.term));
         self.report.whole_from = start.index.checked_add(1);
-        self.order.go_on(start);
+        self.order.continue_from(start);
     }
 
-    /// Goes on as if a damaged entry were the one that has to stand there.
-    fn damaged_entry(&mut self) {
+    /// Assumes that a damaged entry has the next index and the same term.
+    fn skip_damaged_entry(&mut self) {
         self.report.last = self.next_index().zip(self.report.last.map(|(_, term)| term));
     }
 
-    /// Holds a segment's name against its first entry. A new leader may replace entries right
-    /// after a cut, so that the first one lies below the name's index; but only such as the hard
-    /// state at the segment's head has not committed.
-    fn first_of_segment(&mut self, segment: usize, first: u64) {
+    /// Compares the index in a segment's name with its first entry.
+    ///
+    /// The first entry may be lower, because a new leader can overwrite entries just after a
+    /// rotation. It must still be above the commit index in the segment's header.
+    fn check_segment_name(&mut self, segment: usize, first: u64) {
         let Some(name) = self.name(segment) else { return };
-        let replaced = self.head_commit.is_some_and(|commit| first > commit);
-        let lies = first < name.index && !replaced;
-        if lies && !self.lost {
+        let replaced = self.header_commit.is_some_and(|commit| first > commit);
+        let mismatch = first < name.index && !replaced;
+        if mismatch && !self.lost {
             let fault = Fault::SegmentName { claimed: name.index, found: first };
-            self.find(segment, None, Severity::Damaged, fault);
+            self.add_finding(segment, None, Severity::Damaged, fault);
         }
     }
 
     fn finish(mut self) -> Report {
-        for (place, before) in &self.crc {
-            if let Some(finding) = self.report.findings.get_mut(*place)
+        for (slot, before) in &self.crc_findings {
+            if let Some(finding) = self.report.findings.get_mut(*slot)
                 && let Fault::Crc { whole_after, .. } = &mut finding.fault
             {
-                *whole_after = self.whole - before;
+                *whole_after = self.valid_records - before;
             }
         }
         if let Some(last) = self.wal.segments().len().checked_sub(1) {
-            self.enter(last);
+            self.enter_segment(last);
             if self.report.snapshots.is_empty() && self.report.records > 0 {
-                self.find(0, None, Severity::Damaged, Fault::NoSnapshotRecord);
+                self.add_finding(0, None, Severity::Damaged, Fault::NoSnapshotRecord);
             }
             if self.report.records == 0 && self.report.findings.is_empty() {
                 self.damaged(0, 0, Fault::NoRecord);
@@ -484,11 +499,11 @@ impl<'a> Walk<'a> {
             let (sequence, index) = (last.name.sequence.saturating_add(1), index.saturating_add(1));
             self.report.follower = Some(SegmentName { sequence, index });
         }
-        for ((segment, offset), gap, _) in std::mem::take(&mut self.unproved) {
+        for ((segment, offset), gap, _) in std::mem::take(&mut self.unconfirmed) {
             self.damaged(segment, offset, gap);
         }
         let commit = self.report.hard_state.map_or(0, |state| state.commit());
-        // A log that begins at a snapshot may hold no entry after it yet.
+        // A log that begins at a snapshot may not have any entries yet.
         let snapshot = self.report.snapshots.iter().map(|snapshot| snapshot.index).max();
         let last = self.report.last.map(|(index, _)| index).max(snapshot).unwrap_or(0);
         if let Some((segment, offset)) = self.state_at
@@ -496,7 +511,7 @@ impl<'a> Walk<'a> {
         {
             self.damaged(segment, offset, Fault::Commit { commit, last });
         }
-        if let (count @ 1.., severity) = self.more {
+        if let (count @ 1.., severity) = self.unlisted {
             let file = self.wal.path(0).parent().unwrap_or(Path::new("")).to_owned();
             let fault = Fault::More { count };
             self.report.findings.push(Finding { file, offset: None, severity, fault });

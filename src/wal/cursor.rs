@@ -15,82 +15,87 @@ use std::borrow::Cow;
 use crate::disk;
 use crate::pb::wire::{Bad, What};
 
-use super::frame::{Frame, HEAD, Record, RecordKind, by_itself, plausible};
+use super::frame::{Frame, LENGTH_FIELD_BYTES, Record, RecordKind, decode_unframed, plausible};
 use super::segment::{Segment, Wal};
 
-/// A place in a log: which of its open segments, and the byte in it.
+/// A position in a log: an index into [`Wal::segments`], and a byte offset in that segment.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Position {
     pub segment: usize,
     pub offset: u64,
 }
 
-/// A record and where it stands.
+/// A record and its position.
 #[derive(Debug, Clone, Copy)]
 pub struct Located<'a> {
-    /// Of its length field.
+    /// The position of the frame's length field.
     pub at: Position,
-    /// Of the whole frame, in bytes.
+    /// The length of the whole frame in bytes.
     pub length: u64,
     pub record: Record<'a>,
-    /// Whether its checksum was compared and right. A crc record counts as right if the chain
-    /// agrees with it or begins there.
+    /// Whether the checksum was verified. A crc record counts as verified if it matches the running
+    /// checksum, or if the running checksum starts there.
     pub checked: bool,
-    /// Whether it lies behind a zero length field, where etcd does not look.
+    /// Whether the record follows a zero length field, so that etcd would not read it.
     pub hidden: bool,
 }
 
-/// What a cursor comes upon.
+/// A record, or a point at which the log is unreadable.
 pub type Event<'a> = Result<Located<'a>, Break>;
 
-/// A place where the log cannot be read as it should be.
+/// A point at which the log is unreadable or fails a checksum.
 #[derive(Debug)]
 pub struct Break {
-    /// Of the length field, or where one should be.
+    /// The position at which the frame starts, or should start.
     pub at: Position,
     pub kind: BreakKind,
 }
 
-/// What is wrong there. `torn` is what a crash leaves behind: in the last segment, a record with
-/// a 512-byte sector, or its part of one, all zeros, which begins there. etcd takes such a place
-/// for the log's end.
+/// The cause of a [`Break`].
+///
+/// A `torn` field is set if the damage looks like an interrupted write. That means the record is in
+/// the last segment, and its part of some 512-byte sector is all zeros. The value is the offset of
+/// those zeros. etcd treats such a record as the end of the log.
 #[derive(Debug)]
 pub enum BreakKind {
     /// The file ends inside a length field.
     CutLength { left: u64 },
-    /// The frame reaches beyond the end of the file.
+    /// The frame extends past the end of the file.
     CutRecord {
         record: u64,
         padding: u64,
         file_length: u64,
-        /// Whether a length field as etcd writes them, before a record's first bytes.
+        /// Whether the length field and the start of the record look like etcd's output.
         canonical: bool,
-        /// Where frames go on in this file; the walk resumes there.
+        /// The offset of the next frame found in this file, where the walk resumes.
         next_frame: Option<u64>,
     },
-    /// The frame holds no `walpb.Record`. If one stands there that is whole by its own lengths, so
-    /// that the frame's is wrong, the walk resumes behind it. Seen only when looking ahead.
+    /// The frame does not contain a valid `walpb.Record`.
+    ///
+    /// With look-ahead, `next_frame` is set if only the frame's length is wrong and the record
+    /// itself is intact. The walk then resumes after that record.
     NotARecord { bad: Bad, torn: Option<u64>, next_frame: Option<u64> },
-    /// Its checksum is not the chain's. The record itself is the next event.
+    /// The record fails its checksum. The record itself is the next event.
     Crc { kind: RecordKind, stored: u32, computed: u32, torn: Option<u64> },
-    /// A crc record does not continue the chain.
+    /// A crc record does not match the running checksum.
     Chain { stored: u32, computed: u32 },
-    /// A zero length field ends the segment, but frames follow it; the walk resumes there. Seen
-    /// only when looking ahead. `torn`: zeros reach to the end of the sector.
+    /// A zero length field ends the segment, but more frames follow, and the walk resumes at them.
+    /// Only look-ahead finds this. `torn` is set in the last segment if the zeros reach the end of
+    /// the sector.
     Hidden { next_frame: u64, torn: bool },
-    /// The frame is a large one with a hole in it: bytes that nobody wrote. They are not read.
+    /// A large frame overlaps a hole in a sparse file. The frame is not read.
     Hollow { record: u64 },
-    /// The bytes cannot be had; the walk goes on with the next segment.
+    /// A read failed. The walk continues with the next segment.
     Disk(disk::Error),
 }
 
 impl Break {
-    /// Whether etcd, reading only, takes this for the end of the log and no error.
+    /// Returns whether etcd, in read-only mode, treats this break as an end of data instead of an
+    /// error.
     pub fn ends_quietly(&self) -> bool {
         match &self.kind {
             BreakKind::CutLength { .. } | BreakKind::CutRecord { .. } => true,
-            // As etcd: a record that ends inside a field is to it an unexpected end of file,
-            // wherever in the log it stands.
+            // etcd treats a record that ends inside a field as an unexpected EOF, in any segment.
             BreakKind::NotARecord { bad, torn, .. } => torn.is_some() || bad.what == What::Ends,
             BreakKind::Crc { torn, .. } => torn.is_some(),
             BreakKind::Hidden { .. } => true,
@@ -100,44 +105,47 @@ impl Break {
 }
 
 impl Break {
-    /// Whether etcd, reading only, reads nothing after this in any segment. Behind a zero length
-    /// field it goes on with the next one, and so it does after a break that is an error to it.
+    /// Returns whether etcd, in read-only mode, treats this break as the end of the whole log.
+    ///
+    /// This is false for a zero length field, which only ends its segment, and for a break that
+    /// etcd reports as an error.
     pub fn ends_reading(&self) -> bool {
         self.ends_quietly() && !matches!(self.kind, BreakKind::Hidden { .. })
     }
 }
 
-/// The chain's value as far as it is known.
+/// The state of the running checksum.
 #[derive(Debug, Clone, Copy)]
 enum Chain {
     Value(u32),
-    /// After a wrong checksum: data or checksum was damaged, so one of the two goes on.
+    /// The stored and the computed value after a mismatch. Either the data or the checksum was
+    /// damaged, so the next record may continue from either value.
     Either(u32, u32),
-    /// After lost records.
+    /// The value is unknown, because records were lost.
     Unknown,
-    /// Nobody asks.
+    /// The cursor does not verify checksums.
     Ignored,
 }
 
-/// A stretch of a segment's bytes: all of it when mapped, a buffer when read by position.
+/// A cached range of a segment. It borrows from a mapped file, and is a copy otherwise.
 struct Window<'a> {
-    /// None while it is empty.
-    of: Option<&'a Segment>,
+    /// The segment that the bytes come from, or `None` if the window is empty.
+    segment: Option<&'a Segment>,
     start: u64,
     bytes: Cow<'a, [u8]>,
 }
 
-const WINDOW: u64 = 256 * 1024;
+const WINDOW_BYTES: u64 = 256 * 1024;
 
 impl<'a> Window<'a> {
-    const EMPTY: Self = Self { of: None, start: 0, bytes: Cow::Borrowed(&[]) };
+    const EMPTY: Self = Self { segment: None, start: 0, bytes: Cow::Borrowed(&[]) };
 
-    /// Gives up what it shows: a log is read once, front to back, and is longer than what a server
-    /// keeps in memory.
-    fn leave(&mut self) {
-        let Self { of, start, bytes } = std::mem::replace(self, Self::EMPTY);
-        if let Some(segment) = of {
-            // From the beginning: reading the first page of a window maps its neighbours before it, too.
+    /// Empties the window and releases its mapped pages. A log is read once, and can be larger than
+    /// a server's usual resident memory.
+    fn release(&mut self) {
+        let Self { segment, start, bytes } = std::mem::replace(self, Self::EMPTY);
+        if let Some(segment) = segment {
+            // Release from offset 0, because a page fault also maps the pages before the window.
             segment.image().forget(0, start + bytes.len() as u64);
         }
     }
@@ -147,7 +155,7 @@ impl<'a> Window<'a> {
         offset >= self.start && offset.checked_add(length).is_some_and(|want| want <= end)
     }
 
-    /// `length` bytes at `offset`, which lie inside the file.
+    /// Returns `length` bytes at `offset`. The range must be inside the file.
     fn get(
         &mut self,
         segment: &'a Segment,
@@ -156,11 +164,11 @@ impl<'a> Window<'a> {
     ) -> Result<&[u8], disk::Error> {
         if !self.covers(offset, length) {
             let left = segment.image().len().saturating_sub(offset);
-            let wanted = usize::try_from(length.max(WINDOW.min(left))).unwrap_or(usize::MAX);
-            // The old buffer goes before the new one comes: one at a time.
-            self.leave();
+            let wanted = usize::try_from(length.max(WINDOW_BYTES.min(left))).unwrap_or(usize::MAX);
+            // Free the old buffer first, so that only one is allocated at a time.
+            self.release();
             self.bytes = segment.image().bytes(offset, wanted)?;
-            (self.of, self.start) = (Some(segment), offset);
+            (self.segment, self.start) = (Some(segment), offset);
         }
         let start = usize::try_from(offset - self.start).unwrap_or(usize::MAX);
         let length = usize::try_from(length).unwrap_or(usize::MAX);
@@ -168,23 +176,25 @@ impl<'a> Window<'a> {
     }
 }
 
-/// Walks a log. Not an [`Iterator`], since a record borrows from the cursor's buffer:
-/// `while let Some(event) = cursor.next() { .. }`.
+/// Reads the records of a log in order.
+///
+/// This is not an [`Iterator`], because each record borrows from the cursor's buffer. Use `while
+/// let Some(event) = cursor.next() { .. }`.
 pub struct Cursor<'a> {
     wal: &'a Wal,
     window: Window<'a>,
     at: Position,
-    /// The segment to stop before.
+    /// The index of the segment after the last one to read.
     end: usize,
     chain: Chain,
     look_ahead: bool,
     hidden: bool,
-    /// A record whose wrong checksum has been reported, to be handed out.
-    owed: Option<Frame>,
+    /// A frame whose checksum mismatch was just reported. Its record is the next event.
+    pending: Option<Frame>,
 }
 
 impl<'a> Cursor<'a> {
-    /// Reads what etcd reads: a segment ends at a zero length field, whatever follows.
+    /// Creates a cursor that reads what etcd reads. A zero length field ends a segment.
     pub fn new(wal: &'a Wal) -> Self {
         let end = wal.segments().len();
         Self {
@@ -195,21 +205,22 @@ impl<'a> Cursor<'a> {
             chain: Chain::Value(0),
             look_ahead: false,
             hidden: false,
-            owed: None,
+            pending: None,
         }
     }
 
-    /// Also looks for frames behind zero length fields and behind frames that reach too far.
+    /// Creates a cursor that also searches for frames after a zero or oversized length field.
     pub fn looking_ahead(wal: &'a Wal) -> Self {
         Self { look_ahead: true, ..Self::new(wal) }
     }
 
-    /// Starts at a frame and compares no checksum: for a second walk over what has been checked.
+    /// Creates a cursor that starts at the frame at `at` and skips checksums. Use it to reread
+    /// records that were already verified.
     pub fn unchecked(wal: &'a Wal, at: Position) -> Self {
         Self { at, chain: Chain::Ignored, ..Self::new(wal) }
     }
 
-    /// Where the next frame is expected.
+    /// Returns the position at which the next frame should start.
     pub fn position(&self) -> Position {
         self.at
     }
@@ -220,7 +231,7 @@ impl<'a> Cursor<'a> {
 
     fn next_segment(&mut self) {
         self.at = Position { segment: self.at.segment + 1, offset: 0 };
-        self.window.leave();
+        self.window.release();
         self.hidden = false;
     }
 
@@ -228,11 +239,11 @@ impl<'a> Cursor<'a> {
         Break { at: self.at, kind }
     }
 
-    /// The next record or break; none at the end of the log.
-    #[expect(clippy::should_implement_trait, reason = "what it returns borrows from the cursor")]
+    /// Returns the next record or break, or `None` at the end of the log.
+    #[expect(clippy::should_implement_trait, reason = "the result borrows from the cursor")]
     pub fn next(&mut self) -> Option<Event<'_>> {
-        if let Some(frame) = self.owed.take() {
-            return Some(self.hand_out(frame, false));
+        if let Some(frame) = self.pending.take() {
+            return Some(self.emit(frame, false));
         }
         let frame = loop {
             let segment = self.segment()?;
@@ -243,12 +254,13 @@ impl<'a> Cursor<'a> {
             }
         };
         match self.checksum(frame) {
-            Ok(checked) => Some(self.hand_out(frame, checked)),
+            Ok(checked) => Some(self.emit(frame, checked)),
             Err(stop) => Some(Err(stop)),
         }
     }
 
-    /// The frame at the cursor, all of it inside the file; none at the segment's end.
+    /// Decodes the next length field, and checks that the frame fits in the file. Returns `None` at
+    /// the end of the segment.
     fn frame(&mut self, segment: &'a Segment) -> Result<Option<Frame>, Break> {
         let at = self.at;
         let file_length = segment.image().len();
@@ -256,11 +268,11 @@ impl<'a> Cursor<'a> {
         if left == 0 {
             return Ok(None);
         }
-        if left < HEAD {
-            self.lose_segment();
+        if left < LENGTH_FIELD_BYTES {
+            self.skip_segment();
             return Err(Break { at, kind: BreakKind::CutLength { left } });
         }
-        let field = match self.window.get(segment, at.offset, HEAD) {
+        let field = match self.window.get(segment, at.offset, LENGTH_FIELD_BYTES) {
             Ok(bytes) => u64_le(bytes),
             Err(error) => return Err(self.disk(error)),
         };
@@ -269,24 +281,24 @@ impl<'a> Cursor<'a> {
         };
         if frame.length() > left {
             let canonical = frame.is_canonical(field) && self.starts_like_a_record(segment);
-            let next_frame = self.resume(segment, at.offset + HEAD);
+            let next_frame = self.resume(segment, at.offset + LENGTH_FIELD_BYTES);
             if next_frame.is_none() {
-                self.lose_segment();
+                self.skip_segment();
             }
             let (record, padding) = (frame.record, frame.padding);
             let kind = BreakKind::CutRecord { record, padding, file_length, canonical, next_frame };
             return Err(Break { at, kind });
         }
-        if disk::is_hollow(segment.image(), at.offset, frame.length()) {
-            if self.resume(segment, at.offset + HEAD).is_none() {
-                self.lose_segment();
+        if disk::has_large_hole(segment.image(), at.offset, frame.length()) {
+            if self.resume(segment, at.offset + LENGTH_FIELD_BYTES).is_none() {
+                self.skip_segment();
             }
             return Err(Break { at, kind: BreakKind::Hollow { record: frame.record } });
         }
         Ok(Some(frame))
     }
 
-    /// At a zero length field, looks for frames behind it if asked to.
+    /// Handles a zero length field. With look-ahead, searches for frames after it.
     fn zero_length(&mut self, segment: &'a Segment) -> Result<(), Break> {
         let at = self.at;
         if !self.look_ahead {
@@ -297,14 +309,14 @@ impl<'a> Cursor<'a> {
             Ok(None) => return Ok(()),
             Err(error) => return Err(self.disk(error)),
         };
-        // A frame's length field may begin with zeros only if the frame is longer than all files.
+        // Round down to the frame alignment, because a length field can begin with zero bytes.
         let Some(next_frame) = self.resume(segment, data - data % 8) else { return Ok(()) };
         self.hidden = true;
         let torn = self.is_last() && data >= sector_end(at.offset);
         Err(Break { at, kind: BreakKind::Hidden { next_frame, torn } })
     }
 
-    /// The first byte from `offset` on that is not zero.
+    /// Returns the offset of the first nonzero byte at or after `offset`.
     fn first_data(
         &mut self,
         segment: &'a Segment,
@@ -315,17 +327,18 @@ impl<'a> Cursor<'a> {
         while at < length {
             let Some(data) = segment.image().data_from(at) else { return Ok(None) };
             at = data;
-            let part = WINDOW.min(length.saturating_sub(at));
+            let part = WINDOW_BYTES.min(length.saturating_sub(at));
             let bytes = self.window.get(segment, at, part)?;
-            if let Some(place) = first_not_zero(bytes) {
-                return Ok(Some(at + place as u64));
+            if let Some(index) = first_not_zero(bytes) {
+                return Ok(Some(at + index as u64));
             }
             at += part;
         }
         Ok(None)
     }
 
-    /// Moves to the next place from `offset` on where frames seem to go on, if asked to look.
+    /// With look-ahead, moves to the next plausible frame at or after `offset`, and returns its
+    /// offset.
     fn resume(&mut self, segment: &'a Segment, offset: u64) -> Option<u64> {
         if !self.look_ahead {
             return None;
@@ -336,34 +349,35 @@ impl<'a> Cursor<'a> {
         Some(found)
     }
 
-    /// The first multiple of 8 from `offset` on at which a frame stands as etcd writes them,
-    /// followed by another, a zero length field or the end of the file.
+    /// Finds the first 8-byte-aligned offset, at or after `offset`, that holds a plausible frame.
+    /// The frame must be followed by another frame, a zero length field or the end of the file.
     fn find_frame(
         &mut self,
         segment: &'a Segment,
         offset: u64,
     ) -> Result<Option<u64>, disk::Error> {
-        /// A frame's length field and the head of its record, up to the length of the data.
-        const LOOK: u64 = 8 + 2 + 6 + 11;
+        /// The size of the length field and of the record's fields before its data.
+        const PEEK_BYTES: u64 = 8 + 2 + 6 + 11;
         let length = segment.image().len();
-        let look = |at: u64| LOOK.min(length.saturating_sub(at));
+        let peek_len = |at: u64| PEEK_BYTES.min(length.saturating_sub(at));
         let mut at = offset.next_multiple_of(8);
-        let mut asked = 0;
-        while at + HEAD < length {
-            if at >= asked {
-                // In a hole no frame begins.
+        let mut next_hole_check = 0;
+        while at + LENGTH_FIELD_BYTES < length {
+            if at >= next_hole_check {
+                // Skip holes, which contain no frames.
                 let Some(data) = segment.image().data_from(at) else { break };
                 at = at.max(data - data % 8);
-                asked = at.saturating_add(WINDOW);
+                next_hole_check = at.saturating_add(WINDOW_BYTES);
                 continue;
             }
-            let head = self.window.get(segment, at, look(at))?;
-            if let Some((frame, _)) = plausible(head, length - at) {
+            let prefix = self.window.get(segment, at, peek_len(at))?;
+            if let Some((frame, _)) = plausible(prefix, length - at) {
                 let next = at + frame.length();
-                // Read past the window: the next frame may be far away, and the window is to stay.
-                let head = segment.image().bytes(next, usize::try_from(look(next)).unwrap_or(0))?;
-                let ends = head.is_empty() || head.first_chunk() == Some(&[0; 8]);
-                if ends || plausible(&head, length - next).is_some() {
+                // Bypass the window. The next frame may be far away, and the scan continues here.
+                let prefix =
+                    segment.image().bytes(next, usize::try_from(peek_len(next)).unwrap_or(0))?;
+                let ends = prefix.is_empty() || prefix.first_chunk() == Some(&[0; 8]);
+                if ends || plausible(&prefix, length - next).is_some() {
                     return Ok(Some(at));
                 }
             }
@@ -372,30 +386,34 @@ impl<'a> Cursor<'a> {
         Ok(None)
     }
 
-    /// Whether the bytes after the length field at the cursor begin a record. Where a sector ends
-    /// with the length field, the next one may not have come: zeros begin one, too.
+    /// Returns whether the bytes after the current length field look like the start of a record.
+    /// Zeros also count if the length field ends a sector, because the next sector may be
+    /// unwritten.
     fn starts_like_a_record(&mut self, segment: &'a Segment) -> bool {
         let offset = self.at.offset;
         let left = segment.image().len() - offset;
-        let Ok(bytes) = self.window.get(segment, offset, left.min(HEAD + 3)) else { return false };
-        let head = bytes.get(8..).unwrap_or_default();
-        if sector_end(offset) == offset + HEAD && head.iter().all(|byte| *byte == 0) {
+        let Ok(bytes) = self.window.get(segment, offset, left.min(LENGTH_FIELD_BYTES + 3)) else {
+            return false;
+        };
+        let prefix = bytes.get(8..).unwrap_or_default();
+        if sector_end(offset) == offset + LENGTH_FIELD_BYTES && prefix.iter().all(|byte| *byte == 0)
+        {
             return true;
         }
         let want = [0x08, 0, 0x10];
         let is = |(&byte, want)| byte == want || (want == 0 && (1..=5).contains(&byte));
-        head.iter().zip(want).all(is)
+        prefix.iter().zip(want).all(is)
     }
 
-    /// Gives up on the rest of this segment.
-    fn lose_segment(&mut self) {
+    /// Skips the rest of this segment.
+    fn skip_segment(&mut self) {
         self.next_segment();
         self.chain = Chain::Unknown;
     }
 
     fn disk(&mut self, error: disk::Error) -> Break {
         let stop = self.stop_at(BreakKind::Disk(error));
-        self.lose_segment();
+        self.skip_segment();
         stop
     }
 
@@ -403,21 +421,25 @@ impl<'a> Cursor<'a> {
         self.at.segment + 1 == self.end
     }
 
-    /// Compares the checksum of the record in `frame`, whose bytes lie inside the file, and
-    /// moves the chain on. True if it was compared.
+    /// Verifies the record's checksum and advances the running value. Returns whether the checksum
+    /// could be compared. The frame must be inside the file.
     fn checksum(&mut self, frame: Frame) -> Result<bool, Break> {
         let (at, is_last) = (self.at, self.is_last());
         let Some(segment) = self.segment() else { return Ok(false) };
-        let body = match self.window.get(segment, at.offset + HEAD, frame.record + frame.padding) {
+        let body = match self.window.get(
+            segment,
+            at.offset + LENGTH_FIELD_BYTES,
+            frame.record + frame.padding,
+        ) {
             Ok(body) => body,
             Err(error) => return Err(self.disk(error)),
         };
-        let torn = || is_last.then(|| empty_sector(body, at.offset + HEAD)).flatten();
+        let torn = || is_last.then(|| empty_sector(body, at.offset + LENGTH_FIELD_BYTES)).flatten();
         let record = body.get(..usize::try_from(frame.record).unwrap_or(usize::MAX));
         let record = match Record::decode(record.unwrap_or_default()) {
             Ok(record) => record,
             Err(bad) => {
-                let whole = self.look_ahead.then(|| by_itself(body)).flatten();
+                let whole = self.look_ahead.then(|| decode_unframed(body)).flatten();
                 let whole = whole.filter(|(record, _)| match self.chain {
                     Chain::Value(value) => {
                         crc32c::crc32c_append(value, record.data()) == record.crc
@@ -426,7 +448,12 @@ impl<'a> Cursor<'a> {
                 });
                 let torn = torn();
                 let next = whole.map(|(record, length)| {
-                    (at.offset + HEAD + length.next_multiple_of(HEAD), Chain::Value(record.crc))
+                    (
+                        at.offset
+                            + LENGTH_FIELD_BYTES
+                            + length.next_multiple_of(LENGTH_FIELD_BYTES),
+                        Chain::Value(record.crc),
+                    )
                 });
                 let (offset, chain) = next.unwrap_or((at.offset + frame.length(), Chain::Unknown));
                 (self.at.offset, self.chain) = (offset, chain);
@@ -435,8 +462,8 @@ impl<'a> Cursor<'a> {
             }
         };
         let stored = record.crc;
-        let (next, verdict) = if record.kind == RecordKind::Crc {
-            let verdict = match self.chain {
+        let (next, outcome) = if record.kind == RecordKind::Crc {
+            let outcome = match self.chain {
                 Chain::Value(0) | Chain::Unknown | Chain::Ignored => Ok(true),
                 Chain::Value(value) if value == stored => Ok(true),
                 Chain::Either(one, other) if one == stored || other == stored => Ok(true),
@@ -445,7 +472,7 @@ impl<'a> Cursor<'a> {
                 }
             };
             let ignored = matches!(self.chain, Chain::Ignored);
-            (if ignored { Chain::Ignored } else { Chain::Value(stored) }, verdict)
+            (if ignored { Chain::Ignored } else { Chain::Value(stored) }, outcome)
         } else if let Chain::Ignored = self.chain {
             (Chain::Ignored, Ok(false))
         } else {
@@ -459,24 +486,26 @@ impl<'a> Cursor<'a> {
                 Chain::Value(value) | Chain::Either(value, _) => {
                     let computed = from(value);
                     let kind = record.kind;
-                    let wrong = BreakKind::Crc { kind, stored, computed, torn: torn() };
-                    (Chain::Either(stored, computed), Err(wrong))
+                    let mismatch = BreakKind::Crc { kind, stored, computed, torn: torn() };
+                    (Chain::Either(stored, computed), Err(mismatch))
                 }
             }
         };
         self.chain = next;
-        verdict.map_err(|kind| {
-            self.owed = Some(frame);
+        outcome.map_err(|kind| {
+            self.pending = Some(frame);
             Break { at, kind }
         })
     }
 
-    /// Returns the record at the cursor, which decodes, and moves past it.
-    fn hand_out(&mut self, frame: Frame, checked: bool) -> Event<'_> {
+    /// Returns the record at the cursor and moves past it.
+    fn emit(&mut self, frame: Frame, checked: bool) -> Event<'_> {
         let (at, hidden, length) = (self.at, self.hidden, frame.length());
         self.at.offset += length;
         let segment = self.wal.segments().get(at.segment);
-        let body = match segment.map(|s| self.window.get(s, at.offset + HEAD, frame.record)) {
+        let body = match segment
+            .map(|s| self.window.get(s, at.offset + LENGTH_FIELD_BYTES, frame.record))
+        {
             Some(Ok(body)) => body,
             Some(Err(error)) => return Err(Break { at, kind: BreakKind::Disk(error) }),
             None => &[],
@@ -495,16 +524,16 @@ fn u64_le(bytes: &[u8]) -> u64 {
     bytes.first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes))
 }
 
-/// The first multiple of 512 above `offset`.
+/// Returns the first multiple of 512 above `offset`.
 fn sector_end(offset: u64) -> u64 {
     (offset / SECTOR + 1) * SECTOR
 }
 
-/// What a disk writes whole or not at all.
+/// The unit that a disk writes atomically.
 const SECTOR: u64 = 512;
 
-/// The first sector, or `body`'s part of one, that is all zeros: where that begins in the file,
-/// given that `body` begins at byte `offset`.
+/// Splits `body` at sector boundaries, and returns the file offset of the first part that is all
+/// zeros. `offset` is the file offset of `body`.
 fn empty_sector(mut body: &[u8], mut offset: u64) -> Option<u64> {
     while !body.is_empty() {
         let whole = usize::try_from(sector_end(offset) - offset).unwrap_or(usize::MAX);
@@ -518,11 +547,11 @@ fn empty_sector(mut body: &[u8], mut offset: u64) -> Option<u64> {
     None
 }
 
-/// The place of the first byte that is not zero.
+/// Returns the index of the first nonzero byte.
 fn first_not_zero(bytes: &[u8]) -> Option<usize> {
     let (blocks, rest) = bytes.as_chunks::<64>();
     let block = blocks.iter().position(|block| *block != [0; 64]);
     let from = block.unwrap_or(blocks.len()) * 64;
     let tail = if block.is_some() { bytes.get(from..).unwrap_or_default() } else { rest };
-    tail.iter().position(|&byte| byte != 0).map(|place| from + place)
+    tail.iter().position(|&byte| byte != 0).map(|index| from + index)
 }

@@ -1,9 +1,9 @@
 //! Encodes records into checksummed frames, and decides when a segment is full.
 //!
 //! ```text
-//!   Encoder  entries, state ---> Batch: bytes, whether to sync, whether the segment ends here
+//!   Encoder  entries, state ---> Batch: bytes, whether to sync, whether to rotate the segment
 //!                                  |
-//!   Appender                       +--> one write, one fdatasync; or the cut
+//!   Appender                       +--> one write, then one fdatasync or a rotation
 //! ```
 //!
 //! The encoder does no I/O, so a server can encode one batch while the previous one syncs. The
@@ -17,37 +17,39 @@ use super::frame::{self, RecordKind};
 use super::payload::{self, Entry, SnapshotRecord};
 use super::segment::SegmentName;
 
-/// Why records cannot be written as asked. Nothing has been written, and the log goes on.
+/// The reason that records were rejected. Nothing was written, and the encoder is still usable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Refusal {
-    /// etcd could not read such a log.
+pub enum EncodeError {
+    /// The entry would leave a gap, which makes the log unreadable to etcd.
     #[error("entry {index} does not follow the last one, {last}")]
     Gap { index: u64, last: u64 },
-    /// As etcd since 3.5.
+    /// etcd 3.5 and later require a conf state in every snapshot record above index 0.
     #[error("the snapshot record at index {index} needs a conf state")]
     NoConfState { index: u64 },
-    /// Who starts from a snapshot passes by all entries up to it, and with them the one that says
-    /// that those above were replaced. An entry after it, any, puts that right.
+    /// A snapshot at the last entry would bring overwritten entries back.
+    ///
+    /// A reader skips all entries up to the snapshot's index, including the one that overwrote the
+    /// higher entries. Appending any entry before the snapshot record avoids this.
     #[error(
-        "a snapshot at the last entry, {index}, would bring back entries up to {overridden_to} that it replaced"
+        "a snapshot at the last entry, {index}, would bring back overwritten entries up to {overridden_to}"
     )]
     Revives { index: u64, overridden_to: u64 },
 }
 
-/// Frames that are written together, and what is to be done about them.
+/// Frames to be written together, and whether a sync or a rotation follows them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Batch {
     pub(super) bytes: Vec<u8>,
-    /// Whether it has to be on the disk before anybody hears of it.
+    /// Whether the batch must be durable before it is acknowledged.
     pub(super) sync: bool,
-    pub(super) cut: Option<Cut>,
+    pub(super) rotation: Option<Rotation>,
 }
 
-/// The end of one segment and the head of the next.
+/// A segment rotation: the name and the header records of the next segment.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Cut {
+pub(super) struct Rotation {
     pub(super) name: SegmentName,
-    pub(super) head: Vec<u8>,
+    pub(super) header: Vec<u8>,
 }
 
 impl Batch {
@@ -55,40 +57,41 @@ impl Batch {
         Self::default()
     }
 
-    /// Its frames.
+    /// Returns the encoded frames.
     pub fn bytes(&self) -> &[u8] {
         &self.bytes
     }
 
-    /// Whether it has to be synced: it holds entries, another term or another vote.
+    /// Returns whether the batch needs a sync. It does if it has entries, a snapshot record, or a
+    /// new term or vote, or if it ends a segment.
     pub fn must_sync(&self) -> bool {
-        self.sync || self.cut.is_some()
+        self.sync || self.rotation.is_some()
     }
 
-    /// Empties it, and keeps its buffer.
+    /// Empties the batch, and keeps its buffer.
     pub fn clear(&mut self) {
         self.bytes.clear();
         self.sync = false;
-        self.cut = None;
+        self.rotation = None;
     }
 }
 
-/// The state of a log as its next record sees it.
+/// Encodes records, and tracks the running checksum and the position in the log.
 #[derive(Debug, Clone)]
 pub struct Encoder {
     pub(super) release: Release,
-    /// Where a batch that ends at or beyond fills the segment.
+    /// The size at which a segment is full.
     pub(super) segment_bytes: u64,
-    /// Data of the metadata record, the same in each segment.
+    /// The data of the metadata record, which every segment repeats.
     pub(super) metadata: Option<Vec<u8>>,
     pub(super) crc: u32,
     pub(super) state: HardState,
-    /// Of the last entry written or covered by a snapshot.
+    /// The index of the last entry that was written or covered by a snapshot.
     pub(super) last_index: u64,
-    /// The highest index of an entry that was replaced; 0 if none.
+    /// The highest index of an overwritten entry, or 0.
     pub(super) overridden_to: u64,
     pub(super) segment: SegmentName,
-    /// Where the next frame goes in the segment.
+    /// The offset of the next frame in the current segment.
     pub(super) offset: u64,
 }
 
@@ -97,7 +100,7 @@ fn is_empty(state: &HardState) -> bool {
 }
 
 impl Encoder {
-    /// A log that is yet to begin.
+    /// Creates the encoder for a new log.
     pub(super) fn new(release: Release, segment_bytes: u64, metadata: Vec<u8>) -> Self {
         Self {
             release,
@@ -112,23 +115,23 @@ impl Encoder {
         }
     }
 
-    /// Of the last entry written or covered by a snapshot.
+    /// Returns the index of the last entry that was written or covered by a snapshot.
     pub fn last_index(&self) -> u64 {
         self.last_index
     }
 
-    /// The hard state that was written last.
+    /// Returns the last hard state that was written.
     pub fn hard_state(&self) -> HardState {
         self.state
     }
 
-    fn record(&mut self, out: &mut Vec<u8>, kind: RecordKind, head: &[u8], rest: &[u8]) {
-        self.crc = crc32c::crc32c_append(crc32c::crc32c_append(self.crc, head), rest);
-        frame::encode(out, kind, self.crc, Some((head, rest)));
+    fn record(&mut self, out: &mut Vec<u8>, kind: RecordKind, header: &[u8], rest: &[u8]) {
+        self.crc = crc32c::crc32c_append(crc32c::crc32c_append(self.crc, header), rest);
+        frame::encode(out, kind, self.crc, Some((header, rest)));
     }
 
-    /// crc, metadata and state: what each segment begins with.
-    pub(super) fn head(&mut self, out: &mut Vec<u8>) {
+    /// Encodes the records that start a segment: crc, metadata and hard state.
+    pub(super) fn encode_header(&mut self, out: &mut Vec<u8>) {
         frame::encode(out, RecordKind::Crc, self.crc, None);
         if let Some(metadata) = self.metadata.take() {
             self.record(out, RecordKind::Metadata, &metadata, &[]);
@@ -140,28 +143,30 @@ impl Encoder {
         }
     }
 
-    /// Adds entries, then the hard state if there is one, to a batch that is empty. Entries may
-    /// replace earlier ones of the log, as a new leader's do, but leave no gap.
+    /// Replaces the content of `batch` with the entries, followed by the hard state if there is
+    /// one.
+    ///
+    /// Entries may overwrite earlier ones, as a new leader's do, but must not leave a gap.
     pub fn encode<'a>(
         &mut self,
         batch: &mut Batch,
         entries: impl IntoIterator<Item = Entry<'a>> + Clone,
         state: Option<HardState>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), EncodeError> {
         let mut last = self.last_index;
         for entry in entries.clone() {
-            // An entry at 0 is no entry: the log begins at 1.
+            // Entry indexes start at 1.
             if entry.index > last.saturating_add(1) || entry.index == 0 {
-                return Err(Refusal::Gap { index: entry.index, last });
+                return Err(EncodeError::Gap { index: entry.index, last });
             }
             last = entry.index;
         }
         batch.clear();
-        let mut head = Vec::with_capacity(4 * write::MAX_VARINT);
+        let mut header = Vec::with_capacity(4 * write::MAX_VARINT);
         for entry in entries {
-            head.clear();
-            entry.encode_head(&mut head, self.release);
-            self.record(&mut batch.bytes, RecordKind::Entry, &head, entry.data());
+            header.clear();
+            entry.encode_head(&mut header, self.release);
+            self.record(&mut batch.bytes, RecordKind::Entry, &header, entry.data());
             if entry.index <= self.last_index {
                 self.overridden_to = self.overridden_to.max(self.last_index);
             }
@@ -178,27 +183,28 @@ impl Encoder {
         if self.offset >= self.segment_bytes {
             self.segment.sequence += 1;
             self.segment.index = self.last_index + 1;
-            let mut head = Vec::new();
-            self.head(&mut head);
-            self.offset = head.len() as u64;
-            batch.cut = Some(Cut { name: self.segment, head });
+            let mut header = Vec::new();
+            self.encode_header(&mut header);
+            self.offset = header.len() as u64;
+            batch.rotation = Some(Rotation { name: self.segment, header });
         }
         Ok(())
     }
 
-    /// A batch of one mark: a disk snapshot stands at this index. Always synced; never cuts.
+    /// Replaces the content of `batch` with one snapshot record. The batch always needs a sync, and
+    /// never rotates the segment.
     pub fn encode_snapshot(
         &mut self,
         batch: &mut Batch,
         snapshot: &SnapshotRecord,
-    ) -> Result<(), Refusal> {
-        let needs = self.release >= Release::V3_5 && snapshot.index > 0;
-        if needs && snapshot.conf_state.is_none() {
-            return Err(Refusal::NoConfState { index: snapshot.index });
+    ) -> Result<(), EncodeError> {
+        let needs_conf_state = self.release >= Release::V3_5 && snapshot.index > 0;
+        if needs_conf_state && snapshot.conf_state.is_none() {
+            return Err(EncodeError::NoConfState { index: snapshot.index });
         }
         if snapshot.index == self.last_index && self.overridden_to > self.last_index {
             let (index, overridden_to) = (snapshot.index, self.overridden_to);
-            return Err(Refusal::Revives { index, overridden_to });
+            return Err(EncodeError::Revives { index, overridden_to });
         }
         batch.clear();
         let data = snapshot.encode(self.release);

@@ -11,16 +11,16 @@
 //!  record, protobuf: 1 type, 2 crc (both always written), 3 data (absent where there is none)
 //! ```
 //!
-//! A length field of 0 is preallocated space: the segment ends there. Very old files have frames
-//! without padding, bit 63 clear; newer ones start every frame at a multiple of 8.
+//! A zero length field marks preallocated space, and ends the segment. Very old files have unpadded
+//! frames with bit 63 clear. In newer files, every frame starts at a multiple of 8.
 
 use crate::pb::wire::{Bad, Wire, low_32};
 use crate::pb::write::{self, varint_length};
 
-/// Bytes of the length field.
-pub(super) const HEAD: u64 = 8;
+/// The size of the length field in bytes.
+pub(super) const LENGTH_FIELD_BYTES: u64 = 8;
 
-/// A length field taken apart.
+/// A decoded length field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Frame {
     pub(super) record: u64,
@@ -28,7 +28,7 @@ pub(super) struct Frame {
 }
 
 impl Frame {
-    /// None for zero: no frame, the segment ends here.
+    /// Decodes a length field. Returns `None` for zero, which ends the segment.
     pub(super) fn decode(field: u64) -> Option<Self> {
         if field == 0 {
             return None;
@@ -37,29 +37,30 @@ impl Frame {
         Some(Self { record: field & ((1 << 56) - 1), padding })
     }
 
-    /// Around a record of that many bytes, as etcd pads it.
-    pub(super) fn around(record: u64) -> Self {
+    /// Returns the frame for a record of `record` bytes, with etcd's padding.
+    pub(super) fn for_record(record: u64) -> Self {
         Self { record, padding: (8 - record % 8) % 8 }
     }
 
-    /// The length field; the record is shorter than 2^56 bytes.
+    /// Encodes the length field. The record must be shorter than 2^56 bytes.
     pub(super) fn encode(self) -> u64 {
         let top = if self.padding == 0 { 0 } else { 0x80 | self.padding };
         self.record | top << 56
     }
 
-    /// With the length field: at most 2^56 + 15.
+    /// Returns the frame's size, including the length field. It is at most 2^56 + 15.
     pub(super) fn length(self) -> u64 {
-        HEAD + self.record + self.padding
+        LENGTH_FIELD_BYTES + self.record + self.padding
     }
 
-    /// Whether etcd would have written this field: padding up to a multiple of 8, other bits clear.
+    /// Returns whether etcd could have written `field`: the padding is correct, and unused bits are
+    /// clear.
     pub(super) fn is_canonical(self, field: u64) -> bool {
-        self.record > 0 && field == Self::around(self.record).encode()
+        self.record > 0 && field == Self::for_record(self.record).encode()
     }
 }
 
-/// What a record is, by its type number.
+/// The type of a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecordKind {
     Metadata,
@@ -96,13 +97,13 @@ impl RecordKind {
     }
 }
 
-/// A `walpb.Record`: what a frame holds.
+/// A `walpb.Record`, the content of a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Record<'a> {
     pub kind: RecordKind,
-    /// The chain's value after this record; in a crc record, the value before it.
+    /// The running checksum after this record. A crc record holds the value before it.
     pub crc: u32,
-    /// Absent and empty differ to etcd's metadata comparison only.
+    /// The payload. Absent and empty data differ only when etcd compares metadata records.
     pub data: Option<&'a [u8]>,
 }
 
@@ -113,7 +114,7 @@ impl<'a> Record<'a> {
         while let Some(tag) = wire.tag()? {
             match tag.number {
                 1 => kind = wire.number(tag)?.cast_signed(),
-                // As etcd: a checksum is the low 32 bits of its field.
+                // Like etcd, keep only the low 32 bits.
                 2 => crc = low_32(wire.number(tag)?),
                 3 => data = Some(wire.bytes(tag)?),
                 _ => drop(wire.skip(tag)?),
@@ -122,20 +123,22 @@ impl<'a> Record<'a> {
         Ok(Self { kind: kind.into(), crc, data })
     }
 
-    /// The data, empty where absent.
+    /// Returns the data, or an empty slice if it is absent.
     pub fn data(&self) -> &'a [u8] {
         self.data.unwrap_or_default()
     }
 }
 
-/// Appends the frame of a record whose data is given in two parts, or not there. As every release
-/// of etcd: type and checksum are written though they be 0, absent data is not.
+/// Appends a record's frame to `out`. The data is passed in two parts, to avoid a copy.
+///
+/// Like every etcd release, this writes the type and checksum even if they are 0, and omits absent
+/// data.
 pub(super) fn encode(out: &mut Vec<u8>, kind: RecordKind, crc: u32, data: Option<(&[u8], &[u8])>) {
     let kind = kind.number().cast_unsigned();
     let length = data.map(|(head, rest)| (head.len() + rest.len()) as u64);
     let field = |value: u64| 1 + varint_length(value) as u64;
     let data_field = length.map_or(0, |length| field(length) + length);
-    let frame = Frame::around(field(kind) + field(crc.into()) + data_field);
+    let frame = Frame::for_record(field(kind) + field(crc.into()) + data_field);
     out.extend_from_slice(&frame.encode().to_le_bytes());
     write::number(out, 1, kind);
     write::number(out, 2, crc.into());
@@ -147,9 +150,11 @@ pub(super) fn encode(out: &mut Vec<u8>, kind: RecordKind, crc: u32, data: Option
     out.resize(out.len() + usize::try_from(frame.padding).unwrap_or(0), 0);
 }
 
-/// The record that `bytes` begin with, by its own lengths and not by those of a frame, and how many
-/// bytes it takes. As etcd writes it; a crc record has no data and every other one has.
-pub(super) fn by_itself(bytes: &[u8]) -> Option<(Record<'_>, u64)> {
+/// Decodes the record at the start of `bytes` without using a frame's length. Returns the record
+/// and its size.
+///
+/// This accepts only etcd's layout, in which every record except a crc record has data.
+pub(super) fn decode_unframed(bytes: &[u8]) -> Option<(Record<'_>, u64)> {
     let [0x08, kind @ 1..=5, ..] = *bytes else { return None };
     let kind = RecordKind::from(i64::from(kind));
     let mut wire = Wire::new(bytes.get(2..)?);
@@ -163,9 +168,11 @@ pub(super) fn by_itself(bytes: &[u8]) -> Option<(Record<'_>, u64)> {
     Some((Record { kind, crc, data }, wire.at() as u64 + 2))
 }
 
-/// Whether `bytes` begin with a frame as etcd writes one: field, padding and record agree, and
-/// the type is known. Looks at the head of the record alone, so it is cheap at every offset.
-/// `left` is how much of the file follows.
+/// Returns the frame and record type, if `head` begins with a frame that etcd could have written.
+/// `left` is the number of bytes from there to the end of the file.
+///
+/// The length field, padding and record must agree, and the type must be known. This reads only the
+/// start of the record, so it is cheap enough to try at every offset.
 pub(super) fn plausible(head: &[u8], left: u64) -> Option<(Frame, RecordKind)> {
     let (field, record) = head.split_first_chunk::<8>()?;
     let field = u64::from_le_bytes(*field);
@@ -173,7 +180,7 @@ pub(super) fn plausible(head: &[u8], left: u64) -> Option<(Frame, RecordKind)> {
     if !frame.is_canonical(field) || frame.length() > left {
         return None;
     }
-    // 08 type 10 crc, then the end or 1a and a length that fills the record.
+    // Expect `08 type 10 crc`. Then the record ends, or has `1a` and the length of the remainder.
     let [0x08, kind @ 1..=5, 0x10, ..] = *record else { return None };
     let mut wire = Wire::new(record);
     let (mut crc_seen, mut data) = (false, None);
@@ -192,8 +199,8 @@ pub(super) fn plausible(head: &[u8], left: u64) -> Option<(Frame, RecordKind)> {
             _ => return None,
         }
     }
-    let whole = data.map_or(Some(wire.at() as u64), |data| data.checked_add(wire.at() as u64));
-    (whole == Some(frame.record)).then(|| (frame, RecordKind::from(i64::from(kind))))
+    let total = data.map_or(Some(wire.at() as u64), |data| data.checked_add(wire.at() as u64));
+    (total == Some(frame.record)).then(|| (frame, RecordKind::from(i64::from(kind))))
 }
 
 #[cfg(test)]
@@ -201,11 +208,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_length_field_comes_apart() {
+    fn length_field_decodes_to_length_and_padding() {
         let frame = Frame::decode(u64::from_le_bytes([0x1f, 0, 0, 0, 0, 0, 0, 0x81])).unwrap();
         assert_eq!((frame.record, frame.padding, frame.length()), (31, 1, 40));
         assert_eq!(Frame::decode(0), None);
-        // Without bit 63 there is no padding, whatever bits 56 to 59 are.
+        // If bit 63 is clear, the padding bits are ignored.
         let old = Frame::decode(31 | 5 << 56).unwrap();
         assert_eq!((old.record, old.padding), (31, 0));
         let huge = Frame::decode(u64::MAX).unwrap();
@@ -213,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_frame_encodes_to_what_decodes() {
+    fn frames_round_trip() {
         for length in 0..300 {
             let data = vec![7; length];
             let (head, rest) = data.split_at(length / 3);
@@ -233,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_record_of_etcd_3_4() {
+    fn records_of_etcd_3_4_decode() {
         let record = Record::decode(&[0x08, 4, 0x10, 0]).unwrap();
         assert_eq!(record, Record { kind: RecordKind::Crc, crc: 0, data: None });
         let record = Record::decode(&[0x08, 2, 0x10, 0x80, 1, 0x1a, 0]).unwrap();
@@ -241,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn plausible_is_what_etcd_writes_and_nothing_else() {
+    fn only_frames_that_etcd_could_write_are_plausible() {
         let mut bytes = vec![4, 0, 0, 0, 0, 0, 0, 0x84, 8, 4, 0x10, 0, 0, 0, 0, 0];
         let found = plausible(&bytes, 16).unwrap();
         assert_eq!(found, (Frame { record: 4, padding: 4 }, RecordKind::Crc));

@@ -2,13 +2,16 @@
 //!
 //! ```text
 //!  written    1 2 3 4 5 6 | 4 5 | 5          three leaders, one log
-//!  overridden       x x x     x              an entry replaces its index and all above
+//!  overwritten      x x x     x              an entry overwrites its index and all above
 //!  the log    1 2 3        4    5
 //! ```
 //!
-//! Entries at or below the start are passed by; a later entry of an index replaces the earlier
-//! one and everything after it; an index that leaves a gap is an error. The list itself is never
-//! built: [`Live`] holds where the log was cut back, and tells of each entry whether it stands.
+//! Entries at or below the starting snapshot are skipped. An entry with a repeated index overwrites
+//! the earlier entry and all that follow it. A gap is an error. The entries that remain are called
+//! live.
+//!
+//! The list of entries is never held in memory. [`Live`] records where the log was truncated, which
+//! is enough to decide whether any given entry is live.
 
 use std::ops::RangeInclusive;
 
@@ -17,105 +20,112 @@ use crate::pb::wire::Bad;
 
 use super::cursor::{Break, BreakKind, Cursor, Position};
 use super::frame::RecordKind;
+use super::leader_snapshot::LeaderSnapshot;
 use super::payload::{self, Entry, Metadata, SnapshotRecord};
-use super::received::Received;
 use super::segment::Wal;
 
-/// The snapshot a reader starts from; (0, 0) for none.
+/// The snapshot that a reader starts from. Both fields are 0 if there is none.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Start {
     pub index: u64,
     pub term: u64,
 }
 
-/// Which entries still stand at the end of the log.
+/// The set of entries that later entries have not overwritten.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Live {
     start: u64,
-    /// Where entries were replaced, and from which index on. Positions and indexes both ascend:
-    /// a cut followed by a deeper one says nothing more.
-    cuts: Vec<(Position, u64)>,
-    /// Where a snapshot came, and for which entries that had not been committed before. Both ascend.
-    passed: Vec<(Position, RangeInclusive<u64>)>,
+    /// The position and the first overwritten index of each truncation. Both ascend, because a
+    /// truncation supersedes earlier ones at the same or a higher index.
+    truncations: Vec<(Position, u64)>,
+    /// The position of each snapshot from a leader, and the uncommitted entries that it covered.
+    /// Both ascend.
+    covered: Vec<(Position, RangeInclusive<u64>)>,
 }
 
 impl Live {
-    pub(super) fn cut(&mut self, at: Position, index: u64) {
-        while self.cuts.pop_if(|(_, earlier)| *earlier >= index).is_some() {}
-        self.cuts.push((at, index));
+    pub(super) fn truncate(&mut self, at: Position, index: u64) {
+        while self.truncations.pop_if(|(_, earlier)| *earlier >= index).is_some() {}
+        self.truncations.push((at, index));
     }
 
-    /// Entries `first` to `last` were not committed when a snapshot came from a leader.
-    pub(super) fn pass(&mut self, at: Position, first: u64, last: u64) {
+    /// Records that a snapshot from a leader covered the uncommitted entries `first..=last`.
+    pub(super) fn cover(&mut self, at: Position, first: u64, last: u64) {
         if first <= last {
-            self.passed.push((at, first..=last));
+            self.covered.push((at, first..=last));
         }
     }
 
-    /// Whether an entry that stands was replaced, or made known to be the one that was committed, by a
-    /// snapshot from a leader: the log does not tell which.
+    /// Returns whether an entry was uncommitted when a snapshot from a leader covered its index.
+    /// The log does not show whether the snapshot includes that entry or a different one.
     pub fn is_passed(&self, at: Position, index: u64) -> bool {
-        let place = self.passed.partition_point(|(_, range)| *range.end() < index);
-        self.passed.get(place).is_some_and(|(cut, range)| at < *cut && range.contains(&index))
+        let slot = self.covered.partition_point(|(_, range)| *range.end() < index);
+        self.covered
+            .get(slot)
+            .is_some_and(|(position, range)| at < *position && range.contains(&index))
     }
 
-    /// Whether the entry written at `at` with that index is part of the final log.
+    /// Returns whether the entry with `index` that was written at `at` is live.
     pub fn contains(&self, at: Position, index: u64) -> bool {
-        let later = self.cuts.partition_point(|(cut, _)| *cut <= at);
-        index > self.start && self.cuts.get(later).is_none_or(|(_, from)| index < *from)
+        let later = self.truncations.partition_point(|(position, _)| *position <= at);
+        index > self.start && self.truncations.get(later).is_none_or(|(_, from)| index < *from)
     }
 }
 
-/// The log after a start, without its entries.
+/// A summary of the log after a starting snapshot. It does not hold the entries.
 #[derive(Debug, Default)]
 pub struct Summary {
     pub metadata: Option<Metadata>,
-    /// As it is written: a writer repeats it byte for byte.
+    /// The encoded metadata, which a writer must repeat exactly in each new segment.
     pub metadata_bytes: Option<Vec<u8>>,
-    /// The checksum after the last record, from which the next one goes on.
+    /// The running checksum after the last record.
     pub crc: u32,
-    /// The last one; zeros if there is none.
+    /// The last hard state, or the default if there is none.
     pub hard_state: HardState,
-    /// Entries that stand; their indexes follow the start's without a gap but for `absent`.
+    /// The number of live entries. Their indexes are consecutive after the start, except for
+    /// `absent`.
     pub entries: u64,
-    /// Indexes in place of which snapshots came from a leader: [`read_across`] alone goes on behind such.
+    /// The index ranges that are missing because a leader sent a snapshot instead. Only
+    /// [`read_across`] continues past such a range.
     pub absent: Vec<RangeInclusive<u64>>,
-    /// Of the last of those snapshots, and the entries that stand before it.
+    /// The index of the last snapshot from a leader, or 0.
     base: u64,
-    before: u64,
-    /// Entries that later ones replaced.
+    /// The number of live entries before that snapshot.
+    entries_before_base: u64,
+    /// The number of overwritten entries.
     pub overridden: u64,
-    /// The highest index that was replaced, or cut off with one that was; 0 if none.
+    /// The highest index of an overwritten entry, or 0.
     pub overridden_to: u64,
-    /// Of the last entry that stands.
+    /// The index of the last live entry.
     pub last_index: Option<u64>,
     pub live: Live,
-    /// Whether a snapshot record of the start's index and term was met.
+    /// Whether the log has a snapshot record that matches the start.
     pub found_start: bool,
-    /// What ended the log where a crash may have: see [`Break::ends_quietly`].
+    /// The break that ended the log, if a crash could have caused it. See [`Break::ends_quietly`].
     pub torn: Option<Break>,
-    /// Just past the last record.
+    /// The position just past the last record.
     pub end: Position,
-    /// The first frame, and one every `STRETCH` bytes or so.
+    /// Positions from which to reread the log: one at the start of each segment, and then about one
+    /// per 256 KiB.
     pub marks: Vec<Mark>,
 }
 
-/// How far apart marks are.
-const STRETCH: u64 = 256 * 1024;
+/// The minimum distance in bytes between two marks in a segment.
+const MARK_INTERVAL: u64 = 256 * 1024;
 
-/// A frame at which a second walk can begin.
+/// A frame from which the log can be reread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Mark {
     pub at: Position,
-    /// The last entry that stood in front of it; the start's where there was none.
+    /// The index of the last live entry when this frame was written, or the start's index.
     last: u64,
 }
 
-/// Why a log cannot be read from a start. Positions are those of the record in question.
+/// The reason that a log cannot be replayed. Each position is that of the offending record.
 #[derive(Debug)]
 pub enum ReadAllError {
     Break(Break),
-    /// An entry does not follow the one before.
+    /// An entry leaves a gap after the previous entry.
     Gap {
         at: Position,
         index: u64,
@@ -123,11 +133,11 @@ pub enum ReadAllError {
         start: Start,
         entries: u64,
     },
-    /// Another metadata record said otherwise.
+    /// A metadata record differs from an earlier one.
     Metadata {
         at: Position,
     },
-    /// A snapshot record of the start's index has another term.
+    /// The snapshot record at the start's index has a different term.
     SnapshotMismatch {
         at: Position,
         term: u64,
@@ -136,7 +146,7 @@ pub enum ReadAllError {
         at: Position,
         kind: i64,
     },
-    /// The record is sound, what it carries is not.
+    /// The record is intact, but its payload cannot be decoded.
     Payload {
         at: Position,
         kind: RecordKind,
@@ -145,7 +155,7 @@ pub enum ReadAllError {
 }
 
 impl ReadAllError {
-    /// Of the record in question.
+    /// Returns the position of the offending record.
     pub fn position(&self) -> Position {
         match self {
             Self::Break(stop) => stop.at,
@@ -158,118 +168,126 @@ impl ReadAllError {
     }
 }
 
-/// Reads the log through, as a reader starting at `start` would.
+/// Reads the whole log, as a server would that starts from the snapshot `start`.
 pub fn read_all(wal: &Wal, start: Start) -> Result<Summary, ReadAllError> {
     read(wal, start, None)
 }
 
-/// The same of all that stands after an index, whatever term a snapshot record of it has. Unlike a
-/// server that starts there, it goes on behind a snapshot that a leader sent in place of entries.
+/// Reads the log after `index`, and ignores the term of the snapshot record at that index.
+///
+/// Unlike [`read_all`], this continues past a gap that a snapshot from a leader explains.
 pub fn read_across(wal: &Wal, index: u64) -> Result<Summary, ReadAllError> {
-    read(wal, Start { index, term: 0 }, Some(Received::default()))
+    read(wal, Start { index, term: 0 }, Some(LeaderSnapshot::default()))
 }
 
-fn read(wal: &Wal, start: Start, mut received: Option<Received>) -> Result<Summary, ReadAllError> {
-    // A gap that a snapshot record explains if a hard state commits it yet, and its index.
-    let mut unproved: Option<(ReadAllError, u64)> = None;
-    let mut found =
+fn read(
+    wal: &Wal,
+    start: Start,
+    mut leader_snapshot: Option<LeaderSnapshot>,
+) -> Result<Summary, ReadAllError> {
+    // A gap after a snapshot record, and the snapshot's index. The gap is an error unless a later
+    // hard state commits that index.
+    let mut unconfirmed: Option<(ReadAllError, u64)> = None;
+    let mut summary =
         Summary { live: Live { start: start.index, ..Live::default() }, ..Summary::default() };
     let mut cursor = Cursor::new(wal);
     loop {
         let position = cursor.position();
         let located = match cursor.next() {
             None => {
-                found.end = position;
+                summary.end = position;
                 break;
             }
             Some(Err(stop)) if stop.ends_quietly() => {
-                found.end = stop.at;
-                found.torn = Some(stop);
+                summary.end = stop.at;
+                summary.torn = Some(stop);
                 break;
             }
             Some(Err(stop)) => return Err(ReadAllError::Break(stop)),
             Some(Ok(located)) => located,
         };
         let (at, record) = (located.at, located.record);
-        found.crc = record.crc;
-        found.mark(at);
+        summary.crc = record.crc;
+        summary.mark(at);
         let payload = |bad| ReadAllError::Payload { at, kind: record.kind, bad };
         match record.kind {
             RecordKind::Crc => {}
-            RecordKind::Metadata => match (&found.metadata_bytes, record.data) {
+            RecordKind::Metadata => match (&summary.metadata_bytes, record.data) {
                 (Some(first), data) if first != data.unwrap_or_default() => {
                     return Err(ReadAllError::Metadata { at });
                 }
                 (None, Some(data)) => {
-                    found.metadata = Some(Metadata::decode(data).map_err(payload)?);
-                    found.metadata_bytes = Some(data.to_vec());
+                    summary.metadata = Some(Metadata::decode(data).map_err(payload)?);
+                    summary.metadata_bytes = Some(data.to_vec());
                 }
                 _ => {}
             },
             RecordKind::State => {
                 let state = payload::hard_state(record.data()).map_err(payload)?;
-                let (last, commit) = (found.last(), state.commit());
-                if let Some(from) = received.as_mut().and_then(|it| it.state(last, commit)) {
-                    found.go_on(at, from.index);
+                let (last, commit) = (summary.last(), state.commit());
+                if let Some(from) = leader_snapshot.as_mut().and_then(|it| it.state(last, commit)) {
+                    summary.continue_from(at, from.index);
                 }
-                unproved = unproved.filter(|(_, index)| *index > commit);
-                found.hard_state = state;
+                unconfirmed = unconfirmed.filter(|(_, index)| *index > commit);
+                summary.hard_state = state;
             }
             RecordKind::Snapshot => {
                 let snapshot = SnapshotRecord::decode(record.data()).map_err(payload)?;
                 if snapshot.index == start.index {
-                    if received.is_none() && snapshot.term != start.term {
+                    if leader_snapshot.is_none() && snapshot.term != start.term {
                         return Err(ReadAllError::SnapshotMismatch { at, term: snapshot.term });
                     }
-                    found.found_start = true;
+                    summary.found_start = true;
                 }
-                if let Some(received) = &mut received {
-                    received.snapshot(found.last(), &snapshot);
+                if let Some(leader_snapshot) = &mut leader_snapshot {
+                    leader_snapshot.snapshot(summary.last(), &snapshot);
                 }
             }
             RecordKind::Entry => {
                 let entry = Entry::decode(record.data()).map_err(payload)?;
-                if let Err(gap) = found.entry(at, &entry, start) {
-                    let last = found.last();
-                    let Some(from) = received.as_mut().and_then(|it| it.entry(last, entry.index))
+                if let Err(gap) = summary.entry(at, &entry, start) {
+                    let last = summary.last();
+                    let Some(from) =
+                        leader_snapshot.as_mut().and_then(|it| it.entry(last, entry.index))
                     else {
                         return Err(gap);
                     };
-                    found.go_on(at, from.index);
-                    unproved.get_or_insert((gap, from.index));
-                    found.entry(at, &entry, start)?;
+                    summary.continue_from(at, from.index);
+                    unconfirmed.get_or_insert((gap, from.index));
+                    summary.entry(at, &entry, start)?;
                 }
             }
             RecordKind::Unknown(kind) => return Err(ReadAllError::UnknownType { at, kind }),
         }
     }
-    match unproved {
+    match unconfirmed {
         Some((gap, _)) => Err(gap),
-        None => Ok(found),
+        None => Ok(summary),
     }
 }
 
 impl Summary {
-    /// The index behind which no entry is missing: the start's, or that of a snapshot from a leader.
+    /// Returns the index after which no entry is missing. This is the index of the start, or of the
+    /// last snapshot from a leader.
     pub fn base(&self) -> u64 {
         self.base.max(self.live.start)
     }
 
-    /// Of the last entry that stands, or of what it would follow.
+    /// Returns the index of the last live entry, or the base if no entry follows it.
     fn last(&self) -> u64 {
-        self.base() + (self.entries - self.before)
+        self.base() + (self.entries - self.entries_before_base)
     }
 
-    /// Goes on from a snapshot that came in place of entries.
-    fn go_on(&mut self, at: Position, index: u64) {
+    /// Continues the log from a snapshot that was received from a leader.
+    fn continue_from(&mut self, at: Position, index: u64) {
         let last = self.last();
-        self.live.pass(at, self.hard_state.commit().max(self.base()).saturating_add(1), last);
+        self.live.cover(at, self.hard_state.commit().max(self.base()).saturating_add(1), last);
         self.absent.push(last + 1..=index);
-        (self.base, self.before) = (index, self.entries);
+        (self.base, self.entries_before_base) = (index, self.entries);
     }
 
-    /// Shows the entries that stand, in order, without checking them again: this is what
-    /// [`read_all`] has read.
+    /// Visits the live entries in order. `wal` must be the log that produced this summary, because
+    /// checksums are not verified again.
     pub fn each_entry<E>(
         &self,
         wal: &Wal,
@@ -278,7 +296,7 @@ impl Summary {
         self.each_entry_above(wal, 0, visit)
     }
 
-    /// The same of those above an index alone: the log in front of them is not read.
+    /// Visits the live entries above `index`, and skips most of the log before them.
     pub fn each_entry_above<E>(
         &self,
         wal: &Wal,
@@ -288,7 +306,7 @@ impl Summary {
         let Some(mark) = self.mark_below(index) else { return Ok(()) };
         let mut cursor = Cursor::unchecked(wal, mark.at);
         while let Some(Ok(located)) = cursor.next() {
-            // Behind it may stand what only its checksum tells from an entry.
+            // A torn record after the end could decode as an entry, since checksums are skipped.
             if located.at >= self.end {
                 break;
             }
@@ -305,60 +323,65 @@ impl Summary {
 
     fn mark(&mut self, at: Position) {
         let far = |Mark { at: last, .. }: &Mark| {
-            last.segment != at.segment || at.offset - last.offset >= STRETCH
+            last.segment != at.segment || at.offset - last.offset >= MARK_INTERVAL
         };
         if self.marks.last().is_none_or(far) {
             self.marks.push(Mark { at, last: self.last() });
         }
     }
 
-    /// The last mark in front of all entries above `index` that stand: any above it that stood there
-    /// have been replaced by the time the log has come back to `index` or below.
+    /// Returns the last mark that precedes every live entry above `index`.
+    ///
+    /// If the log ended at or below `index` at a mark, all higher entries before that mark had been
+    /// overwritten.
     fn mark_below(&self, index: u64) -> Option<&Mark> {
         self.marks.iter().rfind(|mark| mark.last <= index).or(self.marks.first())
     }
 
     fn entry(&mut self, at: Position, entry: &Entry<'_>, start: Start) -> Result<(), ReadAllError> {
         let (index, term) = (entry.index, entry.term);
-        let (base, entries) = (self.base(), self.entries - self.before);
-        let Some(place) = index.checked_sub(base).and_then(|above| above.checked_sub(1)) else {
+        let (base, entries) = (self.base(), self.entries - self.entries_before_base);
+        let Some(slot) = index.checked_sub(base).and_then(|above| above.checked_sub(1)) else {
             return Ok(());
         };
-        if place > entries {
+        if slot > entries {
             let start = Start { index: base, ..start };
             return Err(ReadAllError::Gap { at, index, term, start, entries });
         }
-        if place < entries {
-            self.overridden += entries - place;
+        if slot < entries {
+            self.overridden += entries - slot;
             self.overridden_to = self.overridden_to.max(base + entries);
-            self.live.cut(at, index);
+            self.live.truncate(at, index);
         }
-        self.entries = self.before + place + 1;
+        self.entries = self.entries_before_base + slot + 1;
         self.last_index = Some(index);
         Ok(())
     }
 }
 
-/// Who wrote a log: what the first metadata record says whose checksum is right, wherever it stands.
-/// Each segment has one near its head, so that damage behind it hides it from nobody.
+/// Returns the member and cluster ID from the first metadata record with a valid checksum.
+///
+/// Every segment starts with such a record, so this works on most damaged logs.
 pub fn first_metadata(wal: &Wal) -> Option<Metadata> {
     let mut cursor = Cursor::new(wal);
     while let Some(event) = cursor.next() {
         if let Ok(located) = event
             && located.checked
             && located.record.kind == RecordKind::Metadata
-            && let Ok(found) = Metadata::decode(located.record.data())
+            && let Ok(summary) = Metadata::decode(located.record.data())
         {
-            return Some(found);
+            return Some(summary);
         }
     }
     None
 }
 
-/// The snapshot records a server may start from: those not above the commit index of the last
-/// hard state, in the order written. All of a log's segments have to be there.
+/// Returns the snapshot records that a server may start from, in the order written.
+///
+/// These are the records at or below the last commit index. `wal` must contain all of the log's
+/// segments.
 pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
-    let (mut found, mut commit) = (Vec::new(), 0);
+    let (mut summary, mut commit) = (Vec::new(), 0);
     let mut cursor = Cursor::new(wal);
     while let Some(event) = cursor.next() {
         let located = match event {
@@ -370,7 +393,7 @@ pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
         let payload = |bad| ReadAllError::Payload { at, kind: record.kind, bad };
         match record.kind {
             RecordKind::Snapshot => {
-                found.push(SnapshotRecord::decode(record.data()).map_err(payload)?);
+                summary.push(SnapshotRecord::decode(record.data()).map_err(payload)?);
             }
             RecordKind::State => {
                 commit = payload::hard_state(record.data()).map_err(payload)?.commit();
@@ -378,15 +401,16 @@ pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
             _ => {}
         }
     }
-    found.retain(|snapshot| snapshot.index <= commit);
-    Ok(found)
+    summary.retain(|snapshot| snapshot.index <= commit);
+    Ok(summary)
 }
 
 impl ReadAllError {
-    /// Where, and a sentence about it; `start` is what was read from.
-    pub fn words(&self, start: Start) -> (Position, String) {
+    /// Returns the error's position and message. `start` is the snapshot that the read started
+    /// from.
+    pub fn message(&self, start: Start) -> (Position, String) {
         match self {
-            Self::Break(stop) => (stop.at, stop.words()),
+            Self::Break(stop) => (stop.at, stop.message()),
             Self::Gap { at, index, entries, start, .. } => {
                 (*at, format!("expected entry {}, found entry {index}", start.index + entries + 1))
             }
@@ -405,16 +429,26 @@ impl ReadAllError {
             }
         }
     }
+
+    #[doc(hidden)]
+    pub fn words(&self, start: Start) -> (Position, String) {
+        self.message(start)
+    }
 }
 
 impl Break {
-    /// A sentence about it, without its place.
+    /// Returns the error message, without the position.
+    pub fn message(&self) -> String {
+        describe(&self.kind)
+    }
+
+    #[doc(hidden)]
     pub fn words(&self) -> String {
         describe(&self.kind)
     }
 }
 
-/// A sentence about a break, without its place.
+/// Returns the error message for a break, without its position.
 pub fn describe(kind: &BreakKind) -> String {
     match kind {
         BreakKind::CutLength { left } => {
@@ -451,78 +485,81 @@ mod tests {
     }
 
     #[test]
-    fn cuts_tell_which_entries_stand() {
-        // The drawing above, one byte a record.
+    fn overwritten_entries_are_not_live() {
+        // This is the example in the module docs, with one byte per record.
         let written = [1, 2, 3, 4, 5, 6, 4, 5, 5];
-        let mut found = Summary::default();
-        for (place, index) in written.into_iter().enumerate() {
+        let mut summary = Summary::default();
+        for (slot, index) in written.into_iter().enumerate() {
             let entry = Entry { kind: 0.into(), term: 1, index, data: None };
-            found.entry(at(place as u64), &entry, Start::default()).unwrap();
+            summary.entry(at(slot as u64), &entry, Start::default()).unwrap();
         }
-        let stands: Vec<bool> = written
+        let live: Vec<bool> = written
             .into_iter()
             .enumerate()
-            .map(|(place, index)| found.live.contains(at(place as u64), index))
+            .map(|(slot, index)| summary.live.contains(at(slot as u64), index))
             .collect();
-        assert_eq!(stands, [true, true, true, false, false, false, true, false, true]);
-        assert_eq!((found.entries, found.overridden, found.last_index), (5, 4, Some(5)));
+        assert_eq!(live, [true, true, true, false, false, false, true, false, true]);
+        assert_eq!((summary.entries, summary.overridden, summary.last_index), (5, 4, Some(5)));
     }
 
     #[test]
-    fn a_gap_is_refused_and_what_the_start_covers_is_passed_by() {
+    fn gap_is_rejected_and_entries_up_to_the_start_are_skipped() {
         let start = Start { index: 10, term: 2 };
-        let mut found =
+        let mut summary =
             Summary { live: Live { start: 10, ..Live::default() }, ..Summary::default() };
         let entry = |index| Entry { kind: 0.into(), term: 2, index, data: None };
-        found.entry(at(0), &entry(10), start).unwrap();
-        assert_eq!(found.entries, 0);
-        assert!(!found.live.contains(at(0), 10));
-        let gap = found.entry(at(1), &entry(12), start).unwrap_err();
+        summary.entry(at(0), &entry(10), start).unwrap();
+        assert_eq!(summary.entries, 0);
+        assert!(!summary.live.contains(at(0), 10));
+        let gap = summary.entry(at(1), &entry(12), start).unwrap_err();
         assert!(matches!(gap, ReadAllError::Gap { index: 12, entries: 0, .. }));
     }
 
     #[test]
-    fn a_walk_begins_close_in_front_of_what_is_wanted() {
-        let mut found = Summary::default();
+    fn mark_below_returns_the_nearest_earlier_mark() {
+        let mut summary = Summary::default();
         for index in 1..=1000 {
-            let at = at(index * STRETCH / 10);
-            found.mark(at);
+            let at = at(index * MARK_INTERVAL / 10);
+            summary.mark(at);
             let entry = Entry { kind: 0.into(), term: 1, index, data: None };
-            found.entry(at, &entry, Start::default()).unwrap();
+            summary.entry(at, &entry, Start::default()).unwrap();
         }
-        assert_eq!(found.marks.len(), 100);
+        assert_eq!(summary.marks.len(), 100);
         for index in 0..1000 {
-            let mark = found.mark_below(index).unwrap();
-            assert_eq!((mark.last, mark.at), (index / 10 * 10, at((mark.last + 1) * STRETCH / 10)));
+            let mark = summary.mark_below(index).unwrap();
+            assert_eq!(
+                (mark.last, mark.at),
+                (index / 10 * 10, at((mark.last + 1) * MARK_INTERVAL / 10))
+            );
         }
     }
 
     proptest::proptest! {
-        /// Cuts say the same as the list that etcd builds.
+        /// Compares `Live` with the list of entries that etcd builds.
         #[test]
-        fn live_agrees_with_the_list(steps in proptest::collection::vec(0..6_u64, 0..60)) {
-            let (mut list, mut found, mut written) = (Vec::new(), Summary::default(), Vec::new());
-            let at = |place: usize| at(place as u64 * STRETCH);
-            for (place, back) in steps.into_iter().enumerate() {
+        fn live_set_matches_a_list_of_entries(steps in proptest::collection::vec(0..6_u64, 0..60)) {
+            let (mut list, mut summary, mut written) = (Vec::new(), Summary::default(), Vec::new());
+            let at = |slot: usize| at(slot as u64 * MARK_INTERVAL);
+            for (slot, back) in steps.into_iter().enumerate() {
                 let index = (list.len() as u64 + 1).saturating_sub(back).max(1);
                 let entry = Entry { kind: 0.into(), term: 1, index, data: None };
-                found.mark(at(place));
-                found.entry(at(place), &entry, Start::default()).unwrap();
+                summary.mark(at(slot));
+                summary.entry(at(slot), &entry, Start::default()).unwrap();
                 list.truncate(usize::try_from(index).unwrap() - 1);
-                list.push(place);
+                list.push(slot);
                 written.push(index);
             }
-            let stands: Vec<usize> = written.iter().enumerate()
-                .filter(|(place, index)| found.live.contains(at(*place), **index))
-                .map(|(place, _)| place)
+            let live: Vec<usize> = written.iter().enumerate()
+                .filter(|(slot, index)| summary.live.contains(at(*slot), **index))
+                .map(|(slot, _)| slot)
                 .collect();
-            proptest::prop_assert_eq!(&stands, &list);
-            for (index, place) in list.iter().enumerate() {
-                let mark = found.mark_below(index as u64).unwrap();
-                proptest::prop_assert!(mark.at <= at(*place), "{} hides {}", mark.last, index + 1);
+            proptest::prop_assert_eq!(&live, &list);
+            for (index, slot) in list.iter().enumerate() {
+                let mark = summary.mark_below(index as u64).unwrap();
+                proptest::prop_assert!(mark.at <= at(*slot), "{} hides {}", mark.last, index + 1);
             }
-            proptest::prop_assert_eq!(found.entries, list.len() as u64);
-            proptest::prop_assert_eq!(found.overridden, (written.len() - list.len()) as u64);
+            proptest::prop_assert_eq!(summary.entries, list.len() as u64);
+            proptest::prop_assert_eq!(summary.overridden, (written.len() - list.len()) as u64);
         }
     }
 }

@@ -15,9 +15,8 @@
 //! To read a log, open it with [`Wal::open`]. [`Cursor`] walks its records, [`read_all`] works out
 //! what a server would replay, and [`check`] lists all damage.
 //!
-//! To write a log, call [`create`], or [`open`], which also repairs a torn tail. Both provide a
-//! [`Writer`]. It combines an [`Encoder`], which produces bytes, and an [`Appender`], which stores
-//! them. `docs/formats/wal.md` describes the format.
+//! `docs/formats/wal.md` describes the format. The writer (`create`, `open` and `Writer`) is
+//! internal to etcdkit, and is hidden from this documentation.
 
 #![cfg_attr(
     not(test),
@@ -34,27 +33,43 @@ mod segment;
 mod tail;
 
 mod encode;
+mod leader_snapshot;
 mod open;
 mod order;
 mod prepare;
-mod received;
 mod repair;
 mod writer;
 
-pub use check::{Change, Fault, Finding, Report, Severity, Unserved, check};
+pub use check::{Change, Fault, Finding, Report, Severity, UnsupportedRequest, check};
 pub use cursor::{Break, BreakKind, Cursor, Event, Located, Position};
-pub use encode::{Batch, Encoder, Refusal};
 pub use frame::{Record, RecordKind};
 pub use log::{
     Live, ReadAllError, Start, Summary, describe, first_metadata, read_across, read_all,
     valid_snapshots,
 };
-pub use open::{OpenError, Opened, look, look_at_all, look_from, open};
+pub use open::{OpenError, open_all_read_only, open_read_only_from, open_read_only_if_exists};
 pub use payload::{
     ConfChange, ConfChangeType, Entry, EntryKind, Metadata, SnapshotRecord, hard_state,
 };
-pub use prepare::Ahead;
 pub(crate) use request::{Payload, PayloadError};
-pub use segment::{Access, Error, Listing, Segment, SegmentName, Wal, begins, is_named_segment};
+pub use segment::{
+    Access, Error, Listing, Segment, SegmentName, Wal, has_segment_header, is_named_segment,
+};
 pub(crate) use tail::corrupt_tail;
-pub use writer::{Appender, Options, WriteError, Writer, create, unfinished};
+
+#[doc(hidden)]
+pub use self::{
+    encode::{Batch, EncodeError, Encoder},
+    open::{Opened, open},
+    prepare::Preallocation,
+    writer::{Appender, Options, WriteError, Writer, create, temporary_path},
+};
+
+// Released names that must keep compiling.
+#[doc(hidden)]
+pub use self::{
+    EncodeError as Refusal, Preallocation as Ahead, UnsupportedRequest as Unserved,
+    has_segment_header as begins, open_all_read_only as look_at_all,
+    open_read_only_from as look_from, open_read_only_if_exists as look,
+    temporary_path as unfinished,
+};

@@ -16,23 +16,23 @@ use crate::disk::{self, Handle, Lock, Open, Storage, Window};
 use super::cursor::Position;
 use super::encode::Encoder;
 use super::log::{Start, Summary, read_all};
-use super::repair::{pieces, repair};
+use super::repair::{for_each_chunk, repair};
 use super::segment::{self, Listing, Segment, SegmentName, Wal};
 use super::tail::corrupt_tail;
-use super::writer::{ABOVE, Appender, Options, Writer};
+use super::writer::{Appender, Options, SYNCED_ANCESTORS, Writer};
 
-/// Why a log cannot be opened for writing.
+/// The reason that a log cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
     #[error(transparent)]
     Disk(#[from] disk::Error),
-    /// Which segments there are does not make a log.
+    /// Segments are missing or cannot be listed.
     #[error(transparent)]
     Segments(#[from] segment::Error),
-    /// What they hold does not.
+    /// A segment's content is invalid.
     #[error("{}: byte {offset}: {problem}", file.display())]
     Unreadable { file: PathBuf, offset: u64, problem: String },
-    /// What has been applied was in the log: it is damaged where it seems to end.
+    /// The log ends before `least`, the last entry that the database has applied.
     #[error(
         "{}: byte {offset}: the log ends here, at entry {last}, but the database has applied entry \
          {least}. The WAL is damaged, incomplete or from another member. Nothing was changed. Run \
@@ -42,23 +42,24 @@ pub enum OpenError {
     Short { file: PathBuf, offset: u64, last: u64, least: u64 },
 }
 
-/// A log, open for writing.
+/// A log that was opened for writing.
 #[derive(Debug)]
 pub struct Opened {
     pub writer: Writer,
-    /// What the log said from the start on.
+    /// The result of reading the log from the starting snapshot.
     pub summary: Summary,
-    /// The segments as they were read, for its entries: walk them with a cursor and ask
-    /// `summary.live` which ones stand. What is appended from now on is not seen. It holds the
-    /// segments' locks with the writer, so it goes when it has been read.
+    /// The segments at the time of opening, for replay. Later appends are not visible.
+    ///
+    /// Drop this after the replay. It shares the segments' locks with the writer, and would prevent
+    /// a purge.
     pub wal: Wal,
-    /// The copy of a segment that was repaired.
+    /// The path of the backup copy, if a torn segment was repaired.
     pub repaired: Option<PathBuf>,
 }
 
-type Held = Vec<(SegmentName, Arc<dyn Handle>)>;
+type OpenSegments = Vec<(SegmentName, Arc<dyn Handle>)>;
 
-/// The names in a folder, through a storage.
+/// Lists a WAL directory through `storage`.
 fn listing(storage: &dyn Storage, folder: &Path) -> Result<Listing, disk::Error> {
     let (mut segments, mut ignored) = (Vec::new(), Vec::new());
     for entry in storage.list(folder)? {
@@ -71,17 +72,20 @@ fn listing(storage: &dyn Storage, folder: &Path) -> Result<Listing, disk::Error>
     Ok(Listing { folder: folder.to_owned(), segments, ignored })
 }
 
-/// The files as a reader takes them, each of the length it has now.
-fn images(held: &Held) -> Result<Wal, disk::Error> {
+/// Returns a read-only view of the segments at their current lengths.
+fn images(files: &OpenSegments) -> Result<Wal, disk::Error> {
     let image = |(name, file): &(SegmentName, Arc<dyn Handle>)| {
         let window: Arc<dyn Window> = file.window(file.length()?)?;
         Ok(Segment::new(*name, Box::new(window)))
     };
-    Ok(Wal::new(held.iter().map(image).collect::<Result<_, disk::Error>>()?))
+    Ok(Wal::new(files.iter().map(image).collect::<Result<_, disk::Error>>()?))
 }
 
-/// All segments of the log in `folder`, to read; none if there is none. Nothing is locked or changed.
-pub fn look(storage: &dyn Storage, folder: &Path) -> Result<Option<Wal>, OpenError> {
+/// Opens all segments in `folder` for reading, without locks. Returns `None` if there is no log.
+pub fn open_read_only_if_exists(
+    storage: &dyn Storage,
+    folder: &Path,
+) -> Result<Option<Wal>, OpenError> {
     if storage.kind(folder)? != Some(true) {
         return Ok(None);
     }
@@ -89,13 +93,17 @@ pub fn look(storage: &dyn Storage, folder: &Path) -> Result<Option<Wal>, OpenErr
     if listing.segments.is_empty() { Ok(None) } else { Ok(Some(read_only(storage, &listing)?)) }
 }
 
-/// The same where there has to be a log, with no segment missing in between.
-pub fn look_at_all(storage: &dyn Storage, folder: &Path) -> Result<Wal, segment::Error> {
+/// Opens all segments for reading. Fails if there is no log, or if a segment is missing.
+pub fn open_all_read_only(storage: &dyn Storage, folder: &Path) -> Result<Wal, segment::Error> {
     segments_from(storage, folder, None)
 }
 
-/// The segments that a reader needs which starts after `index`, by their names.
-pub fn look_from(storage: &dyn Storage, folder: &Path, index: u64) -> Result<Wal, segment::Error> {
+/// Opens the segments that a replay after `index` needs, according to their names.
+pub fn open_read_only_from(
+    storage: &dyn Storage,
+    folder: &Path,
+    index: u64,
+) -> Result<Wal, segment::Error> {
     segments_from(storage, folder, Some(index))
 }
 
@@ -117,15 +125,17 @@ fn segments_from(
 }
 
 fn read_only(storage: &dyn Storage, listing: &Listing) -> Result<Wal, disk::Error> {
-    let mut held = Held::new();
+    let mut files = OpenSegments::new();
     for (name, path) in &listing.segments {
-        held.push((*name, storage.open(path, Open::Read)?));
+        files.push((*name, storage.open(path, Open::Read)?));
     }
-    images(&held)
+    images(&files)
 }
 
-/// Opens the log in `folder` to read it from `start` on and to write it from its end on. Its entries
-/// reach `least` at least, the last one that the database holds, or nothing is changed.
+/// Opens the log in `folder` for a replay from `start`, and for appending.
+///
+/// `least` is the last entry that the database has applied. If the log ends before it, this fails
+/// and changes nothing.
 pub fn open(
     storage: &Arc<dyn Storage>,
     folder: &Path,
@@ -135,25 +145,25 @@ pub fn open(
 ) -> Result<Opened, OpenError> {
     let listing = listing(&**storage, folder)?;
     let part = listing.select(start.index)?;
-    let mut held = Held::new();
+    let mut files = OpenSegments::new();
     for (name, path) in listing.segments.get(part).unwrap_or_default() {
         let file = storage.open(path, Open::Write)?;
         if !file.try_lock(Lock::Segment)? {
             return Err(disk::Error::Locked { file: path.clone() }.into());
         }
-        held.push((*name, file));
+        files.push((*name, file));
     }
-    let Some((name, last)) = held.last().cloned() else {
+    let Some((name, last)) = files.last().cloned() else {
         return Err(segment::Error::NoSegment { folder: folder.to_owned() }.into());
     };
     let length = last.length()?;
 
-    let wal = images(&held)?;
+    let wal = images(&files)?;
     let mut summary = read(&wal, start)?;
-    let in_last = |at: Position| at.segment + 1 == held.len();
-    // A tear anywhere but in the last segment is damage: what follows it was acknowledged.
+    let in_last = |at: Position| at.segment + 1 == files.len();
+    // A crash can only tear the last segment. Elsewhere, acknowledged records follow the damage.
     if let Some(torn) = summary.torn.as_ref().filter(|torn| !in_last(torn.at)) {
-        return Err(unreadable(&wal, torn.at, torn.words()));
+        return Err(unreadable(&wal, torn.at, torn.message()));
     }
     let last_index = |summary: &Summary| summary.last_index.unwrap_or(0).max(start.index);
     if last_index(&summary) < least {
@@ -163,12 +173,12 @@ pub fn open(
     }
     let mut end = if in_last(summary.end) { summary.end.offset } else { 0 };
     if end == 0 && summary.metadata_bytes.is_none() {
-        let at = Position { segment: held.len() - 1, offset: 0 };
+        let at = Position { segment: files.len() - 1, offset: 0 };
         return Err(unreadable(&wal, at, "the segment has no header".to_owned()));
     }
     let mut repaired = None;
-    // A write that a crash cut short may have left bytes behind a length field of 0, too. Or they
-    // are what somebody will want back.
+    // An interrupted write can also leave data after a zero length field. The repair saves a copy
+    // of that data before removing it.
     if summary.torn.is_some() || !is_zero(&*last, end, length)? {
         if let Some(finding) = corrupt_tail(&images(&vec![(name, last.clone())])?) {
             let problem = format!(
@@ -180,9 +190,9 @@ pub fn open(
             return Err(OpenError::Unreadable { file, offset, problem });
         }
         repaired = Some(repair(&**storage, &last, end)?);
-        summary = read(&images(&held)?, start)?;
+        summary = read(&images(&files)?, start)?;
         if let Some(torn) = &summary.torn {
-            return Err(unreadable(&wal, torn.at, torn.words()));
+            return Err(unreadable(&wal, torn.at, torn.message()));
         }
     }
     let mut encoder = Encoder {
@@ -197,25 +207,26 @@ pub fn open(
         offset: 0,
     };
     if end == 0 {
-        // Unlike etcd, which goes on without it: once older segments are purged, nobody can read it.
-        let mut head = Vec::new();
-        encoder.head(&mut head);
-        last.write_at(&head, 0)?;
-        end = head.len() as u64;
+        // Restore the missing header. etcd continues without it, which makes the log unreadable
+        // once the older segments are purged.
+        let mut header = Vec::new();
+        encoder.encode_header(&mut header);
+        last.write_at(&header, 0)?;
+        end = header.len() as u64;
     }
     encoder.offset = end;
-    settle(&*last, end, length.max(options.segment_bytes))?;
-    // Names may be as little durable: of the segments, and of a folder just created.
+    rewrite_and_sync(&*last, end, length.max(options.segment_bytes))?;
+    // The directory entries of the segments, and of a new directory, may also be unsynced.
     storage.sync_dir(folder)?;
-    storage.sync_above(folder, ABOVE)?;
+    storage.sync_above(folder, SYNCED_ANCESTORS)?;
     for path in &listing.ignored {
         if matches!(path.file_name().and_then(|name| name.to_str()), Some("0.tmp" | "1.tmp")) {
             storage.remove_all(path)?;
         }
     }
 
-    let wal = images(&held)?;
-    let appender = Appender::new(storage.clone(), folder, held, end, options)?;
+    let wal = images(&files)?;
+    let appender = Appender::new(storage.clone(), folder, files, end, options)?;
     Ok(Opened { writer: Writer::new(encoder, appender), summary, wal, repaired })
 }
 
@@ -225,25 +236,25 @@ fn unreadable(wal: &Wal, at: Position, problem: String) -> OpenError {
 
 fn read(wal: &Wal, start: Start) -> Result<Summary, OpenError> {
     read_all(wal, start).map_err(|error| {
-        let (at, problem) = error.words(start);
+        let (at, problem) = error.message(start);
         unreadable(wal, at, problem)
     })
 }
 
 fn is_zero(file: &dyn Handle, from: u64, to: u64) -> Result<bool, disk::Error> {
     let mut zero = true;
-    pieces(file, from, to, |piece, _| {
-        zero &= piece.iter().all(|byte| *byte == 0);
+    for_each_chunk(file, from, to, |chunk, _| {
+        zero &= chunk.iter().all(|byte| *byte == 0);
         Ok(())
     })?;
     Ok(zero)
 }
 
-/// Makes the last segment on the disk what reading shows of it up to `end`; zeros follow.
-fn settle(last: &dyn Handle, end: u64, length: u64) -> Result<(), disk::Error> {
-    pieces(last, 0, end, |piece, at| last.write_at(piece, at))?;
+/// Rewrites the first `end` bytes of the last segment, preallocates the rest, and syncs the file.
+fn rewrite_and_sync(last: &dyn Handle, end: u64, length: u64) -> Result<(), disk::Error> {
+    for_each_chunk(last, 0, end, |chunk, at| last.write_at(chunk, at))?;
     match last.allocate(length) {
-        // Space claimed ahead makes appending faster; without it the file just grows.
+        // Preallocation only makes appends faster, so a full disk is not an error here.
         Err(disk::Error::Failed { source, .. })
             if source.kind() == std::io::ErrorKind::StorageFull => {}
         outcome => outcome?,

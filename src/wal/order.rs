@@ -2,8 +2,8 @@
 //! per term.
 //!
 //! ```text
-//!  entries    7/2  8/2  9/3  8/4  9/4        index/term: 8/4 replaces 8/2 and what follows it
-//!  runs       from 7: 2   from 8: 4          the term of every entry that stands, in a few numbers
+//!  entries    7/2  8/2  9/3  8/4  9/4        index/term: 8/4 overwrites 8/2 and later entries
+//!  runs       from 7: 2   from 8: 4          the terms of the live entries, run-length encoded
 //! ```
 //!
 //! etcd does not check these at startup. A member that breaks them contradicts what it told its
@@ -15,26 +15,26 @@ use super::check::Fault;
 use super::log::Start;
 use super::payload::{Entry, SnapshotRecord};
 
-/// What has been seen so far.
+/// The terms and the hard state seen so far.
 #[derive(Debug, Default)]
 pub(super) struct Order {
-    /// Of entries that stand: from which index on, which term.
+    /// The first index and the term of each run of live entries.
     runs: Vec<(u64, u64)>,
-    /// The first and the last of them.
+    /// The indexes of the first and last live entry.
     bounds: Option<(u64, u64)>,
     state: Option<HardState>,
 }
 
 impl Order {
-    /// Takes the next entry; `follows`: nothing is known to be missing before it.
+    /// Checks the next entry. `follows` is false if records may have been lost before it.
     pub(super) fn entry(&mut self, entry: &Entry<'_>, follows: bool) -> Option<Fault> {
         let (index, term) = (entry.index, entry.term);
-        let mut wrong = None;
+        let mut fault = None;
         match self.bounds {
             Some((first, last)) if last.checked_add(1) == Some(index) => {
                 let before = self.term_of(last).unwrap_or(0);
                 if term < before && follows {
-                    wrong = Some(Fault::EntryTerm { entry: index, term, before });
+                    fault = Some(Fault::EntryTerm { entry: index, term, before });
                 }
                 self.bounds = Some((first, index));
             }
@@ -44,7 +44,7 @@ impl Order {
                 }
                 self.bounds = Some((first, index));
             }
-            // The first one, or behind a gap.
+            // This is the first entry, or it follows a gap.
             _ => {
                 self.runs.clear();
                 self.bounds = Some((index, index));
@@ -53,22 +53,22 @@ impl Order {
         if self.runs.last().is_none_or(|(_, last)| *last != term) {
             self.runs.push((index, term));
         }
-        wrong
+        fault
     }
 
-    /// After an entry that cannot be believed: what follows is judged anew.
-    pub(super) fn lose(&mut self) {
+    /// Forgets the earlier entries. Call this after an entry that cannot be trusted.
+    pub(super) fn reset(&mut self) {
         self.runs.clear();
         self.bounds = None;
     }
 
-    /// From a snapshot that came in place of entries.
-    pub(super) fn go_on(&mut self, start: Start) {
+    /// Continues from a snapshot that was received from a leader.
+    pub(super) fn continue_from(&mut self, start: Start) {
         self.runs = vec![(start.index, start.term)];
         self.bounds = Some((start.index, start.index));
     }
 
-    /// The term of an entry that stands.
+    /// Returns the term of a live entry.
     fn term_of(&self, index: u64) -> Option<u64> {
         let (first, last) = self.bounds?;
         let run = self.runs.partition_point(|(from, _)| *from <= index).checked_sub(1)?;
@@ -76,32 +76,34 @@ impl Order {
         term.filter(|_| (first..=last).contains(&index))
     }
 
-    /// Takes the next hard state.
+    /// Checks the next hard state.
     pub(super) fn state(&mut self, state: HardState) -> Vec<Fault> {
         let Some(before) = self.state.replace(state) else { return Vec::new() };
-        let mut wrong = Vec::new();
+        let mut faults = Vec::new();
         for (what, before, found) in
             [("term", before.term(), state.term()), ("commit", before.commit(), state.commit())]
         {
             if found < before {
-                wrong.push(Fault::Back { what, before, found });
+                faults.push(Fault::Back { what, before, found });
             }
         }
         let votes = (before.vote(), state.vote());
         if before.term() == state.term() && votes.0 != votes.1 && votes.0 != 0 {
-            wrong.push(Fault::Votes { term: state.term(), votes: [votes.0, votes.1] });
+            faults.push(Fault::Votes { term: state.term(), votes: [votes.0, votes.1] });
         }
-        wrong
+        faults
     }
 
-    /// Holds a snapshot record against the entry of its index, if that is in the log. A leader's
-    /// snapshot may replace one that was not committed, of a term before.
+    /// Compares a snapshot record's term with the entry at its index, if the log has that entry.
+    ///
+    /// The terms may differ if the entry is uncommitted, because a leader's snapshot can replace an
+    /// entry of an older term.
     pub(super) fn snapshot(&self, record: &SnapshotRecord) -> Option<Fault> {
         let entry = self.term_of(record.index)?;
         let (index, term) = (record.index, record.term);
         let committed = self.state.is_some_and(|state| index <= state.commit());
-        let wrong = if committed { entry != term } else { entry > term };
-        wrong.then_some(Fault::SnapshotTerm { index, term, entry })
+        let mismatch = if committed { entry != term } else { entry > term };
+        mismatch.then_some(Fault::SnapshotTerm { index, term, entry })
     }
 }
 
@@ -119,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replaced_tail_may_be_of_an_older_term_and_what_follows_may_not() {
+    fn term_may_decrease_only_when_an_entry_is_overwritten() {
         let mut order = Order::default();
         for (index, term) in [(7, 2), (8, 2), (9, 4), (9, 3), (10, 3)] {
             assert_eq!(order.entry(&entry(index, term), true), None, "{index}");
@@ -127,13 +129,13 @@ mod tests {
         assert_eq!(order.term_of(8), Some(2));
         assert_eq!(order.term_of(9), Some(3));
         assert_eq!((order.term_of(6), order.term_of(11)), (None, None));
-        let wrong = Fault::EntryTerm { entry: 11, term: 2, before: 3 };
-        assert_eq!(order.entry(&entry(11, 2), true), Some(wrong));
-        assert_eq!(order.entry(&entry(12, 1), false), None, "something is missing between");
+        let fault = Fault::EntryTerm { entry: 11, term: 2, before: 3 };
+        assert_eq!(order.entry(&entry(11, 2), true), Some(fault));
+        assert_eq!(order.entry(&entry(12, 1), false), None, "records were lost before it");
     }
 
     #[test]
-    fn a_member_goes_forward_and_votes_once_a_term() {
+    fn hard_state_never_decreases_and_has_one_vote_per_term() {
         let mut order = Order::default();
         assert_eq!(order.state(state(2, 0, 3)), []);
         assert_eq!(order.state(state(2, 7, 3)), [], "the vote of this term");
@@ -146,16 +148,16 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_record_is_of_the_term_of_its_entry() {
+    fn snapshot_record_must_match_the_term_of_a_committed_entry() {
         let mut order = Order::default();
         let record = |index, term| SnapshotRecord { index, term, conf_state: None };
         assert_eq!(order.entry(&entry(7, 2), true), None);
         assert_eq!(order.snapshot(&record(7, 2)), None);
-        assert_eq!(order.snapshot(&record(6, 9)), None, "no longer there");
-        let wrong = |term| Some(Fault::SnapshotTerm { index: 7, term, entry: 2 });
-        assert_eq!(order.snapshot(&record(7, 1)), wrong(1));
-        assert_eq!(order.snapshot(&record(7, 3)), None, "a leader's, in place of entry 7");
+        assert_eq!(order.snapshot(&record(6, 9)), None, "entry 6 is not in the log");
+        let fault = |term| Some(Fault::SnapshotTerm { index: 7, term, entry: 2 });
+        assert_eq!(order.snapshot(&record(7, 1)), fault(1));
+        assert_eq!(order.snapshot(&record(7, 3)), None, "a leader's snapshot replaces entry 7");
         assert_eq!(order.state(state(3, 0, 7)), []);
-        assert_eq!(order.snapshot(&record(7, 3)), wrong(3), "entry 7 was committed");
+        assert_eq!(order.snapshot(&record(7, 3)), fault(3), "entry 7 was committed");
     }
 }

@@ -16,7 +16,7 @@ use crate::pb::raftpb::{ConfState, HardState};
 use crate::pb::wire::{Bad, Wire, conf_state, low_32};
 use crate::pb::write::{self, Release};
 
-/// Who wrote the log.
+/// The IDs of the member and the cluster that wrote the log.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Metadata {
     pub node_id: u64,
@@ -37,7 +37,7 @@ impl Metadata {
         Ok(found)
     }
 
-    /// As every release writes it.
+    /// Encodes the metadata. The bytes are the same in every etcd release.
     pub fn encode(&self) -> Vec<u8> {
         let mut out = Vec::new();
         write::number(&mut out, 1, self.node_id);
@@ -46,13 +46,13 @@ impl Metadata {
     }
 }
 
-/// What an entry's data is.
+/// The type of an entry's data.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum EntryKind {
-    /// A request, or nothing: what a new leader writes.
+    /// A request, or the empty entry that a new leader writes.
     Normal,
     ConfChange,
-    /// etcd proposes none of these, and its servers refuse them.
+    /// A joint-consensus change. etcd never proposes one, and cannot apply one.
     ConfChangeV2,
     Unknown(i32),
 }
@@ -85,7 +85,7 @@ pub struct Entry<'a> {
     pub kind: EntryKind,
     pub term: u64,
     pub index: u64,
-    /// Absent and empty differ to the text form only.
+    /// The payload. Absent and empty data differ only in the protobuf text format.
     pub data: Option<&'a [u8]>,
 }
 
@@ -105,16 +105,16 @@ impl<'a> Entry<'a> {
         Ok(found)
     }
 
-    /// The data, empty where absent.
+    /// Returns the data, or an empty slice if it is absent.
     pub fn data(&self) -> &'a [u8] {
         self.data.unwrap_or_default()
     }
 
-    /// Appends all but the data's bytes, which are to follow. As etcd 3.7: of a normal entry the
-    /// type is not set.
+    /// Encodes everything up to the data, which the caller appends. etcd 3.7 omits the type of a
+    /// normal entry.
     pub(super) fn encode_head(&self, out: &mut Vec<u8>, release: Release) {
         if release.writes_unset() || self.kind != EntryKind::Normal {
-            write::number(out, 1, enumeration(self.kind.number()));
+            write::number(out, 1, enum_varint(self.kind.number()));
         }
         write::number(out, 2, self.term);
         write::number(out, 3, self.index);
@@ -124,12 +124,12 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// Protobuf's number for an enumeration's value: a negative one is sign-extended.
-fn enumeration(number: i32) -> u64 {
+/// Returns the varint value of a protobuf enum. Negative values are sign-extended.
+fn enum_varint(number: i32) -> u64 {
     i64::from(number).cast_unsigned()
 }
 
-/// Encodes a `raftpb.HardState`: every release sets all three.
+/// Encodes a `raftpb.HardState`. Every etcd release writes all three fields.
 pub(super) fn encode_hard_state(state: &HardState) -> Vec<u8> {
     let mut out = Vec::new();
     for (field, value) in [(1, state.term()), (2, state.vote()), (3, state.commit())] {
@@ -138,7 +138,7 @@ pub(super) fn encode_hard_state(state: &HardState) -> Vec<u8> {
     out
 }
 
-/// Decodes a `raftpb.HardState`; absent fields stay absent.
+/// Decodes a `raftpb.HardState`. Absent fields are `None`.
 pub fn hard_state(bytes: &[u8]) -> Result<HardState, Bad> {
     let mut found = HardState::default();
     let mut wire = Wire::new(bytes);
@@ -153,7 +153,7 @@ pub fn hard_state(bytes: &[u8]) -> Result<HardState, Bad> {
     Ok(found)
 }
 
-/// A mark that a disk snapshot stands at this index and term.
+/// A record that a snapshot exists at this index and term.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct SnapshotRecord {
     pub index: u64,
@@ -178,7 +178,7 @@ impl SnapshotRecord {
 }
 
 impl SnapshotRecord {
-    /// Index and term are set by every release, the conf state is there since 3.5.
+    /// Encodes the record. The conf state is included only for etcd 3.5 and later.
     pub fn encode(&self, release: Release) -> Vec<u8> {
         let mut out = Vec::new();
         write::number(&mut out, 1, self.index);
@@ -190,7 +190,7 @@ impl SnapshotRecord {
     }
 }
 
-/// What a membership change does.
+/// The type of a membership change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ConfChangeType {
     AddNode,
@@ -224,13 +224,13 @@ impl ConfChangeType {
     }
 }
 
-/// A membership change: the data of an entry of that kind.
+/// A membership change, which is the data of an [`EntryKind::ConfChange`] entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ConfChange<'a> {
     pub id: u64,
     pub kind: ConfChangeType,
     pub node_id: u64,
-    /// The member as JSON; empty for a removal.
+    /// The member as JSON. It is empty for a removal.
     pub context: &'a [u8],
 }
 
@@ -250,13 +250,14 @@ impl<'a> ConfChange<'a> {
         Ok(found)
     }
 
-    /// As etcd 3.7: the changes a cluster begins with have no id.
+    /// Encodes the change. etcd 3.7 omits the ID of the changes that bootstrap a cluster, which is
+    /// 0.
     pub fn encode(&self, release: Release) -> Vec<u8> {
         let mut out = Vec::new();
         if release.writes_unset() || self.id != 0 {
             write::number(&mut out, 1, self.id);
         }
-        write::number(&mut out, 2, enumeration(self.kind.number()));
+        write::number(&mut out, 2, enum_varint(self.kind.number()));
         write::number(&mut out, 3, self.node_id);
         if !self.context.is_empty() {
             write::bytes(&mut out, 4, self.context);
@@ -270,7 +271,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn entries_of_3_6_and_3_7_are_the_same() {
+    fn entries_of_3_6_and_3_7_decode_alike() {
         let leader = |bytes| Entry::decode(bytes).unwrap();
         let want = Entry { kind: EntryKind::Normal, term: 2, index: 2, data: None };
         assert_eq!(leader(&[8, 0, 0x10, 2, 0x18, 2]), want);

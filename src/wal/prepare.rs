@@ -1,16 +1,16 @@
 //! Preallocates the next segment, alternating between `0.tmp` and `1.tmp`.
 //!
 //! ```text
-//!   begin:  create, lock, fallocate, fsync     a whole segment of space, all of it zeros to a reader
-//!   step:   write zeros over the next piece, fdatasync, pause        until all is written
-//!   take:   at the cut, whether finished or not; the rest is zeros all the same
+//!   begin:  create, lock, fallocate, fsync     the whole segment now reads as zeros
+//!   step:   write zeros over the next chunk, fdatasync, pause        repeated to the end
+//!   take:   at a rotation, even if the steps are unfinished
 //! ```
 //!
 //! A failed preallocation is retried when the segment is needed, because space may be free by
 //! then.
 //!
 //! Blocks that were written sync faster than blocks that were only allocated, because the
-//! filesystem has no extent to convert. The zeros are written in pieces so that they do not delay
+//! filesystem has no extent to convert. The zeros are written in chunks so that they do not delay
 //! WAL syncs.
 
 use std::path::{Path, PathBuf};
@@ -21,71 +21,72 @@ use std::time::Duration;
 
 use crate::disk::{Error, Handle, Lock, Open, Storage};
 
-/// How segments are made ready ahead of need.
+/// The strategy for preparing the next segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Ahead {
-    /// Not at all: a cut claims its space itself. For tools that write a log and leave.
+pub enum Preallocation {
+    /// Allocates each segment at the rotation. This suits tools that write a log and exit.
     Never,
-    /// By a thread that writes a piece and pauses this long.
+    /// Zeroes the segment on a background thread, with this pause between chunks.
     Background(Duration),
-    /// A piece after each batch, in the caller's thread, so that a run repeats. For simulations.
+    /// Zeroes one chunk after each batch on the caller's thread, which keeps simulations
+    /// deterministic.
     Steps,
 }
 
-impl Ahead {
-    /// A segment of 64 MB is ready two seconds after the last cut.
+impl Preallocation {
+    /// The default, which prepares a 64 MB segment in about two seconds.
     pub const DEFAULT: Self = Self::Background(Duration::from_millis(10));
 }
 
-/// Bytes zeroed at a time.
-const PIECE: u64 = 512 * 1024;
+/// The number of bytes zeroed in one step.
+const ZERO_CHUNK_BYTES: u64 = 512 * 1024;
 
-/// A segment that is being made ready.
+/// A preallocated segment, which may be only partly zeroed.
 #[derive(Debug)]
-pub(super) struct Prepared {
+pub(super) struct PreparedSegment {
     pub(super) path: PathBuf,
     pub(super) file: Arc<dyn Handle>,
     length: u64,
     zeroed: u64,
 }
 
-/// What is needed to make one.
+/// Creates the temporary segment files.
 #[derive(Debug, Clone)]
-pub(super) struct Plan {
+pub(super) struct SegmentFactory {
     storage: Arc<dyn Storage>,
     folder: PathBuf,
     length: u64,
-    /// How many there were before: the name is this modulo 2.
+    /// The number of files created so far. The next file's name is this number modulo 2.
     number: u64,
 }
 
-impl Plan {
-    fn begin(&mut self) -> Result<Prepared, Error> {
+impl SegmentFactory {
+    fn begin(&mut self) -> Result<PreparedSegment, Error> {
         let path = self.folder.join(format!("{}.tmp", self.number % 2));
         self.number += 1;
-        // A leftover may hold anything.
+        // A file left by an earlier run may contain stale records.
         self.storage.remove_all(&path)?;
-        self.make(&path).inspect_err(|_| self.discard(&path))
+        self.create(&path).inspect_err(|_| self.discard(&path))
     }
 
-    fn make(&self, path: &Path) -> Result<Prepared, Error> {
+    fn create(&self, path: &Path) -> Result<PreparedSegment, Error> {
         let file = self.storage.open(path, Open::New(super::writer::MODE))?;
         if !file.try_lock(Lock::Segment)? {
             return Err(Error::Locked { file: path.to_owned() });
         }
         file.allocate(self.length)?;
         file.sync_all()?;
-        Ok(Prepared { path: path.to_owned(), file, length: self.length, zeroed: 0 })
+        Ok(PreparedSegment { path: path.to_owned(), file, length: self.length, zeroed: 0 })
     }
 
-    /// Removes one that nobody took, as etcd does at a clean end.
+    /// Removes an unused file, as etcd does at shutdown.
     fn discard(&self, path: &Path) {
-        // What is left behind is removed at the next start.
+        // Ignore errors, because the next start removes leftover files.
         let _ = self.storage.remove(path);
     }
 
-    /// A piece of the work on the next segment; false when there is none left, or it has failed.
-    fn ahead(&mut self, next: &mut Option<Prepared>) -> bool {
+    /// Performs one step on the next segment. Returns false if it is finished or the step failed.
+    fn advance(&mut self, next: &mut Option<PreparedSegment>) -> bool {
         let outcome = match next {
             None => self.begin().map(|prepared| {
                 *next = Some(prepared);
@@ -103,79 +104,90 @@ impl Plan {
     }
 }
 
-impl Prepared {
-    /// Zeroes the next piece; false when there is none left.
+impl PreparedSegment {
+    /// Zeroes the next chunk. Returns whether more chunks remain.
     fn step(&mut self) -> Result<bool, Error> {
-        let piece = PIECE.min(self.length - self.zeroed);
-        if piece == 0 {
+        let chunk = ZERO_CHUNK_BYTES.min(self.length - self.zeroed);
+        if chunk == 0 {
             return Ok(false);
         }
-        let zeros = vec![0; usize::try_from(piece).expect("a piece is small")];
+        let zeros = vec![0; usize::try_from(chunk).expect("a chunk fits in usize")];
         self.file.write_at(&zeros, self.zeroed)?;
         self.file.sync_data()?;
-        self.zeroed += piece;
+        self.zeroed += chunk;
         Ok(self.zeroed < self.length)
     }
 }
 
-/// Makes segments ready, one ahead.
+/// Keeps one segment prepared ahead of the writer.
 #[derive(Debug)]
 pub(super) enum Preparer {
-    Here {
-        plan: Plan,
-        /// There is work to be done ahead.
+    Inline {
+        factory: SegmentFactory,
+        /// Whether `step` has work to do.
         busy: bool,
         steps: bool,
-        next: Option<Prepared>,
+        next: Option<PreparedSegment>,
     },
-    /// Both are there until the end.
-    Thread { ask: Option<Ask>, thread: Option<JoinHandle<()>> },
+    /// Both fields are `Some` until the preparer is dropped.
+    Thread { sender: Option<RequestSender>, thread: Option<JoinHandle<()>> },
 }
 
-/// Asks the thread for the next segment: where to send it.
-type Ask = Sender<Sender<Result<Prepared, Error>>>;
+/// Requests the next segment from the thread. Each message is the channel for the reply.
+type RequestSender = Sender<Sender<Result<PreparedSegment, Error>>>;
 
 impl Preparer {
     pub(super) fn new(
         storage: &Arc<dyn Storage>,
         folder: &Path,
         length: u64,
-        ahead: Ahead,
+        mode: Preallocation,
     ) -> Result<Self, Error> {
-        let plan = Plan { storage: storage.clone(), folder: folder.to_owned(), length, number: 0 };
-        let Ahead::Background(pause) = ahead else {
-            let steps = ahead == Ahead::Steps;
-            return Ok(Self::Here { plan, busy: steps, steps, next: None });
+        let factory = SegmentFactory {
+            storage: storage.clone(),
+            folder: folder.to_owned(),
+            length,
+            number: 0,
         };
-        let (ask, asked) = mpsc::channel();
+        let Preallocation::Background(pause) = mode else {
+            let steps = mode == Preallocation::Steps;
+            return Ok(Self::Inline { factory, busy: steps, steps, next: None });
+        };
+        let (sender, requests) = mpsc::channel();
         let failed =
             |source| Error::Failed { operation: "start a thread", file: folder.to_owned(), source };
         let thread = std::thread::Builder::new()
             .name("wal-prepare".to_owned())
-            .spawn(move || background(plan, pause, &asked))
+            .spawn(move || background(factory, pause, &requests))
             .map_err(failed)?;
-        Ok(Self::Thread { ask: Some(ask), thread: Some(thread) })
+        Ok(Self::Thread { sender: Some(sender), thread: Some(thread) })
     }
 
-    /// After a batch: a piece of the work, where that is done in the caller's thread.
+    /// Performs one step after a batch, in [`Preallocation::Steps`] mode.
     pub(super) fn step(&mut self) {
-        if let Self::Here { plan, busy: busy @ true, next, .. } = self {
-            *busy = plan.ahead(next);
+        if let Self::Inline { factory, busy: busy @ true, next, .. } = self {
+            *busy = factory.advance(next);
         }
     }
 
-    /// The next segment: locked, of full length, all zeros, durable but for its name.
-    pub(super) fn take(&mut self) -> Result<Prepared, Error> {
+    /// Returns the next segment. It is locked, has its full length and reads as zeros. Its
+    /// directory entry is not yet durable.
+    pub(super) fn take(&mut self) -> Result<PreparedSegment, Error> {
         match self {
-            Self::Here { plan, busy, steps, next } => {
+            Self::Inline { factory, busy, steps, next } => {
                 *busy = *steps;
-                next.take().map_or_else(|| plan.begin(), Ok)
+                next.take().map_or_else(|| factory.begin(), Ok)
             }
-            Self::Thread { ask, .. } => {
+            Self::Thread { sender, .. } => {
                 let (reply, answer) = mpsc::channel();
-                let gone = "the thread ends only when its channel closes, and does not panic";
-                ask.as_ref().expect("there until the end").send(reply).expect(gone);
-                answer.recv().expect(gone)
+                let thread_alive =
+                    "the thread ends only when its channel closes, and does not panic";
+                sender
+                    .as_ref()
+                    .expect("the sender is set until drop")
+                    .send(reply)
+                    .expect(thread_alive);
+                answer.recv().expect(thread_alive)
             }
         }
     }
@@ -184,39 +196,43 @@ impl Preparer {
 impl Drop for Preparer {
     fn drop(&mut self) {
         match self {
-            Self::Here { plan, next, .. } => {
+            Self::Inline { factory, next, .. } => {
                 if let Some(prepared) = next.take() {
-                    plan.discard(&prepared.path);
+                    factory.discard(&prepared.path);
                 }
             }
-            Self::Thread { ask, thread } => {
-                drop(ask.take());
-                // It has nothing left to say: a panic of its own was printed already.
+            Self::Thread { sender, thread } => {
+                drop(sender.take());
+                // Ignore a panic in the thread, which was already printed.
                 let _ = thread.take().map(JoinHandle::join);
             }
         }
     }
 }
 
-fn background(mut plan: Plan, pause: Duration, asked: &Receiver<Sender<Result<Prepared, Error>>>) {
-    let mut next: Option<Prepared> = None;
+fn background(
+    mut factory: SegmentFactory,
+    pause: Duration,
+    requests: &Receiver<Sender<Result<PreparedSegment, Error>>>,
+) {
+    let mut next: Option<PreparedSegment> = None;
     let mut busy = true;
     loop {
-        let asked = if busy {
-            asked.recv_timeout(pause)
+        let request = if busy {
+            requests.recv_timeout(pause)
         } else {
-            asked.recv().map_err(|_| RecvTimeoutError::Disconnected)
+            requests.recv().map_err(|_| RecvTimeoutError::Disconnected)
         };
-        match asked {
+        match request {
             Ok(reply) => {
-                // Who asked may have given up; then nobody wants it.
-                let _ = reply.send(next.take().map_or_else(|| plan.begin(), Ok));
+                // The send fails only if the requester is gone.
+                let _ = reply.send(next.take().map_or_else(|| factory.begin(), Ok));
                 busy = true;
             }
-            Err(RecvTimeoutError::Timeout) => busy = plan.ahead(&mut next),
+            Err(RecvTimeoutError::Timeout) => busy = factory.advance(&mut next),
             Err(RecvTimeoutError::Disconnected) => {
                 if let Some(prepared) = next {
-                    plan.discard(&prepared.path);
+                    factory.discard(&prepared.path);
                 }
                 return;
             }

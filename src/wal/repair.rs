@@ -1,53 +1,54 @@
 //! Truncates a torn record at the end of the last segment. Such a record was never acknowledged.
 //!
 //! ```text
-//!   before   | record | record | rec 00 00 ..        torn: a sector of it never reached the disk
-//!   after    | record | record |                     and all of before in <name>.wal.broken
+//!   before   | record | record | rec 00 00 ..        torn: one sector never reached the disk
+//!   after    | record | record |                     the old file is copied to <name>.wal.broken
 //! ```
 //!
-//! As etcd, but the copy is complete and durable before the original is touched.
+//! etcd makes the same repair. Here, the copy is complete and durable before the original changes.
 
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::disk::{Error, Handle, Open, Storage, beside, parent_of};
+use crate::disk::{Error, Handle, Open, Storage, parent_of, with_suffix};
 
-/// Read and written at a time.
-const PIECE: u64 = 1 << 20;
+/// The number of bytes read at a time.
+const CHUNK_BYTES: u64 = 1 << 20;
 
-/// Copies the segment aside, replacing an older copy, and cuts it to its first `end` bytes. The
-/// path of the copy.
+/// Saves a copy of the segment, and then truncates the segment to `end` bytes. Returns the path of
+/// the copy, which replaces any older one.
 pub(super) fn repair(
     storage: &dyn Storage,
     segment: &Arc<dyn Handle>,
     end: u64,
 ) -> Result<PathBuf, Error> {
-    let copy = beside(segment.path(), ".broken");
-    let making = copy.with_extension("broken.tmp");
-    storage.remove_all(&making)?;
-    let file = storage.open(&making, Open::New(super::writer::MODE))?;
+    let copy = with_suffix(segment.path(), ".broken");
+    let temporary = copy.with_extension("broken.tmp");
+    storage.remove_all(&temporary)?;
+    let file = storage.open(&temporary, Open::New(super::writer::MODE))?;
     let length = segment.length()?;
-    pieces(&**segment, 0, length, |piece, at| {
-        // Zeros are left to the hole they make.
-        if piece.iter().any(|byte| *byte != 0) { file.write_at(piece, at) } else { Ok(()) }
+    for_each_chunk(&**segment, 0, length, |chunk, at| {
+        // Skip chunks of zeros, so that the copy is sparse.
+        if chunk.iter().any(|byte| *byte != 0) { file.write_at(chunk, at) } else { Ok(()) }
     })?;
     file.set_length(length)?;
     file.sync_all()?;
-    storage.rename(&making, &copy)?;
+    storage.rename(&temporary, &copy)?;
     storage.sync_dir(parent_of(&copy))?;
     segment.set_length(end)?;
     segment.sync_all()?;
     Ok(copy)
 }
 
-/// Hands out a file's bytes from `start` up to `end`, piece by piece.
-pub(super) fn pieces(
+/// Reads the range `start..end` in chunks, and passes each chunk and its offset to `each`.
+pub(super) fn for_each_chunk(
     file: &dyn Handle,
     start: u64,
     end: u64,
     mut each: impl FnMut(&[u8], u64) -> Result<(), Error>,
 ) -> Result<(), Error> {
-    let mut buffer = vec![0; usize::try_from(PIECE.min(end.saturating_sub(start))).unwrap_or(0)];
+    let mut buffer =
+        vec![0; usize::try_from(CHUNK_BYTES.min(end.saturating_sub(start))).unwrap_or(0)];
     let mut at = start;
     while at < end {
         let wanted = usize::try_from(end - at).unwrap_or(usize::MAX).min(buffer.len());

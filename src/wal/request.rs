@@ -23,7 +23,7 @@ pub(crate) enum Payload {
     V3(InternalRaftRequest),
 }
 
-/// Why an entry has no [`Payload`].
+/// The reason that an entry cannot be decoded as a [`Payload`].
 #[derive(Debug)]
 pub(crate) enum PayloadError {
     /// etcd never writes entries of this kind.

@@ -10,7 +10,7 @@ use crate::disk::{self, Image};
 
 use super::frame::{RecordKind, plausible};
 
-/// Why a log cannot be opened.
+/// The reason that a log's segments cannot be opened.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("{}: {source}", folder.display())]
@@ -19,7 +19,8 @@ pub enum Error {
     NoSegment { folder: PathBuf },
     #[error("{}: no WAL segment begins at or before index {index}", folder.display())]
     NotFound { folder: PathBuf, index: u64 },
-    /// Sequence numbers jump in the segments from this place in the listing on.
+    /// The sequence numbers have a gap. `from` is the index in the listing of the first needed
+    /// segment.
     #[error("{}: WAL segments are missing: {after} is followed by {next}", folder.display())]
     Missing { folder: PathBuf, from: usize, after: SegmentName, next: SegmentName },
     #[error(transparent)]
@@ -27,7 +28,7 @@ pub enum Error {
 }
 
 impl Error {
-    /// The folder, if there is no log in it: neither it nor a segment.
+    /// Returns the directory, if the error means that it does not exist or has no segments.
     pub fn without_log(&self) -> Option<&Path> {
         match self {
             Self::NoSegment { folder } => Some(folder),
@@ -39,17 +40,17 @@ impl Error {
     }
 }
 
-/// What a segment's file name says.
+/// The two numbers in a segment's file name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SegmentName {
     pub sequence: u64,
-    /// One above the last entry written before the segment was begun.
+    /// The index after the last entry that was written before this segment was created.
     pub index: u64,
 }
 
 impl SegmentName {
-    /// As etcd: ends in `.wal` and begins with two hexadecimal numbers of at most 16 digits, a
-    /// dash between.
+    /// Parses a name as etcd does: two hexadecimal numbers of up to 16 digits, separated by a dash
+    /// and followed by `.wal`.
     pub fn parse(name: &str) -> Option<Self> {
         let number = |text: &str| {
             let digits = text.bytes().take(16).take_while(u8::is_ascii_hexdigit).count();
@@ -68,27 +69,27 @@ impl fmt::Display for SegmentName {
     }
 }
 
-/// Whether a file's name says that it is a segment, or was one before a repair set it aside.
+/// Returns whether `name` is that of a segment, or of the copy that a repair leaves.
 pub fn is_named_segment(name: &str) -> bool {
     name.ends_with(".wal") || name.ends_with(".wal.broken")
 }
 
-/// Whether a file begins as every segment does, with a crc record.
+/// Returns whether a file begins with a crc record, as every segment does.
 ///
 /// # Errors
-/// The bytes cannot be had.
-pub fn begins(image: &dyn Image) -> Result<bool, disk::Error> {
+/// Fails if the file cannot be read.
+pub fn has_segment_header(image: &dyn Image) -> Result<bool, disk::Error> {
     let head = usize::try_from(image.len()).unwrap_or(usize::MAX).min(32);
     let found = plausible(&image.bytes(0, head)?, image.len());
     Ok(found.is_some_and(|(_, kind)| kind == RecordKind::Crc))
 }
 
-/// The names in a WAL folder, sorted as text, which for what etcd writes is by sequence.
+/// The files in a WAL directory, sorted by name. For etcd's names, this is sequence order.
 #[derive(Debug, Clone)]
 pub struct Listing {
     pub folder: PathBuf,
     pub segments: Vec<(SegmentName, PathBuf)>,
-    /// Other files; those that end in `.tmp` are etcd's own leftovers.
+    /// The files that are not segments, such as etcd's preallocated `.tmp` files.
     pub ignored: Vec<PathBuf>,
 }
 
@@ -110,8 +111,10 @@ impl Listing {
         Ok(Self { folder: folder.to_owned(), segments, ignored })
     }
 
-    /// The segments a reader needs that starts after `index`: from the last whose name does not
-    /// lie above it, by consecutive sequence numbers to the end.
+    /// Returns the range of segments that a replay after `index` needs.
+    ///
+    /// The range starts at the last segment whose name has an index of at most `index`, and runs to
+    /// the end. Its sequence numbers must be consecutive.
     pub fn select(&self, index: u64) -> Result<Range<usize>, Error> {
         let folder = || self.folder.clone();
         if self.segments.is_empty() {
@@ -122,7 +125,7 @@ impl Listing {
         };
         let chosen = self.segments.get(first..).unwrap_or_default();
         for ((after, _), (next, _)) in chosen.iter().zip(chosen.iter().skip(1)) {
-            // As etcd: nothing is asked of what follows sequence 0.
+            // Like etcd, allow a gap after sequence number 0.
             if after.sequence != 0 && after.sequence.checked_add(1) != Some(next.sequence) {
                 let (after, next) = (*after, *next);
                 return Err(Error::Missing { folder: folder(), from: first, after, next });
@@ -158,23 +161,23 @@ impl Segment {
     }
 }
 
-/// A file that could not be opened: something is there, and it cannot be had.
+/// Stands in for a segment that could not be opened. Every read returns the original error.
 struct Unreadable {
     path: PathBuf,
     kind: io::ErrorKind,
-    what: String,
+    message: String,
 }
 
 impl Unreadable {
     fn new(path: &Path, error: &disk::Error) -> Self {
-        let (kind, what) = match error {
+        let (kind, message) = match error {
             disk::Error::Directory { .. } => {
                 (io::ErrorKind::IsADirectory, "is a directory, not a file".to_owned())
             }
             disk::Error::Io { source, .. } => (source.kind(), source.to_string()),
             other => (io::ErrorKind::Other, other.to_string()),
         };
-        Self { path: path.to_owned(), kind, what }
+        Self { path: path.to_owned(), kind, message }
     }
 }
 
@@ -183,26 +186,26 @@ impl Image for Unreadable {
         &self.path
     }
 
-    /// What a length field takes, so that somebody asks for it.
+    /// Claims the size of one length field, so that a cursor attempts a read and gets the error.
     fn len(&self) -> u64 {
         8
     }
 
     fn bytes(&self, _offset: u64, _length: usize) -> Result<Cow<'_, [u8]>, disk::Error> {
-        let source = io::Error::new(self.kind, self.what.clone());
+        let source = io::Error::new(self.kind, self.message.clone());
         Err(disk::Error::Io { file: self.path.clone(), source })
     }
 }
 
-/// Whether files are mapped where that is safe to do.
+/// Selects whether segments are memory-mapped or read with `pread`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Access {
     Mapped,
     Positioned,
 }
 
-/// Opens a segment's file. A running server shortens its last segment when it begins another: touching
-/// a map beyond the new end would raise a signal, so the last one is read by position.
+/// Opens a segment file. The last segment is never mapped, because a running server truncates it at
+/// a rotation, and reading a map past the end of its file raises SIGBUS.
 fn open_segment(path: &Path, access: Access, last: bool) -> Result<Box<dyn Image>, disk::Error> {
     let file = disk::open_read_only(path)?;
     disk::image(path, &file, access == Access::Positioned || last)
@@ -215,30 +218,30 @@ pub struct Wal {
 }
 
 impl Wal {
-    /// From segments that are open already; tests give some in memory.
+    /// Creates a log from segments that are already open.
     pub fn new(segments: Vec<Segment>) -> Self {
         Self { segments }
     }
 
-    /// Opens that part of a listing.
+    /// Opens the segments in the range `part` of a listing.
     pub fn open(listing: &Listing, part: Range<usize>, access: Access) -> Result<Self, Error> {
         let chosen = listing.segments.get(part).unwrap_or_default();
         let mut segments = Vec::with_capacity(chosen.len());
-        for (place, (name, path)) in chosen.iter().enumerate() {
-            let image = open_segment(path, access, place + 1 == chosen.len())?;
+        for (position, (name, path)) in chosen.iter().enumerate() {
+            let image = open_segment(path, access, position + 1 == chosen.len())?;
             segments.push(Segment::new(*name, image));
         }
         Ok(Self { segments })
     }
 
-    /// Opens every file of a listing. What cannot be opened, as a folder or a pipe of a segment's
-    /// name, stands as a segment that cannot be read.
+    /// Opens every segment of a listing. A segment that cannot be opened, such as a directory or a
+    /// FIFO, is included and fails when it is read.
     pub fn open_each(listing: &Listing, access: Access) -> Self {
         let count = listing.segments.len();
-        let open = |(place, (name, path)): (usize, &(SegmentName, PathBuf))| {
-            let image = match open_segment(path, access, place + 1 == count) {
+        let open = |(position, (name, path)): (usize, &(SegmentName, PathBuf))| {
+            let image = match open_segment(path, access, position + 1 == count) {
                 Ok(image) => image,
-                // A running server has purged it since it was listed.
+                // A running server purged the segment after it was listed.
                 Err(_) if path.symlink_metadata().is_err() => return None,
                 Err(error) => Box::new(Unreadable::new(path, &error)),
             };
@@ -251,7 +254,7 @@ impl Wal {
         &self.segments
     }
 
-    /// The path of a segment by its place.
+    /// Returns the path of the segment at the given index.
     pub fn path(&self, segment: usize) -> &Path {
         self.segments.get(segment).map_or(Path::new(""), Segment::path)
     }
@@ -262,12 +265,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_taken_as_etcd_takes_them() {
+    fn segment_names_parse_as_in_etcd() {
         let name = SegmentName { sequence: 1, index: 0x3a8 };
         assert_eq!(name.to_string(), "0000000000000001-00000000000003a8.wal");
         assert_eq!(SegmentName::parse(&name.to_string()), Some(name));
         assert_eq!(SegmentName::parse("1-3A8.wal"), Some(name));
-        for wrong in [
+        for invalid in [
             "0.tmp",
             "0000000000000001-00000000000003a8.wal.broken",
             "0000000000000001.wal",
@@ -276,7 +279,7 @@ mod tests {
             "00000000000000001-0.wal",
             "é-0.wal",
         ] {
-            assert_eq!(SegmentName::parse(wrong), None, "{wrong}");
+            assert_eq!(SegmentName::parse(invalid), None, "{invalid}");
         }
     }
 

@@ -2,9 +2,9 @@
 //!
 //! ```text
 //!  create   <wal>.tmp/0..0-0..0.wal [crc 0][metadata][snapshot 0,0]  sync, rename to <wal>, sync parent
-//!  append   | ... | batch |    one write; fdatasync if it holds entries, another term or vote
-//!  cut      | ... | batch |<- truncated here, synced
-//!           0.tmp: [crc][metadata][state] synced, renamed to its name, directory synced
+//!  append   | ... | batch |    one write; fdatasync if it has entries, or a new term or vote
+//!  rotate   | ... | batch |<- truncated here, synced
+//!           0.tmp: [crc][metadata][state] synced, renamed to the segment's name, directory synced
 //! ```
 //!
 //! A batch that needs a sync is durable when `append` returns. After a write or sync fails, every
@@ -14,148 +14,152 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::disk::{self, Handle, Lock, Open, Storage, beside, parent_of};
+use crate::disk::{self, Handle, Lock, Open, Storage, parent_of, with_suffix};
 use crate::pb::raftpb::HardState;
 use crate::pb::write::Release;
 
-use super::encode::{Batch, Cut, Encoder, Refusal};
+use super::encode::{Batch, EncodeError, Encoder, Rotation};
 use super::payload::{Entry, Metadata, SnapshotRecord};
-use super::prepare::{Ahead, Preparer};
+use super::prepare::{Preallocation, Preparer};
 use super::segment::SegmentName;
 
-/// Permission bits of a segment, and of its folder.
+/// The permission bits of a segment and of the WAL directory.
 pub(super) const MODE: u32 = 0o600;
-const FOLDER_MODE: u32 = 0o700;
+const DIRECTORY_MODE: u32 = 0o700;
 
-/// Folders above the log's whose names are made durable with it: `member` and the data directory.
-pub(super) const ABOVE: usize = 2;
+/// The number of ancestors of the WAL directory to make durable: `member` and the data directory.
+pub(super) const SYNCED_ANCESTORS: usize = 2;
 
-/// How a log is written.
+/// Options for writing a log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Options {
-    /// Whose bytes.
+    /// The etcd release whose encoding is used.
     pub release: Release,
-    /// How segments are made ready ahead of need.
-    pub ahead: Ahead,
-    /// Space claimed for a segment, and the length at which it is full. etcd knows 64,000,000 only.
+    /// The strategy for preparing the next segment.
+    pub ahead: Preallocation,
+    /// The preallocated size of a segment, and the size at which it is full. etcd always uses
+    /// 64,000,000.
     pub segment_bytes: u64,
 }
 
 impl Options {
-    /// As etcd of that release writes.
+    /// Returns options that match the given etcd release.
     pub fn new(release: Release) -> Self {
-        Self { release, ahead: Ahead::DEFAULT, segment_bytes: 64_000_000 }
+        Self { release, ahead: Preallocation::DEFAULT, segment_bytes: 64_000_000 }
     }
 }
 
-/// Why a log cannot be written.
+/// The reason that a log cannot be written.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
     #[error(transparent)]
     Disk(#[from] disk::Error),
-    /// `create` where there is something that it would destroy.
+    /// [`create`] found existing files that it would have destroyed.
     #[error("{}: contains {found}; a new WAL needs an empty directory", folder.display())]
     Exists { folder: PathBuf, found: String },
-    /// The records asked for make no log; nothing was written, and the writer goes on.
+    /// The records are invalid. Nothing was written, and the writer is still usable.
     #[error(transparent)]
-    Refused(#[from] Refusal),
-    /// An earlier write or sync failed.
-    #[error("{}: the log has stopped at an earlier failure: {cause}", folder.display())]
+    Refused(#[from] EncodeError),
+    /// This or an earlier write or sync failed. The writer is no longer usable.
+    #[error("{}: WAL writes are disabled after a failure: {cause}", folder.display())]
     Stopped { folder: PathBuf, cause: Arc<disk::Error> },
 }
 
-/// The file's half of a writer.
+/// The half of a [`Writer`] that does the I/O.
 #[derive(Debug)]
 pub struct Appender {
     storage: Arc<dyn Storage>,
     folder: PathBuf,
-    /// Segments this writer holds locked, the one it writes to last.
-    held: Vec<(SegmentName, Arc<dyn Handle>)>,
-    /// Where the next write goes in the last of them.
+    /// The segments that this writer has locked. It appends to the last one.
+    locked: Vec<(SegmentName, Arc<dyn Handle>)>,
+    /// The offset of the next write in the last segment.
     offset: u64,
-    /// Frames that need not be on the disk yet: commit indexes.
-    waiting: Vec<u8>,
+    /// Buffered frames that need no sync. They only advance the commit index.
+    buffered: Vec<u8>,
     preparer: Preparer,
-    stopped: Option<Arc<disk::Error>>,
-    took: (Duration, Duration),
+    failure: Option<Arc<disk::Error>>,
+    last_timing: (Duration, Duration),
 }
 
-/// How many bytes of commit indexes may wait for a batch to go with.
-const MAY_WAIT: usize = 16 * 1024;
+/// The maximum number of bytes that are buffered until the next synced batch.
+const MAX_BUFFERED_BYTES: usize = 16 * 1024;
 
 impl Appender {
-    /// Of segments that are locked; the last one's frames end at `offset`, and zeros follow.
+    /// Creates an appender for locked segments. The last segment must have only zeros after
+    /// `offset`.
     pub(super) fn new(
         storage: Arc<dyn Storage>,
         folder: &Path,
-        held: Vec<(SegmentName, Arc<dyn Handle>)>,
+        locked: Vec<(SegmentName, Arc<dyn Handle>)>,
         offset: u64,
         options: &Options,
     ) -> Result<Self, disk::Error> {
         let preparer = Preparer::new(&storage, folder, options.segment_bytes, options.ahead)?;
-        let (folder, waiting, stopped) = (folder.to_owned(), Vec::new(), None);
-        let took = (Duration::ZERO, Duration::ZERO);
-        Ok(Self { storage, folder, held, offset, waiting, preparer, stopped, took })
+        let (folder, buffered, failure) = (folder.to_owned(), Vec::new(), None);
+        let last_timing = (Duration::ZERO, Duration::ZERO);
+        Ok(Self { storage, folder, locked, offset, buffered, preparer, failure, last_timing })
     }
 
-    /// The folder of the log.
+    /// Returns the WAL directory.
     pub fn folder(&self) -> &Path {
         &self.folder
     }
 
-    /// Runs `write` unless an earlier one failed; if it fails, nothing after it runs.
+    /// Runs `write` unless an earlier write failed. A failure disables all later writes.
     fn attempt(
         &mut self,
         write: impl FnOnce(&mut Self) -> Result<(), disk::Error>,
     ) -> Result<(), WriteError> {
-        if let Some(cause) = &self.stopped {
+        if let Some(cause) = &self.failure {
             return Err(WriteError::Stopped { folder: self.folder.clone(), cause: cause.clone() });
         }
         write(self).map_err(|error| {
             let cause = Arc::new(error);
-            self.stopped = Some(cause.clone());
+            self.failure = Some(cause.clone());
             WriteError::Stopped { folder: self.folder.clone(), cause }
         })
     }
 
-    /// How long writing and syncing took, of the last batch that was written.
+    /// Returns the durations of the write and of the sync for the last batch that was written.
     pub fn took(&self) -> (Duration, Duration) {
-        self.took
+        self.last_timing
     }
 
-    /// Writes a batch; when it returns, a batch that [must be synced](Batch::must_sync) is on the
-    /// disk, and all before it. Batches come in the order they were encoded in.
+    /// Writes a batch. Batches must be passed in the order in which they were encoded.
+    ///
+    /// If the batch [needs a sync](Batch::must_sync), it and all earlier batches are durable when
+    /// this returns.
     pub fn append(&mut self, batch: &Batch) -> Result<(), WriteError> {
         self.attempt(|log| {
-            if !batch.must_sync() && log.waiting.len() + batch.bytes.len() <= MAY_WAIT {
-                log.waiting.extend_from_slice(&batch.bytes);
+            if !batch.must_sync() && log.buffered.len() + batch.bytes.len() <= MAX_BUFFERED_BYTES {
+                log.buffered.extend_from_slice(&batch.bytes);
                 return Ok(());
             }
-            let begun = Instant::now();
+            let started = Instant::now();
             log.write(&batch.bytes)?;
-            let written = begun.elapsed();
-            match &batch.cut {
-                Some(cut) => log.cut(cut)?,
+            let written = started.elapsed();
+            match &batch.rotation {
+                Some(rotation) => log.rotate(rotation)?,
                 None if batch.sync => log.last().sync_data()?,
                 None => {}
             }
-            log.took = (written, begun.elapsed() - written);
+            log.last_timing = (written, started.elapsed() - written);
             log.preparer.step();
             Ok(())
         })
     }
 
     fn last(&self) -> &Arc<dyn Handle> {
-        &self.held.last().expect("a writer holds the segment it writes to").1
+        &self.locked.last().expect("a writer holds the segment it writes to").1
     }
 
-    /// Writes what waits, and `bytes` after it.
+    /// Writes the buffered frames, followed by `bytes`.
     fn write(&mut self, bytes: &[u8]) -> Result<(), disk::Error> {
         let joined;
         let mut all = bytes;
-        if !self.waiting.is_empty() {
-            self.waiting.extend_from_slice(bytes);
-            joined = std::mem::take(&mut self.waiting);
+        if !self.buffered.is_empty() {
+            self.buffered.extend_from_slice(bytes);
+            joined = std::mem::take(&mut self.buffered);
             all = &joined;
         }
         self.last().write_at(all, self.offset)?;
@@ -163,23 +167,23 @@ impl Appender {
         Ok(())
     }
 
-    /// Ends the segment and begins the next.
-    fn cut(&mut self, cut: &Cut) -> Result<(), disk::Error> {
+    /// Truncates and syncs the current segment, and starts the next one.
+    fn rotate(&mut self, rotation: &Rotation) -> Result<(), disk::Error> {
         let full = self.last();
         full.set_length(self.offset)?;
         full.sync_all()?;
         let next = self.preparer.take()?;
-        next.file.write_at(&cut.head, 0)?;
+        next.file.write_at(&rotation.header, 0)?;
         next.file.sync_data()?;
-        let path = self.folder.join(cut.name.to_string());
+        let path = self.folder.join(rotation.name.to_string());
         self.storage.rename(&next.path, &path)?;
         self.storage.sync_dir(&self.folder)?;
-        self.held.push((cut.name, next.file.named(&path)));
-        self.offset = cut.head.len() as u64;
+        self.locked.push((rotation.name, next.file.named(&path)));
+        self.offset = rotation.header.len() as u64;
         Ok(())
     }
 
-    /// Writes and syncs all that waits: before an orderly end.
+    /// Writes and syncs the buffered frames. Call this before a clean shutdown.
     pub fn flush(&mut self) -> Result<(), WriteError> {
         self.attempt(|log| {
             log.write(&[])?;
@@ -187,16 +191,18 @@ impl Appender {
         })
     }
 
-    /// Gives up the segments that a start from a snapshot at `index` does not need, so that they
-    /// can be purged. As etcd: the last one whose name lies below the index is kept.
+    /// Unlocks the segments that a start from a snapshot at `index` does not need, so that they can
+    /// be purged. Like etcd, this keeps the last segment whose name has a lower index.
     pub fn release(&mut self, index: u64) {
-        let needed = self.held.iter().rposition(|(name, _)| name.index < index);
-        self.held.drain(..needed.unwrap_or(0));
+        let needed = self.locked.iter().rposition(|(name, _)| name.index < index);
+        self.locked.drain(..needed.unwrap_or(0));
     }
 
-    /// Removes the oldest segments until at most `keep` are left (0: removes none), stopping at
-    /// one that is held by this writer or another process. As etcd: it counts all there are. Each
-    /// removal is made durable before the next, so that no crash leaves a hole.
+    /// Removes the oldest segments until at most `keep` remain, and returns their paths. A `keep`
+    /// of 0 removes none.
+    ///
+    /// As in etcd, locked segments count toward `keep`, and the purge stops at the first locked
+    /// one. Each removal is synced before the next, so that a crash cannot leave a gap.
     pub fn purge(&mut self, keep: usize) -> Result<Vec<PathBuf>, WriteError> {
         let mut removed = Vec::new();
         if keep == 0 {
@@ -207,7 +213,7 @@ impl Appender {
         let segments: Vec<_> = names.iter().filter_map(|name| Some((parse(name)?, name))).collect();
         let surplus = segments.len().saturating_sub(keep);
         for (segment, name) in segments.into_iter().take(surplus) {
-            if self.held.iter().any(|(held, _)| *held == segment) {
+            if self.locked.iter().any(|(locked, _)| *locked == segment) {
                 break;
             }
             let path = self.folder.join(&name.name);
@@ -223,8 +229,8 @@ impl Appender {
     }
 }
 
-/// A log that is open for writing: an encoder and an appender, one after the other. A server
-/// [splits](Self::split) it and runs them in two threads.
+/// A log that is open for writing. A server [splits](Self::split) it, and runs the encoder and the
+/// appender on separate threads.
 #[derive(Debug)]
 pub struct Writer {
     encoder: Encoder,
@@ -237,18 +243,20 @@ impl Writer {
         Self { encoder, appender, batch: Batch::new() }
     }
 
-    /// Its two halves.
+    /// Splits the writer into its encoder and its appender.
     pub fn split(self) -> (Encoder, Appender) {
         (self.encoder, self.appender)
     }
 
-    /// What the next record goes on from.
+    /// Returns the encoder, which knows the last index and hard state.
     pub fn encoder(&self) -> &Encoder {
         &self.encoder
     }
 
-    /// Appends entries, then the hard state if given. When it returns, entries, term and vote are
-    /// on the disk; a commit index alone may wait in memory for what comes next, as etcd's does.
+    /// Appends entries, followed by the hard state if there is one.
+    ///
+    /// The entries, term and vote are durable when this returns. As in etcd, a change to only the
+    /// commit index may stay buffered until the next write.
     pub fn append<'a>(
         &mut self,
         entries: impl IntoIterator<Item = Entry<'a>> + Clone,
@@ -258,8 +266,7 @@ impl Writer {
         self.appender.append(&self.batch)
     }
 
-    /// Marks that a disk snapshot stands at an index; it is on the disk when this returns. The
-    /// snapshot's file has to be durable before.
+    /// Appends a snapshot record and syncs it. The snapshot's file must already be durable.
     pub fn append_snapshot(&mut self, snapshot: &SnapshotRecord) -> Result<(), WriteError> {
         self.encoder.encode_snapshot(&mut self.batch, snapshot)?;
         self.appender.append(&self.batch)
@@ -281,9 +288,9 @@ impl Writer {
     }
 }
 
-/// The name a log is made under.
-pub fn unfinished(folder: &Path) -> PathBuf {
-    beside(folder, ".tmp")
+/// Returns the temporary path under which [`create`] builds a log.
+pub fn temporary_path(folder: &Path) -> PathBuf {
+    with_suffix(folder, ".tmp")
 }
 
 /// Creates an empty WAL atomically.
@@ -297,25 +304,25 @@ pub fn create(
 ) -> Result<Writer, WriteError> {
     // An existing directory may be a mount point or a link, so it must not be replaced.
     let in_place = storage.kind(folder)? == Some(true);
-    let making = unfinished(folder);
+    let temporary = temporary_path(folder);
     if in_place {
         remove_leftovers(&**storage, folder)?;
     } else {
-        storage.create_dir_all(parent_of(folder), FOLDER_MODE)?;
-        storage.remove_all(&making)?;
-        storage.create_dir(&making, FOLDER_MODE)?;
+        storage.create_dir_all(parent_of(folder), DIRECTORY_MODE)?;
+        storage.remove_all(&temporary)?;
+        storage.create_dir(&temporary, DIRECTORY_MODE)?;
     }
 
     let mut encoder = Encoder::new(options.release, options.segment_bytes, metadata.encode());
-    let (mut bytes, mut mark) = (Vec::new(), Batch::new());
-    encoder.head(&mut bytes);
-    encoder.encode_snapshot(&mut mark, &SnapshotRecord::default())?;
-    bytes.extend_from_slice(mark.bytes());
+    let (mut bytes, mut snapshot_batch) = (Vec::new(), Batch::new());
+    encoder.encode_header(&mut bytes);
+    encoder.encode_snapshot(&mut snapshot_batch, &SnapshotRecord::default())?;
+    bytes.extend_from_slice(snapshot_batch.bytes());
     encoder.offset = bytes.len() as u64;
 
     let name = encoder.segment;
     let segment = folder.join(name.to_string());
-    let path = if in_place { unfinished(&segment) } else { making.join(name.to_string()) };
+    let path = if in_place { temporary_path(&segment) } else { temporary.join(name.to_string()) };
     let file = storage.open(&path, Open::New(MODE))?;
     if !file.try_lock(Lock::Segment)? {
         return Err(disk::Error::Locked { file: path }.into());
@@ -327,13 +334,13 @@ pub fn create(
         storage.rename(&path, &segment)?;
         storage.sync_dir(folder)?;
     } else {
-        storage.sync_dir(&making)?;
+        storage.sync_dir(&temporary)?;
         storage.remove_all(folder)?;
-        storage.rename(&making, folder)?;
+        storage.rename(&temporary, folder)?;
     }
-    storage.sync_above(folder, ABOVE)?;
-    let held = vec![(name, file.named(&segment))];
-    let appender = Appender::new(storage.clone(), folder, held, encoder.offset, options)?;
+    storage.sync_above(folder, SYNCED_ANCESTORS)?;
+    let locked = vec![(name, file.named(&segment))];
+    let appender = Appender::new(storage.clone(), folder, locked, encoder.offset, options)?;
     Ok(Writer::new(encoder, appender))
 }
 

@@ -6,13 +6,13 @@ use std::ffi::OsString;
 use super::Random;
 
 #[derive(Debug, Clone, Default)]
-pub(super) struct Folder {
-    pub(super) now: BTreeMap<OsString, usize>,
-    pub(super) disk: BTreeMap<OsString, usize>,
+pub(super) struct Directory {
+    pub(super) visible: BTreeMap<OsString, usize>,
+    pub(super) durable: BTreeMap<OsString, usize>,
     pub(super) pending: Vec<Change>,
 }
 
-/// A change of a folder's names.
+/// A change to a directory's entries.
 #[derive(Debug, Clone)]
 pub(super) enum Change {
     Link(OsString, usize),
@@ -39,19 +39,20 @@ impl Change {
     }
 }
 
-impl Folder {
+impl Directory {
     pub(super) fn change(&mut self, change: Change) {
-        change.apply(&mut self.now);
+        change.apply(&mut self.visible);
         self.pending.push(change);
     }
 
-    pub(super) fn settle(&mut self, random: &mut Random) {
+    /// Makes a random subset of the pending changes durable, and drops the others.
+    pub(super) fn persist_randomly(&mut self, random: &mut Random) {
         let in_order = random.one_in(2);
         let until = random.below(self.pending.len() as u64 + 1);
         for (number, change) in std::mem::take(&mut self.pending).iter().enumerate() {
             let happened = if in_order { (number as u64) < until } else { random.one_in(2) };
             if happened {
-                change.apply(&mut self.disk);
+                change.apply(&mut self.durable);
             }
         }
     }

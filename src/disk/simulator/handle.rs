@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::inode::{Inode, SECTOR};
 use super::{Fault, Random, Simulator, Step, stopped};
-use crate::disk::memory::{Holder, copy_out, fault, index};
+use crate::disk::memory::{Holder, checked_len, copy_out, fault};
 use crate::disk::{Error, Handle, Image, Lock, Window};
 
 #[derive(Debug)]
@@ -20,7 +20,7 @@ pub(super) struct SimulatedFile {
     lock: Arc<HeldLocks>,
 }
 
-/// Gives the locks of an open file back when its last handle goes.
+/// Releases the locks of an open file when its last handle is dropped.
 #[derive(Debug)]
 struct HeldLocks {
     simulator: Simulator,
@@ -41,7 +41,7 @@ impl SimulatedFile {
         Self { path: path.to_owned(), simulator: simulator.clone(), node, write, lock }
     }
 
-    fn again(&self, path: &Path, write: bool) -> Self {
+    fn duplicate(&self, path: &Path, write: bool) -> Self {
         let (simulator, lock) = (self.simulator.clone(), self.lock.clone());
         Self { path: path.to_owned(), simulator, node: self.node, write, lock }
     }
@@ -49,7 +49,7 @@ impl SimulatedFile {
     fn change(
         &self,
         operation: &'static str,
-        begin: impl FnOnce(&mut Inode, u64, Option<Fault>, &mut Random),
+        apply: impl FnOnce(&mut Inode, u64, Option<Fault>, &mut Random),
     ) -> Result<(), Error> {
         if !self.write {
             return Err(fault(operation, &self.path, io::ErrorKind::PermissionDenied));
@@ -58,11 +58,11 @@ impl SimulatedFile {
         let number = state.operations;
         let step = state.step(operation, &self.path)?;
         let mut random = Random::new(state.random.draw());
-        let how = if let Step::Fail(how) = step { Some(how) } else { None };
-        begin(state.file(self.node), number, how, &mut random);
+        let injected = if let Step::Fail(injected) = step { Some(injected) } else { None };
+        apply(state.file(self.node), number, injected, &mut random);
         match step {
-            Step::Go => Ok(()),
-            Step::Fail(how) => Err(how.error(operation, &self.path)),
+            Step::Succeed => Ok(()),
+            Step::Fail(injected) => Err(injected.error(operation, &self.path)),
             Step::Stop => Err(stopped(operation, &self.path)),
         }
     }
@@ -73,15 +73,15 @@ impl SimulatedFile {
         let mut random = Random::new(state.random.draw());
         let inode = state.file(self.node);
         match step {
-            Step::Go => {
+            Step::Succeed => {
                 inode.sync(shrink);
                 Ok(())
             }
-            Step::Fail(how) => {
-                inode.settle(&mut random);
-                Err(how.error(operation, &self.path))
+            Step::Fail(injected) => {
+                inode.persist_randomly(&mut random);
+                Err(injected.error(operation, &self.path))
             }
-            // Begun, not done: the loss of power decides.
+            // The sync did not finish, so the simulated power loss decides what survives.
             Step::Stop => Err(stopped(operation, &self.path)),
         }
     }
@@ -93,30 +93,30 @@ impl Handle for SimulatedFile {
     }
 
     fn named(&self, path: &Path) -> Arc<dyn Handle> {
-        Arc::new(self.again(path, self.write))
+        Arc::new(self.duplicate(path, self.write))
     }
 
     fn length(&self) -> Result<u64, Error> {
         let mut state = self.simulator.state();
-        state.up("stat", &self.path)?;
-        Ok(state.file(self.node).now.len() as u64)
+        state.check_running("stat", &self.path)?;
+        Ok(state.file(self.node).visible.len() as u64)
     }
 
     fn read_at(&self, buffer: &mut [u8], offset: u64) -> Result<usize, Error> {
         let mut state = self.simulator.state();
-        state.up("read", &self.path)?;
-        Ok(copy_out(&state.file(self.node).now, buffer, offset))
+        state.check_running("read", &self.path)?;
+        Ok(copy_out(&state.file(self.node).visible, buffer, offset))
     }
 
     fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), Error> {
-        let end = index("write", &self.path, offset.saturating_add(bytes.len() as u64))?;
+        let end = checked_len("write", &self.path, offset.saturating_add(bytes.len() as u64))?;
         let start = end - bytes.len();
-        self.change("write", |inode, number, how, random| {
-            // The system copies page by page: what is cut short ends at a sector's end.
+        self.change("write", |inode, number, injected, random| {
+            // The kernel copies whole pages, so a partial write ends at a sector boundary.
             let part = usize::try_from(random.below(bytes.len() as u64 + 1)).unwrap_or(0);
             let part = (part + start % SECTOR) / SECTOR * SECTOR;
             let part = part.saturating_sub(start % SECTOR).min(bytes.len());
-            let written = match how {
+            let written = match injected {
                 None => bytes,
                 Some(Fault::NoSpace) => &[],
                 Some(Fault::Io | Fault::Short) => &bytes[..part],
@@ -128,18 +128,18 @@ impl Handle for SimulatedFile {
     }
 
     fn set_length(&self, length: u64) -> Result<(), Error> {
-        let length = index("truncate", &self.path, length)?;
-        self.change("truncate", |inode, number, how, _| {
-            if how.is_none() && inode.now.len() != length {
+        let length = checked_len("truncate", &self.path, length)?;
+        self.change("truncate", |inode, number, injected, _| {
+            if injected.is_none() && inode.visible.len() != length {
                 inode.set_length(number, length);
             }
         })
     }
 
     fn allocate(&self, length: u64) -> Result<(), Error> {
-        let length = index("fallocate", &self.path, length)?;
-        self.change("fallocate", |inode, number, how, _| {
-            if how.is_none() && inode.now.len() < length {
+        let length = checked_len("fallocate", &self.path, length)?;
+        self.change("fallocate", |inode, number, injected, _| {
+            if injected.is_none() && inode.visible.len() < length {
                 inode.set_length(number, length);
             }
         })
@@ -155,13 +155,13 @@ impl Handle for SimulatedFile {
 
     fn try_lock(&self, lock: Lock) -> Result<bool, Error> {
         let mut state = self.simulator.state();
-        state.up("lock", &self.path)?;
+        state.check_running("lock", &self.path)?;
         Ok(state.file(self.node).locks.try_lock(self.lock.holder, lock))
     }
 
     fn window(&self, reserve: u64) -> Result<Arc<dyn Window>, Error> {
-        let again = self.again(&self.path, false);
-        let window = SimulatedWindow { file: again, reserve, shown: AtomicU64::new(0) };
+        let duplicate = self.duplicate(&self.path, false);
+        let window = SimulatedWindow { file: duplicate, reserve, length: AtomicU64::new(0) };
         window.extend()?;
         Ok(Arc::new(window))
     }
@@ -171,7 +171,7 @@ impl Handle for SimulatedFile {
 struct SimulatedWindow {
     file: SimulatedFile,
     reserve: u64,
-    shown: AtomicU64,
+    length: AtomicU64,
 }
 
 impl Image for SimulatedWindow {
@@ -180,7 +180,7 @@ impl Image for SimulatedWindow {
     }
 
     fn len(&self) -> u64 {
-        self.shown.load(Ordering::Acquire)
+        self.length.load(Ordering::Acquire)
     }
 
     fn bytes(&self, offset: u64, length: usize) -> Result<Cow<'_, [u8]>, Error> {
@@ -196,7 +196,7 @@ impl Image for SimulatedWindow {
 impl Window for SimulatedWindow {
     fn extend(&self) -> Result<u64, Error> {
         let length = self.file.length()?.min(self.reserve);
-        self.shown.fetch_max(length, Ordering::AcqRel);
+        self.length.fetch_max(length, Ordering::AcqRel);
         Ok(self.len())
     }
 }

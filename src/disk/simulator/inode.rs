@@ -6,26 +6,27 @@ use super::Random;
 use crate::disk::memory::Locks;
 
 pub(super) const SECTOR: usize = 512;
-/// Contents kept of one unsynced sector; of more the oldest are forgotten.
-const VERSIONS: usize = 8;
+/// The number of versions kept for one unsynced sector. Older versions are dropped.
+const MAX_VERSIONS: usize = 8;
 
 #[derive(Debug, Default)]
 pub(super) struct Inode {
-    pub(super) now: Vec<u8>,
-    pub(super) disk: Vec<u8>,
-    /// By sector: contents since the last sync with the operation that wrote each, oldest first.
+    pub(super) visible: Vec<u8>,
+    pub(super) durable: Vec<u8>,
+    /// For each sector, its versions since the last sync, oldest first. Each has the number of the
+    /// operation that wrote it.
     pub(super) unsynced: BTreeMap<usize, Vec<(u64, Content)>>,
-    /// Lengths since the last sync, with the operation.
+    /// The file's lengths since the last sync, each with its operation number.
     lengths: Vec<(u64, usize)>,
     pub(super) locks: Locks,
 }
 
 impl Clone for Inode {
-    /// Without the locks: those were the dead process's.
+    /// Clones everything except the locks, which end with the crashed process.
     fn clone(&self) -> Self {
         Self {
-            now: self.now.clone(),
-            disk: self.disk.clone(),
+            visible: self.visible.clone(),
+            durable: self.durable.clone(),
             unsynced: self.unsynced.clone(),
             lengths: self.lengths.clone(),
             locks: Locks::default(),
@@ -33,7 +34,7 @@ impl Clone for Inode {
     }
 }
 
-/// A sector's bytes; shorter than a sector only at the end of a file.
+/// The bytes of a sector. Only the last sector of a file can be shorter than `SECTOR`.
 type Content = Vec<u8>;
 
 pub(super) fn sector_of(content: &[u8], sector: usize) -> &[u8] {
@@ -47,19 +48,19 @@ pub(super) fn put_sector(content: &mut Vec<u8>, sector: usize, bytes: &[u8]) {
         content.resize(start + bytes.len(), 0);
     }
     content[start..start + bytes.len()].copy_from_slice(bytes);
-    // What lies beyond a shorter content is zero: the sector is written whole.
+    // A sector is written as a whole, so zero the rest of it.
     let end = content.len().min(start + SECTOR);
     content[start + bytes.len()..end].fill(0);
 }
 
 impl Inode {
-    /// Notes the present content of the sectors that touch `start..end`.
-    fn note(&mut self, operation: u64, start: usize, end: usize) {
+    /// Records a new unsynced version of each sector that overlaps `start..end`.
+    fn record_versions(&mut self, operation: u64, start: usize, end: usize) {
         for sector in start / SECTOR..end.div_ceil(SECTOR) {
-            let content = sector_of(&self.now, sector).to_vec();
+            let content = sector_of(&self.visible, sector).to_vec();
             let versions = self.unsynced.entry(sector).or_default();
             versions.push((operation, content));
-            if versions.len() > VERSIONS {
+            if versions.len() > MAX_VERSIONS {
                 versions.remove(0);
             }
         }
@@ -67,30 +68,30 @@ impl Inode {
 
     pub(super) fn write(&mut self, operation: u64, bytes: &[u8], start: usize) {
         let end = start + bytes.len();
-        if self.now.len() < end {
-            self.now.resize(end, 0);
+        if self.visible.len() < end {
+            self.visible.resize(end, 0);
             self.lengths.push((operation, end));
         }
-        self.now[start..end].copy_from_slice(bytes);
-        self.note(operation, start, end);
+        self.visible[start..end].copy_from_slice(bytes);
+        self.record_versions(operation, start, end);
     }
 
     pub(super) fn set_length(&mut self, operation: u64, length: usize) {
-        let before = self.now.len();
-        self.now.resize(length, 0);
+        let before = self.visible.len();
+        self.visible.resize(length, 0);
         self.lengths.push((operation, length));
         if length < before {
-            // Grown again, the file shows zeros where the old bytes were.
-            let last = before.max(self.disk.len());
-            self.note(operation, length, last);
+            // If the file grows again, the truncated range must read as zeros.
+            let last = before.max(self.durable.len());
+            self.record_versions(operation, length, last);
         }
     }
 
-    /// All that is unsynced reaches the disk; `shrink`: a shorter length too.
+    /// Makes all unsynced data durable. A truncation becomes durable only if `shrink` is set.
     pub(super) fn sync(&mut self, shrink: bool) {
-        let shorter = self.now.len() < self.disk.len();
+        let shorter = self.visible.len() < self.durable.len();
         let keep = shorter && !shrink;
-        let end = self.now.len().div_ceil(SECTOR);
+        let end = self.visible.len().div_ceil(SECTOR);
         let all = std::mem::take(&mut self.unsynced);
         for (sector, versions) in all {
             if sector >= end {
@@ -99,29 +100,30 @@ impl Inode {
                 }
                 continue;
             }
-            let content = sector_of(&self.now, sector).to_vec();
-            put_sector(&mut self.disk, sector, &content);
+            let content = sector_of(&self.visible, sector).to_vec();
+            put_sector(&mut self.durable, sector, &content);
         }
         if keep {
             return;
         }
         if !self.lengths.is_empty() {
-            self.disk.resize(self.now.len(), 0);
+            self.durable.resize(self.visible.len(), 0);
         }
         self.lengths.clear();
     }
 
-    /// A chance outcome of all that is unsynced, on the disk.
-    pub(super) fn settle(&mut self, random: &mut Random) {
+    /// Makes a random part of the unsynced data durable, and drops the rest.
+    pub(super) fn persist_randomly(&mut self, random: &mut Random) {
         let first = self.unsynced.values().flatten().map(|(operation, _)| *operation);
         let first = first.chain(self.lengths.iter().map(|(operation, _)| *operation)).min();
         let last = self.unsynced.values().flatten().map(|(operation, _)| *operation);
         let last = last.chain(self.lengths.iter().map(|(operation, _)| *operation)).max();
         let (Some(first), Some(last)) = (first, last) else { return };
-        // Nothing, all, each by itself, or all up to some operation, which may be torn.
-        let way = random.below(5);
+        // Keep nothing, everything, a random version of each sector, or everything up to some
+        // operation. That last operation may be torn.
+        let mode = random.below(5);
         let until = first + random.below(last - first + 1);
-        let choose = |random: &mut Random, count: usize, at: &dyn Fn(usize) -> u64| match way {
+        let choose = |random: &mut Random, count: usize, at: &dyn Fn(usize) -> u64| match mode {
             0 => None,
             1 => count.checked_sub(1),
             2 | 3 => usize::try_from(random.below(count as u64 + 1)).ok()?.checked_sub(1),
@@ -131,13 +133,13 @@ impl Inode {
             }
         };
         let length = choose(random, self.lengths.len(), &|i| self.lengths[i].0);
-        let length = length.map_or(self.disk.len(), |i| self.lengths[i].1);
+        let length = length.map_or(self.durable.len(), |i| self.lengths[i].1);
         for (sector, versions) in std::mem::take(&mut self.unsynced) {
             if let Some(chosen) = choose(random, versions.len(), &|i| versions[i].0) {
-                put_sector(&mut self.disk, sector, &versions[chosen].1);
+                put_sector(&mut self.durable, sector, &versions[chosen].1);
             }
         }
         self.lengths.clear();
-        self.disk.resize(length, 0);
+        self.durable.resize(length, 0);
     }
 }

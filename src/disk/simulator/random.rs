@@ -1,6 +1,6 @@
 //! A seeded random number generator.
 
-/// Numbers from a seed (SplitMix64): the same ones on every machine and in every version.
+/// A SplitMix64 generator. A seed produces the same numbers on every machine and in every version.
 #[derive(Debug, Clone)]
 pub struct Random(u64);
 
@@ -17,12 +17,12 @@ impl Random {
         z ^ (z >> 31)
     }
 
-    /// One of `0..limit`; 0 if there is none.
+    /// Returns a number in `0..limit`, or 0 if `limit` is 0.
     pub fn below(&mut self, limit: u64) -> u64 {
         if limit == 0 { 0 } else { self.draw() % limit }
     }
 
-    /// True once in `n` times.
+    /// Returns true with probability 1/`n`.
     pub fn one_in(&mut self, n: u64) -> bool {
         self.below(n) == 0
     }

@@ -9,7 +9,8 @@ fn content(storage: &Simulator, path: &str) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// A file of two synced sectors, its name durable, then `change`, then the power goes.
+/// Applies `change` to a durable file of two sectors, and returns the distinct contents that the
+/// file can have after a power loss.
 fn outcomes(change: impl Fn(&dyn Handle)) -> Vec<Vec<u8>> {
     let mut seen = Vec::new();
     for seed in 0..200 {
@@ -51,14 +52,14 @@ fn growth_that_was_not_synced_is_lost_kept_or_full_of_zeros() {
 }
 
 #[test]
-fn a_truncation_wants_a_full_sync() {
+fn truncation_needs_a_full_sync() {
     let long = vec![b'o'; 2 * SECTOR];
     let short = vec![b'o'; 100];
-    let cut = |file: &dyn Handle| file.set_length(100).unwrap();
+    let truncate = |file: &dyn Handle| file.set_length(100).unwrap();
     let zeroed = [&short[..], &[0; SECTOR - 100], &[b'o'; SECTOR]].concat();
     for sync in [false, true] {
         let seen = outcomes(|file| {
-            cut(file);
+            truncate(file);
             if sync {
                 file.sync_data().unwrap();
             }
@@ -68,7 +69,7 @@ fn a_truncation_wants_a_full_sync() {
         assert!(seen.contains(&zeroed), "{sync}");
     }
     let seen = outcomes(|file| {
-        cut(file);
+        truncate(file);
         file.sync_all().unwrap();
     });
     assert_eq!(seen, [short]);
@@ -85,7 +86,7 @@ fn a_truncated_tail_grown_again_is_zero_once_synced() {
 }
 
 #[test]
-fn names_are_durable_after_their_folder_is_synced() {
+fn entries_are_durable_after_a_directory_sync() {
     let mut seen = Vec::new();
     for seed in 0..100 {
         let simulator = Simulator::new(seed);
@@ -108,7 +109,7 @@ fn names_are_durable_after_their_folder_is_synced() {
     seen.sort();
     seen.dedup();
     let x = Some(b"x".to_vec());
-    assert_eq!(seen, [(None, x.clone()), (x, None)], "a rename is one step");
+    assert_eq!(seen, [(None, x.clone()), (x, None)], "a rename is atomic");
 }
 
 #[test]
@@ -122,8 +123,8 @@ fn a_failed_sync_drops_what_it_did_not_write() {
         simulator.fail_at(simulator.operations(), Fault::Io);
         let error = file.sync_data().unwrap_err().to_string();
         assert!(error.contains("f: fdatasync: Input/output error"), "{error}");
-        assert_eq!(content(&simulator, "f").unwrap(), [b'a'; SECTOR], "still shows");
-        file.sync_data().expect("the next sync says that all is well");
+        assert_eq!(content(&simulator, "f").unwrap(), [b'a'; SECTOR], "still readable");
+        file.sync_data().expect("the next sync succeeds");
         let after = content(&simulator.after_power_loss(), "f").unwrap();
         lost += usize::from(after != [b'a'; SECTOR]);
         file.write_at(&[b'a'; SECTOR], 0).unwrap();
@@ -155,11 +156,11 @@ fn the_nth_operation_fails_or_stops_the_machine() {
     }
     assert!(simulator.story().contains("3 fdatasync f (the machine stops)"));
     let after = simulator.after_kill();
-    assert_eq!(content(&after, "f").unwrap(), [2; 100], "the process died, the system did not");
+    assert_eq!(content(&after, "f").unwrap(), [2; 100], "unsynced data survives a kill");
 }
 
 #[test]
-fn a_seed_repeats() {
+fn same_seed_gives_the_same_result() {
     let run = || {
         let simulator = Simulator::new(42);
         let file = simulator.open(Path::new("f"), Open::New(0o600)).unwrap();

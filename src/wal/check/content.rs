@@ -1,6 +1,6 @@
 //! Checks that an entry holds a request or a membership change that etcd can apply.
 
-use super::{Fault, Unserved};
+use super::{Fault, UnsupportedRequest};
 use crate::pb::fields;
 use crate::pb::wire::{self, Wire};
 use crate::wal::{ConfChange, ConfChangeType, Entry, EntryKind};
@@ -14,7 +14,7 @@ impl Entry<'_> {
             EntryKind::Normal => {
                 // etcd falls back to a v2 request if the data is not a v3 request.
                 if wire::check(&fields::ETCDSERVERPB_INTERNALRAFTREQUEST, data).is_ok() {
-                    return unserved(data).map(|why| Fault::Unserved { entry: index, why });
+                    return why_unsupported(data).map(|why| Fault::Unserved { entry: index, why });
                 }
                 wire::check(&fields::ETCDSERVERPB_REQUEST, data).is_err().then(request)
             }
@@ -29,31 +29,32 @@ impl Entry<'_> {
     }
 }
 
-/// Returns why etcd panics on a request that decodes. An empty entry, which a new leader writes, is
-/// valid. So is a v2 request without a header.
-fn unserved(data: &[u8]) -> Option<Unserved> {
+/// Returns the reason that etcd would panic on a request that decodes.
+///
+/// The empty entry that a new leader writes is valid, and so is a v2 request without a header.
+fn why_unsupported(data: &[u8]) -> Option<UnsupportedRequest> {
     let message = &fields::ETCDSERVERPB_INTERNALRAFTREQUEST;
-    let (mut asks, mut v2, mut named, mut unknown) = (false, false, false, None);
+    let (mut has_operation, mut v2, mut has_id, mut unknown) = (false, false, false, None);
     let mut wire = Wire::new(data);
     while let Ok(Some(tag)) = wire.tag() {
         match message.field(tag.number).map(|(_, field)| field.name) {
             None => unknown = unknown.or(Some(tag.number)),
-            Some("header") => named = true,
+            Some("header") => has_id = true,
             Some("ID") => {
-                named |= wire.number(tag).is_ok_and(|id| id != 0);
+                has_id |= wire.number(tag).is_ok_and(|id| id != 0);
                 continue;
             }
             Some(name) => {
-                asks = true;
+                has_operation = true;
                 v2 |= name == "v2";
             }
         }
         wire.skip(tag).ok()?;
     }
-    match (data.is_empty() || v2, asks, named) {
+    match (data.is_empty() || v2, has_operation, has_id) {
         (true, ..) | (false, true, true) => None,
-        (false, false, _) => Some(Unserved::Nothing { unknown }),
-        (false, true, false) => Some(Unserved::NoHeader),
+        (false, false, _) => Some(UnsupportedRequest::Nothing { unknown }),
+        (false, true, false) => Some(UnsupportedRequest::NoHeader),
     }
 }
 

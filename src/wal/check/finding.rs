@@ -24,18 +24,18 @@ pub struct Finding {
     pub fault: Fault,
 }
 
-/// What is wrong.
+/// The kinds of problem that the check reports.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Fault {
-    /// A segment of no bytes.
+    /// The segment file is empty.
     EmptySegment,
-    /// Sequence numbers leave segments out.
+    /// The segments with sequence numbers `first` to `last` are missing.
     MissingSegments { first: u64, last: u64 },
-    /// Every segment begins with a length field of 0, and no record was found behind it.
+    /// Every segment begins with a zero length field, and no record follows.
     NoRecord,
-    /// Two segments of one sequence number.
+    /// Two segments have the same sequence number.
     SameSequence { other: SegmentName },
-    /// The name's index is not what the records say.
+    /// The index in the file name does not match the first entry.
     SegmentName { claimed: u64, found: u64 },
     /// A record fails its checksum.
     Crc {
@@ -44,18 +44,18 @@ pub enum Fault {
         kind: RecordKind,
         /// The expected index of the entry at this position.
         entry: Option<u64>,
-        /// Records after it whose checksums are right.
+        /// The number of later records that have valid checksums.
         whole_after: u64,
         /// The offset of a sector of the record that is all zeros.
         empty: Option<u64>,
     },
-    /// A crc record does not continue the records before it.
+    /// A crc record does not match the checksum of the preceding records.
     Chain { stored: u32, computed: u32 },
-    /// The segment ends inside a record: what a crash leaves, in the last segment.
+    /// The segment ends inside a record. In the last segment, a crash can cause this.
     Cut { sentence: String },
     /// An impossible length field. `next_frame` is the offset at which records resume.
     Length { record: u64, left: u64, next_frame: Option<u64> },
-    /// A frame without a record in it.
+    /// A frame does not contain a valid record.
     NotARecord { sentence: String },
     /// Data that looks torn had been synced, because an entry of a later batch follows it.
     Synced { entry: u64, byte: u64 },
@@ -63,35 +63,35 @@ pub enum Fault {
     Hidden { next_frame: u64, records: u64, last_entry: Option<u64> },
     /// A record type that no version writes.
     UnknownType { kind: i64 },
-    /// A record whose checksum is right and whose content cannot be decoded.
+    /// A record has a valid checksum, but its content cannot be decoded.
     Payload { kind: RecordKind, sentence: String },
-    /// An entry holds no request, or no membership change, that etcd could decode.
+    /// An entry's request or membership change cannot be decoded.
     Request { entry: u64, kind: EntryKind, bytes: usize },
     /// A request that no etcd from 3.4 to 3.7 can apply. Servers panic on it.
-    Unserved { entry: u64, why: Unserved },
+    Unserved { entry: u64, why: UnsupportedRequest },
     /// An entry with index 0, which all readers skip.
     NoIndex,
     /// An entry of a type that servers panic on.
     EntryType { entry: u64, kind: EntryKind },
-    /// The member in a membership change cannot be read: a server that comes to it panics.
+    /// The member in a membership change cannot be decoded. Servers panic on it.
     Context { entry: u64, bytes: usize, sentence: String },
-    /// An entry is of an older term than the one before it.
+    /// An entry has a lower term than the previous entry.
     EntryTerm { entry: u64, term: u64, before: u64 },
-    /// A hard state goes back.
+    /// The term or commit index of a hard state decreases.
     Back { what: &'static str, before: u64, found: u64 },
-    /// Two votes in one term.
+    /// The member voted twice in one term.
     Votes { term: u64, votes: [u64; 2] },
-    /// A snapshot record is of another term than the entry that it names.
+    /// A snapshot record's term differs from that of the entry at its index.
     SnapshotTerm { index: u64, term: u64, entry: u64 },
-    /// Entry indexes leave some out.
+    /// Entries are missing between two indexes.
     Gap { after: u64, found: u64 },
     /// Metadata records disagree.
     Metadata { first: Metadata, found: Metadata },
-    /// No snapshot record at all, not even the one of index 0.
+    /// The log has no snapshot record, not even the initial one at index 0.
     NoSnapshotRecord,
-    /// The last hard state commits what is not there.
+    /// The last hard state commits an entry that is not in the log.
     Commit { commit: u64, last: u64 },
-    /// A record with a hole in it.
+    /// A record overlaps a large hole in a sparse file.
     Hollow { sentence: String },
     /// An I/O error. The data itself may be intact.
     Disk { sentence: String },
@@ -101,10 +101,10 @@ pub enum Fault {
 
 /// Why etcd cannot apply a request that decodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Unserved {
-    /// It has no known operation. `unknown` is the number of its first unknown field.
+pub enum UnsupportedRequest {
+    /// The request has no known operation. `unknown` is the number of its first unknown field.
     Nothing { unknown: Option<u32> },
-    /// It has neither a header nor an id.
+    /// The request has neither a header nor an ID.
     NoHeader,
 }
 
@@ -149,7 +149,7 @@ impl fmt::Display for Fault {
                 }
                 write!(f, ": expected {stored:08x} as stored, found {computed:08x}; ")?;
                 if let Some(empty) = empty {
-                    write!(f, "{}; ", never_written(*empty))?;
+                    write!(f, "{}; ", describe_zero_sector(*empty))?;
                 }
                 match whole_after {
                     0 => write!(f, "no valid record follows"),
@@ -202,14 +202,14 @@ impl fmt::Display for Fault {
             Self::Unserved { entry, why } => {
                 write!(f, "entry {entry}: ")?;
                 match why {
-                    Unserved::Nothing { unknown: Some(field) } => write!(
+                    UnsupportedRequest::Nothing { unknown: Some(field) } => write!(
                         f,
                         "expected a request of etcd 3.4 to 3.7, found unknown field {field}"
                     )?,
-                    Unserved::Nothing { unknown: None } => {
+                    UnsupportedRequest::Nothing { unknown: None } => {
                         write!(f, "expected a request of etcd 3.4 to 3.7, found an empty request")?;
                     }
-                    Unserved::NoHeader => {
+                    UnsupportedRequest::NoHeader => {
                         write!(f, "expected a request with a header or an ID, found neither")?;
                     }
                 }
@@ -276,7 +276,7 @@ impl fmt::Display for Fault {
 }
 
 impl Fault {
-    /// The index of the entry that it is about.
+    /// Returns the index of the affected entry, if the fault concerns one.
     pub fn entry(&self) -> Option<u64> {
         match self {
             Self::Crc { entry, .. } => *entry,
@@ -292,8 +292,8 @@ impl Fault {
     }
 }
 
-/// Describes a sector that a crash kept from being written.
-pub(super) fn never_written(sector: u64) -> String {
+/// Describes a sector that a crash may have left unwritten.
+pub(super) fn describe_zero_sector(sector: u64) -> String {
     format!("the sector at byte {sector} is all zeros, as if never written")
 }
 
