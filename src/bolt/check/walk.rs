@@ -4,8 +4,8 @@ use std::cmp::Ordering as Order;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
-use super::Marks;
 use super::finding::{Finding, Problem};
+use super::run::Marks;
 use crate::bolt::bucket::{Bucket, Root};
 use crate::bolt::cursor::DEPTH;
 use crate::bolt::page::{Fault, Page, PageHeader, Pgid};
