@@ -1,6 +1,6 @@
 //! A storage wrapper that skips every sync, for `--unsafe-no-fsync`.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::{Error, Handle, Lock, Name, Open, Storage, Window};
@@ -41,6 +41,14 @@ impl<S: Storage> Storage for Unsynced<S> {
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error> {
         self.0.kind(path)
     }
+
+    fn resolve(&self, path: &Path) -> PathBuf {
+        self.0.resolve(path)
+    }
+
+    fn remove_all(&self, path: &Path) -> Result<(), Error> {
+        self.0.remove_all(path)
+    }
 }
 
 #[derive(Debug)]
@@ -53,6 +61,10 @@ impl Handle for File {
 
     fn named(&self, path: &Path) -> Arc<dyn Handle> {
         Arc::new(Self(self.0.named(path)))
+    }
+
+    fn is_current(&self) -> Result<bool, Error> {
+        self.0.is_current()
     }
 
     fn length(&self) -> Result<u64, Error> {
@@ -96,7 +108,23 @@ impl Handle for File {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::{InMemory, Simulator};
+    use crate::disk::{InMemory, OnDisk, Simulator};
+
+    #[test]
+    fn symlinks_and_replaced_files_are_handled_as_on_disk() {
+        let dir = tempfile::tempdir().unwrap();
+        let (target, link) = (dir.path().join("target"), dir.path().join("link"));
+        std::fs::create_dir(&target).unwrap();
+        std::os::unix::fs::symlink(&target, &link).unwrap();
+        let storage = Unsynced(OnDisk::default());
+        let file = storage.open(&target.join("db"), Open::New(0o600)).unwrap();
+
+        assert_eq!(storage.resolve(&link), target.canonicalize().unwrap());
+        storage.remove_all(&link).unwrap();
+        assert!(!link.exists() && target.join("db").exists());
+        storage.remove(&target.join("db")).unwrap();
+        assert!(!file.is_current().unwrap());
+    }
 
     #[test]
     fn writes_and_reads_reach_the_inner_storage() {
