@@ -87,8 +87,7 @@ pub struct SnapName {
 }
 
 impl SnapName {
-    /// Parses a name with two numbers of exactly 16 hexadecimal digits, as every etcd version
-    /// writes it.
+    /// Parses a name with two numbers of exactly 16 hexadecimal digits, as etcd writes it.
     pub fn parse(name: &str) -> Option<Self> {
         let (term, index) = name.strip_suffix(".snap")?.split_once('-')?;
         Some(Self { term: hex(term)?, index: hex(index)? })

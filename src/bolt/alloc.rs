@@ -150,8 +150,7 @@ impl Alloc {
         Ok(())
     }
 
-    /// Frees the pending runs that no open snapshot can see. `readers` holds the txids of the open
-    /// snapshots in ascending order.
+    /// Frees the pending runs that no snapshot can see. `readers` lists snapshot txids, ascending.
     pub(super) fn release(&mut self, readers: &[u64]) {
         let oldest = readers.first().copied().unwrap_or(u64::MAX);
         // No reader sees a run that was freed at or before the oldest reader's txid.

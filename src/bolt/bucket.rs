@@ -150,11 +150,9 @@ impl<'i> Bucket<'i> {
 #[derive(Debug)]
 pub struct Parts<'i> {
     bucket: Bucket<'i>,
-    /// The root page of each part. It is a leaf unless the tree has uneven depth, in which case the
-    /// part's cursor descends from it.
+    /// The root page of each part. It is a leaf unless the tree has uneven depth.
     pages: Vec<Pgid>,
-    /// The number of pages that all cursors together may still read. It bounds the work on a
-    /// corrupt tree.
+    /// The number of pages that all cursors together may still read. This bounds a corrupt walk.
     budget: Arc<AtomicU64>,
 }
 

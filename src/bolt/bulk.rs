@@ -31,8 +31,7 @@ use crate::disk::{self, Corrupt, Handle};
 
 const WRITE_BUFFER_BYTES: usize = 1 << 20;
 
-/// The number of value bytes that a scan of a whole database reads before it releases the mapped
-/// pages.
+/// The number of value bytes that a full scan reads before it releases the mapped pages.
 pub const SCAN_RELEASE_BYTES: usize = 16 << 20;
 
 /// A page that is still being filled. `data` holds the keys and values of its elements in order.
@@ -66,8 +65,7 @@ impl OpenPage {
         self.data.get(..length).unwrap_or_default()
     }
 
-    /// Encodes the first `count` elements as a page, appends it to `out` and removes those
-    /// elements.
+    /// Removes the first `count` elements, and appends them to `out` as a page.
     fn encode(&mut self, leaf: bool, id: Pgid, overflow: u32, count: usize, out: &mut Vec<u8>) {
         let header = PageHeader {
             id,
@@ -114,7 +112,6 @@ struct Levels {
 pub struct Bulk {
     handle: Arc<dyn Handle>,
     page_size: usize,
-    /// The next page id.
     next_page: u64,
     buffer: Vec<u8>,
     /// The file offset at which `buffer` will be written.
@@ -233,8 +230,7 @@ impl Bulk {
         Ok(())
     }
 
-    /// Writes the first `count` elements of a level as a page, and adds that page to the parent
-    /// level.
+    /// Writes the first `count` elements of a level as a page, and links it from the level above.
     fn close(
         &mut self,
         levels: &mut Levels,

@@ -190,8 +190,7 @@ impl<'i> Cursor<'i> {
         self.skip_empty_backward()
     }
 
-    /// If the cursor is past the end of a leaf, moves to the first entry of the next non-empty
-    /// leaf.
+    /// If the cursor is past the end of a leaf, moves to the next non-empty leaf.
     fn skip_empty_forward(&mut self) -> Result<(), Error> {
         while let Some(frame) = self.path.last_mut() {
             if frame.page.is_leaf() {

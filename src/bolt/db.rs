@@ -24,12 +24,12 @@ use super::node::{Arena, Span, Tree};
 use super::page::{Fault, PageHeader, Pgid};
 use super::reader::{Error, Reader};
 use super::tx::Tx;
-use crate::disk::{self, Fields, Handle, Lock, Open, Storage, Window, beside, parent_of};
+use crate::disk::{self, Fields, Handle, Lock, Open, Storage, Window, parent_of, with_suffix};
 
 /// The extra bytes added each time the file grows. This matches etcd's use of bbolt.
 pub const HEADROOM: u64 = 16 << 20;
 
-/// Why a database could not be written.
+/// The reason that a database could not be written.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
     #[error(transparent)]
@@ -62,7 +62,7 @@ impl WriteError {
     }
 }
 
-/// bbolt's limits.
+// These limits are the same as bbolt's.
 pub(super) const MAX_KEY_BYTES: usize = 32_768;
 pub(super) const MAX_VALUE_BYTES: usize = (1 << 31) - 2;
 
@@ -75,8 +75,7 @@ pub struct Options {
     pub page_size: u32,
     /// The extra bytes to add each time the file grows.
     pub headroom: u64,
-    /// The minimum address space to map, in bytes. The map at least doubles when the file outgrows
-    /// it.
+    /// The minimum address space to map, in bytes. An outgrown map is at least doubled.
     pub reserve: u64,
 }
 
@@ -100,8 +99,7 @@ pub(super) struct State {
     pub(super) meta: Meta,
     pub(super) alloc: Alloc,
     pub(super) readers: Arc<Readers>,
-    /// Set after a failed commit. The contents of the disk are then unknown, so no write is
-    /// allowed.
+    /// Set after a failed commit. The disk's contents are then unknown, so no write is allowed.
     pub(super) poisoned: bool,
     /// Whether the current meta page is known to be durable.
     meta_durable: bool,
@@ -122,7 +120,7 @@ impl Db {
         {
             // Initialize the file under a temporary name, so that a crash leaves no partial
             // database. etcd removes files named `db.tmp*` when it starts.
-            let temporary = beside(path, ".tmp.new");
+            let temporary = with_suffix(path, ".tmp.new");
             storage.remove_all(&temporary)?;
             let handle = storage.open(&temporary, Open::New(mode))?;
             commit::create(&*handle, options.page_size)?;
@@ -179,8 +177,7 @@ impl Db {
         self.state.alloc.counts()
     }
 
-    /// Returns the allocated and the used size in bytes, which etcd calls `dbSize` and
-    /// `dbSizeInUse`.
+    /// Returns the allocated and used bytes, which etcd calls `dbSize` and `dbSizeInUse`.
     pub fn sizes(&self) -> (u64, u64) {
         let (free, pending) = self.state.alloc.counts();
         let used = self.state.meta.hwm.0.saturating_sub(free + pending);
@@ -546,8 +543,7 @@ impl<'a> WriteTx<'a> {
         Ok(found.map(|(_, value)| self.bytes.get(value).to_vec()))
     }
 
-    /// Returns every key of a bucket in order. This loads the whole bucket, so use it only for
-    /// small ones.
+    /// Returns every key of a bucket in order. This loads the whole bucket into memory.
     pub fn keys(&mut self, bucket: BucketId) -> Result<Vec<Vec<u8>>, WriteError> {
         let opened = self.buckets.get_mut(bucket.0).expect("an id of this transaction");
         let found = opened.tree.keys(&mut self.bytes)?;

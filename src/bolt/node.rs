@@ -123,8 +123,7 @@ impl<'a> Arena<'a> {
                 Item { key, value, flags, page: Pgid(0), node: NOT_LOADED }
             } else {
                 let element = page.branch(index).map_err(|cause| fault(&page, cause))?;
-                // The key is a subslice of the page, so the difference of the pointers is its
-                // offset.
+                // The key is a subslice of the page, so its pointer gives its offset.
                 let at = element.key.as_ptr() as usize - page.bytes().as_ptr() as usize;
                 let (Some(at), Some(length)) = (narrow(at), narrow(element.key.len())) else {
                     return Err(fault(&page, Fault::Depth));
@@ -195,8 +194,7 @@ pub(super) enum Spilled {
 /// The encoded pages that a commit will write.
 #[derive(Debug, Default)]
 pub(super) struct Dirty {
-    /// The page contents. A single buffer would be copied each time it grew, and would fragment the
-    /// heap.
+    /// The page contents. One growing buffer would be copied repeatedly, and fragment the heap.
     pub(super) chunks: Vec<Vec<u8>>,
     /// The location of each page in `chunks`.
     pub(super) pages: Vec<DirtyPage>,
@@ -245,8 +243,7 @@ pub(super) struct Tree {
     nodes: Vec<Node>,
     /// The fraction of a page to fill when a node is split, from 0.1 to 1.
     fill: f64,
-    /// The ancestors and the ID of the rightmost leaf, once it is loaded. Appending a key then
-    /// needs no search.
+    /// The ancestors and ID of the rightmost leaf, cached so that appends need no search.
     rightmost_leaf: Option<(Vec<u32>, u32)>,
 }
 
@@ -468,8 +465,7 @@ impl Tree {
     ) -> Result<(), Error> {
         self.rightmost_leaf = None;
         self.merge_children(bytes, spill, ROOT)?;
-        // Replace a root branch by its only child. A root branch with no children becomes an empty
-        // leaf.
+        // Replace a root branch by its only child, or by an empty leaf if it has no children.
         loop {
             let root = &self.nodes[ROOT as usize];
             if root.leaf || root.items.len() > 1 || !root.changed {
@@ -536,8 +532,7 @@ impl Tree {
                     return Err(reader.corrupt(reader.offset(id), id, &fault));
                 }
                 if index == 0 {
-                    // The loop has not reached the right sibling yet, so rebalance its children
-                    // first.
+                    // The right sibling's children have not been rebalanced yet.
                     self.merge_children(bytes, spill, right)?;
                 }
                 self.free(bytes, spill, right)?;
@@ -634,13 +629,11 @@ pub(super) fn free(tx: &Tx<'_>, spill: &mut Spill<'_>, run: Run) -> Result<(), E
     })
 }
 
-/// Returns the number of elements that go into the first page. This is all of them if no split is
-/// needed.
+/// Returns how many elements go into the first page: all of them if no split is needed.
 fn split(items: &[Item], page_size: usize, fill: f64) -> usize {
     // The element count of a page is a u16. Only very large pages can reach this limit.
     const MAX_ELEMENTS: usize = 0xfff0;
-    // Stop summing after one page. A large node is split one page at a time, so a full sum would
-    // make the commit quadratic.
+    // Stop summing after one page. Otherwise, splitting a large node would take quadratic time.
     let mut size = PageHeader::SIZE;
     let fits = items.len() <= MAX_ELEMENTS
         && items.iter().all(|item| {

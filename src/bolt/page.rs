@@ -327,8 +327,7 @@ impl<'i> Page<'i> {
         }
     }
 
-    /// Returns a leaf element's flags, and the page offsets of its key, its value and the value's
-    /// end.
+    /// Returns a leaf element's flags, and the page offsets of its key, value and end.
     #[inline]
     pub fn leaf_range(&self, index: usize) -> Result<(u32, usize, usize, usize), Fault> {
         let bytes: &[u8] = &self.bytes;
@@ -426,8 +425,7 @@ impl<'i> Page<'i> {
         Meta::decode(&mut Fields::new(self.bytes.get(PageHeader::SIZE..)?)).ok()
     }
 
-    /// Returns the root page and sequence of the bucket in leaf element `index`. The root is 0 for
-    /// an inline bucket.
+    /// Returns the root page (0 if inline) and the sequence of the bucket in element `index`.
     pub fn bucket_header(&self, index: usize) -> Result<(Pgid, u64), Fault> {
         let value = self.leaf(index)?.value;
         let too_short = |_| Fault::BucketValue { element: index, length: value.len() };

@@ -11,7 +11,7 @@ use super::page::{Fault, Page, PageHeader, Pgid};
 use super::tx::Tx;
 use crate::disk::{self, Corrupt, Fields, Image};
 
-/// Why a database could not be read.
+/// The reason that a database could not be read.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
@@ -197,8 +197,7 @@ impl<'i> Reader<'i> {
         self.image.len().div_ceil(self.page_size.into())
     }
 
-    /// Reads the header of page `id` without validating it. Returns `Ok(Err(_))` if the file is too
-    /// short.
+    /// Reads a page's header without validating it. Returns `Ok(Err(_))` if the file is too short.
     pub fn header(&self, id: Pgid) -> Result<Result<PageHeader, Fault>, disk::Error> {
         let offset = self.offset(id);
         match self.image.bytes(offset, PageHeader::SIZE) {
@@ -278,8 +277,7 @@ impl<'i> Reader<'i> {
         }
     }
 
-    /// Builds the error for a fault in the page at `offset`. The error names the file, and the byte
-    /// if it is inside the file.
+    /// Builds the error for a fault in the page at `offset`.
     pub fn corrupt(&self, offset: u64, id: Pgid, fault: &Fault) -> Error {
         let (byte, expected, found) = fault.describe();
         let found = format!("{found} (page {id})");

@@ -107,8 +107,7 @@ impl Storage for OnDisk {
         real.unwrap_or(absolute)
     }
 
-    /// Unlike the default implementation, this removes a symlink to a directory without following
-    /// it.
+    /// Removes a symlink to a directory without following it, unlike the default implementation.
     fn remove_all(&self, path: &Path) -> Result<(), Error> {
         match std::fs::symlink_metadata(path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
@@ -245,8 +244,7 @@ impl Handle for OpenFile {
     }
 }
 
-/// Copies with `copy_file_range`, and returns the number of bytes copied, or 0 at the end of the
-/// source.
+/// Calls `copy_file_range`. Returns the number of bytes copied, or 0 at the end of the source.
 #[cfg(any(target_os = "linux", target_os = "android"))]
 fn copy_within_kernel(from: &File, to: &File, at: u64, length: u64) -> Result<u64, Errno> {
     let (mut source, mut target) = (at, at);

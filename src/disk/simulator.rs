@@ -108,7 +108,7 @@ impl Simulator {
             faults: BTreeMap::new(),
             stop_at: None,
             stopped: false,
-            hihistory: Vec::new(),
+            history: Vec::new(),
         };
         Self { state: Arc::new(Mutex::new(state)) }
     }
@@ -127,8 +127,7 @@ impl Simulator {
         self.state().faults.insert(operation, fault);
     }
 
-    /// Stops the machine during the operation with the given number. That operation and all later
-    /// ones fail.
+    /// Stops the machine during the given operation, so that it and all later ones fail.
     pub fn stop_at(&self, operation: u64) {
         self.state().stop_at = Some(operation);
     }

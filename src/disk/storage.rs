@@ -31,8 +31,7 @@ pub enum Open {
     Read,
     /// Opens an existing file for reading and writing.
     Write,
-    /// Opens a file for reading and writing. Creates it if necessary, with these permission bits
-    /// minus the umask.
+    /// Opens a file for reading and writing, or creates it with this mode minus the umask.
     OrCreate(u32),
     /// Creates a file with these permission bits minus the umask. Fails if it exists.
     New(u32),
@@ -64,8 +63,7 @@ pub struct Name {
 pub trait Storage: Send + Sync + Debug {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error>;
 
-    /// Renames a file or directory. An existing file or empty directory at `to` is replaced
-    /// atomically.
+    /// Renames a file or directory, atomically replacing a file or empty directory at `to`.
     fn rename(&self, from: &Path, to: &Path) -> Result<(), Error>;
 
     /// Removes a file.
@@ -83,8 +81,7 @@ pub trait Storage: Send + Sync + Debug {
     /// Makes the entries of a directory durable.
     fn sync_dir(&self, path: &Path) -> Result<(), Error>;
 
-    /// Returns `Some(true)` for a directory, `Some(false)` for a file, and `None` if the path does
-    /// not exist.
+    /// Returns whether `path` is a directory, or `None` if it does not exist.
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error>;
 
     /// Returns whether the path exists.
@@ -189,8 +186,7 @@ pub trait Handle: Send + Sync + Debug {
     /// Returns the path that the file was opened with. A rename does not change it.
     fn path(&self) -> &Path;
 
-    /// Returns a handle that shares this open file and its locks, but reports `path`. Use it after
-    /// a rename.
+    /// Returns a handle to the same open file and locks, under the file's new `path`.
     fn named(&self, path: &Path) -> Arc<dyn Handle>;
 
     /// Returns whether the handle's path still refers to this file.

@@ -166,8 +166,7 @@ impl Store {
         Ok(())
     }
 
-    /// Adds a tree of user keys in depth-first order. If `top` is set, the root directory is
-    /// omitted.
+    /// Adds a tree of user keys depth first. If `top` is set, the root directory is omitted.
     fn add_user_keys(&mut self, node: Node, top: bool) {
         let mut stack = vec![(node, top)];
         while let Some((node, top)) = stack.pop() {

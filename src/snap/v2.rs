@@ -384,8 +384,7 @@ impl Node {
                 continue;
             }
             *index += 1;
-            // As in etcd, `set` creates a new node, but an update of the raft attributes keeps its
-            // created index.
+            // As in etcd, `set` resets the created index, but updated raft attributes keep theirs.
             let created =
                 old.filter(|_| change.action == "create").map_or(*index, |old| old.created);
             let value = change.value;

@@ -45,8 +45,7 @@ pub struct Saved {
     pub synced: Duration,
 }
 
-/// Durably writes a `.snap` file into `directory`. An existing file with the same name is replaced
-/// atomically.
+/// Durably writes a `.snap` file into `directory`, atomically replacing any of the same name.
 pub fn save(
     storage: &dyn Storage,
     directory: &Path,

@@ -48,8 +48,7 @@ pub struct Report {
     /// The index from which the log has no gap. This is `first_index`, or the index after the
     /// newest snapshot that was received from a leader.
     pub whole_from: Option<u64>,
-    /// The index and term of the last entry that etcd would read, or of a later snapshot from a
-    /// leader.
+    /// The index and term of the last entry that etcd would read, or of a later leader snapshot.
     pub last: Option<(u64, u64)>,
     /// All snapshot records in the order written, including uncommitted ones.
     pub snapshots: Vec<SnapshotRecord>,
@@ -95,8 +94,7 @@ struct Walk<'a> {
     /// The commit index of the hard state that precedes this segment's first entry.
     header_commit: Option<u64>,
     entry_seen: bool,
-    /// Whether records were lost since the last entry. The resulting gap is not reported
-    /// separately.
+    /// Whether records were lost since the last entry, in which case a gap is not reported.
     lost: bool,
     state_at: Option<(usize, u64)>,
     leader_snapshot: LeaderSnapshot,
@@ -361,8 +359,8 @@ impl<'a> Walk<'a> {
             RecordKind::Entry => Entry::decode(located.record.data()).ok(),
             _ => None,
         };
-        // A hard state ends a batch only if an entry precedes it. One that just moves the commit
-        // index is buffered, and written at the front of the next batch without an fsync.
+        // A hard state ends a batch only if an entry precedes it. A commit index update alone is
+        // buffered, and is written at the front of the next batch without an fsync.
         let follows_entry = self.report.beyond.is_some()
             || entry.is_some_and(|entry| entry.index.saturating_sub(1) > self.last_index());
         if let Some(entry) = entry {

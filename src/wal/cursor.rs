@@ -90,8 +90,7 @@ pub enum BreakKind {
 }
 
 impl Break {
-    /// Returns whether etcd, in read-only mode, treats this break as an end of data instead of an
-    /// error.
+    /// Returns whether read-only etcd treats this break as an end of data instead of an error.
     pub fn ends_quietly(&self) -> bool {
         match &self.kind {
             BreakKind::CutLength { .. } | BreakKind::CutRecord { .. } => true,
@@ -337,8 +336,7 @@ impl<'a> Cursor<'a> {
         Ok(None)
     }
 
-    /// With look-ahead, moves to the next plausible frame at or after `offset`, and returns its
-    /// offset.
+    /// With look-ahead, moves to the next plausible frame from `offset`, and returns its offset.
     fn resume(&mut self, segment: &'a Segment, offset: u64) -> Option<u64> {
         if !self.look_ahead {
             return None;

@@ -191,8 +191,7 @@ impl Encoder {
         Ok(())
     }
 
-    /// Replaces the content of `batch` with one snapshot record. The batch always needs a sync, and
-    /// never rotates the segment.
+    /// Replaces the content of `batch` with a snapshot record. This never rotates the segment.
     pub fn encode_snapshot(
         &mut self,
         batch: &mut Batch,

@@ -53,8 +53,7 @@ impl Frame {
         LENGTH_FIELD_BYTES + self.record + self.padding
     }
 
-    /// Returns whether etcd could have written `field`: the padding is correct, and unused bits are
-    /// clear.
+    /// Returns whether `field` has the padding that etcd would write, and no other bits set.
     pub(super) fn is_canonical(self, field: u64) -> bool {
         self.record > 0 && field == Self::for_record(self.record).encode()
     }

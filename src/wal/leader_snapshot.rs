@@ -24,8 +24,7 @@ impl LeaderSnapshot {
         }
     }
 
-    /// Handles a hard state. Returns the pending snapshot if `commit` covers it and it is past the
-    /// last entry.
+    /// Handles a hard state. Returns the pending snapshot if it is committed and is above `last`.
     pub(super) fn state(&mut self, last: u64, commit: u64) -> Option<Start> {
         let committed = self.0.take_if(|start| start.index <= commit)?;
         (committed.index > last).then_some(committed)

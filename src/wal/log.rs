@@ -82,8 +82,7 @@ pub struct Summary {
     pub crc: u32,
     /// The last hard state, or the default if there is none.
     pub hard_state: HardState,
-    /// The number of live entries. Their indexes are consecutive after the start, except for
-    /// `absent`.
+    /// The number of live entries. They follow the start without gaps, except for `absent`.
     pub entries: u64,
     /// The index ranges that are missing because a leader sent a snapshot instead. Only
     /// [`read_across`] continues past such a range.
@@ -105,8 +104,7 @@ pub struct Summary {
     pub torn: Option<Break>,
     /// The position just past the last record.
     pub end: Position,
-    /// Positions from which to reread the log: one at the start of each segment, and then about one
-    /// per 256 KiB.
+    /// Positions from which to reread the log: each segment's start, and about one per 256 KiB.
     pub marks: Vec<Mark>,
 }
 
@@ -168,7 +166,7 @@ impl ReadAllError {
     }
 }
 
-/// Reads the whole log, as a server would that starts from the snapshot `start`.
+/// Reads the whole log, like a server that starts from the snapshot `start`.
 pub fn read_all(wal: &Wal, start: Start) -> Result<Summary, ReadAllError> {
     read(wal, start, None)
 }
@@ -406,8 +404,7 @@ pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
 }
 
 impl ReadAllError {
-    /// Returns the error's position and message. `start` is the snapshot that the read started
-    /// from.
+    /// Returns the error's position and message. `start` must be the start of the failed read.
     pub fn message(&self, start: Start) -> (Position, String) {
         match self {
             Self::Break(stop) => (stop.at, stop.message()),

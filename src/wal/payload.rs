@@ -110,8 +110,7 @@ impl<'a> Entry<'a> {
         self.data.unwrap_or_default()
     }
 
-    /// Encodes everything up to the data, which the caller appends. etcd 3.7 omits the type of a
-    /// normal entry.
+    /// Encodes the fields before the data. etcd 3.7 omits the type of a normal entry.
     pub(super) fn encode_head(&self, out: &mut Vec<u8>, release: Release) {
         if release.writes_unset() || self.kind != EntryKind::Normal {
             write::number(out, 1, enum_varint(self.kind.number()));
@@ -250,8 +249,7 @@ impl<'a> ConfChange<'a> {
         Ok(found)
     }
 
-    /// Encodes the change. etcd 3.7 omits the ID of the changes that bootstrap a cluster, which is
-    /// 0.
+    /// Encodes the change. etcd 3.7 omits an ID of 0, which the bootstrap changes have.
     pub fn encode(&self, release: Release) -> Vec<u8> {
         let mut out = Vec::new();
         if release.writes_unset() || self.id != 0 {

@@ -28,8 +28,7 @@ pub enum Preallocation {
     Never,
     /// Zeroes the segment on a background thread, with this pause between chunks.
     Background(Duration),
-    /// Zeroes one chunk after each batch on the caller's thread, which keeps simulations
-    /// deterministic.
+    /// Zeroes one chunk after each batch on the caller's thread, for deterministic simulations.
     Steps,
 }
 

@@ -37,8 +37,7 @@ pub struct Options {
     pub release: Release,
     /// The strategy for preparing the next segment.
     pub ahead: Preallocation,
-    /// The preallocated size of a segment, and the size at which it is full. etcd always uses
-    /// 64,000,000.
+    /// The preallocated size of a segment, at which it is full. etcd always uses 64,000,000.
     pub segment_bytes: u64,
 }
 
@@ -85,8 +84,7 @@ pub struct Appender {
 const MAX_BUFFERED_BYTES: usize = 16 * 1024;
 
 impl Appender {
-    /// Creates an appender for locked segments. The last segment must have only zeros after
-    /// `offset`.
+    /// Creates an appender for locked segments. The last one must be all zeros after `offset`.
     pub(super) fn new(
         storage: Arc<dyn Storage>,
         folder: &Path,

@@ -42,8 +42,7 @@ pub enum Problem {
     PageSize { claimed: u32, at: u64 },
     /// The two meta pages declare different page sizes.
     PageSizes { zero: u32, one: u32 },
-    /// The file ends before the high-water mark. `in_use` lists the missing pages that the tree
-    /// needs.
+    /// The file ends before the high-water mark. `in_use` lists the missing tree pages.
     Short { length: u64, needed: u64, missing: Range<Pgid>, in_use: Vec<Pgid> },
     /// The high-water mark is not above every page in use.
     HighWater { hwm: Pgid, highest: Pgid },
@@ -86,8 +85,7 @@ pub enum Problem {
     Freelist(Fault),
     /// A page that stores the freelist is also part of the tree.
     FreelistInTree,
-    /// A freelist entry below 2, or at or above the high-water mark. `list` is the file offset of
-    /// the freelist.
+    /// A freelist entry outside `2..hwm`. `list` is the file offset of the freelist.
     FreeOutside { list: u64, free: Pgid, hwm: Pgid },
     /// A page that is listed as free twice.
     FreeTwice { free: Pgid },

@@ -57,8 +57,7 @@ pub fn check(image: &dyn Image) -> Result<Report, disk::Error> {
     Ok(report)
 }
 
-/// Checks the subtree at `page`, like `bbolt check --from-page`. This does not check the freelist
-/// or look for unreachable pages.
+/// Checks only the subtree at `page`, without the freelist, like `bbolt check --from-page`.
 pub fn check_below(tx: &Tx<'_>, page: Pgid) -> Result<Vec<Finding>, disk::Error> {
     walk::below(tx, &Marks::new(tx), page)
 }
@@ -67,8 +66,7 @@ pub fn check_below(tx: &Tx<'_>, page: Pgid) -> Result<Vec<Finding>, disk::Error>
 pub struct Reached(Marks);
 
 impl Reached {
-    /// Returns whether page `id` is reachable. The meta pages and the freelist are not part of the
-    /// tree.
+    /// Returns whether page `id` is part of the tree, which excludes the metas and the freelist.
     pub fn contains(&self, id: Pgid) -> bool {
         self.0.get(id.0) & REACHABLE != 0
     }
@@ -291,7 +289,7 @@ fn check_freelist(
 /// The number of bytes scanned between two checks for a hole in a sparse file.
 const HOLE_CHECK_INTERVAL: u64 = 1 << 20;
 
-/// The number of leaves that settles the page size, so that other sizes need no scan.
+/// The number of leaves that confirms a page size, so that other sizes need no scan.
 const CONCLUSIVE_LEAVES: u64 = 1000;
 
 /// Returns the page size at which the most leaves have an ID that matches their position, and the

@@ -112,8 +112,7 @@ pub(super) fn all_cores(tx: &Tx<'_>, marks: &Marks) -> Result<bool, disk::Error>
 }
 
 impl<'i> Walk<'_, 'i> {
-    /// Checks a page and all its descendants. [`DEPTH`] bounds the depth, and the marks prevent a
-    /// second visit to any page.
+    /// Checks a page and its descendants, to at most [`DEPTH`] levels. No page is visited twice.
     fn check_subtree(&mut self, task: Task) -> Result<(), disk::Error> {
         if self.stop.is_some_and(|stop| stop.load(Ordering::Relaxed)) {
             return Ok(());
@@ -139,13 +138,13 @@ impl<'i> Walk<'_, 'i> {
     fn add(
         &mut self,
         task: &Task,
-        in_own_page: bool,
+        own_page: bool,
         element: Option<usize>,
         byte: u64,
         wrong: Problem,
     ) {
         let mut path = task.path.clone();
-        let page = if in_own_page {
+        let page = if own_page {
             path.push(task.id);
             task.id
         } else {
@@ -260,36 +259,27 @@ impl<'i> Walk<'_, 'i> {
                 Ok(range) => range,
                 Err(fault) => {
                     let byte = keys.element_offset(index);
-                    self.report_element(task, inline, index, byte, Problem::Page(fault));
+                    self.report(task, inline, index, byte, Problem::Page(fault));
                     keys.skip_invalid();
                     continue;
                 }
             };
             let key = page.bytes().get(start..middle).unwrap_or_default();
             keys.next(task, index, key, start, end, &mut |byte, wrong| {
-                self.report_element(task, inline, index, byte, wrong);
+                self.report(task, inline, index, byte, wrong);
             });
             if flags > 1 {
                 let byte = keys.element_offset(index);
-                self.report_element(task, inline, index, byte, Problem::ElementFlags { flags });
+                self.report(task, inline, index, byte, Problem::ElementFlags { flags });
             }
             if flags & 1 != 0 {
                 self.bucket(task, page, inline, index, key, enqueue);
             }
         }
-        keys.end(task, &mut |index, byte, wrong| {
-            self.report_element(task, inline, index, byte, wrong)
-        });
+        keys.end(task, &mut |index, byte, wrong| self.report(task, inline, index, byte, wrong));
     }
 
-    fn report_element(
-        &mut self,
-        task: &Task,
-        inline: bool,
-        element: usize,
-        byte: u64,
-        wrong: Problem,
-    ) {
+    fn report(&mut self, task: &Task, inline: bool, element: usize, byte: u64, wrong: Problem) {
         self.add(task, true, Some(element), byte, wrong);
         if let Some(last) = self.findings.last_mut() {
             last.inline = inline;
@@ -309,7 +299,7 @@ impl<'i> Walk<'_, 'i> {
         let byte = page.offset() + (PageHeader::SIZE * (index + 1)) as u64;
         if inline {
             // bbolt never puts a bucket inside an inline one.
-            self.report_element(task, true, index, byte, Problem::ElementFlags { flags: 1 });
+            self.report(task, true, index, byte, Problem::ElementFlags { flags: 1 });
             return;
         }
         let mut names = task.bucket.to_vec();
@@ -317,7 +307,7 @@ impl<'i> Walk<'_, 'i> {
         let bucket = Arc::new(names);
         match Bucket::of_element_or_fault(*self.tx, page, index) {
             Err(fault) => {
-                self.report_element(task, false, index, byte, Problem::Page(fault));
+                self.report(task, false, index, byte, Problem::Page(fault));
             }
             Ok(found) => match found.root() {
                 Root::Page(root) => {
@@ -330,24 +320,12 @@ impl<'i> Walk<'_, 'i> {
                     let task = Task { bucket, low: None, high: None, ..task.clone() };
                     if inner.header().id != Pgid(0) {
                         let fault = Fault::Id { expected: Pgid(0), found: inner.header().id };
-                        self.report_element(
-                            &task,
-                            true,
-                            index,
-                            inner.offset(),
-                            Problem::Page(fault),
-                        );
+                        self.report(&task, true, index, inner.offset(), Problem::Page(fault));
                     }
                     if inner.header().overflow != 0 {
                         let fault =
                             Fault::Overflow { overflow: inner.header().overflow, hwm: Pgid(0) };
-                        self.report_element(
-                            &task,
-                            true,
-                            index,
-                            inner.offset() + 12,
-                            Problem::Page(fault),
-                        );
+                        self.report(&task, true, index, inner.offset() + 12, Problem::Page(fault));
                     }
                     self.check_leaf(&task, inner, true, enqueue);
                 }
@@ -363,20 +341,18 @@ impl<'i> Walk<'_, 'i> {
                 Ok((start, end, child)) => {
                     let key = page.bytes().get(start..end).unwrap_or_default();
                     keys.next(task, index, key, start, end, &mut |byte, wrong| {
-                        self.report_element(task, false, index, byte, wrong);
+                        self.report(task, false, index, byte, wrong);
                     });
                     children.push((child, index));
                 }
                 Err(fault) => {
                     let byte = keys.element_offset(index);
-                    self.report_element(task, false, index, byte, Problem::Page(fault));
+                    self.report(task, false, index, byte, Problem::Page(fault));
                     keys.skip_invalid();
                 }
             }
         }
-        keys.end(task, &mut |index, byte, wrong| {
-            self.report_element(task, false, index, byte, wrong)
-        });
+        keys.end(task, &mut |index, byte, wrong| self.report(task, false, index, byte, wrong));
         let mut path = task.path.clone();
         path.push(task.id);
         let key_of = |index: usize| page.branch(index).ok().map(|element| element.key.to_vec());
@@ -405,7 +381,7 @@ struct KeyChecker<'p> {
 }
 
 /// Truncates a key for use in a message.
-fn truncated(key: &[u8]) -> Vec<u8> {
+fn shorten(key: &[u8]) -> Vec<u8> {
     key.iter().take(64).copied().collect()
 }
 
@@ -452,9 +428,9 @@ impl<'p> KeyChecker<'p> {
         match self.previous {
             Some(before) => match key.cmp(before) {
                 Order::Greater => {}
-                Order::Equal => add(at, Problem::Duplicate { key: truncated(key) }),
+                Order::Equal => add(at, Problem::Duplicate { key: shorten(key) }),
                 Order::Less => {
-                    add(at, Problem::Order { key: truncated(key), before: truncated(before) })
+                    add(at, Problem::Order { key: shorten(key), before: shorten(before) })
                 }
             },
             // In a sorted page, only the first key can be below the lower bound. That key must
@@ -462,13 +438,10 @@ impl<'p> KeyChecker<'p> {
             // parent was not.
             None => match task.low.as_ref().map(|low| (low, key.cmp(low))) {
                 Some((low, Order::Less)) => {
-                    add(at, Problem::BelowAncestor { key: truncated(key), bound: truncated(low) });
+                    add(at, Problem::BelowAncestor { key: shorten(key), bound: shorten(low) });
                 }
                 Some((low, Order::Greater)) if index == 0 => {
-                    add(
-                        at,
-                        Problem::NotAsReferred { key: truncated(key), referred: truncated(low) },
-                    );
+                    add(at, Problem::NotAsReferred { key: shorten(key), referred: shorten(low) });
                 }
                 _ => {}
             },
@@ -477,13 +450,12 @@ impl<'p> KeyChecker<'p> {
         self.last = Some(index);
     }
 
-    /// Checks the last key against the upper bound. In a sorted page, no other key can exceed the
-    /// bound unless this one does.
+    /// Checks the last key, which is the greatest in a sorted page, against the upper bound.
     fn end(&self, task: &Task, add: &mut dyn FnMut(usize, u64, Problem)) {
         if let (Some(key), Some(index), Some(high)) = (self.previous, self.last, &task.high)
             && key >= high.as_slice()
         {
-            let wrong = Problem::AboveAncestor { key: truncated(key), bound: truncated(high) };
+            let wrong = Problem::AboveAncestor { key: shorten(key), bound: shorten(high) };
             add(index, self.element_offset(index), wrong);
         }
     }

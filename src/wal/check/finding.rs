@@ -99,7 +99,7 @@ pub enum Fault {
     More { count: u64 },
 }
 
-/// Why etcd cannot apply a request that decodes.
+/// The reason that etcd cannot apply a request that decodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UnsupportedRequest {
     /// The request has no known operation. `unknown` is the number of its first unknown field.
