@@ -537,7 +537,7 @@ fn what_would_not_be_read_is_refused_and_the_log_goes_on() {
     writer.append([entry(1)], None).unwrap();
     let mark = SnapshotRecord { conf_state: Some(ConfState::default()), ..mark };
     let error = writer.append_snapshot(&mark).unwrap_err().to_string();
-    assert!(error.contains("bring back entries up to 2"), "{error}");
+    assert!(error.contains("bring back overwritten entries up to 2"), "{error}");
     writer.append([entry(2)], None).unwrap();
     writer.append_snapshot(&mark).unwrap();
 }
