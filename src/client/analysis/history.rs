@@ -94,7 +94,8 @@ async fn replay_selected(
     visit: &mut dyn FnMut(EventType, KeyValue),
 ) -> Result<i64, AnalysisError> {
     let mut compacted = 0;
-    // One watch runs at a time, because a progress notification goes to all watches of a stream.
+    // A progress notification goes to all watches of a stream. It proves that a watch is complete
+    // only if that watch has the stream to itself, so one watch runs at a time.
     for scope in readable_scopes(client, selector).await? {
         let newest = match scope {
             Scope::Key(_) => {

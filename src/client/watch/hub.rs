@@ -229,6 +229,9 @@ impl Hub {
                 {
                     watch.at = State::Waiting;
                     self.waiting.push_back(id);
+                    // The stream can still hold progress notifications that followed the dropped
+                    // events. A watch that is alone resumes on a new stream, so it cannot get them.
+                    self.stream.take_if(|_| self.watches.len() == 1);
                 }
             }
             Command::Progress => {

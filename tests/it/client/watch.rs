@@ -40,10 +40,15 @@ fn watch_from(start_revision: i64) -> WatchCreateRequest {
 }
 
 async fn create(exchange: &mut Exchange) -> WatchCreateRequest {
+    next_create(exchange).await.expect("the client goes on")
+}
+
+/// Returns `None` if the client closes the stream first.
+async fn next_create(exchange: &mut Exchange) -> Option<WatchCreateRequest> {
     loop {
-        let request: WatchRequest = exchange.message().await.expect("the client goes on");
+        let request: WatchRequest = exchange.message().await?;
         if let Some(RequestUnion::CreateRequest(create)) = request.request_union {
-            return create;
+            return Some(create);
         }
     }
 }
@@ -358,6 +363,11 @@ async fn the_next_watch_does_not_suffer_for_one_that_was_given_up_alone() {
 
 #[tokio::test]
 async fn a_slow_reader_is_parked_and_misses_nothing() {
+    read_slowly(false).await;
+    read_slowly(true).await;
+}
+
+async fn read_slowly(shares_stream: bool) {
     const LAST: i64 = 80;
     let starts = Arc::new(Mutex::new(Vec::new()));
     let seen = starts.clone();
@@ -365,8 +375,7 @@ async fn a_slow_reader_is_parked_and_misses_nothing() {
         let starts = seen.clone();
         async move {
             let mut id = 0;
-            loop {
-                let request = create(&mut exchange).await;
+            while let Some(request) = next_create(&mut exchange).await {
                 starts.lock().unwrap().push(request.start_revision);
                 id += 1;
                 exchange.send(&created(id, LAST));
@@ -380,6 +389,8 @@ async fn a_slow_reader_is_parked_and_misses_nothing() {
     })
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
+    let _idle =
+        if shares_stream { Some(client.watch(watch_from(LAST + 1)).await.unwrap()) } else { None };
     let mut watcher = client.watch(watch_from(1)).await.unwrap();
     while starts.lock().unwrap().is_empty() {
         tokio::task::yield_now().await;
@@ -388,6 +399,35 @@ async fn a_slow_reader_is_parked_and_misses_nothing() {
     tokio::time::sleep(Duration::from_millis(500)).await;
     let seen = revisions(&mut watcher, 80).await;
     assert_eq!(seen, (1..=LAST).collect::<Vec<_>>());
+}
+
+/// etcd sends `created` ahead of its queue, which can hold a notification for the canceled watch.
+#[tokio::test]
+async fn a_resumed_watch_gets_no_progress_ahead_of_its_events() {
+    let fake = scripted(|stream, mut exchange| async move {
+        let mut id = create(&mut exchange).await.watch_id;
+        exchange.send(&created(id, 99));
+        if stream == 0 {
+            // This response alone fills the watcher's queue.
+            for revision in 1..=33 {
+                let mut reply =
+                    WatchResponse { fragment: revision < 33, ..events(id, &[revision]) };
+                reply.events[0].kv.as_mut().unwrap().value = vec![0; 1 << 20].into();
+                exchange.send(&reply);
+            }
+            let Some(request) = next_create(&mut exchange).await else { return };
+            id = request.watch_id;
+            exchange.send(&created(id, 99));
+            exchange.send(&WatchResponse { header: header(99), ..events(-1, &[]) });
+        }
+        exchange.send(&events(id, &[34]));
+        std::future::pending::<()>().await;
+    })
+    .await;
+    let client = client_of(&[fake.endpoint()], |_| {});
+    let mut watcher = client.watch(watch_from(1)).await.unwrap();
+    assert_eq!(revisions(&mut watcher, 33).await, Vec::from_iter(1..=33));
+    assert_eq!(watcher.next().await.unwrap().unwrap().events, events(0, &[34]).events);
 }
 
 #[tokio::test]
