@@ -35,6 +35,7 @@ pub(crate) struct ClusterSource<'r> {
     client: Client,
     runtime: &'r Runtime,
     revision: i64,
+    current_revision: i64,
 }
 
 impl<'r> ClusterSource<'r> {
@@ -49,8 +50,14 @@ impl<'r> ClusterSource<'r> {
         let request =
             RangeRequest { revision, ..probe(scope.unwrap_or(&Scope::Prefix(Vec::new()))) };
         let header = runtime.block_on(async { client.range(request).await })?.header;
-        let revision = if revision > 0 { revision } else { header.unwrap_or_default().revision };
-        Ok(Self { client, runtime, revision })
+        let current_revision = header.unwrap_or_default().revision;
+        let revision = if revision > 0 { revision } else { current_revision };
+        Ok(Self { client, runtime, revision, current_revision })
+    }
+
+    /// Returns the revision that the cluster had when the source was opened.
+    pub(crate) fn current_revision(&self) -> i64 {
+        self.current_revision
     }
 
     async fn value_before(&self, key: Bytes, revision: i64) -> Result<Option<PastValue>, Error> {

@@ -47,6 +47,8 @@ fn both_tools_show_deleted_keys() {
         assert_eq!(sandbox.ctl(&format!("get --deleted {line}")).ok(), expected);
         assert_eq!(sandbox.utl(&format!("get --deleted {line} now.db")).ok(), expected);
     }
+    let earlier = sandbox.ctl("get --deleted k --prefix --rev 5 -w json").json();
+    assert_eq!(earlier["header"]["revision"], 6);
     sandbox.script("compaction 4 --physical; snapshot save later.db");
     for revision in [3, 7] {
         sandbox

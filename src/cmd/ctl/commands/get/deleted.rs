@@ -3,11 +3,11 @@
 use std::io;
 
 use crate::analysis::{NO_PROGRESS, Selector, Source};
+use crate::client::prefix_end;
 use crate::cmd::analysis::deleted::{DeletedView, warn_compacted};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain};
 use crate::cmd::output::Look;
-use crate::cmd::output::permission::prefix_end;
 use crate::inspect::analysis::{DeletedKey, DeletedKeys, arrange};
 use crate::inspect::{Between, GetRequest, Keys, Order, SortBy};
 use crate::pb::etcdserverpb::RangeRequest;
@@ -46,20 +46,22 @@ pub(super) fn show(
         );
     }
     let printer = context.kubernetes.as_ref();
-    let view = DeletedView { revision: source.revision(), load, request, found, printer };
+    let view = DeletedView { revision: source.current_revision(), load, request, found, printer };
     Ok(look.show(&view, &mut context.out)?)
 }
 
-/// Returns a key or prefix that contains the range.
+/// Returns the key or the longest prefix that contains the range. The user must be able to read it.
 fn enclosing(RangeRequest { key, range_end, .. }: &RangeRequest) -> Selector {
-    match Keys::of_request(key, range_end) {
-        Keys::One(_) => Selector::key(key),
-        Keys::From(_) => Selector::all(),
-        Keys::Range(_, end) if end == prefix_end(key) => Selector::prefix(key),
-        Keys::Range(_, end) => {
-            Selector::prefix(&key[..key.iter().zip(&end).take_while(|(a, b)| a == b).count()])
-        }
+    if range_end.is_empty() {
+        return Selector::key(key);
     }
+    // `\0` is the end of all keys.
+    let covers = |prefix: &&[u8]| {
+        let end = prefix_end(prefix);
+        end == "\0" || (range_end != "\0" && end >= range_end)
+    };
+    let mut prefixes = (1..=key.len()).rev().map(|length| &key[..length]);
+    Selector::prefix(prefixes.find(covers).unwrap_or_default())
 }
 
 fn request(range: &RangeRequest) -> GetRequest {
