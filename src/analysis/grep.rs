@@ -10,6 +10,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use regex::bytes::{Regex, RegexBuilder};
 use serde_json::Value;
 
+use super::decode_under;
 use crate::kubernetes::{DecodeError, Decoder, Prefilter, Root, mask_secret};
 
 #[derive(Debug, Clone, Default)]
@@ -51,6 +52,8 @@ impl Found {
 #[derive(Debug)]
 pub(crate) struct Matcher {
     regex: Regex,
+    /// Matches whole words in text that is not UTF-8. `regex` sees no boundary at an invalid byte.
+    ascii_words: Option<Regex>,
     prefilter: Option<Prefilter>,
     options: MatchOptions,
 }
@@ -68,14 +71,24 @@ impl Matcher {
             alternatives.push(format!("(?:{pattern})"));
         }
         let any = alternatives.join("|");
-        let pattern = match (options.line, options.word) {
-            (true, _) => format!("^(?:{any})$"),
-            (_, true) => format!(r"\b{{start-half}}(?:{any})\b{{end-half}}"),
-            _ => any,
+        let between = |start: &str, end: &str| {
+            let pattern = format!("{start}(?:{any}){end}");
+            RegexBuilder::new(&pattern).case_insensitive(options.ignore_case).build()
         };
-        let regex = RegexBuilder::new(&pattern).case_insensitive(options.ignore_case).build()?;
+        let (regex, ascii_words) = match (options.line, options.word) {
+            (true, _) => (between("^", "$")?, None),
+            (_, true) => (
+                between(r"\b{start-half}", r"\b{end-half}")?,
+                Some(between(r"(?-u:\b{start-half})", r"(?-u:\b{end-half})")?),
+            ),
+            _ => (between("", "")?, None),
+        };
         let prefilter = Prefilter::new(&words, options.ignore_case).filter(|_| !options.decode_all);
-        Ok(Self { regex, prefilter, options })
+        Ok(Self { regex, ascii_words, prefilter, options })
+    }
+
+    fn regex_for(&self, text: &[u8]) -> &Regex {
+        self.ascii_words.as_ref().filter(|_| str::from_utf8(text).is_err()).unwrap_or(&self.regex)
     }
 
     /// Fails if the key does not match and the value cannot be searched.
@@ -90,17 +103,18 @@ impl Matcher {
     }
 
     pub(crate) fn find(&self, decoder: &Decoder, key: &[u8], value: &[u8]) -> Found {
-        self.search(decoder, key, value, usize::MAX)
+        let report = if self.options.only_matching { Report::Matches } else { Report::Lines };
+        self.search(decoder, key, value, report)
     }
 
     /// Like `find`, but stops at the first line that matches.
     pub(crate) fn find_first(&self, decoder: &Decoder, key: &[u8], value: &[u8]) -> Found {
-        self.search(decoder, key, value, 1)
+        self.search(decoder, key, value, Report::FirstLine)
     }
 
-    fn search(&self, decoder: &Decoder, key: &[u8], value: &[u8], limit: usize) -> Found {
+    fn search(&self, decoder: &Decoder, key: &[u8], value: &[u8], report: Report) -> Found {
         let found = Found {
-            key: !self.options.values_only && self.regex.is_match(key),
+            key: !self.options.values_only && self.regex_for(key).is_match(key),
             ..Found::default()
         };
         if self.options.keys_only
@@ -108,7 +122,8 @@ impl Matcher {
         {
             return found;
         }
-        let mut search = Search { matcher: self, found, limit, path: Vec::new(), is_secret: false };
+        let mut search =
+            Search { matcher: self, found, report, path: Vec::new(), is_secret: false };
         match self.decode(decoder, key, value) {
             Ok(Some(mut object)) => {
                 search.is_secret = object["kind"] == "Secret" && object["apiVersion"] == "v1";
@@ -130,32 +145,35 @@ impl Matcher {
         key: &[u8],
         value: &[u8],
     ) -> Result<Option<Value>, DecodeError> {
-        let resource = self.options.root.parse(key).map(|key| key.resource);
+        let root = &self.options.root;
         // Parsing an application's own JSON would take most of the time.
-        if resource.is_none()
+        if root.parse(key).is_none()
             && value.starts_with(b"{")
             && memchr::memmem::find(value, b"apiVersion").is_none()
         {
             return Ok(None);
         }
-        match decoder.decode(key, value, 0)? {
-            // The decoder makes this check only under the default roots.
-            None if resource == Some(b"secrets") && !value.is_empty() => {
-                Err(DecodeError::UnrecognizedSecret)
-            }
-            decoded => Ok(decoded.map(|decoded| decoded.object)),
-        }
+        Ok(decode_under(root, decoder, key, value, 0)?.map(|decoded| decoded.object))
     }
 
-    /// Adds `line` to `lines` if one of its searchable parts matches.
-    fn record(&self, line: &[u8], parts: &[&[u8]], lines: &mut Vec<Vec<u8>>) {
-        let Some(part) = parts.iter().find(|part| self.regex.is_match(part)) else { return };
-        if self.options.only_matching {
-            let matches = self.regex.find_iter(part).filter(|found| !found.is_empty());
+    /// Adds `line` to `lines` if one of its searchable parts matches. Breaks if that ends the search.
+    fn record(
+        &self,
+        line: &[u8],
+        parts: &[&[u8]],
+        report: Report,
+        lines: &mut Vec<Vec<u8>>,
+    ) -> ControlFlow<()> {
+        let Some(part) = parts.iter().find(|part| self.regex_for(part).is_match(part)) else {
+            return ControlFlow::Continue(());
+        };
+        if report == Report::Matches {
+            let matches = self.regex_for(part).find_iter(part).filter(|found| !found.is_empty());
             lines.extend(matches.map(|found| found.as_bytes().to_vec()));
         } else {
             lines.push(line.to_vec());
         }
+        if report == Report::FirstLine { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     }
 }
 
@@ -185,11 +203,20 @@ fn required_words(pattern: &str) -> Vec<Vec<String>> {
     text.split('|').map(words).collect()
 }
 
-/// The search of one value. It breaks when it has `limit` lines.
+/// What a search collects from a value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Report {
+    FirstLine,
+    Lines,
+    /// The matches that are not empty.
+    Matches,
+}
+
+/// The search of one value.
 struct Search<'m> {
     matcher: &'m Matcher,
     found: Found,
-    limit: usize,
+    report: Report,
     /// The path of the current field. Empty for a plain value.
     path: Vec<u8>,
     is_secret: bool,
@@ -218,8 +245,7 @@ impl Search<'_> {
             // The name of a masked field can match. Its placeholder cannot.
             Value::String(text) if self.found.masked && text == "<masked>" => {
                 let line = [&self.path[..], b": ", text.as_bytes()].concat();
-                self.matcher.record(&line, &[&self.path], &mut self.found.lines);
-                self.check_limit()
+                self.matcher.record(&line, &[&self.path], self.report, &mut self.found.lines)
             }
             Value::String(text) if self.is_secret && self.path.starts_with(b"data.") => {
                 self.text(BASE64_STANDARD.decode(text).as_deref().unwrap_or(text.as_bytes()))
@@ -235,22 +261,14 @@ impl Search<'_> {
         memchr::memchr_iter(b'\n', text).chain([text.len()]).try_for_each(|end| {
             let line = &text[std::mem::replace(&mut start, end + 1)..end];
             if path == 0 {
-                self.matcher.record(line, &[line], &mut self.found.lines);
+                self.matcher.record(line, &[line], self.report, &mut self.found.lines)
             } else {
                 self.path.truncate(path);
                 self.path.extend_from_slice(b": ");
                 self.path.extend_from_slice(line);
-                self.matcher.record(&self.path, &[&self.path, line], &mut self.found.lines);
+                let parts = [&self.path, line];
+                self.matcher.record(&self.path, &parts, self.report, &mut self.found.lines)
             }
-            self.check_limit()
         })
-    }
-
-    fn check_limit(&self) -> ControlFlow<()> {
-        if self.found.lines.len() < self.limit {
-            ControlFlow::Continue(())
-        } else {
-            ControlFlow::Break(())
-        }
     }
 }

@@ -7,6 +7,7 @@ pub(crate) mod audit;
 #[cfg(feature = "browse")]
 pub(crate) mod browse;
 mod churn;
+mod decode;
 mod diff;
 pub(crate) mod export;
 mod grep;
@@ -25,6 +26,7 @@ mod undelete;
 mod usage;
 
 pub(crate) use churn::{Churn, ChurnCounter, Writes};
+pub(crate) use decode::decode_under;
 pub(crate) use diff::{DiffTotals, differences, is_unchanged, join};
 pub(crate) use grep::{Found, MatchOptions, Matcher};
 pub(crate) use grouping::{Group, Grouping};

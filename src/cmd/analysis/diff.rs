@@ -12,6 +12,7 @@ use crate::analysis::{DiffTotals, SourceError, Stream};
 use crate::cmd::Exit;
 use crate::cmd::output::yaml;
 use crate::inspect::analysis::Divergence;
+use crate::kubernetes::Root;
 use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, clap::Args)]
@@ -48,7 +49,7 @@ impl DiffFlags {
     }
 
     /// Checks the flags.
-    pub(crate) fn printer(&self) -> Result<DiffPrinter<'_>, String> {
+    pub(crate) fn printer(&self, root: &Root) -> Result<DiffPrinter<'_>, String> {
         if self.revisions().iter().any(|revision| *revision < 0) {
             return Err("--rev-a and --rev-b must not be negative".into());
         }
@@ -59,10 +60,8 @@ impl DiffFlags {
             return Err("--encryption-config and --show-secrets need --values".into());
         }
         let values = self.values.then(|| self.kubernetes.printer(KubernetesFormat::Yaml));
-        Ok(DiffPrinter {
-            flags: self,
-            values: values.transpose().map_err(|error| error.to_string())?,
-        })
+        let values = values.transpose().map_err(|error| error.to_string())?;
+        Ok(DiffPrinter { flags: self, values: values.map(|printer| printer.under(root)) })
     }
 }
 

@@ -57,9 +57,10 @@ impl HistoryFlags {
             (decodes && (self.diff || !look.hex)) || self.decode || self.kubernetes.is_set();
         let format = named.or(decodes.then_some(KubernetesFormat::Yaml));
         let printer = format.map(|format| self.kubernetes.printer(format)).transpose();
+        let printer = printer.map_err(|error| error.to_string())?;
         Ok(HistoryStyle {
             diff: self.diff,
-            printer: printer.map_err(|error| error.to_string())?,
+            printer: printer.map(|printer| printer.under(selector.root())),
             as_events: named.is_some(),
             names_keys: !matches!(selector.scopes(), [Scope::Key(_)]),
         })

@@ -9,10 +9,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use serde_json::Value;
 
 use super::escape;
+use crate::analysis::decode_under;
 use crate::analysis::json::member;
 use crate::cmd::compat::cobra;
 use crate::cmd::output::{diff, legible, yaml};
-use crate::kubernetes::{ConfigError, DecodeError, Decoder, Keyring, mask_secret};
+use crate::kubernetes::{ConfigError, DecodeError, Decoder, Keyring, Root, mask_secret};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
 /// The number of distinct warnings that one command prints.
@@ -47,6 +48,7 @@ impl KubernetesArgs {
         let keyring = self.encryption_config.as_deref().map(Keyring::load).transpose()?;
         Ok(KubernetesPrinter {
             decoder: Decoder::new(keyring.unwrap_or_default()).into(),
+            root: Root::default(),
             format,
             show_secrets: self.show_secrets,
             warned: Mutex::default(),
@@ -76,6 +78,7 @@ impl KubernetesFormat {
 #[derive(Debug)]
 pub(crate) struct KubernetesPrinter {
     decoder: Arc<Decoder>,
+    root: Root,
     format: KubernetesFormat,
     show_secrets: bool,
     warned: Mutex<HashSet<String>>,
@@ -83,6 +86,11 @@ pub(crate) struct KubernetesPrinter {
 }
 
 impl KubernetesPrinter {
+    /// Sets the root under which a value that cannot be decoded may be a Secret.
+    pub(crate) fn under(self, root: &Root) -> Self {
+        Self { root: root.clone(), ..self }
+    }
+
     /// Returns the decoder, which neither masks nor warns.
     pub(crate) fn decoder(&self) -> &Decoder {
         &self.decoder
@@ -106,6 +114,7 @@ impl KubernetesPrinter {
     pub(crate) fn quiet(decoder: Arc<Decoder>, show_secrets: bool) -> Self {
         Self {
             decoder,
+            root: Root::default(),
             format: KubernetesFormat::Yaml,
             show_secrets,
             warned: Mutex::default(),
@@ -179,7 +188,7 @@ impl KubernetesPrinter {
         value: &[u8],
         revision: i64,
     ) -> Result<Option<Value>, DecodeError> {
-        let decoded = self.decoder.decode(key, value, revision);
+        let decoded = decode_under(&self.root, &self.decoder, key, value, revision);
         Ok(decoded.inspect_err(|error| self.warn(key, error, !error.is_encrypted()))?.map(
             |decoded| {
                 decoded

@@ -24,6 +24,7 @@ fn flags_and_exit_codes_follow_grep() {
         ("-l --word-regexp db", "/a\n/db\n", 0),
         ("-x -e port=5432 -e odb -e 1", "/a:port=5432\n/old:1\n", 0),
         ("-oE [0-9]{2}", "/a:54\n/a:32\n", 0),
+        ("-oc --in values ^", "5\n", 0),
         ("-v db", "/b\n/old\n", 0),
         ("db --in keys", "/db\n", 0),
         ("db --in values -c --rev 3", "3\n", 0),
@@ -114,4 +115,16 @@ fn skipping_objects_loses_no_match() {
             "{pattern}"
         );
     }
+}
+
+#[test]
+fn words_end_at_bytes_that_are_not_utf8() {
+    let sandbox = Sandbox::with_ekd("");
+    // `12 02 "db" 82 01`, `ff "odb"` and "édb".
+    let values = [("/a", "EgJkYoIB"), ("/b", "/29kYg=="), ("/c", "w6lkYg==")];
+    let lines = values
+        .map(|(key, value)| json!({"type": "key", "key": key, "value_b64": value}).to_string());
+    sandbox.pipe(&lines.join("\n"), "import --skip-checksum").ok();
+    assert_eq!(sandbox.ctl("grep -o --word-regexp db").ok(), "/a:db\n");
+    assert_eq!(sandbox.ctl("grep -l (?-u)^.odb").ok(), "/b\n");
 }

@@ -33,7 +33,7 @@ fn compare(DiffArgs { flags, args }: &DiffArgs, context: &mut Context) -> Result
     if files.is_empty() && !flags.has_revision() {
         return Err(Failure::args("diff takes a file or data directory, or --rev-a"));
     }
-    let printer = flags.printer().map_err(Failure::args)?;
+    let printer = flags.printer(selector.root()).map_err(Failure::args)?;
     let session = context.connect()?;
     let format = SummaryFormat::of(session.look.format)?;
     let [rev_a, rev_b] = flags.revisions();

@@ -34,7 +34,7 @@ fn compare(args: &DiffArgs, context: &mut Context) -> Result<Exit, Failure> {
             Failure::new(USAGE).with_hint("`ekctl diff FILE` compares a file with a cluster")
         );
     }
-    let printer = flags.printer().map_err(Failure::new)?;
+    let printer = flags.printer(selector.root()).map_err(Failure::new)?;
     let format = SummaryFormat::of(native_look(context)?.format)?;
     let show = |a: &Rows<'_>, b: &Rows<'_>, context: &mut Context| {
         let [rev_a, rev_b] = flags.revisions();
