@@ -148,6 +148,19 @@ impl Selector {
         &self.keys
     }
 
+    /// Returns one selector for each prefix, namespace and resource.
+    pub(crate) fn terms(&self) -> Vec<Self> {
+        let ObjectFilter { root, namespaces, resources } = &self.objects;
+        let objects = |namespaces, resources| {
+            let filter = ObjectFilter { root: root.clone(), namespaces, resources };
+            Self::new(Vec::new(), Vec::new(), filter)
+        };
+        let mut terms: Vec<_> = self.prefixes.iter().map(|prefix| Self::prefix(prefix)).collect();
+        terms.extend(namespaces.iter().map(|name| objects(vec![name.clone()], Vec::new())));
+        terms.extend(resources.iter().map(|name| objects(Vec::new(), vec![name.clone()])));
+        terms
+    }
+
     /// Returns sorted, disjoint scopes that hold all selected keys, and others that the filter rejects.
     pub(crate) fn scopes(&self) -> &[Scope] {
         &self.scopes

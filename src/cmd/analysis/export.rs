@@ -31,7 +31,7 @@ pub(crate) struct ExportFlags {
     /// With --deleted, check encrypted Kubernetes objects with this EncryptionConfiguration
     #[arg(long, value_name = "file")]
     encryption_config: Option<PathBuf>,
-    /// Fail if no key matches, or if an --exact-key is missing
+    /// Fail if the export is empty, or if a selecting flag matches no key
     #[arg(long)]
     strict: bool,
     /// Write to this file instead of stdout
@@ -64,6 +64,8 @@ struct Findings {
     keys: u64,
     /// The exact keys that have not been written.
     missing: BTreeSet<Vec<u8>>,
+    /// The prefixes, namespaces and resources that no written key has.
+    unmatched: Vec<Selector>,
     compacted: u64,
     rewound: Tally,
     terminating: Tally,
@@ -76,10 +78,9 @@ impl Findings {
     fn written(&mut self, key: &[u8]) {
         self.keys += 1;
         self.missing.remove(key);
+        self.unmatched.retain(|term| !term.contains(key));
     }
 }
-
-type Fill<'a> = Box<dyn FnOnce(&mut Writer<'_>, &mut Findings) -> Result<(), SourceError> + 'a>;
 
 impl Export<'_> {
     pub(crate) fn run(
@@ -88,7 +89,7 @@ impl Export<'_> {
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
-        let fill: Fill<'_> = Box::new(|writer, findings| {
+        let fill = |writer: &mut Writer<'_>, findings: &mut Findings| {
             let progress = match self.path() {
                 Some(_) => Progress::until_done(Voice::Ours, "exporting"),
                 None => Progress::while_printing(Voice::Ours, "exporting"),
@@ -106,7 +107,7 @@ impl Export<'_> {
             // The export is complete without the hints.
             findings.hints = self.hints(source, &findings.missing).unwrap_or_default();
             Ok(())
-        });
+        };
         self.write(source.revision(), &|id| source.lease_ttl(id), fill, format, stdout)
     }
 
@@ -119,8 +120,9 @@ impl Export<'_> {
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
-        let fill: Fill<'_> =
-            Box::new(|writer, findings| self.write_deleted(deletions, writer, findings));
+        let fill = |writer: &mut Writer<'_>, findings: &mut Findings| {
+            self.write_deleted(deletions, writer, findings)
+        };
         self.write(revision, lease_ttl, fill, format, stdout)
     }
 
@@ -133,13 +135,14 @@ impl Export<'_> {
         &self,
         revision: i64,
         lease_ttl: LeaseTtl<'_>,
-        fill: Fill<'_>,
+        fill: impl FnOnce(&mut Writer<'_>, &mut Findings) -> Result<(), SourceError>,
         format: SummaryFormat,
         stdout: &mut dyn Write,
     ) -> Result<ExportSummary, SourceError> {
         let write_to = |out: &mut dyn Write| {
             let missing = self.selector.exact_keys().iter().cloned().collect();
-            let mut findings = Findings { missing, ..Findings::default() };
+            let mut findings =
+                Findings { missing, unmatched: self.selector.terms(), ..Findings::default() };
             let mut writer = Writer::begin(out, revision, lease_ttl)?;
             fill(&mut writer, &mut findings)?;
             // A failure leaves out the end record, so that an import in the same pipe fails too.
@@ -238,8 +241,12 @@ impl Export<'_> {
         for key in &findings.missing {
             note(format_args!("warning: {kind} not found: {}", escape(key)));
         }
+        for term in findings.unmatched.iter().filter(|_| findings.keys > 0) {
+            note(format_args!("warning: no exported key matches the {term}"));
+        }
         findings.hints.iter().for_each(note);
-        if self.flags.strict && (findings.keys == 0 || !findings.missing.is_empty()) {
+        let is_complete = findings.missing.is_empty() && findings.unmatched.is_empty();
+        if self.flags.strict && (findings.keys == 0 || !is_complete) {
             return Err(SourceError::other("the export is incomplete: selected keys are missing"));
         }
         if !findings.missing.is_empty() {

@@ -83,7 +83,8 @@ impl SelectorArgs {
             rest.insert(leading, file);
             is_bare = true;
         }
-        if is_bare && rest.is_empty() {
+        // In `diff A B --prefix $UNSET`, the file A must not become the prefix.
+        if is_bare && rest.first().is_none_or(|first| rest.len() <= inputs && is_input(first)) {
             return Err("--prefix needs a value; write --prefix=P if it starts with a dash".into());
         }
         let files = rest.split_off(rest.len().saturating_sub(inputs).max(is_bare.into()));

@@ -115,6 +115,10 @@ fn check_restricted_user(sandbox: &Sandbox) {
         assert_eq!(sandbox.ctl(&format!("{line} --user app:pw")).ok(), expected, "{line}");
     }
     assert_eq!(
+        sandbox.ctl("get --deleted /registry/p /registry0 --print-value-only --user app:pw").ok(),
+        "new\n"
+    );
+    assert_eq!(
         sandbox.ctl("top --namespace shop --user app:pw -w json").json()["total"]["keys"],
         4
     );
@@ -184,6 +188,44 @@ fn an_incomplete_selector_never_selects_everything() {
         ("--namespace shop --prefix app/", "outside the Kubernetes root"),
     ] {
         assert_eq!(sandbox.ctl(&format!("export {flags}")).exits(128).warns(message).stdout, "");
+    }
+    sandbox.utl("diff --rev-a 300 k8s.db k8s.db --prefix").exits(2).warns("--prefix needs a value");
+}
+
+#[test]
+fn export_names_each_flag_that_matches_nothing() {
+    let sandbox = Sandbox::new();
+    for (flags, term) in [
+        ("--prefix /registry/pods/ --prefix /registry/pdos/", r#"prefix "/registry/pdos/""#),
+        ("--namespace shop-gudido,typo", r#"namespace "typo""#),
+        ("--resource po,secrtes", r#"resource "secrtes""#),
+    ] {
+        let run = sandbox.utl(&format!("export {flags} k8s.db")).exits(0);
+        assert_eq!(run.stderr, format!("warning: no exported key matches the {term}\n"));
+        sandbox.utl(&format!("export {flags} --strict k8s.db")).exits(1);
+    }
+    let line = "export --prefix /reg --namespace shop-gudido --resource po,cm --strict k8s.db";
+    assert_eq!(sandbox.utl(line).exits(0).stderr, "");
+}
+
+#[test]
+fn a_damaged_secret_stays_hidden_under_a_custom_root() {
+    let sandbox = Sandbox::with_ekd("");
+    let truncated = r#"{"kind":"Secret","apiVersion":"v1","data":{"password":"aHVudGVyMg=="}"#;
+    sandbox.pipe(truncated, "put /t/secrets/shop/db").ok();
+    sandbox.script("snapshot save s.db");
+    for command in [
+        "grep password",
+        "history --decode",
+        "history -w k8s-json",
+        "diff --rev-a 1 --values",
+        "diff --rev-a 1 --values -w json",
+    ] {
+        let line = format!("{command} --k8s-root /t --namespace shop");
+        for run in [sandbox.ctl(&line), sandbox.utl(&format!("{line} s.db"))] {
+            let stdout = run.warns("the Secret is not in a known format").stdout;
+            assert!(!stdout.contains("aHVudGVy"), "{line}: {stdout}");
+        }
     }
 }
 
