@@ -13,7 +13,7 @@ use crate::mvcc::OutOfRange;
 use crate::store::Refusal;
 use crate::store::auth::AuthError;
 
-/// Why a call ended without an answer.
+/// The gRPC status of a failed call.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{text}")]
 pub struct Refused {
@@ -30,13 +30,13 @@ impl Refused {
         Self { code, text: Cow::Owned(text) }
     }
 
-    /// As etcd: an error outside its table goes out as Unknown, with its own text.
+    /// Creates an `Unknown` status, which etcd uses for any error that has no code of its own.
     pub fn unknown(text: impl ToString) -> Self {
         Self::with(Code::Unknown, text.to_string())
     }
 }
 
-/// etcd's errors: each the code and the text that clients know it by.
+/// etcd's errors, each with the code and message that clients match on.
 pub mod texts {
     use super::{Code, Refused};
 
@@ -71,7 +71,7 @@ pub mod texts {
         TOO_MANY_LEARNERS FailedPrecondition
         CLUSTER_ID_MISMATCH FailedPrecondition
         REQUEST_TOO_LARGE InvalidArgument
-        // As etcd: these two leave without a status of their own, so that gRPC says Unknown.
+        // etcd returns these two as plain Go errors, so gRPC reports them as `Unknown`.
         MEMBERS_NOT_STARTED Unknown
         TOO_MANY_REQUESTS Unknown
         USER_EMPTY InvalidArgument
@@ -111,7 +111,7 @@ pub mod texts {
         NO_DOWNGRADE FailedPrecondition
         CANCELED Canceled
         UNKNOWN_METHOD Unknown
-        // The caller's own deadline, passed on raw.
+        // The client's own deadline has passed.
         DEADLINE DeadlineExceeded
         STREAM_SORTS Unimplemented
         STREAM_FILTERS Unimplemented
@@ -221,8 +221,7 @@ impl From<Unanswered> for Refused {
     }
 }
 
-/// A key space that cannot be read is no refusal of etcd's: its own text goes out, file and byte
-/// included.
+/// Storage errors have no etcd equivalent. Clients receive the full message, with file and offset.
 impl From<crate::store::Error> for Refused {
     fn from(error: crate::store::Error) -> Self {
         match error {

@@ -17,53 +17,53 @@ use tokio::sync::oneshot;
 use super::write::apply::LeaseChange;
 use crate::pb::etcdserverpb::LeaseCheckpoint;
 
-/// As etcd: how often expired leases are looked for, and how many are taken each time.
+/// The interval between scans for expired leases. This value and the limits below are etcd's.
 pub(super) const ROUND: Duration = Duration::from_millis(500);
 pub(super) const ROUND_LEASES: usize = 500;
-/// As etcd: a lease that was to be revoked and is still there is tried again after this.
+/// How long to wait before reporting a lease again if its revocation has not been applied.
 const AGAIN: Duration = Duration::from_secs(7);
-/// As etcd: what remains of a lease is stored so often, of leases longer than this.
+/// The interval between checkpoints. A lease with a shorter TTL is never checkpointed.
 const CHECKPOINT: Duration = Duration::from_secs(300);
-/// As etcd: checkpoints in one request.
+/// The maximum number of checkpoints in one request.
 pub(super) const CHECKPOINTS: usize = 1000;
-/// As etcd: after a restart with many leases, so many at most run out in a second.
+/// Limits the expiry rate after a restart with at least [`SPREAD_THRESHOLD`] leases.
 const RESTART_PACE: usize = 750;
 const MANY: usize = 1000;
 
 #[derive(Debug)]
 struct Lease {
-    /// Seconds, as granted.
+    /// The granted TTL, in seconds.
     ttl: i64,
-    /// Seconds, as checkpointed; 0 if it is not.
+    /// The remaining TTL at the last checkpoint, in seconds, or 0 if there is no checkpoint.
     remaining: i64,
     deadline: Instant,
-    /// Its revocation has been handed out: not again before this.
+    /// The earliest time at which an expired lease is reported again.
     again: Option<Instant>,
-    /// The place in the heap of checkpoints that counts.
+    /// When the next checkpoint is due. Heap entries with any other time are stale.
     checkpoint: Option<Instant>,
-    /// Keepalives that came after its deadline. They hear of its end by being dropped.
+    /// Keepalives that arrived after the deadline. Dropping the lease wakes them.
     waiting: Vec<oneshot::Sender<()>>,
 }
 
-/// What a keepalive comes to.
+/// The result of a keepalive.
 #[derive(Debug)]
 pub enum Renewal {
-    /// Renewed: the TTL as granted.
+    /// The lease was renewed for its granted TTL, in seconds.
     Renewed(i64),
-    /// There is no such lease.
+    /// The lease does not exist.
     Gone,
-    /// It is past its deadline. Once its revocation is applied this is woken; then ask again.
+    /// The lease has expired. Retry when the receiver closes, which happens on revocation.
     Expired(oneshot::Receiver<()>),
-    /// Its checkpoint has to be set to 0 first, through the log; then [`Lessor::renew_cleared`].
+    /// The lease has a checkpoint. Propose a checkpoint of 0, then call [`Lessor::renew_cleared`].
     Checkpointed,
 }
 
-/// What is known of a lease.
+/// The granted and remaining TTL of a lease.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Left {
-    /// Seconds, as granted.
+    /// The granted TTL, in seconds.
     pub granted: i64,
-    /// Whole seconds, rounded to zero; below zero when it is overdue.
+    /// The remaining whole seconds, rounded toward zero. Negative if the lease is overdue.
     pub seconds: i64,
 }
 
@@ -75,16 +75,15 @@ struct State {
     renewed: u64,
 }
 
-/// All leases and their deadlines. Any thread may ask; nobody holds it for long.
+/// The deadlines of all leases, shared between threads.
 #[derive(Debug)]
 pub struct Lessor {
     state: Mutex<State>,
-    /// Feature gate LeaseCheckpoint.
+    /// Whether the `LeaseCheckpoint` feature gate is enabled.
     checkpoints: bool,
 }
 
-/// Deadlines further ahead than this are this far ahead: no lease may be granted for longer, and no
-/// clock overflows.
+/// The longest TTL that can be granted. Clamping to it keeps `Instant` arithmetic from overflowing.
 const AHEAD: i64 = 9_000_000_000;
 
 fn seconds(count: i64) -> Duration {
@@ -98,7 +97,7 @@ impl Lease {
 }
 
 impl Lessor {
-    /// `checkpoints` is the feature gate LeaseCheckpoint.
+    /// Creates an empty lessor. `checkpoints` is the `LeaseCheckpoint` feature gate.
     pub fn new(checkpoints: bool) -> Self {
         Self { state: Mutex::default(), checkpoints }
     }
@@ -107,7 +106,7 @@ impl Lessor {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Takes what was applied.
+    /// Records the lease changes of an applied batch.
     pub fn follow(&self, changes: &[LeaseChange], now: Instant) {
         let mut state = self.state();
         for change in changes {
@@ -126,7 +125,7 @@ impl Lessor {
                     state.leases.insert(id, lease);
                     self.schedule(&mut state, id, now);
                 }
-                // Those who wait are woken by being dropped.
+                // Dropping the lease wakes the keepalives that wait for it.
                 LeaseChange::Revoked { id } => drop(state.leases.remove(&id)),
                 LeaseChange::Checkpointed { id, remaining } => {
                     if let Some(lease) = state.leases.get_mut(&id) {
@@ -139,8 +138,10 @@ impl Lessor {
         state.tidy();
     }
 
-    /// Begins to count: each lease has its whole time, or what was checkpointed, and `extend` to
-    /// give clients time to find the server. Where many would run out at once they are spread.
+    /// Restarts every lease from its full TTL or its last checkpoint.
+    ///
+    /// `extend` is added to each deadline, so that clients have time to reconnect. If many leases
+    /// would expire together, their deadlines are spread out.
     pub fn promote(&self, now: Instant, extend: Duration) {
         let mut state = self.state();
         let mut order: Vec<(Instant, i64)> = state
@@ -191,7 +192,7 @@ impl Lessor {
         }
     }
 
-    /// A keepalive.
+    /// Handles a keepalive.
     pub fn renew(&self, id: i64, now: Instant) -> Renewal {
         let mut state = self.state();
         let Some(lease) = state.leases.get_mut(&id) else { return Renewal::Gone };
@@ -210,8 +211,7 @@ impl Lessor {
         Renewal::Renewed(ttl)
     }
 
-    /// Goes on with a keepalive after [`Renewal::Checkpointed`]: the TTL, if the lease is still
-    /// there.
+    /// Finishes a keepalive after [`Renewal::Checkpointed`]. Returns the TTL if the lease exists.
     pub fn renew_cleared(&self, id: i64, now: Instant) -> Option<i64> {
         let mut state = self.state();
         let lease = state.leases.get_mut(&id)?;
@@ -221,7 +221,7 @@ impl Lessor {
         Some(ttl)
     }
 
-    /// What is left of a lease.
+    /// Returns the TTL of a lease, or `None` if it does not exist.
     pub fn left(&self, id: i64, now: Instant) -> Option<Left> {
         let state = self.state();
         let lease = state.leases.get(&id)?;
@@ -231,7 +231,7 @@ impl Lessor {
         Some(Left { granted: lease.ttl, seconds })
     }
 
-    /// The ids of all leases, the one that runs out next first.
+    /// Returns the IDs of all leases, earliest deadline first.
     pub fn by_deadline(&self) -> Vec<i64> {
         let state = self.state();
         let mut order: Vec<_> = state.leases.iter().map(|(id, l)| (l.deadline, *id)).collect();
@@ -240,7 +240,7 @@ impl Lessor {
         order.into_iter().map(|(_, id)| id).collect()
     }
 
-    /// How many keepalives have renewed one.
+    /// Returns the number of successful keepalives.
     pub fn renewed(&self) -> u64 {
         self.state().renewed
     }
@@ -253,8 +253,9 @@ impl Lessor {
         self.len() == 0
     }
 
-    /// Leases that are past their deadline, to be revoked: at most `most`. Each is named again only if
-    /// it is still there after a while.
+    /// Returns up to `max` expired leases for the caller to revoke.
+    ///
+    /// A lease that still exists after the retry delay is returned again.
     pub fn expired(&self, now: Instant, most: usize) -> Vec<i64> {
         let mut state = self.state();
         let mut expired = Vec::new();
@@ -276,7 +277,7 @@ impl Lessor {
         expired
     }
 
-    /// What is to be stored of leases that have long to go: at most 1000 of them.
+    /// Returns up to 1,000 checkpoints that are due.
     pub fn due_checkpoints(&self, now: Instant) -> Vec<LeaseCheckpoint> {
         let mut state = self.state();
         let mut due = Vec::new();
@@ -290,7 +291,7 @@ impl Lessor {
             let Some(lease) = leases.get_mut(&id).filter(|l| l.checkpoint == Some(at)) else {
                 continue;
             };
-            // Until it is applied, which sets the next one; or, renewed just now, later.
+            // This entry is the fallback if no checkpoint is applied. Applying one reschedules it.
             lease.checkpoint = Some(now + CHECKPOINT);
             checkpoints.push(Reverse((now + CHECKPOINT, id)));
             let left = lease.deadline.saturating_duration_since(now);
@@ -304,7 +305,7 @@ impl Lessor {
 }
 
 impl State {
-    /// Leases that come and go leave their places in the heaps: those are cleared where they are many.
+    /// Rebuilds a heap once most of its entries are stale, as those of revoked leases are.
     fn tidy(&mut self) {
         let most = 2 * self.leases.len() + 1024;
         if self.deadlines.len() > most {
@@ -353,7 +354,7 @@ mod tests {
         assert_eq!(renewed(&lessor, 9, start), None);
         assert_eq!(lessor.expired(after(start, 4999), 10), [0; 0]);
         assert_eq!(lessor.expired(after(start, 10_000), 10), [3, 1]);
-        // Handed out once, until it is time to try again.
+        // A lease is not reported again until the retry delay has passed.
         assert_eq!(lessor.expired(after(start, 13_999), 10), [0; 0]);
         assert_eq!(lessor.expired(after(start, 14_000), 10), [2]);
         lessor.follow(&[LeaseChange::Revoked { id: 1 }, LeaseChange::Revoked { id: 2 }], start);
@@ -399,7 +400,7 @@ mod tests {
         assert_eq!(lessor.left(1, serves), Some(Left { granted: 10, seconds: 11 }));
         assert_eq!(lessor.left(2, serves), Some(Left { granted: 1000, seconds: 401 }));
         assert_eq!(lessor.expired(serves, 10), [0; 0]);
-        // A renewal gives it its whole time again, once the log says that nothing is checkpointed.
+        // A renewal restores the full TTL only after the checkpoint is cleared.
         assert!(matches!(lessor.renew(2, serves), Renewal::Checkpointed));
         lessor.follow(&[LeaseChange::Checkpointed { id: 2, remaining: 0 }], serves);
         assert_eq!(lessor.renew_cleared(2, serves), Some(1000));
@@ -440,7 +441,7 @@ mod tests {
             [LeaseCheckpoint { id: 1, remaining_ttl: 400 }],
             "200 s are not worth it"
         );
-        // Without the gate there are none, and a renewal needs no entry.
+        // With the gate disabled, there are no checkpoints and a renewal needs no WAL entry.
         let plain = Lessor::new(false);
         plain.follow(&[LeaseChange::Granted { id: 1, ttl: 1000, remaining: 600 }], start);
         assert_eq!(plain.due_checkpoints(after(start, 900_000)), []);

@@ -2,12 +2,12 @@
 //!
 //! ```text
 //!   runtime 0..n   Node::propose ---> one channel ---> persist thread ---> apply thread
-//!                  Inbox <------------- one message a batch: Done { changes, replies } ---+
-//!                  Node::view, header, facts: read at once, no thread asked
+//!                 Inbox <------- one AppliedBatch { changes, replies } per batch --------+
+//!  Node::view, header, facts: read shared state without waiting for a thread
 //! ```
-//! Each runtime calls [`Node::join`] once and drains its [`Inbox`]. For each batch it passes
-//! `done.changes` to its watchers and then calls `done.complete()`. A node that has joined no
-//! runtime is answered directly by the apply thread.
+//! Each runtime calls [`Node::join`] once and drains its [`Inbox`]. It passes the changes of each
+//! batch to its watchers and then calls `complete`. For a node that has joined no runtime, the
+//! apply thread sends the replies directly.
 
 use std::fmt;
 use std::sync::Arc;
@@ -41,37 +41,37 @@ use super::write::propose::{
     Checked, ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter,
 };
 
-/// How long a proposal waits, and a linearizable read: as etcd, 5 s and two election timeouts.
+/// The timeout of a proposal or a linearizable read: etcd's 5 seconds plus two election timeouts.
 pub const PATIENCE: Duration = Duration::from_secs(7);
 
-/// Proposals that may be on their way. Unlike etcd, which counts entries that are committed and not
-/// applied, and stops at 5000: here these are never many.
+/// The limit on proposals in flight. etcd instead limits committed but unapplied entries to 5,000.
+/// Here the bounded queue in front of the apply thread already limits those.
 const MAX_PENDING_PROPOSALS: usize = 200_000;
 
 /// A command whose result [`Node::outcome`] waits for.
 #[must_use]
 pub(crate) struct Enqueued(Option<oneshot::Receiver<Result<Outcome, ProposalError>>>);
 
-/// To the persist thread.
+/// A message to the persist thread.
 pub(super) enum Order {
     Propose(Proposal),
-    /// A disk snapshot stands: its record.
+    /// Appends the record of a durable `.snap` file to the WAL, then purges old files.
     Mark(SnapshotRecord, Purge),
     Stop,
 }
 
-/// To the apply thread.
+/// A message to the apply thread.
 pub(super) enum Work {
     Batch(Durable),
     Ask(Box<dyn FnOnce(&mut Applier) + Send>),
-    /// Commits all that is applied to the file, then answers.
+    /// Commits everything applied so far to the database, then replies.
     Commit(oneshot::Sender<()>),
-    /// Ends a disk snapshot that is under way, begins no other, then answers.
+    /// Finishes any disk snapshot in progress, disables further snapshots, then replies.
     Settle(SyncSender<()>),
     Stop,
 }
 
-/// A running server's one handle: cheap to clone, for any thread.
+/// A handle to a running server. It is cheap to clone and can be used from any thread.
 #[derive(Clone)]
 pub struct Node {
     pub(super) state: Arc<State>,
@@ -88,7 +88,7 @@ impl fmt::Debug for Node {
     }
 }
 
-/// Ids that every reply's header has.
+/// The IDs in every response header.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Ids {
     pub cluster: u64,
@@ -96,32 +96,32 @@ pub struct Ids {
     pub term: u64,
 }
 
-/// What Status, `/health`, `/metrics` tell.
+/// The values that Status, `/health` and `/metrics` report.
 #[derive(Debug, Clone)]
 pub struct Facts {
-    /// etcd's `dbSize` and `dbSizeInUse`, in bytes, as of the last commit.
+    /// The database size in bytes at the last commit, with and without free pages.
     pub db_size: u64,
     pub db_size_in_use: u64,
-    /// Of the last entry that is committed, and the last that is applied.
+    /// The index of the last committed entry.
     pub raft_index: u64,
     pub applied_index: u64,
-    /// 0 where there is none.
+    /// The leader's ID, or 0 if there is no leader.
     pub leader: u64,
-    /// The version of the directory; a 3.4 has none.
+    /// The storage version. A directory from etcd 3.4 has none.
     pub storage_version: Option<Version>,
     pub cluster_version: Option<Version>,
     pub alarms: Vec<AlarmMember>,
-    /// Bytes; none is without limit.
+    /// The quota in bytes, or `None` for no limit.
     pub quota: Option<u64>,
-    /// Where a downgrade is under way.
+    /// The target version of a downgrade in progress.
     pub downgrade: Option<String>,
     pub is_learner: bool,
-    /// Proposals on their way.
+    /// The number of proposals that have not been answered.
     pub proposals_pending: u64,
 }
 
 impl Node {
-    /// A handle for a runtime of its own, and what that runtime is sent.
+    /// Registers a runtime. Returns its handle and the inbox that receives its applied batches.
     pub fn join(&self) -> (Self, Inbox) {
         let (inbox, receiver) = channel::unbounded_channel();
         let watches = Arc::new(AtomicBool::new(false));
@@ -138,24 +138,25 @@ impl Node {
         Ids { cluster: cluster_id, member, term }
     }
 
-    /// A reply's header. `revision` is the reply's own.
+    /// Builds a response header with the given revision.
     pub fn header(&self, revision: i64) -> ResponseHeader {
         let Ids { cluster, member, term } = self.ids();
         ResponseHeader { cluster_id: cluster, member_id: member, revision, raft_term: term }
     }
 
-    /// The header of the newest revision.
+    /// Builds a response header with the current revision.
     pub fn header_now(&self) -> ResponseHeader {
         self.header(self.view().revision())
     }
 
-    /// What is applied. With one voter that is linearizable: what was acknowledged before is in it.
+    /// Returns the applied state. With one voter, it includes every acknowledged write.
     pub fn view(&self) -> Arc<View> {
         self.state.store.view()
     }
 
-    /// Waits until [`Node::view`] is linearizable: not at all with one voter. With several it never
-    /// is, and times out as etcd's does.
+    /// Succeeds at once if [`Node::view`] is linearizable.
+    ///
+    /// With several voters there is no quorum, so this times out as an etcd read would.
     pub async fn linearizable(&self) -> Result<(), Unanswered> {
         if !self.state.leaderless() {
             return Ok(());
@@ -164,7 +165,7 @@ impl Node {
         Err(Unanswered::TimedOut)
     }
 
-    /// Whether a leader is known.
+    /// Returns whether the cluster has a leader.
     pub fn has_leader(&self) -> bool {
         !self.state.leaderless()
     }
@@ -215,7 +216,7 @@ impl Node {
         }
     }
 
-    /// Sends a request to the log.
+    /// Encodes a command and sends it to the persist thread.
     fn submit(
         &self,
         identity: Option<Identity>,
@@ -237,11 +238,11 @@ impl Node {
         Ok(answer)
     }
 
-    /// What is asked of the quota before a request is even looked at: `cost` as
-    /// [`Checked::cost`] reckons, 0 is always free. If it is spent the alarm is raised.
+    /// Checks that the quota has room for `cost` bytes, as computed by [`Checked::cost`].
     ///
     /// # Errors
-    /// [`store::Refusal::NoSpace`].
+    /// Returns [`store::Refusal::NoSpace`] and raises the NOSPACE alarm if the quota is exhausted.
+    /// A cost of 0 always succeeds.
     pub fn afford(&self, cost: u64) -> Result<(), store::Refusal> {
         let state = &*self.state;
         let spent = |quota| state.store.sizes().0.saturating_add(cost) >= quota;
@@ -251,7 +252,7 @@ impl Node {
         let nospace = AlarmType::Nospace as i32;
         let raised = state.known().alarms.iter().any(|alarm| alarm.alarm == nospace);
         if !raised && !state.alarming.swap(true, Ordering::Relaxed) {
-            // Nobody waits for it; a server that has ended needs no alarm.
+            // Sending fails only if the server has stopped, and then no alarm is needed.
             let proposal =
                 Proposal::new(no_space(state.member), state.next_id(), state.release, None);
             let _ = self.orders.send(Order::Propose(proposal));
@@ -259,14 +260,15 @@ impl Node {
         Err(store::Refusal::NoSpace)
     }
 
-    /// Changes the membership, and says which member it was about and who the members are then;
-    /// waits as long as the caller does.
+    /// Changes the membership. Returns the ID of the affected member and the new member list.
+    ///
+    /// Unlike other proposals, this one has no timeout.
     pub async fn change_members(
         &self,
         change: MemberChange,
     ) -> Result<(u64, Vec<Member>), Unanswered> {
         if self.state.leaderless() && matches!(change, MemberChange::Promote(_)) {
-            // As etcd: it is a leader's to judge, and one is looked for.
+            // etcd forwards a promotion to the leader, and fails when it finds none in time.
             tokio::time::sleep(PATIENCE).await;
             return Err(members::Refused::NoLeader.into());
         }
@@ -284,27 +286,27 @@ impl Node {
         }
     }
 
-    /// Writes the server's own entry: attributes, cluster version, a downgrade.
+    /// Proposes a change to a member's attributes, the cluster version or the downgrade state.
     pub async fn change_cluster(&self, change: ClusterChange) -> Result<Outcome, Unanswered> {
         self.propose(Checked::Cluster(Box::new(change))).await
     }
 
-    /// By id.
+    /// Returns the members, ordered by ID.
     pub fn members(&self) -> Vec<Member> {
         self.state.known().cluster.members().cloned().collect()
     }
 
-    /// Cluster and alarms as applied.
+    /// Returns the applied membership and alarms.
     pub fn known(&self) -> Arc<Known> {
         self.state.known()
     }
 
-    /// What a membership change would be refused for, without proposing it.
+    /// Validates a membership change without proposing it.
     pub fn may_change_members(&self, change: &MemberChange) -> Result<(), members::Refused> {
         self.state.known().cluster.may(change, 0, self.state.rules).map(drop)
     }
 
-    /// When leases run out.
+    /// Returns the tracker of lease deadlines.
     pub fn lessor(&self) -> &Lessor {
         &self.state.lessor
     }
@@ -316,13 +318,13 @@ impl Node {
         Ok(())
     }
 
-    /// An id for a lease of whoever gives none: positive.
+    /// Generates a non-negative ID for a lease whose grant request has none.
     pub fn lease_id(&self) -> i64 {
         (self.state.next_id() & (u64::MAX >> 1)).cast_signed()
     }
 
-    /// Asks the apply thread, between two batches: leases and their keys, a state that holds still.
-    /// For what is short: it holds up all writes.
+    /// Runs `query` on the apply thread between two batches. It blocks all writes, so keep it
+    /// short.
     pub async fn ask<T: Send + 'static>(
         &self,
         question: impl FnOnce(&mut Applier) -> T + Send + 'static,
@@ -333,8 +335,7 @@ impl Node {
         answer.await.map_err(|_| Unanswered::Stopped)
     }
 
-    /// A view whose [`View::base`], the pinned file, holds all that was applied when this was
-    /// called: for a snapshot, or a hash of the file.
+    /// Commits everything applied so far, and returns a view whose [`View::base`] contains it.
     pub async fn committed(&self) -> Result<Arc<View>, Unanswered> {
         let (reply, answer) = oneshot::channel();
         self.work.send(Work::Commit(reply)).map_err(|_| Unanswered::Stopped)?;
@@ -342,7 +343,7 @@ impl Node {
         Ok(self.view())
     }
 
-    /// Copies the database without its free pages, while reads and writes go on.
+    /// Rewrites the database without its free pages. Reads and writes continue meanwhile.
     pub async fn defragment(&self) -> Result<(), Defragment> {
         self.committed().await?;
         let (commits, storage) = (self.commits.clone(), Arc::clone(&self.storage));
@@ -354,7 +355,7 @@ impl Node {
                 state.counters.defragmenting.fetch_add(1, Ordering::Relaxed);
                 let outcome = commits.defrag(storage);
                 state.counters.defragmenting.fetch_sub(1, Ordering::Relaxed);
-                // Who no longer waits needs no answer.
+                // The caller may have stopped waiting.
                 let _ = reply.send(outcome);
             })
             .map_err(|source| Defragment::Failed(source.to_string()))?;
@@ -365,8 +366,8 @@ impl Node {
         }
     }
 
-    /// What HashKV says of a compaction that was made while this server ran, if it is one of the
-    /// last; waits while it is being hashed.
+    /// Returns the hash of a recent compaction by this process. Waits if it is still being
+    /// computed.
     pub async fn compaction_hash(&self, revision: i64) -> Option<Kept> {
         self.state.hashes.of(revision).await
     }
@@ -387,12 +388,12 @@ impl Node {
         &self.state.features
     }
 
-    /// The revision up to which compactions have deleted what they were to delete; -1 if none has.
+    /// Returns the revision of the last compaction that finished deleting rows, or -1 if none has.
     pub fn finished_compaction(&self) -> i64 {
         self.state.store.finished_compaction()
     }
 
-    /// Waits until the compaction at a revision has deleted what it was to delete: a physical one.
+    /// Waits until the compaction at `revision` has finished deleting rows.
     pub async fn compaction(&self, revision: i64) -> Result<(), Unanswered> {
         while self.finished_compaction() < revision {
             if self.life() != Life::Serving {
@@ -403,7 +404,7 @@ impl Node {
         Ok(())
     }
 
-    /// The version that the directory keeps.
+    /// Returns the etcd release whose format the data directory uses.
     pub fn release(&self) -> Release {
         self.state.release
     }
@@ -420,7 +421,7 @@ impl Node {
             leader: if state.leaderless() { 0 } else { state.member },
             storage_version: match state.release {
                 Release::V3_4 => None,
-                // It is not written there; this is what etcd makes of what is.
+                // etcd 3.5 stores no version, but later releases infer this one from its schema.
                 Release::V3_5 => Some(Version::new(3, 5, 0)),
                 Release::V3_6 | Release::V3_7 => cluster_version.clone(),
             },
@@ -433,17 +434,17 @@ impl Node {
         }
     }
 
-    /// Stops the server for a reason that a reader has found.
+    /// Stops the server because of a fatal error.
     pub(super) fn fail(&self, reason: &str) {
         self.state.fail(reason);
     }
 
-    /// Whether it still serves.
+    /// Returns whether the server is serving, stopping or failed.
     pub fn life(&self) -> Life {
         self.state.life.borrow().clone()
     }
 
-    /// Waits until it does not: asked to end, or failed.
+    /// Waits until the server begins to stop or fails.
     pub async fn ended(&self) -> Life {
         let mut life = self.state.life.subscribe();
         let ended = life.wait_for(|life| *life != Life::Serving).await;
@@ -451,7 +452,7 @@ impl Node {
     }
 }
 
-/// Why the database was not defragmented.
+/// Why a defragmentation failed.
 #[derive(Debug, thiserror::Error)]
 pub enum Defragment {
     #[error(transparent)]
@@ -460,7 +461,7 @@ pub enum Defragment {
     Failed(String),
 }
 
-/// The alarm that a member raises about itself when its quota is spent.
+/// Builds the request with which a member raises its own NOSPACE alarm.
 pub(super) fn no_space(member: u64) -> Checked {
     let alarm = AlarmType::Nospace as i32;
     Checked::Alarm(AlarmRequest { action: 1, member_id: member, alarm })

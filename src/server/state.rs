@@ -22,24 +22,24 @@ use super::metrics::Counters;
 use super::write::apply::{Changes, LeaseChange, LeaseHook, Stepped};
 use super::write::propose::{Outcome, Unanswered, Waiter};
 
-/// What readers know of the cluster.
+/// The membership and alarms that readers see.
 #[derive(Debug, Default)]
 pub struct Known {
     pub cluster: Cluster,
     pub alarms: Vec<AlarmMember>,
 }
 
-/// Whether a server goes on.
+/// The run state of a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Life {
     Serving,
-    /// It was asked to end.
+    /// A shutdown was requested.
     Stopping,
-    /// A write, a sync or the key space failed: nothing is acknowledged any more.
+    /// A write, an fsync or the store failed. The server acknowledges no further requests.
     Failed(Arc<str>),
 }
 
-/// What the threads of a server and its handles share.
+/// The state shared by a server's threads and handles.
 pub struct State {
     pub(super) member: u64,
     pub(super) cluster_id: u64,
@@ -53,10 +53,10 @@ pub struct State {
     pub(super) known: Mutex<Arc<Known>>,
     pub(super) durable: AtomicU64,
     pub(super) applied: AtomicU64,
-    /// There are several voters and this one is alone: nothing commits.
+    /// Set while the cluster has several voters. No entry can commit then.
     pub(super) leaderless: AtomicBool,
     pub(super) waiting: AtomicUsize,
-    /// An alarm for the quota is on its way.
+    /// Set while a NOSPACE alarm is proposed but not yet applied.
     pub(super) alarming: AtomicBool,
     pub(super) next_id: AtomicU64,
     pub(super) runtimes: Mutex<Vec<Runtime>>,
@@ -102,7 +102,7 @@ impl State {
         options: &Options,
         auth: Auth,
     ) -> Self {
-        // As etcd: 16 bits of the member, 40 of the time in milliseconds, 8 to count on with.
+        // etcd's layout: 16 bits of the member ID, 40 bits of milliseconds and an 8-bit counter.
         let first = (member & 0xffff) << 48 | (options.now & ((1 << 40) - 1)) << 8;
         Self {
             member,
@@ -137,12 +137,12 @@ impl State {
         self.member
     }
 
-    /// The version that the directory keeps.
+    /// Returns the etcd release whose format the data directory uses.
     pub fn release(&self) -> Release {
         self.release
     }
 
-    /// An id for a request, no other's.
+    /// Returns a unique request ID.
     pub fn next_id(&self) -> u64 {
         self.next_id.fetch_add(1, Ordering::Relaxed).wrapping_add(1)
     }
@@ -176,7 +176,7 @@ impl State {
         matches!(*self.life.borrow(), Life::Failed(_))
     }
 
-    /// Ends it for a reason; the first one counts.
+    /// Marks the server as failed. Only the first reason is kept.
     pub(super) fn fail(&self, reason: &str) {
         self.life.send_if_modified(|life| {
             let first = !matches!(life, Life::Failed(_));
@@ -188,7 +188,7 @@ impl State {
         });
     }
 
-    /// Tells those who follow leases.
+    /// Passes lease changes to the lessor and to the optional hook.
     pub(super) fn follow(&self, leases: &[LeaseChange]) {
         if leases.is_empty() {
             return;
@@ -205,7 +205,7 @@ impl State {
         waiter.deny(error);
     }
 
-    /// Tells everybody what came of a batch: the view is published already.
+    /// Sends a batch's changes and replies to the runtimes. Its view must already be published.
     pub(super) fn deliver(&self, stepped: Stepped) {
         let Stepped { changes, outcomes, leases, .. } = stepped;
         self.follow(&leases);
@@ -221,23 +221,23 @@ impl State {
         for (runtime, replies) in runtimes.iter().zip(parts) {
             let watches = !changes.rows.is_empty() && runtime.watches.load(Ordering::SeqCst);
             if watches || !replies.is_empty() {
-                // A runtime that has ended wants none: its waiters went with it.
+                // Sending fails only if the runtime has stopped, and then its callers are gone too.
                 let _ = runtime.inbox.send(Done { changes: Arc::clone(&changes), replies });
             }
         }
     }
 }
 
-/// What a batch came to, for one runtime.
+/// One runtime's share of an applied batch.
 #[derive(Debug)]
 pub struct Done {
-    /// For its watchers, to be handed on before the replies go out. The rows may be none.
+    /// The batch's changes, which may be empty. Pass them to the watchers before replying.
     pub changes: Arc<Changes>,
     replies: Vec<(Waiter, Result<Outcome, Unanswered>)>,
 }
 
 impl Done {
-    /// Answers those of the runtime that wait.
+    /// Sends the replies to the calls that wait on this runtime.
     pub fn complete(self) {
         for (waiter, outcome) in self.replies {
             waiter.complete(outcome);
@@ -245,7 +245,7 @@ impl Done {
     }
 }
 
-/// Where a runtime hears of each batch that concerns it.
+/// Receives the applied batches for one runtime.
 #[derive(Debug)]
 pub struct Inbox {
     pub(super) receiver: channel::UnboundedReceiver<Done>,
@@ -253,21 +253,21 @@ pub struct Inbox {
 }
 
 impl Inbox {
-    /// The next batch; none when the server has ended.
+    /// Returns the next batch, or `None` once the server has stopped.
     pub async fn next(&mut self) -> Option<Done> {
         self.receiver.recv().await
     }
 
-    /// Says whether this runtime has watchers.
+    /// Returns the flag with which the runtime subscribes to all changes.
     pub fn interest(&self) -> Interest {
         self.interest.clone()
     }
 }
 
-/// Whether a runtime wants every batch that changes keys, or only those it has waiters in.
+/// Whether a runtime receives every batch that changes keys, or only those with its own replies.
 ///
-/// To miss nothing: set it, then take [`super::Node::view`]; every batch that this view does not show comes
-/// through the inbox. Batches that it does show may come, too: compare revisions.
+/// To miss no change, set the flag before calling [`super::Node::view`]. Every later batch then
+/// arrives in the inbox. Some batches that the view contains may arrive too, so compare revisions.
 #[derive(Debug, Clone)]
 pub struct Interest(pub(super) Arc<AtomicBool>);
 

@@ -118,7 +118,7 @@ impl KeyFiles<'_> {
 
     /// Returns the signing key, if any, and the raw public key.
     ///
-    /// `parse_private` returns the public key that belongs to the private key, then the latter.
+    /// `parse_private` returns the matching public key and the private key, in that order.
     fn read<K>(
         &self,
         key_type: &str,

@@ -5,8 +5,8 @@
 //!  member/wal/0..    crc, metadata, snapshot(0, 0)
 //!                    entry 1, term 1: the conf change that adds the one member; state(1, no vote, 1)
 //! ```
-//! What follows is as after any start: state(2, self, 1), the leader's empty entry, the member's
-//! attributes, the cluster version. As etcd of the version writes them.
+//! Startup then continues as for an existing directory: state(2, self, 1), the leader's empty
+//! entry, the member's attributes and the cluster version.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -26,11 +26,11 @@ use crate::server::cluster::members::Cluster;
 use crate::server::write::apply::{Applier, Applying};
 use crate::server::write::propose::{Checked, ClusterChange, Conf};
 
-/// Permission bits of the database, and of the folders.
+/// The permission bits of the database file and of the directories.
 const DB_MODE: u32 = 0o600;
 pub(crate) const FOLDER_MODE: u32 = 0o700;
 
-/// Who a new directory is for.
+/// The member and cluster ID of a new data directory.
 #[derive(Debug, Clone)]
 pub(crate) struct Identity {
     pub(crate) member: Member,
@@ -38,7 +38,7 @@ pub(crate) struct Identity {
 }
 
 impl Identity {
-    /// As etcd computes it from the flags.
+    /// Derives the IDs from the flags, as etcd does.
     pub(crate) fn new(new: &NewMember) -> Self {
         let mut peer_urls = new.peer_urls.clone();
         peer_urls.sort();
@@ -48,19 +48,18 @@ impl Identity {
     }
 }
 
-/// How often a database that another process holds is tried again, as bbolt does.
+/// The delay between attempts to lock the database. The value is bbolt's.
 const RETRY: Duration = Duration::from_millis(50);
 /// How long to wait for the lock before logging a warning.
 const WARN_AFTER: Duration = Duration::from_secs(2);
 
-/// Opens the database that is there. As etcd, while another process holds it this waits, for as long
-/// as that takes.
+/// Opens the database if it exists. As in etcd, this waits indefinitely for the file lock.
 pub(crate) fn open(
     storage: &dyn Storage,
     path: &Path,
     options: &bolt::Options,
 ) -> Result<Option<Db>, bolt::WriteError> {
-    // As bbolt: one of no bytes was cut short in its making, and is none.
+    // An empty file is left by an interrupted creation. bbolt also treats it as absent.
     if !storage.exists(path)? || storage.open(path, disk::Open::Read)?.length()? == 0 {
         return Ok(None);
     }
@@ -91,7 +90,7 @@ fn locked(
     }
 }
 
-/// Opens the database with its lock, or makes it, with all buckets.
+/// Opens or creates the database, locks it, and creates any missing buckets.
 pub(crate) fn database(
     storage: &dyn Storage,
     path: &Path,
@@ -102,7 +101,7 @@ pub(crate) fn database(
     Ok(db)
 }
 
-/// Makes the buckets that are missing, as etcd does at every start.
+/// Creates the missing buckets, as etcd does at every start.
 pub(crate) fn buckets(db: &mut Db) -> Result<(), bolt::WriteError> {
     let missing = {
         let snapshot = db.snapshot()?;
@@ -129,7 +128,7 @@ pub(crate) fn buckets(db: &mut Db) -> Result<(), bolt::WriteError> {
     Ok(())
 }
 
-/// Makes the directory. A crash in the making leaves what the next start makes whole.
+/// Creates the data directory. If this is interrupted, the next start completes it.
 pub(crate) fn create(
     storage: &Arc<dyn Storage>,
     options: &Options,
@@ -160,7 +159,7 @@ pub(crate) fn create(
     Ok(Taken { applier, committer, log, member: own, cluster_id, release, snapshot, carried })
 }
 
-/// Writes and applies the entry that a log begins with.
+/// Writes and applies the first WAL entry, which adds `member` to the cluster.
 pub(crate) fn first_entry(
     log: &mut wal::Writer,
     applier: &mut Applier,

@@ -44,7 +44,7 @@ pub(crate) struct Places {
 }
 
 impl Places {
-    /// The database that came with the snapshot of an entry, from a leader.
+    /// Returns the path of the database that a leader sent with the snapshot at `index`.
     fn received(&self, index: u64) -> PathBuf {
         self.snap.join(format!("{index:016x}.snap.db"))
     }
@@ -53,12 +53,11 @@ impl Places {
 /// The metadata that recovery needs from a database.
 struct Database {
     meta: schema::Meta,
-    /// Members, version and downgrade as 3.6 and 3.7 keep them.
+    /// The members, version and downgrade state. Only 3.6 and 3.7 read the members from here.
     cluster: Cluster,
     auth: AuthState,
     /// Auth buckets with unreadable records.
     damaged_auth: Vec<Bucket>,
-    /// Whether there is any key.
     keys: bool,
 }
 
@@ -101,7 +100,7 @@ pub(crate) fn recover(
     let wal = wal::look(&**storage, &places.wal)?;
     match (found, wal) {
         (None, None) => Ok(None),
-        // As etcd 3.6: a database that is gone is built anew, of a log that begins at 1.
+        // As in etcd 3.6, a missing database is rebuilt from a WAL that starts at entry 1.
         (None, Some(wal)) => {
             let newest = newest(&locate_error(&wal, wal::valid_snapshots(&wal))?);
             let wanted = places.received(newest);
@@ -132,7 +131,7 @@ fn locate_error<T>(wal: &Wal, outcome: Result<T, wal::ReadAllError>) -> Result<T
     })
 }
 
-/// Index of the newest of the snapshot records that count; 0 if there is none.
+/// Returns the index of the newest valid snapshot record, or 0 if there is none.
 fn newest(snapshots: &[SnapshotRecord]) -> u64 {
     snapshots.last().map_or(0, |snapshot| snapshot.index)
 }
@@ -192,13 +191,13 @@ fn open_existing(
     recovery.run(db, database.auth, plan)
 }
 
-/// Where the log is read from, and the cluster as it was there.
+/// The position from which the WAL is read, and the membership to start from.
 struct Base {
     start: Start,
     cluster: Cluster,
-    /// Raft index that `cluster` stands for.
+    /// The index of the last entry that `cluster` reflects.
     cluster_at: u64,
-    /// Up to 3.5: the v2 store, which is carried on.
+    /// Up to 3.5, the snapshot whose v2 store is preserved.
     carried: Option<Snap>,
 }
 
@@ -247,9 +246,9 @@ impl Base {
 /// The validated work of a recovery.
 struct Plan {
     metadata: wal::Metadata,
-    /// Entries up to here.
+    /// The index of the last entry to apply.
     to: u64,
-    /// Of a forced new cluster: what is to follow.
+    /// The membership changes that `--force-new-cluster` appends.
     forced: Vec<Conf>,
 }
 
@@ -259,7 +258,7 @@ struct Recovery<'r> {
     places: &'r Places,
     release: Release,
     base: Base,
-    /// What the database stands for, and its term.
+    /// The database's consistent index and term.
     from: u64,
     term: u64,
     opened: Opened,
@@ -283,7 +282,7 @@ impl Recovery<'_> {
         let commit = summary.hard_state.commit();
         let state = summary.hard_state;
         for (what, found) in [("entry", last), ("term", state.term()), ("term", self.term)] {
-            // As etcd's numbers, half of it; what is added at a start cannot reach the end.
+            // Limiting these to half the range keeps later increments from overflowing.
             if found > u64::MAX / 2 {
                 return Err(Refused::NoRoom { wal: wal(), what, found });
             }
@@ -292,7 +291,7 @@ impl Recovery<'_> {
         if written && (commit < start.index || commit > last) {
             return Err(Refused::Commit { wal: wal(), commit, first: start.index, last });
         }
-        // The cluster after the replay.
+        // Simulate the membership changes to find the cluster after the replay.
         let mut cluster = self.base.cluster.clone();
         let rows = &mut Rows { writer: None, release: self.release };
         let (own, committed) = (metadata.node_id, commit.max(self.from));
@@ -300,7 +299,7 @@ impl Recovery<'_> {
         let assumed_voter =
             (self.base.cluster_at > 0 && cluster.voters().next().is_none()).then_some(own);
         let mut to = committed.min(last);
-        // Those below are in the database, and in the cluster.
+        // Both the database and `cluster` reflect the entries up to this index.
         let below = self.from.min(self.base.cluster_at);
         summary.each_entry_above(&self.opened.wal, below, |entry| {
             let voters = cluster.voters().map(|voter| voter.id).chain(assumed_voter);
@@ -311,7 +310,7 @@ impl Recovery<'_> {
             if entry.index > self.base.cluster_at
                 && let Some(conf) = entry::conf(entry).map_err(|e| self.refused(entry.index, e))?
             {
-                // Refused as it was when its turn came.
+                // A change that was rejected originally is rejected again, which is not an error.
                 let _ = cluster.change(&conf, self.options.rules.max_learners, rows);
             }
             match entry::cluster_change(entry) {
@@ -322,8 +321,8 @@ impl Recovery<'_> {
                     _ => Ok(()),
                 },
                 Err(reason) if entry.index > self.from => Err(self.refused(entry.index, reason)),
-                // Up to 3.5: the database has what it changed of its own, but the v2 store, which is
-                // carried on from the `.snap`, has not.
+                // Up to 3.5, the database may already reflect this entry while the v2 store in the
+                // `.snap` file does not. Skipping the entry would lose its v2 change.
                 Err(reason @ (Unserved::V2 { .. } | Unserved::Kind(_)))
                     if entry.index > self.base.cluster_at =>
                 {
@@ -334,7 +333,7 @@ impl Recovery<'_> {
             }
         })?;
         let dir = || self.options.data_dir.clone();
-        // An empty log is one whose making was interrupted: it begins with this member alone.
+        // An empty WAL is left by an interrupted creation. `run` adds the first entry.
         let empty = last == 0;
         if !empty && cluster.removed.contains(&own) {
             let db = self.places.db.clone();
@@ -365,13 +364,13 @@ impl Recovery<'_> {
         Ok(Plan { metadata, to, forced })
     }
 
-    /// The changes that leave this member alone: itself if it is not in, then all others out.
+    /// Returns the changes that make this member a voter and remove all other members.
     fn force(cluster: &Cluster, own: u64, peer_urls: &[String]) -> Vec<Conf> {
         let conf = |kind, node, member| Conf { id: 0, kind, node, member, promote: false };
         let mut forced = Vec::new();
         match cluster.member(own) {
             Some(member) if !member.is_learner => {}
-            // Unlike etcd, whose new cluster would have no voter.
+            // Promote a learner. etcd does not, which leaves its new cluster without a voter.
             Some(_) => {
                 let member = Some(Member { id: own, ..Member::default() });
                 let promoted = conf(ConfChangeType::AddNode, own, member);
@@ -388,7 +387,7 @@ impl Recovery<'_> {
         forced
     }
 
-    /// Applies what the database does not have.
+    /// Applies the entries that the database lacks.
     fn run(self, db: Db, auth: AuthState, plan: Plan) -> Result<Taken, Error> {
         let Self { options, places, release, base, from, opened, .. } = self;
         let Opened { writer: mut log, summary, wal, .. } = opened;
@@ -409,14 +408,14 @@ impl Recovery<'_> {
         };
         let mut cluster = base.cluster;
         if base.cluster_at < from {
-            // Up to 3.5: what the database has, the v2 store is yet to learn.
+            // Up to 3.5, the membership from the `.snap` file can be older than the database.
             let rows = &mut Rows { writer: None, release };
             summary.each_entry_above(&wal, base.cluster_at, |entry| -> Result<(), Error> {
                 if entry.index > from {
                     return Ok(());
                 }
                 if let Ok(Some(change)) = entry::cluster_change(entry) {
-                    // Refused as it was when its turn came.
+                    // A change that was rejected originally is rejected again.
                     let _ = cluster.apply(&change, options.rules.max_learners, rows);
                 }
                 Ok(())
@@ -447,7 +446,7 @@ impl Recovery<'_> {
             return Err(Refused::Changed { wal, last: to, found: reached }.into());
         }
         if to == 0 && forced.is_empty() {
-            // Its making was interrupted.
+            // The directory's creation was interrupted before its first entry.
             let mut member = create::Identity::new(&options.new).member;
             member.id = metadata.node_id;
             create::first_entry(&mut log, &mut applier, member, release)?;
@@ -468,7 +467,7 @@ impl Recovery<'_> {
     }
 }
 
-/// Writes the changes that make a cluster of one, in the place of what was not committed.
+/// Writes and applies the forced membership changes, replacing the entries after `to`.
 fn force(
     log: &mut wal::Writer,
     applier: &mut Applier,
@@ -490,7 +489,7 @@ fn force(
     let commit = Some(to + forced.len() as u64);
     log.append(entries, Some(HardState { commit, ..*state }))?;
     for (index, request) in (to + 1..).zip(&requests) {
-        // Judged before it was written.
+        // `plan` has validated these changes, so a rejection is a bug.
         if let Err(refused) = applier.entry(index, term, request, false)? {
             return Err(Error::Failed { reason: format!("entry {index} was refused: {refused}") });
         }

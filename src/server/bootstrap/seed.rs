@@ -24,9 +24,9 @@ use crate::server::write::propose::{Checked, Command};
 use crate::store::auth::{AuthChange, ROOT};
 use crate::wal;
 
-/// Where a store is built, below the data directory.
+/// The subdirectory of the data directory in which the store is built.
 pub(crate) const STAGING_DIR: &str = "member.seeding";
-/// Where a generated password is kept, below the data directory.
+/// The path of a generated password, relative to the data directory.
 pub(crate) const PASSWORD_FILE: &str = "fixtures/root-password";
 /// The number of writes that can share an fsync.
 const BATCH: usize = 256;

@@ -1,7 +1,7 @@
 //! Server options and the startup sequence.
 //!
 //! ```text
-//!   directory -> database, log, cluster          recover; create, where there is none
+//!  directory -> database, WAL, cluster          recover, or create if it is new
 //!             -> Parts { persister, applier, committer }
 //!             -> term + 1, empty entry, member attributes, [cluster version]    durable and applied
 //!             -> threads                         node
@@ -33,55 +33,55 @@ use crate::server::write::apply::{Applier, LeaseChange, LeaseHook, RangeFn, Step
 use crate::server::write::persist::Persister;
 use crate::server::write::propose::{Checked, ClusterChange, Proposal};
 
-/// What a server is told. [`Options::new`] has etcd's defaults.
+/// The settings of a server. [`Options::new`] returns etcd's defaults.
 #[derive(Clone)]
 pub struct Options {
     pub data_dir: PathBuf,
-    /// `<data_dir>/member/wal` if none.
+    /// Defaults to `<data_dir>/member/wal`.
     pub wal_dir: Option<PathBuf>,
-    /// For a directory that is not there yet; an existing one has its own.
+    /// The member for a new data directory.
     pub new: NewMember,
-    /// `--name` if it was given: an existing directory keeps the name it has otherwise. (etcd's
-    /// default would rename it.)
+    /// `--name`, if it was given. Otherwise an existing member keeps its name, whereas etcd would
+    /// rename it to the default.
     pub name: Option<String>,
-    /// What the member publishes: `--advertise-client-urls`.
+    /// `--advertise-client-urls`.
     pub client_urls: Vec<String>,
     pub rules: Rules,
-    /// `--quota-backend-bytes`, none without limit.
+    /// `--quota-backend-bytes`, or `None` for no limit.
     pub quota: Option<u64>,
-    /// `--max-request-bytes`: of an entry's data.
+    /// `--max-request-bytes`, which limits the size of an encoded WAL entry.
     pub max_request_bytes: usize,
-    /// `--snapshot-count`; none is the default of the directory's version.
+    /// `--snapshot-count`. `None` selects the default of the directory's etcd release.
     pub snapshot_count: Option<u64>,
-    /// `--max-wals` and `--max-snapshots`: 0 keeps all.
+    /// `--max-wals` and `--max-snapshots`. 0 keeps all files.
     pub max_wals: usize,
     pub max_snapshots: usize,
-    /// Seconds that a lease is granted at least: one and a half election timeouts.
+    /// The minimum lease TTL in seconds, which etcd sets to 1.5 election timeouts.
     pub least_ttl: i64,
-    /// Milliseconds since 1970, at the start: the ids of requests count on from it.
+    /// The start time in Unix milliseconds, from which request IDs are derived.
     pub now: u64,
     /// `--force-new-cluster`.
     pub force_new_cluster: bool,
-    /// Answers the ranges inside transactions.
+    /// Evaluates the ranges inside transactions.
     pub ranges: RangeFn,
-    /// Follows leases, beside the server's own lessor.
+    /// An additional observer of lease changes.
     pub leases: Option<LeaseHook>,
-    /// The feature gate LeaseCheckpoint: what is left of long leases is stored now and then.
+    /// The `LeaseCheckpoint` feature gate, which periodically stores the TTL left on long leases.
     pub lease_checkpoint: bool,
-    /// Gates, and whether they are open: for who looks at them.
+    /// The state of each feature gate, for the metrics.
     pub features: Vec<(Feature, bool)>,
-    /// `--warning-apply-duration`: a batch of entries that takes longer to apply is told of.
+    /// `--warning-apply-duration`. A batch that takes longer to apply is logged.
     pub warn_apply: Duration,
-    /// How log segments are made ready.
+    /// How WAL segments are prepared in advance.
     pub ahead: wal::Ahead,
-    /// Space claimed for a segment: 64,000,000, as etcd, but for tests.
+    /// The preallocated size of a WAL segment. etcd uses 64,000,000 bytes.
     pub segment_bytes: u64,
     /// How the database file is grown and mapped.
     pub bolt: bolt::Options,
-    /// How often it is written, and how much at a time.
+    /// How often the database is committed, and how much each commit writes.
     pub pace: store::Pace,
-    /// Bytes of free pages from which a start defragments: `--bootstrap-defrag-threshold-megabytes`;
-    /// none never does.
+    /// Defragments at startup if at least this many bytes are free. Set by
+    /// `--bootstrap-defrag-threshold-megabytes`.
     pub defrag_from: Option<u64>,
 }
 
@@ -95,16 +95,16 @@ impl fmt::Debug for Options {
     }
 }
 
-/// A new directory's one member.
+/// The only member of a new data directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewMember {
     pub name: String,
-    /// Advertised to peers, verified.
+    /// The advertised peer URLs. The caller must have validated them.
     pub peer_urls: Vec<String>,
     pub token: String,
-    /// Whose directory it is to be: 3.5, 3.6 or 3.7.
+    /// The etcd release whose format to write: 3.5, 3.6 or 3.7.
     pub release: Release,
-    /// Why none is to be made: told where there is none to take up.
+    /// If set, no directory is created. A start without one fails with this message.
     pub refused: Option<String>,
 }
 
@@ -122,11 +122,11 @@ impl Default for NewMember {
 
 /// etcd's default quota.
 pub const QUOTA: u64 = 2 << 30;
-/// etcd's `--max-request-bytes`.
+/// etcd's default for `--max-request-bytes`.
 pub const MAX_REQUEST_BYTES: usize = 1536 * 1024;
 
 impl Options {
-    /// etcd's defaults for a data directory; `ranges` answers the ranges inside transactions.
+    /// Returns etcd's defaults. `ranges` evaluates the ranges inside transactions.
     pub fn new(data_dir: impl Into<PathBuf>, ranges: RangeFn) -> Self {
         Self {
             data_dir: data_dir.into(),
@@ -173,7 +173,7 @@ impl Options {
     }
 }
 
-/// Why a server cannot start, or has ended.
+/// Why a server failed to start or stopped.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
@@ -190,18 +190,19 @@ pub enum Error {
     Open(#[from] wal::OpenError),
     #[error(transparent)]
     Snap(#[from] snap::Error),
-    /// What is there is not served.
+    /// The data directory cannot be served.
     #[error(transparent)]
     Refused(#[from] recover::Refused),
-    /// There is no member, and none is to be made.
+    /// The data directory has no member, and the options forbid creating one.
     #[error("{reason}")]
     NotMade { reason: String },
-    /// It had run, and then a write, a sync or the key space failed.
+    /// A write, an fsync or the store failed while the server was running.
     #[error("the server has stopped: {reason}")]
     Failed { reason: String },
 }
 
-/// What a start has put together. A thread steps each of the three, or a simulation steps all.
+/// The components of a started server. [`Parts::run`] puts them on threads; a simulation calls them
+/// directly.
 #[derive(Debug)]
 pub struct Parts {
     pub state: Arc<State>,
@@ -211,11 +212,12 @@ pub struct Parts {
     pub snapshots: Snapshots,
 }
 
-/// Takes up a directory, or makes it: when this returns, the member leads its cluster, and all that
-/// was acknowledged before is visible.
+/// Opens or creates a data directory.
+///
+/// On success, the member is the leader and every previously acknowledged write is visible.
 ///
 /// # Errors
-/// What is there cannot be served; each error says what was found, where, and what to do.
+/// Fails if the directory cannot be read, written or served.
 pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Error> {
     start_with_auth(storage, options, AuthOptions::default())
 }
@@ -236,7 +238,7 @@ pub(crate) fn start_with_auth(
         (None, Some(reason)) => return Err(Error::NotMade { reason: reason.clone() }),
         (None, None) => create::create(storage, options, &places)?,
     };
-    // The database is locked: nobody else is at work here.
+    // The database lock is held, so no other server can be writing these files.
     snap::remove_leftovers(&**storage, &places.snap)?;
     let Taken { mut applier, mut committer, log, member, cluster_id, release, snapshot, carried } =
         taken;
@@ -267,7 +269,7 @@ pub(crate) fn start_with_auth(
     Ok(parts)
 }
 
-/// A directory, taken up or made, before its member leads.
+/// An open data directory whose member has not started its term yet.
 pub(crate) struct Taken {
     pub(crate) applier: Applier,
     pub(crate) committer: Committer,
@@ -275,14 +277,14 @@ pub(crate) struct Taken {
     pub(crate) member: u64,
     pub(crate) cluster_id: u64,
     pub(crate) release: Release,
-    /// Index of the last disk snapshot; 0 if there is none.
+    /// The index of the last disk snapshot, or 0 if there is none.
     pub(crate) snapshot: u64,
-    /// Up to 3.5: the v2 store that it carries.
+    /// Up to 3.5, the snapshot whose v2 store is preserved.
     pub(crate) carried: Option<Snap>,
 }
 
 impl Parts {
-    /// Begins the term: what a leader writes first, durable and applied.
+    /// Starts a new term, and writes and applies the leader's first entries.
     fn lead(&mut self, options: &Options) -> Result<(), Error> {
         self.persister.begin_term()?;
         let state = Arc::clone(&self.state);
@@ -297,9 +299,9 @@ impl Parts {
         if self.applier.cluster().version().is_none() {
             changes.push(ClusterChange::Version(version_of(state.release())));
         }
-        // As etcd: a downgrade is over when the member is of the version it was for.
+        // As in etcd, a downgrade ends when the member starts with the target version.
         let own = version_of(state.release()).to_string();
-        // 3.4 has none, and dies of an entry that says so.
+        // etcd 3.4 does not support downgrades, and would crash on this entry.
         if state.release() >= Release::V3_5 && self.applier.cluster().downgrade() == Some(&own) {
             changes.push(ClusterChange::Downgrade(None));
         }
@@ -319,7 +321,7 @@ impl Parts {
         Ok(())
     }
 
-    /// Commits to the file all that is applied: what the apply and the commit thread do together.
+    /// Commits everything applied to the database.
     pub fn commit(&mut self) -> Result<(), Error> {
         if let Some(job) = self.applier.writer.freeze() {
             self.committer.commit(job)?;
@@ -327,7 +329,7 @@ impl Parts {
         Ok(())
     }
 
-    /// A step of a compaction under way; false if there is none.
+    /// Runs one step of a compaction. Returns `false` if none is in progress.
     pub fn compact(&mut self) -> Result<bool, Error> {
         if !self.committer.compacts() {
             return Ok(false);
@@ -336,8 +338,9 @@ impl Parts {
         Ok(true)
     }
 
-    /// A disk snapshot if one is due, and what the log may give up after it: the segments down to
-    /// `keep`. False if none is due.
+    /// Writes a disk snapshot if one is due, and purges the WAL down to `keep` segments.
+    ///
+    /// Returns whether a snapshot was due.
     pub fn snapshot(&mut self, storage: &dyn Storage, keep: usize) -> Result<bool, Error> {
         let applied = self.applier.writer.applied();
         if !self.snapshots.due(applied.0) {
@@ -360,7 +363,7 @@ impl Parts {
         Ok(self.committer.finish_defrag(defrag)?)
     }
 
-    /// Takes proposals all the way: durable, then applied and visible.
+    /// Persists, applies and publishes a batch of proposals.
     pub fn step(&mut self, proposals: Vec<Proposal>, now: Instant) -> Result<Stepped, Error> {
         let durable = self.persister.step(proposals)?;
         self.state.set_durable(self.persister.last_index());
@@ -368,12 +371,12 @@ impl Parts {
     }
 }
 
-/// The version that a cluster of a release has.
+/// Returns the cluster version of a release.
 pub(crate) fn version_of(release: Release) -> Version {
     Version::new(3, release.minor(), 0)
 }
 
-/// Milliseconds since 1970.
+/// Returns the Unix time in milliseconds.
 pub(crate) fn unix_millis() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)

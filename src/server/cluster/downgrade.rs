@@ -13,7 +13,7 @@ use crate::server::bootstrap::start::version_of;
 use crate::server::node::Node;
 use crate::server::write::propose::{ClusterChange, Unanswered};
 
-/// What is asked about a downgrade.
+/// The action of a Downgrade request, with its target version.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Downgrade {
     Validate(String),
@@ -21,37 +21,37 @@ pub enum Downgrade {
     Cancel,
 }
 
-/// Why a downgrade is refused, in etcd's words.
+/// Why a downgrade was rejected. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// InvalidArgument.
+    /// The target is not a version.
     #[error("{}", errors::DOWNGRADE_VERSION_FORMAT)]
     Format,
-    /// InvalidArgument.
+    /// The target is not one minor version below the cluster version.
     #[error("{}", errors::DOWNGRADE_TARGET)]
     Target,
-    /// FailedPrecondition.
+    /// The cluster has no version yet.
     #[error("{}", errors::CLUSTER_VERSION_UNKNOWN)]
     NoVersion,
-    /// FailedPrecondition.
+    /// Another downgrade is in progress.
     #[error("{}", errors::DOWNGRADE_IN_PROCESS)]
     InProcess,
     #[error(transparent)]
     Unanswered(#[from] Unanswered),
 }
 
-/// As etcd reads a target: `3.6`, or `3.6.x` with the patch dropped.
+/// Parses `3.6` or `3.6.x`. As in etcd, the patch number is ignored.
 fn parse(text: &str) -> Option<Version> {
     let text = if text.split('.').count() < 3 { format!("{text}.0") } else { text.to_owned() };
     let version = Version::parse(&text)?;
     Some(Version::new(version.major, version.minor, 0))
 }
 
-/// The version that a cluster may be taken down to, if it is asked for.
+/// Parses a target version and checks that the cluster can be downgraded to it.
 fn judge(cluster: &Cluster, release: Release, text: &str) -> Result<Version, Refused> {
     let target = parse(text).ok_or(Refused::Format)?;
     let now = cluster.version().ok_or(Refused::NoVersion)?;
-    // A log of 3.4 has no word for it.
+    // The WAL format of 3.4 has no downgrade entry.
     let known = release >= Release::V3_5;
     if !known || (target.major, target.minor + 1) != (now.major, now.minor) {
         return Err(Refused::Target);
@@ -62,9 +62,11 @@ fn judge(cluster: &Cluster, release: Release, text: &str) -> Result<Version, Ref
     Ok(target)
 }
 
-/// The version that the cluster is to get, if it has another: a downgrade's target, and without one at
-/// least that of the directory. As etcd, none is lowered that nobody asked to lower: a server killed
-/// soon after an upgrade leaves a cluster version above that of its storage.
+/// Returns the version that the cluster should change to, if any.
+///
+/// During a downgrade this is the target. Otherwise the version is only ever raised to `release`. A
+/// server that is killed soon after an upgrade has a cluster version above its storage version, and
+/// etcd does not lower it either.
 pub(crate) fn wanted(cluster: &Cluster, release: Release) -> Option<Version> {
     let now = cluster.version();
     match cluster.downgrade() {
@@ -75,7 +77,7 @@ pub(crate) fn wanted(cluster: &Cluster, release: Release) -> Option<Version> {
 }
 
 impl Node {
-    /// Answers what is asked about a downgrade: the cluster's version, `3.7`.
+    /// Handles a Downgrade request, and returns the cluster version, such as `3.7`.
     pub async fn downgrade(&self, asked: Downgrade) -> Result<String, Refused> {
         if let Downgrade::Validate(target) | Downgrade::Enable(target) = &asked {
             parse(target).ok_or(Refused::Format)?;
@@ -83,13 +85,13 @@ impl Node {
         let led = self.linearizable().await;
         let known = self.known();
         let change = match (&asked, led) {
-            // As etcd: that it could not be cancelled is said in the log alone.
+            // etcd only logs a failure to cancel.
             (Downgrade::Cancel, Err(error)) => {
                 tracing::warn!(%error, "failed to cancel downgrade");
                 None
             }
             (_, Err(error)) => return Err(error.into()),
-            // As etcd: what is not under way needs no entry to end it.
+            // As in etcd, canceling writes no entry unless a downgrade is in progress.
             (Downgrade::Cancel, Ok(())) => known.cluster.downgrade().map(|_| None),
             (Downgrade::Validate(target), Ok(())) => {
                 judge(&known.cluster, self.release(), target)?;

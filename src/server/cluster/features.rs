@@ -1,12 +1,12 @@
 //! The feature gates of etcd 3.7.
 
-/// A gate.
+/// A feature gate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Feature {
     pub name: &'static str,
     /// `ALPHA` or `BETA`.
     pub stage: &'static str,
-    /// Open unless it is said otherwise.
+    /// Whether the gate is enabled by default.
     default: bool,
 }
 
@@ -18,7 +18,7 @@ const fn beta(name: &'static str, default: bool) -> Feature {
     Feature { name, stage: "BETA", default }
 }
 
-/// All of them.
+/// All feature gates.
 pub const FEATURES: [Feature; 11] = [
     alpha("AllAlpha"),
     beta("AllBeta", false),
@@ -34,8 +34,10 @@ pub const FEATURES: [Feature; 11] = [
 ];
 
 impl Feature {
-    /// Whether it is open, by what was said of gates: as etcd, its own mention counts before that of
-    /// its stage, and of several the last.
+    /// Returns whether `settings` enables this gate.
+    ///
+    /// As in etcd, the gate's own name overrides `AllAlpha` and `AllBeta`, and the last setting
+    /// wins.
     pub fn is_open(&self, said: &[(&str, bool)]) -> bool {
         let of = |name| said.iter().rfind(|(gate, _)| *gate == name).map(|(_, open)| *open);
         let stage = if self.stage == "ALPHA" { "AllAlpha" } else { "AllBeta" };

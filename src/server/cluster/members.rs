@@ -19,40 +19,32 @@ use crate::wal::ConfChangeType;
 use crate::pb::errors;
 use crate::server::write::propose::{ClusterChange, Conf};
 
-/// Why a membership change is refused, in etcd's words.
+/// Why a membership change was rejected. The messages are etcd's, except for `Guarded`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// FailedPrecondition.
     #[error("{}", errors::MEMBER_EXISTS)]
     Exists,
-    /// FailedPrecondition.
     #[error("{}", errors::PEER_URL_EXISTS)]
     UrlExists,
-    /// As etcd, code Unknown.
+    /// Too few started voters would remain for a quorum.
     #[error("{}", errors::MEMBERS_NOT_STARTED)]
     NotEnoughStarted,
-    /// Unavailable.
+    /// The other voters are not connected.
     #[error("{}", errors::UNHEALTHY)]
     Unhealthy,
-    /// Unavailable.
     #[error("{}", errors::NO_LEADER)]
     NoLeader,
-    /// InvalidArgument.
     #[error("{}", errors::MEMBER_BAD_URLS)]
     BadUrls,
-    /// NotFound.
     #[error("{}", errors::MEMBER_NOT_FOUND)]
     NotFound,
-    /// FailedPrecondition.
     #[error("{}", errors::MEMBER_NOT_LEARNER)]
     NotLearner,
-    /// FailedPrecondition.
     #[error("{}", errors::LEARNER_NOT_READY)]
     LearnerNotReady,
-    /// FailedPrecondition.
     #[error("{}", errors::TOO_MANY_LEARNERS)]
     TooManyLearners,
-    /// FailedPrecondition. Unlike etcd, and only if asked for by `guard_membership`.
+    /// [`Rules::guard`] is set, and the change would add a second voter.
     #[error(
         "etcdserver: --guard-membership rejects a second voting member: ekd does not replicate, so it would block all writes"
     )]
@@ -71,11 +63,10 @@ impl From<Refusal> for Refused {
     }
 }
 
-/// A change of the membership, as it is asked for.
+/// A requested membership change.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum MemberChange {
-    /// `peer_urls` as given: they are judged here. Ids of members added at run time depend on the
-    /// time; `now` is unix seconds.
+    /// Adds a member. Its ID is derived from `peer_urls` and from `now`, in Unix seconds.
     Add {
         peer_urls: Vec<String>,
         learner: bool,
@@ -89,14 +80,14 @@ pub enum MemberChange {
     Promote(u64),
 }
 
-/// What may be done to a membership.
+/// The limits on membership changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rules {
-    /// As `--strict-reconfig-check`.
+    /// `--strict-reconfig-check`.
     pub strict: bool,
-    /// Refuse a second voter.
+    /// `--guard-membership`, which rejects a second voter.
     pub guard: bool,
-    /// As `--max-learners`.
+    /// `--max-learners`.
     pub max_learners: usize,
 }
 
@@ -106,12 +97,12 @@ impl Default for Rules {
     }
 }
 
-/// A cluster as the entries applied so far have made it.
+/// The applied membership, cluster version and downgrade state.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Cluster {
     pub(crate) members: BTreeMap<u64, Member>,
     pub(crate) removed: BTreeSet<u64>,
-    /// None until the first version entry.
+    /// `None` until the first version entry.
     pub(crate) version: Option<Version>,
     pub(crate) downgrade: Downgrade,
 }
@@ -121,7 +112,7 @@ fn started(member: &Member) -> bool {
 }
 
 impl Cluster {
-    /// By id.
+    /// Returns the members, ordered by ID.
     pub fn members(&self) -> impl Iterator<Item = &Member> {
         self.members.values()
     }
@@ -130,17 +121,17 @@ impl Cluster {
         self.members.get(&id)
     }
 
-    /// Ids of members that were removed.
+    /// Returns the IDs of the removed members.
     pub fn removed(&self) -> impl Iterator<Item = u64> + '_ {
         self.removed.iter().copied()
     }
 
-    /// The cluster version; none until it has been set.
+    /// Returns the cluster version, if it has been set.
     pub fn version(&self) -> Option<&Version> {
         self.version.as_ref()
     }
 
-    /// The downgrade that is under way, if one is.
+    /// Returns the target version of a downgrade in progress.
     pub fn downgrade(&self) -> Option<&str> {
         self.downgrade.enabled.then_some(self.downgrade.target_version.as_str())
     }
@@ -149,7 +140,7 @@ impl Cluster {
         self.members.values().filter(|member| !member.is_learner)
     }
 
-    /// Raft's view of it.
+    /// Returns the membership as a Raft `ConfState`.
     pub fn conf_state(&self) -> raftpb::ConfState {
         raftpb::ConfState {
             voters: self.voters().map(|member| member.id).collect(),
@@ -159,7 +150,7 @@ impl Cluster {
         }
     }
 
-    /// Makes a change into what the log carries, if nothing forbids that it is proposed.
+    /// Checks that a change may be proposed, and converts it to a WAL entry with request ID `id`.
     pub fn may(&self, change: &MemberChange, id: u64, rules: Rules) -> Result<Conf, Refused> {
         match change {
             MemberChange::Add { peer_urls, learner, now } => {
@@ -176,7 +167,7 @@ impl Cluster {
                         return Err(Refused::NotEnoughStarted);
                     }
                 }
-                // As etcd: a second voter would have to be connected, and nobody connects here.
+                // etcd requires a connection to every other voter, and this server has none.
                 if rules.strict && self.voters().nth(1).is_some() {
                     return Err(Refused::Unhealthy);
                 }
@@ -198,8 +189,8 @@ impl Cluster {
                 let left = self.voters().filter(|member| member.id != *node);
                 let (count, running) =
                     left.fold((0, 0), |(n, s), m| (n + 1, s + usize::from(started(m))));
-                // Unlike etcd with the check off: it dies of a cluster without voters, now and at
-                // every start.
+                // Removing the last voter is rejected even without the strict check. etcd allows
+                // it, and then crashes at every start.
                 if voter && (count == 0 || rules.strict && running < count / 2 + 1) {
                     return Err(Refused::NotEnoughStarted);
                 }
@@ -207,21 +198,22 @@ impl Cluster {
                 Ok(Conf { id, kind, node: *node, member: None, promote: false })
             }
             MemberChange::Update { id: node, peer_urls } => {
-                // Unlike etcd: it stores anything, and dies of what is no URL, and of none. Of a member
-                // that is not there it says so, whatever the URLs.
+                // etcd accepts invalid or missing URLs, and then crashes. For an unknown member,
+                // the "not found" error takes precedence.
                 let urls =
                     crate::maintain::PeerUrl::parse_all(peer_urls.iter().map(String::as_str)).ok();
                 if self.member(*node).is_some() && urls.is_none_or(|urls| urls.is_empty()) {
                     return Err(Refused::BadUrls);
                 }
-                // As etcd, unlike those of an added one: as they are given.
+                // etcd normalizes the URLs of a new member, but stores updated URLs as given.
                 let peer_urls = peer_urls.clone();
                 let member = Member { id: *node, peer_urls, ..Member::default() };
                 let kind = ConfChangeType::UpdateNode;
                 Ok(Conf { id, kind, node: *node, member: Some(member), promote: false })
             }
             MemberChange::Promote(node) => {
-                // As etcd, these do not reach the log. A learner never has ours: we have no peer port.
+                // As in etcd, these rejections do not reach the WAL. A learner can never catch up,
+                // because this server has no peer listener.
                 if self.member(*node).ok_or(Refused::NotFound)?.is_learner {
                     return Err(Refused::LearnerNotReady);
                 }
@@ -232,12 +224,12 @@ impl Cluster {
         }
     }
 
-    /// Voters, and those of them that have started.
+    /// Returns the number of voters, and how many of them have started.
     fn count(&self) -> (usize, usize) {
         self.voters().fold((0, 0), |(n, s), m| (n + 1, s + usize::from(started(m))))
     }
 
-    /// Makes a change, in memory and for the file.
+    /// Validates a membership change, applies it, and writes the affected rows.
     pub(crate) fn change(
         &mut self,
         conf: &Conf,
@@ -277,14 +269,14 @@ impl Cluster {
         if let Some(member) = self.members.get(&conf.node) {
             rows.member(member);
         }
-        // A start replays changes that the file has already: each of them is not to cost them all.
+        // Building the `ConfState` visits every member, which would make a replay quadratic.
         if rows.writer.is_some() {
             rows.conf_state(&self.conf_state());
         }
         Ok(())
     }
 
-    /// What an entry about the cluster does to it.
+    /// Applies any cluster entry.
     pub(crate) fn apply(
         &mut self,
         change: &ClusterChange,
@@ -303,9 +295,9 @@ impl Cluster {
         Ok(())
     }
 
-    /// Takes what a member has published about itself.
+    /// Stores the name and client URLs that a member published.
     fn attributes(&mut self, id: u64, name: &str, client_urls: &[String], rows: &mut Rows<'_>) {
-        // As etcd: of a member that is gone, or never was, nothing is kept.
+        // etcd also ignores the attributes of an unknown or removed member.
         let Some(member) = self.members.get_mut(&id) else { return };
         name.clone_into(&mut member.name);
         member.client_urls = client_urls.to_vec();
@@ -343,10 +335,10 @@ impl Standing for Cluster {
     }
 }
 
-/// What the file keeps of it, as etcd of a release does.
+/// Writes cluster metadata to the database, in the format of an etcd release.
 #[derive(Debug)]
 pub(crate) struct Rows<'w> {
-    /// None where the file has it already.
+    /// `None` during a replay of entries that the database already reflects.
     pub(crate) writer: Option<&'w mut Writer>,
     pub(crate) release: Release,
 }
@@ -368,7 +360,7 @@ impl Rows<'_> {
         self.set(Bucket::MembersRemoved, format!("{id:x}"), Some(b"removed".to_vec()));
     }
 
-    /// 3.4 keeps none.
+    /// Writes the `ConfState`, which etcd stores from 3.5 on.
     pub(crate) fn conf_state(&mut self, state: &raftpb::ConfState) {
         if self.release < Release::V3_5 {
             return;
@@ -392,7 +384,7 @@ impl Rows<'_> {
     fn version(&mut self, version: &Version) {
         let text = version.to_string().into_bytes();
         self.set(Bucket::Cluster, keys::CLUSTER_VERSION, Some(text));
-        // As etcd: the storage version follows the cluster's; below 3.6 there is none.
+        // As in etcd, the storage version follows the cluster version, and is absent below 3.6.
         if self.release >= Release::V3_6 {
             let stored = ((version.major, version.minor) >= (3, 6))
                 .then(|| Version::new(version.major, version.minor, 0).to_string().into_bytes());

@@ -14,30 +14,30 @@ use crate::store::Refusal;
 /// `--auto-compaction-mode` and `--auto-compaction-retention`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Retention {
-    /// Keeps what is younger.
+    /// Keeps the history of this period.
     Time(Duration),
-    /// Keeps so many revisions.
+    /// Keeps this many revisions.
     Revisions(i64),
 }
 
-/// The longest time between two compactions by time.
+/// The maximum interval between periodic compactions.
 const HOUR: Duration = Duration::from_secs(3600);
 
-/// Between two compactions by revisions.
+/// The interval between compactions in revision mode.
 const BY_REVISIONS: Duration = Duration::from_secs(300);
 
-/// Intervals at which the revision is noted, in the time that is kept, or an hour of it.
+/// How often the revision is sampled per retention period, or per hour if that is shorter.
 const NOTES: u32 = 10;
 
-/// When to compact, and at which revision: as etcd.
+/// Decides when to compact and at which revision, on etcd's schedule.
 #[derive(Debug)]
 pub struct Compactor {
     retention: Retention,
-    /// Revisions as they were, an interval apart, the oldest first.
+    /// The sampled revisions, oldest first.
     notes: VecDeque<i64>,
     next_note: Instant,
     next_compaction: Instant,
-    /// The last that was compacted at.
+    /// The revision of the last successful compaction.
     last: i64,
 }
 
@@ -54,7 +54,7 @@ impl Compactor {
         }
     }
 
-    /// Between two notes, and before the next try after one that failed.
+    /// Returns the delay between samples, which is also the delay before a retry.
     fn interval(&self) -> Duration {
         match self.retention {
             Retention::Time(kept) => kept.min(HOUR) / NOTES,
@@ -62,7 +62,7 @@ impl Compactor {
         }
     }
 
-    /// When to look again.
+    /// Returns when to call [`Compactor::tick`] next.
     pub fn next(&self) -> Instant {
         match self.retention {
             Retention::Time(_) => self.next_note,
@@ -70,7 +70,7 @@ impl Compactor {
         }
     }
 
-    /// What to compact at, if now is the time.
+    /// Samples the current `revision`. Returns the revision to compact at, if a compaction is due.
     pub fn tick(&mut self, now: Instant, revision: i64) -> Option<i64> {
         match self.retention {
             Retention::Time(kept) => {
@@ -79,7 +79,7 @@ impl Compactor {
                 }
                 let interval = self.interval();
                 self.next_note = now + interval;
-                // As etcd: the oldest is taken before the newest is noted.
+                // etcd reads the oldest sample before it adds the new one.
                 let oldest = self.notes.front().copied();
                 let most = kept.as_nanos().checked_div(interval.as_nanos()).unwrap_or(0) + 1;
                 let most = usize::try_from(most).unwrap_or(usize::MAX);
@@ -100,7 +100,7 @@ impl Compactor {
         }
     }
 
-    /// What came of it: compacted (already, too), or to be tried again.
+    /// Records the result of a compaction. A revision that was already compacted counts as success.
     pub fn done(&mut self, now: Instant, at: i64, compacted: bool) {
         if compacted {
             self.last = at;
@@ -108,7 +108,7 @@ impl Compactor {
         if let Retention::Time(kept) = self.retention {
             let wait = if compacted { kept.min(HOUR) } else { self.interval() };
             self.next_compaction = now + wait;
-            // As etcd, which waits from here on.
+            // etcd also restarts its sampling timer after a compaction.
             self.next_note = now + self.interval();
         }
     }
@@ -121,13 +121,13 @@ impl Compactor {
     }
 }
 
-/// Compacts until the server ends.
+/// Runs automatic compaction until the task is dropped.
 pub(crate) async fn compact(node: Node, retention: Retention) {
     let mut compactor = Compactor::new(retention, Instant::now());
     loop {
         tokio::time::sleep_until(compactor.next().into()).await;
         let revision = node.view().revision();
-        // As etcd: not while another leads, or nobody.
+        // Only a leader compacts.
         let Some(at) = compactor.tick(Instant::now(), revision).filter(|_| node.has_leader())
         else {
             continue;
@@ -154,7 +154,7 @@ pub(crate) async fn compact(node: Node, retention: Retention) {
 mod tests {
     use super::*;
 
-    /// Runs a compactor from a start of 0 s; the revision is one a second, from 1 on.
+    /// Simulates one write per second. Returns the time and revision of each compaction.
     fn run(retention: Retention, seconds: u64, step: u64) -> Vec<(u64, i64)> {
         let start = Instant::now();
         let mut compactor = Compactor::new(retention, start);
@@ -173,7 +173,7 @@ mod tests {
         done
     }
 
-    /// As etcd 3.7: the first after that time at the revision of the start, then each time at that of a tenth more.
+    /// As in etcd 3.7, compactions after the first keep a tenth more than the retention period.
     #[test]
     fn a_short_time_is_kept() {
         let found = run(Retention::Time(Duration::from_secs(60)), 3600, 1);
@@ -189,7 +189,7 @@ mod tests {
     #[test]
     fn revisions_are_kept() {
         let found = run(Retention::Revisions(500), 1200, 1);
-        // After 300 s there are 301 revisions; after 600 s 601.
+        // The revision is 301 after 300 seconds, and 601 after 600.
         assert_eq!(found, [(600, 101), (900, 401), (1200, 701)]);
     }
 

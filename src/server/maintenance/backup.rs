@@ -1,9 +1,9 @@
 //! Streams one committed state of the database to a client, in etcd's snapshot format.
 //!
 //! ```text
-//!   page 0, 1    made for it: the pinned commit, and one before      SnapshotResponse
-//!   page 2 ...   out of the map, up to the high-water mark           32 KiB each, the last shorter
-//!   SHA-256 of all of these                                          32 bytes, alone
+//!  page 0, 1    generated: the pinned commit and its predecessor    SnapshotResponse
+//!  page 2 ...   from the file, up to the high-water mark            32 KiB each, the last shorter
+//!  SHA-256 of all pages                                             32 bytes, in its own message
 //! ```
 //! At most two chunks are in memory. Unlike etcd, the server disconnects a client that reads nothing
 //! for [`STALL`], because an open snapshot prevents page reuse.
@@ -21,20 +21,19 @@ use crate::server::error::Refused;
 use crate::server::grpc::Outgoing;
 use crate::store::View;
 
-/// Bytes of a message.
+/// The size of the data in one message.
 const CHUNK: usize = 32 << 10;
 
-/// Bytes that are read in one go; whole chunks.
+/// The size of one read from the database.
 const PIECE: usize = 16 * CHUNK;
 
-/// How long a client may take nothing at all.
+/// How long a client may go without reading a message.
 const STALL: Duration = Duration::from_secs(600);
 
-/// Where the reading of a snapshot stands.
+/// Reads a snapshot and computes its checksum.
 struct Source {
-    /// Pins the commit.
+    /// Keeps the commit's pages from being reused.
     view: Arc<View>,
-    /// The first two pages.
     head: Vec<u8>,
     length: u64,
     read: u64,
@@ -49,7 +48,7 @@ impl Source {
         Self { head, length, read: 0, sum: Sha256::new(), view }
     }
 
-    /// The next bytes; none at the end.
+    /// Reads the next block, which is empty at the end.
     fn piece(&mut self) -> Result<Bytes, disk::Error> {
         let left = usize::try_from(self.length - self.read).unwrap_or(usize::MAX);
         let size = left.min(PIECE);
@@ -70,7 +69,7 @@ impl Source {
     }
 }
 
-/// Sends what `view` has in its file.
+/// Streams the database of `view`, followed by its checksum.
 pub(crate) async fn send(
     view: Arc<View>,
     version: String,
@@ -89,7 +88,7 @@ pub(crate) async fn send(
             let blob = Bytes::copy_from_slice(&source.sum.finalize_reset());
             return message(&out, 0, blob, &version).await.map(drop);
         }
-        // The next piece is read while this one is sent.
+        // Read the next block while this one is sent.
         next = read(source);
         let mut piece = piece;
         while !piece.is_empty() {
@@ -102,7 +101,7 @@ pub(crate) async fn send(
     }
 }
 
-/// Sends a message when there is room for it; false if nobody reads any more.
+/// Sends one message. Returns `false` if the client has disconnected.
 async fn message(
     out: &Outgoing<SnapshotResponse>,
     remaining_bytes: u64,

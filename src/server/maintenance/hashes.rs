@@ -11,33 +11,34 @@ use tokio::sync::watch;
 
 use crate::store::View;
 
-/// How many are kept: as etcd.
+/// The number of hashes to keep. The value is etcd's.
 const KEPT: usize = 10;
 
-/// What one compaction has kept.
+/// The hash of one compaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Kept {
-    /// That was compacted at.
+    /// The compacted revision.
     pub revision: i64,
-    /// The compaction before it; -1 if there was none.
+    /// The revision of the previous compaction, or -1 if there was none.
     pub before: i64,
     pub hash: u32,
 }
 
 #[derive(Debug, Default)]
 struct Known {
-    /// Compactions being hashed.
+    /// The revisions that are being hashed.
     running: Vec<i64>,
     kept: VecDeque<Kept>,
 }
 
-/// The hashes of a server's last compactions.
+/// The hashes of a server's most recent compactions.
 #[derive(Debug, Default)]
 pub(crate) struct Hashes(watch::Sender<Known>);
 
 impl Hashes {
-    /// Hashes a compaction: `view` shows its mark and still all rows. Where one is being hashed
-    /// already, this one is passed over: compactions in such a hurry have nobody who compares them.
+    /// Starts hashing a compaction. `view` must show the compaction and still contain its rows.
+    ///
+    /// The compaction is skipped if another is still being hashed, which bounds the work.
     pub(crate) fn take(self: &Arc<Self>, before: i64, view: Arc<View>) {
         let revision = view.compacted();
         let free = self.0.send_if_modified(|known| {
@@ -74,7 +75,7 @@ impl Hashes {
         }
     }
 
-    /// The hash of a compaction, if it is known, or will be.
+    /// Returns the hash of a compaction. Waits if it is still being computed.
     pub(crate) async fn of(&self, revision: i64) -> Option<Kept> {
         let mut known = self.0.subscribe();
         let known = known.wait_for(|known| !known.running.contains(&revision)).await.ok()?;

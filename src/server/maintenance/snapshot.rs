@@ -1,10 +1,10 @@
 //! Writes `.snap` files and purges the files that they make obsolete.
 //!
 //! ```text
-//!  applied - last > count     the database is committed up to here, so that it holds the index
-//!    then                     .snap written, synced, named        a thread of its own, one at a time
-//!    then                     the log's snapshot record           persist thread
-//!    then                     segments before it released; segments, .snap and .snap.db purged
+//! applied - last > count     commit the database up to this index
+//!   then                     write, fsync and rename the .snap file     snapshot thread
+//!   then                     append the snapshot record to the WAL      persist thread
+//!   then                     purge old WAL segments, .snap and .snap.db files
 //! ```
 //! A `.snap` file holds the membership as a v2 store, and no v3 keys. For 3.6 and 3.7 the store is
 //! generated. For 3.4 and 3.5 the existing store is kept, including its v2 keys.
@@ -23,23 +23,23 @@ use crate::server::bootstrap::recover::Places;
 use crate::server::bootstrap::start::Error;
 use crate::server::cluster::members::Cluster;
 
-/// What the snapshots of a directory go by.
+/// Schedules and writes the disk snapshots of a data directory.
 #[derive(Debug, Clone)]
 pub struct Snapshots {
     release: Release,
     places: Places,
-    /// Entries between two.
+    /// The number of entries between snapshots.
     count: u64,
     keep: usize,
-    /// Index of the last one.
+    /// The index of the last snapshot.
     last: u64,
-    /// Up to 3.5: the v2 store of the last one.
+    /// Up to 3.5, the v2 store of the last snapshot.
     carried: Option<Arc<[u8]>>,
-    /// Wanted now, whatever the count says.
+    /// Whether a snapshot is due regardless of `count`.
     forced: bool,
 }
 
-/// A snapshot that is to be written: the database holds its index.
+/// A snapshot that can be written once the database has committed its index.
 #[derive(Debug, Clone)]
 pub struct Pending {
     name: SnapName,
@@ -62,23 +62,24 @@ impl Snapshots {
         Self { release, places, count, keep, last, carried, forced: false }
     }
 
-    /// Asks for one at the next occasion: after the cluster's version has been lowered, so that no
-    /// entry that the older etcd cannot read is needed any more.
+    /// Requests a snapshot regardless of the entry count.
+    ///
+    /// After a downgrade, this keeps the older etcd from replaying entries that it cannot read.
     pub fn force(&mut self) {
         self.forced = true;
     }
 
-    /// Whether one is due. As etcd: more than `count` entries after the last.
+    /// Returns whether a snapshot is due. As in etcd, that takes more than `count` new entries.
     pub fn due(&self, applied: u64) -> bool {
         applied.saturating_sub(self.last) > self.count || self.forced && applied > self.last
     }
 
-    /// What one that is due is told of by: whether it was asked for, the index of the last, the count.
+    /// Returns whether a snapshot is forced, the last snapshot's index, and the entry count.
     pub fn because(&self) -> (bool, u64, u64) {
         (self.forced, self.last, self.count)
     }
 
-    /// The one to write at an index, once the database holds it. It counts as written from now on.
+    /// Captures the cluster at an index and term, and restarts the entry count from there.
     pub fn begin(&mut self, (index, term): (u64, u64), cluster: &Cluster) -> Pending {
         self.last = index;
         self.forced = false;
@@ -86,7 +87,7 @@ impl Snapshots {
         Pending { name, cluster: cluster.clone(), conf_state: cluster.conf_state() }
     }
 
-    /// Writes the file, durable and named.
+    /// Writes the `.snap` file durably.
     pub fn write(&mut self, storage: &dyn Storage, pending: &Pending) -> Result<Written, Error> {
         let begun = Instant::now();
         let Pending { name, cluster, conf_state } = pending;
@@ -122,21 +123,21 @@ impl Snapshots {
     }
 }
 
-/// A disk snapshot that stands.
+/// A `.snap` file that is durable.
 #[derive(Debug)]
 pub struct Written {
-    /// What the log is to get.
+    /// The record to append to the WAL.
     pub record: SnapshotRecord,
-    /// What may go then.
+    /// The cleanup to run after the record is durable.
     pub purge: Purge,
-    /// How long its bytes took to make, and its file to sync.
+    /// The time spent encoding the file, and the time spent in fsync.
     pub encoded: Duration,
     pub synced: Duration,
-    /// And all of it.
+    /// The total time.
     pub took: Duration,
 }
 
-/// The files that a snapshot has made superfluous, once the log knows it.
+/// Removes the files that a snapshot made obsolete.
 #[derive(Debug)]
 pub struct Purge {
     folder: PathBuf,
@@ -145,7 +146,7 @@ pub struct Purge {
 }
 
 impl Purge {
-    /// Removes them.
+    /// Removes old `.snap.db` and `.snap` files.
     pub fn run(&self, storage: &dyn Storage) -> Result<(), disk::Error> {
         snap::release_databases(storage, &self.folder, self.index)?;
         snap::purge(storage, &self.folder, self.keep)?;

@@ -9,7 +9,7 @@ use crate::server::write::propose::{Checked, ClusterChange};
 use crate::store::Durations;
 use crate::store::auth::AuthChange;
 
-/// As etcd names them.
+/// The values of etcd's `op` label.
 pub(super) const OPERATIONS: [&str; 22] = [
     "Put",
     "DeleteRange",
@@ -35,7 +35,7 @@ pub(super) const OPERATIONS: [&str; 22] = [
     "AuthRoleRevokePermission",
 ];
 
-/// Where a request stands in `OPERATIONS`.
+/// Returns a request's index in `OPERATIONS`.
 fn place(request: &Checked) -> Option<usize> {
     Some(match request {
         Checked::Put(_) => 0,
@@ -55,12 +55,11 @@ fn place(request: &Checked) -> Option<usize> {
     })
 }
 
-/// The entries of a batch, by place in `OPERATIONS`: refused, and done.
+/// The `[failed, succeeded]` entry counts of a batch, indexed like `OPERATIONS`.
 #[derive(Debug, Default)]
 pub struct Tally([[u32; 2]; OPERATIONS.len()]);
 
 impl Tally {
-    /// One more.
     pub(in super::super) fn count(&mut self, request: &Checked, done: bool) {
         if let Some(place) = place(request) {
             self.0[place][usize::from(done)] += 1;
@@ -73,23 +72,23 @@ impl Tally {
         }
     }
 
-    /// How many there are.
+    /// Returns the total number of entries.
     pub fn all(&self) -> u32 {
         self.0.iter().flatten().sum()
     }
 }
 
-/// Written by the apply thread.
+/// The apply metrics. Only the apply thread writes them.
 #[derive(Debug)]
 pub(in super::super) struct Applies {
-    /// By place in `OPERATIONS`: refused, and done.
+    /// The `[failed, succeeded]` latencies, indexed like `OPERATIONS`.
     pub(super) took: [[Durations; 2]; OPERATIONS.len()],
-    /// Batches that took long.
+    /// The number of slow batches.
     pub(super) slow: Count,
 }
 
 impl Default for Applies {
-    /// With etcd's classes.
+    /// Uses etcd's histogram buckets.
     fn default() -> Self {
         let durations = || Durations::new(Duration::from_micros(100), 20);
         let took = OPERATIONS.map(|_| [durations(), durations()]);
@@ -98,7 +97,7 @@ impl Default for Applies {
 }
 
 impl Applies {
-    /// A batch was applied.
+    /// Records an applied batch.
     pub(in super::super) fn record(&self, took: Duration, tally: &Tally, slow: bool) {
         for (durations, counts) in self.took.iter().flatten().zip(tally.0.iter().flatten()) {
             if *counts > 0 {

@@ -9,18 +9,18 @@ use super::Count;
 use crate::client::Code;
 use crate::store::Durations;
 
-/// How many codes gRPC has.
+/// The number of gRPC status codes.
 pub(super) const CODES: usize = 17;
 
-/// What passed in a call.
+/// The messages that one call received and sent.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Traffic {
-    /// Messages, and their bytes without the five of their heads.
+    /// The number of messages, and their total size without frame prefixes.
     pub received: (u64, u64),
     pub sent: (u64, u64),
 }
 
-/// gRPC's kinds of methods, as its metrics name them.
+/// The `grpc_type` label of a method.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Unary,
@@ -40,7 +40,7 @@ impl Kind {
 
 macro_rules! methods {
     ($($kind:ident $service:literal $($method:literal)*;)*) => {
-        /// Every method that is counted from the start, as etcd does: its path and its kind.
+        /// The path and type of every method. As in etcd, each has metrics before its first call.
         pub(super) const METHODS: &[(&str, Kind)] = &[$($(
             (concat!("/", $service, "/", $method), Kind::$kind),
         )*)*];
@@ -66,7 +66,7 @@ methods! {
     ServerStream "v3electionpb.Election" "Observe";
 }
 
-/// Methods whose requests etcd times, and what it calls them there.
+/// The methods in etcd's request duration histogram, each with its `type` label.
 pub(super) const REQUESTS: [(&str, &str); 8] = [
     ("/etcdserverpb.KV/Range", "Range"),
     ("/etcdserverpb.KV/Put", "Put"),
@@ -78,17 +78,17 @@ pub(super) const REQUESTS: [(&str, &str); 8] = [
     ("/etcdserverpb.Maintenance/Alarm", "Alarm"),
 ];
 
-/// How long requests of one kind took: refused, and done. With etcd's classes.
+/// Creates the `[failed, succeeded]` histograms of request latency, with etcd's buckets.
 fn requests() -> [Durations; 2] {
     [(); 2].map(|()| Durations::new(Duration::from_millis(1), 14))
 }
 
-/// How long ranges took to read: refused, and done. With etcd's classes.
+/// Creates the `[failed, succeeded]` histograms of range latency, with etcd's buckets.
 fn ranges() -> [Durations; 2] {
     [(); 2].map(|()| Durations::new(Duration::from_micros(100), 20))
 }
 
-/// Where a method stands in [`METHODS`].
+/// Returns a method's index in [`METHODS`].
 pub(super) fn place(path: &str) -> Option<usize> {
     METHODS.iter().position(|(own, _)| *own == path)
 }
@@ -99,43 +99,42 @@ struct Method {
     codes: [Count; CODES],
     received: Count,
     sent: Count,
-    /// By class of [`BOUNDS`], and all of them together in nanoseconds.
+    /// The number of calls in each latency bucket.
     took: [Count; CLASSES],
     nanoseconds: Count,
-    /// Of those in [`REQUESTS`].
+    /// Present only for the methods in [`REQUESTS`].
     requests: Option<Box<[Durations; 2]>>,
 }
 
-/// Classes of how long calls take, in milliseconds: gRPC's own.
+/// The upper bounds of the latency buckets in milliseconds, as in gRPC's default histogram.
 pub(super) const BOUNDS: [u64; CLASSES - 1] =
     [5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000];
-/// One more than bounds: what takes longer.
+/// The last bucket has no upper bound.
 pub(super) const CLASSES: usize = 12;
 
-/// Versions that clients say they speak, told apart: more are counted as unknown.
+/// The maximum number of client API versions to track. Further versions count as unknown.
 const VERSIONS: usize = 32;
 
-/// Counted by one runtime; read by whoever renders.
+/// The RPC counters of one runtime. Only that runtime writes them.
 #[derive(Debug)]
 pub(crate) struct Calls {
     methods: Vec<Method>,
     received: Count,
     sent: Count,
-    /// By version: unary calls, streams.
+    /// The `[unary, stream]` call counts for each client API version.
     versions: [(OnceLock<Box<str>>, [Count; 2]); VERSIONS],
     unknown: [Count; 2],
     watched: [AtomicU64; 5],
     ranges: [Durations; 2],
-    /// Whether it is counted how long calls take.
+    /// Whether to record the latency histogram of every method.
     timed: bool,
 }
 
-/// What the watchers of a runtime are: streams, watchers, those of them that are behind, the events
-/// that were ever made for them, and those that wait for their streams to take them.
+/// The watch metrics of a runtime: streams, watchers, slow watchers, total events, queued events.
 pub(super) type Watched = [u64; 5];
 
 impl Calls {
-    /// `timed`: also how long calls take.
+    /// `timed` enables the latency histogram of every method.
     pub(super) fn new(timed: bool) -> Self {
         Self {
             timed,
@@ -156,7 +155,7 @@ impl Calls {
         }
     }
 
-    /// A call begins.
+    /// Records the start of a call.
     pub(in super::super) fn started(&self, method: &str, streams: bool, version: Option<&str>) {
         if let Some(place) = place(method) {
             self.methods[place].started.add(1);
@@ -164,14 +163,14 @@ impl Calls {
         self.version(version)[usize::from(streams)].add(1);
     }
 
-    /// What the watchers are now.
+    /// Replaces the watch metrics.
     pub(in super::super) fn watch(&self, now: Watched) {
         for (own, now) in self.watched.iter().zip(now) {
             own.store(now, Ordering::Relaxed);
         }
     }
 
-    /// A range has been read, or a piece of one.
+    /// Records the time to read a range or one RangeStream chunk.
     pub(in super::super) fn ranged(&self, took: Duration, done: bool) {
         self.ranges[usize::from(done)].record(took);
     }
@@ -186,7 +185,7 @@ impl Calls {
         &self.unknown
     }
 
-    /// A call has ended.
+    /// Records the end of a call.
     pub(in super::super) fn ended(&self, call: &Ended) {
         let traffic = call.traffic;
         self.received.add(traffic.received.1);
@@ -209,21 +208,21 @@ impl Calls {
     }
 }
 
-/// The counts of several runtimes together.
+/// The totals over all runtimes.
 #[derive(Debug)]
 pub(super) struct Sums {
-    /// By place in [`METHODS`]: started, by code, received, sent.
+    /// For each of [`METHODS`]: calls started, calls by code, messages received, messages sent.
     pub(super) methods: Vec<(u64, [u64; CODES], u64, u64)>,
-    /// Likewise: how long they took, by class of [`BOUNDS`], and in nanoseconds. None if that is not
-    /// counted.
+    /// For each of [`METHODS`]: calls by latency bucket and total nanoseconds, if they are
+    /// recorded.
     pub(super) took: Option<Vec<([u64; CLASSES], u64)>>,
     pub(super) received: u64,
     pub(super) sent: u64,
     pub(super) versions: std::collections::BTreeMap<Box<str>, [u64; 2]>,
     pub(super) watched: Watched,
-    /// By place in [`REQUESTS`]: how long they took, refused, and done.
+    /// The `[failed, succeeded]` latencies for each of [`REQUESTS`].
     pub(super) requests: [[Durations; 2]; REQUESTS.len()],
-    /// How long ranges took to read, refused, and done.
+    /// The `[failed, succeeded]` latencies of range reads.
     pub(super) ranges: [Durations; 2],
 }
 

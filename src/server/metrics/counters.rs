@@ -11,12 +11,12 @@ use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequ
 use crate::server::write::propose::Checked;
 use crate::store::{Applied, Durations};
 
-/// A number that one thread counts up and others read.
+/// A counter with one writer and any number of readers.
 #[derive(Debug, Default)]
 pub(in crate::server) struct Count(AtomicU64);
 
 impl Count {
-    /// Only ever by one thread.
+    /// Adds to the counter. This is not an atomic addition, so only one thread may call it.
     pub(in crate::server) fn add(&self, more: u64) {
         self.0.store(self.get().wrapping_add(more), Ordering::Relaxed);
     }
@@ -26,34 +26,34 @@ impl Count {
     }
 }
 
-/// What a server counts besides its calls.
+/// The server-wide metrics.
 #[derive(Debug)]
 pub(in crate::server) struct Counters {
-    /// Of the persist thread: writing a batch, syncing it, and its bytes.
+    /// The WAL metrics, which the persist thread writes.
     pub(in crate::server) log_writes: Durations,
     pub(in crate::server) log_syncs: Durations,
     pub(in crate::server) log_bytes: Count,
-    /// Of the apply thread.
+    /// The metrics that the apply thread writes.
     pub(in crate::server) operations: Operations,
     pub(in crate::server) applies: Applies,
-    /// TTLs that leases were granted with.
+    /// The TTLs of granted leases.
     pub(in crate::server) lease_ttls: Durations,
-    /// Disk snapshots: making their bytes, syncing them, and all of it.
+    /// The time to encode a `.snap` file, to fsync it, and in total.
     pub(in crate::server) snap_encodings: Durations,
     pub(in crate::server) snap_syncs: Durations,
     pub(in crate::server) snap_saves: Durations,
-    /// Defragmentations that are under way or wait for one.
+    /// The number of defragmentations that are running or queued.
     pub(in crate::server) defragmenting: AtomicU64,
-    /// Leases that ran out and were revoked for it.
+    /// The number of leases that were revoked because they expired.
     pub(in crate::server) expired: AtomicU64,
-    /// Snapshots that were sent whole.
+    /// The time to stream a snapshot to a client.
     pub(in crate::server) snapshots: Durations,
     pub(in crate::server) defragmentations: Durations,
     pub(in crate::server) hashes: Durations,
     pub(in crate::server) revision_hashes: Durations,
-    /// Proposals that came to nothing: no leader, no time, no log.
+    /// The number of proposals that timed out or were interrupted by shutdown.
     pub(in crate::server) failed: AtomicU64,
-    /// `/health`, answered well or not.
+    /// The number of `[healthy, unhealthy]` responses to `/health`.
     pub(in crate::server) health: [AtomicU64; 2],
     pub(super) runtimes: Mutex<Vec<Arc<Calls>>>,
 }
@@ -85,7 +85,7 @@ impl Default for Counters {
 }
 
 impl Counters {
-    /// Counts for one more runtime; `timed`, also how long calls take.
+    /// Creates the RPC counters of a new runtime. `timed` enables its latency histograms.
     pub(in crate::server) fn join(&self, timed: bool) -> Arc<Calls> {
         let calls = Arc::new(Calls::new(timed));
         self.lock().push(Arc::clone(&calls));
@@ -97,28 +97,27 @@ impl Counters {
     }
 }
 
-/// Operations that were applied, as etcd counts them: each of a transaction by itself.
+/// The applied operations. As in etcd, each operation of a transaction counts separately.
 #[derive(Debug, Default)]
 pub(in crate::server) struct Operations {
     pub(in crate::server) puts: Count,
     pub(in crate::server) put_bytes: Count,
     pub(in crate::server) deletes: Count,
-    /// Inside transactions.
+    /// The reads that writes perform. Range calls are counted elsewhere.
     pub(in crate::server) ranges: Count,
-    /// With more than one operation.
+    /// The transactions that ran more than one operation.
     pub(in crate::server) txns: Count,
     pub(in crate::server) granted: Count,
     pub(in crate::server) revoked: Count,
 }
 
 impl Operations {
-    /// Counts a request that was applied; `on_lease`: how many keys hung on a lease that it revoked.
-    /// Only by the apply thread.
+    /// Counts an applied request. `lease_keys` is the number of keys that a revocation deleted.
     pub(in crate::server) fn applied(&self, request: &Checked, applied: &Applied, on_lease: usize) {
         match (request, applied) {
             (Checked::Put(put), _) => self.put(put),
             (Checked::DeleteRange(delete), _) => self.delete(delete),
-            // Of no key of anybody's, for the revision.
+            // etcd reads an arbitrary key to get the revision for the response.
             (Checked::Compact(_), _) => self.ranges.add(1),
             (Checked::Txn(request), Applied::Txn(answer)) => {
                 self.txns.add(u64::from(self.branch(request, answer) > 1));
@@ -144,7 +143,7 @@ impl Operations {
         self.ranges.add(u64::from(delete.prev_kv));
     }
 
-    /// Counts the branch that was taken; how many operations it had.
+    /// Counts the operations of the branch that ran, and returns their number.
     pub(super) fn branch(&self, request: &TxnRequest, answer: &TxnResponse) -> u64 {
         let taken = if answer.succeeded { &request.success } else { &request.failure };
         let mut count = 0;
@@ -205,7 +204,7 @@ mod tests {
         assert_eq!(seen.map(Count::get), [2, 5, 1, 1]);
         counted.applied(&Checked::Put(put("a", "")), &Applied::Done, 0);
         assert_eq!([counted.puts.get(), counted.txns.get()], [3, 1]);
-        // What was there before is looked up.
+        // `prev_kv` counts as a read.
         let put = PutRequest { prev_kv: true, ..put("a", "") };
         counted.applied(&Checked::Put(put), &Applied::Done, 0);
         let delete = DeleteRangeRequest { prev_kv: true, ..DeleteRangeRequest::default() };

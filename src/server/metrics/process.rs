@@ -4,30 +4,29 @@ use std::fs;
 
 use rustix::process::{Resource, getrlimit};
 
-/// Of this process, now.
+/// The resource usage of this process.
 #[derive(Debug, Default, Clone, Copy, PartialEq)]
 pub(super) struct Process {
-    /// Of all its threads.
     pub(super) cpu_seconds: f64,
     pub(super) resident: u64,
     pub(super) virtual_memory: u64,
     pub(super) open_files: u64,
     pub(super) max_files: u64,
-    /// Unix seconds.
+    /// The start time, in Unix seconds.
     pub(super) started: f64,
 }
 
-/// Clock ticks a second in `/proc/self/stat`: 100 on every Linux there is.
+/// The clock ticks per second in `/proc/self/stat`. Linux fixes this at 100.
 const TICKS: f64 = 100.0;
 
 impl Process {
-    /// None where the system does not say.
+    /// Returns `None` if `/proc` is unavailable.
     pub(super) fn now() -> Option<Self> {
         let stat = fs::read_to_string("/proc/self/stat").ok()?;
         let boot = fs::read_to_string("/proc/stat").ok()?;
         let boot = boot.lines().find_map(|line| line.strip_prefix("btime "))?;
         let boot: f64 = boot.trim().parse().ok()?;
-        // One of them is the folder that is being read.
+        // Exclude the descriptor that reads this directory.
         let open = fs::read_dir("/proc/self/fd").ok()?.count().saturating_sub(1);
         Self::of(&stat, boot).map(|process| Self {
             open_files: open as u64,
@@ -37,7 +36,7 @@ impl Process {
     }
 
     fn of(stat: &str, boot: f64) -> Option<Self> {
-        // The second field is the name, which may hold anything.
+        // The second field is the process name, which may contain spaces and parentheses.
         let fields: Vec<&str> = stat.rsplit_once(')')?.1.split_whitespace().collect();
         let field = |number: usize| fields.get(number - 3)?.parse::<f64>().ok();
         let whole = |number: usize| fields.get(number - 3)?.parse::<u64>().ok();

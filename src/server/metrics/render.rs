@@ -15,7 +15,7 @@ use crate::pb::etcdserverpb::AlarmType;
 use crate::server::net::http::VERSION;
 use crate::store::Durations;
 
-/// The content type that Prometheus' Go library gives this form.
+/// The content type that Prometheus' Go library uses for the text format.
 pub(in super::super) const CONTENT_TYPE: &str =
     "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
@@ -44,7 +44,7 @@ fn code_label(code: usize) -> &'static str {
     LABELS[code]
 }
 
-/// All that is known of a server now.
+/// Renders all metrics in the Prometheus text format.
 pub(in super::super) fn render(node: &Node) -> String {
     let mut text = Text(String::with_capacity(128 << 10));
     let calls = node.counters().lock().clone();
@@ -67,7 +67,7 @@ fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
     }
     let help = "etcd version reported to clients, given in the label. The value is always 1.";
     text.named("etcd_server_version", help, "server_version", VERSION);
-    // Not etcd's: what really runs.
+    // etcd has no such metric. It reports the real server version.
     let help = "Version of ekd.";
     text.named("ekd_version", help, "version", env!("CARGO_PKG_VERSION"));
     let own = format!("{:x}", ids.member);
@@ -94,7 +94,7 @@ fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
         "1 if this member is a learner, otherwise 0.",
         u64::from(facts.is_learner),
     );
-    // It has led since its start, and lost that if it does not.
+    // The member is elected once at startup, and can only lose leadership after that.
     let changes = 2 - leads;
     text.counter("etcd_server_leader_changes_seen_total", "Leader changes since startup.", changes);
     text.gauge(
@@ -124,8 +124,7 @@ fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
         "Database size in bytes at which writes are rejected.",
         quota,
     );
-    // These cannot happen with one member: there is nobody to send a heartbeat or a snapshot to, a
-    // read waits for nobody, and a learner has nowhere to catch up from.
+    // These events need a second member, but dashboards expect the series.
     for (name, help) in [
         ("etcd_server_learner_promote_successes", "Learners promoted to voters. Always 0."),
         ("etcd_server_heartbeat_send_failures_total", "Late Raft heartbeats. Always 0."),
@@ -292,7 +291,7 @@ fn disk(text: &mut Text, node: &Node) {
             "Time to encode, write and fsync a .snap file.",
             &counters.snap_saves,
         ),
-        // Databases that another member sent: there is none.
+        // This server never receives a database from another member.
         (
             "etcd_snap_db_fsync",
             "Time to fsync a database from another member. Always empty.",
@@ -338,7 +337,7 @@ fn disk(text: &mut Text, node: &Node) {
     );
 }
 
-/// Shows the sample of a method: its place, and its labels.
+/// Writes the samples of one method, given its index in `METHODS` and its labels.
 type Show<'s> = dyn Fn(&mut Text, usize, [(&'static str, &'static str); 3]) + 's;
 
 fn methods(text: &mut Text, sums: &Sums) {
@@ -374,7 +373,7 @@ fn methods(text: &mut Text, sums: &Sums) {
     });
     let name = "grpc_server_msg_received_total";
     each(text, name, "counter", "Request messages received, by method.", &|text, place, labels| {
-        // Those of a stream of requests are not counted.
+        // The requests of bidirectional streams are not counted.
         if METHODS[place].1 != Kind::Bidi {
             text.sample(name, &labels, sums.methods[place].2);
         }
@@ -430,7 +429,7 @@ fn process(text: &mut Text) {
     text.gauge("process_start_time_seconds", help, process.started);
 }
 
-/// `/debug/vars`, as far as there is something to say.
+/// Renders `/debug/vars`, with the variables that apply to this server.
 pub(in super::super) fn variables(node: &Node) -> String {
     let (facts, ids) = (node.facts(), node.ids());
     let limit = rustix::process::getrlimit(rustix::process::Resource::Nofile).current;

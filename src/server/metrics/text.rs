@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::store::Durations;
 
-/// What is written so far.
+/// A buffer of rendered metrics.
 pub(super) struct Text(pub(super) String);
 
 impl Text {
@@ -45,7 +45,7 @@ impl Text {
         self.sample(name, &[], value);
     }
 
-    /// A gauge that says what its label is.
+    /// Writes an info gauge, whose value is 1 and whose label carries the data.
     pub(super) fn named(&mut self, name: &str, help: &str, label: &str, text: &str) {
         self.head(name, "gauge", help);
         self.sample(name, &[(label, text)], 1);
@@ -56,13 +56,13 @@ impl Text {
         self.classes(name, &[], durations, SECOND);
     }
 
-    /// As a histogram whose bounds are milliseconds.
+    /// Writes a histogram whose unit is milliseconds.
     pub(super) fn in_milliseconds(&mut self, name: &str, help: &str, durations: &Durations) {
         self.head(name, "histogram", help);
         self.classes(name, &[], durations, SECOND / 1000);
     }
 
-    /// The samples of one histogram of a name.
+    /// Writes the buckets, sum and count of one histogram.
     pub(super) fn classes(
         &mut self,
         name: &str,
@@ -83,8 +83,7 @@ impl Text {
         self.sample(&format!("{name}_count"), labels, all);
     }
 
-    /// Histograms of one name by a label's values, each of refused and of done: those that are not
-    /// empty, as etcd shows them.
+    /// Calls [`Text::successes`] for each value of a label.
     pub(super) fn by_success(
         &mut self,
         name: &str,
@@ -97,7 +96,7 @@ impl Text {
         }
     }
 
-    /// The same of one value of that label, or of none.
+    /// Writes a `[failed, succeeded]` pair of histograms. As in etcd, an empty one is omitted.
     pub(super) fn successes(
         &mut self,
         name: &str,
@@ -116,7 +115,7 @@ impl Text {
 
 pub(super) const SECOND: Duration = Duration::from_secs(1);
 
-/// A bound as Go writes it, whose texts those who ask for a bucket know.
+/// Formats a bucket bound as Go does, because queries match the `le` label as text.
 fn as_go(number: f64) -> String {
     if number < 1e6 {
         return number.to_string();

@@ -21,31 +21,31 @@ use crate::server::read::prefetch::Ahead;
 use crate::server::state::Interest;
 use crate::server::watch::driver::{NOTIFY_INTERVAL, Watching};
 
-/// What a server allows a request.
+/// The settings for handling requests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rules {
     /// `--max-txn-ops`.
     pub max_txn_ops: usize,
-    /// `--max-request-bytes`: also what a piece of a streamed range is to have about.
+    /// `--max-request-bytes`, which is also the target size of a RangeStream chunk.
     pub max_request_bytes: usize,
-    /// `--cors`: origins; none, or `*`, is any.
+    /// The origins in `--cors`. An empty list or `*` allows all.
     pub cors: Vec<String>,
-    /// `--host-whitelist`: hosts that HTTP is answered for; none, or `*`, is any.
+    /// The hosts in `--host-whitelist`. An empty list or `*` allows all.
     pub hosts: Vec<String>,
-    /// Seconds that a lease is granted at least, as [`crate::server::Options::least_ttl`].
+    /// The minimum lease TTL in seconds. Must equal [`crate::server::Options::least_ttl`].
     pub least_ttl: i64,
     /// `--watch-progress-notify-interval`.
     pub notify_interval: Duration,
-    /// `--warning-unary-request-duration`: a call that takes longer is told of.
+    /// `--warning-unary-request-duration`. A slower call is logged.
     pub warn_from: Duration,
-    /// `--metrics=extensive`: how long calls take is counted.
+    /// `--metrics=extensive`, which records a latency histogram for every method.
     pub timed: bool,
-    /// `--election-timeout`: leases get so much more time after a start.
+    /// `--election-timeout`. Every lease is extended by this much at startup.
     pub election_timeout: Duration,
 }
 
 impl Default for Rules {
-    /// As etcd without flags.
+    /// Returns etcd's defaults.
     fn default() -> Self {
         Self {
             max_txn_ops: 128,
@@ -61,23 +61,22 @@ impl Default for Rules {
     }
 }
 
-/// A runtime's own: nothing here is seen by another thread.
+/// The state that the handlers of one runtime share.
 #[derive(Debug)]
 pub struct Local {
     pub node: Node,
     pub rules: Rc<Rules>,
     pub watching: Watching,
     pub ahead: Rc<Ahead>,
-    /// A place for what reads the whole database.
+    /// Allows one scan of the whole database at a time.
     pub heavy: Arc<Semaphore>,
     pub(crate) calls: Arc<Calls>,
-    /// No leader has been known for a while.
+    /// Becomes true after three election timeouts without a leader.
     pub leaderless: tokio::sync::watch::Receiver<bool>,
 }
 
 impl Local {
-    /// `interest` is of the runtime's inbox; `leaderless` says when there has been no leader for a
-    /// while.
+    /// Creates the state of a runtime. `interest` must belong to that runtime's inbox.
     pub fn new(
         node: Node,
         rules: Rules,
@@ -92,11 +91,11 @@ impl Local {
         Self { node, rules: Rc::new(rules), watching, ahead, heavy, calls, leaderless }
     }
 
-    /// Does a stream's work. As etcd: one whose caller insists on a leader ends when there has been
-    /// none for three election timeouts.
+    /// Runs a stream handler.
     ///
     /// # Errors
-    /// That, or what the work says.
+    /// Returns the handler's error. As in etcd, a call that requires a leader also fails after
+    /// three election timeouts without one.
     pub async fn unless_leaderless(
         &self,
         call: &Call,
@@ -138,7 +137,7 @@ impl Admit for Local {
     fn ended(&self, call: &Ended) {
         self.calls.ended(call);
         if !call.streams && call.took > self.rules.warn_from {
-            // As etcd, which also shows the request itself.
+            // The message and fields are etcd's, but the request content is omitted.
             tracing::warn!(
                 "time spent" = ?call.took,
                 "remote" = call.peer.map(|peer| peer.to_string()),
@@ -151,7 +150,7 @@ impl Admit for Local {
     }
 }
 
-/// Every method there is: a service is a line here.
+/// Builds the method table for a kind of listener.
 pub(crate) fn table(door: Door) -> Table<Local> {
     let table = match door {
         Door::Client => Table::new(http::answer),

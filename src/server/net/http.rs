@@ -59,7 +59,7 @@ pub(super) fn redirect_unclean_path<B>(request: &Request<B>) -> Option<Response<
 /// Redirects to `path` and keeps the query string.
 pub(super) fn redirect<B>(request: &Request<B>, path: &str) -> Option<Response<Body>> {
     let query = request.uri().query().map_or_else(String::new, |query| format!("?{query}"));
-    // A path with escapes counts as one without.
+    // Like Go, escape the path again even if it already contains escapes.
     let location = format!("{}{query}", path.replace('%', "%25"));
     let mut response = Response::new(Body::plain(""));
     if [Method::GET, Method::HEAD].contains(request.method()) {
@@ -94,7 +94,7 @@ pub(crate) async fn answer(local: Rc<Local>, request: Request<Incoming>) -> Resp
     let path = request.uri().path();
     let query = Query::parse(request.uri().query().unwrap_or_default());
     if path == "/metrics" {
-        // As etcd: by any method.
+        // etcd serves metrics for any HTTP method.
         let kind = HeaderValue::from_static(metrics::CONTENT_TYPE);
         return with_body(StatusCode::OK, kind, metrics::render(&local.node));
     }
@@ -153,7 +153,7 @@ fn version(local: &Local) -> Response<Body> {
 mod tests {
     use super::*;
 
-    /// What etcd 3.7.1 answered.
+    /// The expected paths come from etcd 3.7.1.
     #[test]
     fn paths_are_cleaned() {
         for (path, clean) in [

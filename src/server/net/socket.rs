@@ -24,7 +24,7 @@ use crate::server::grpc::transport::connection::Io;
 /// The idle time before the first TCP keepalive probe, and between probes. The value is etcd's.
 const TCP_KEEPALIVE: Duration = Duration::from_secs(30);
 
-/// Where to listen.
+/// An address to listen on.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Address {
     Tcp(SocketAddr),
@@ -32,12 +32,12 @@ pub enum Address {
 }
 
 impl Address {
-    /// The file that the path of a URL names.
+    /// Returns the Unix socket address for a percent-encoded URL path.
     pub fn file(path: &str) -> Self {
         Self::Unix(OsString::from_vec(percent_decoded(path.as_bytes())).into())
     }
 
-    /// As Go calls it.
+    /// Returns Go's name for the network.
     pub fn network(&self) -> &'static str {
         match self {
             Self::Tcp(_) => "tcp",
@@ -55,24 +55,24 @@ impl fmt::Display for Address {
     }
 }
 
-/// What listens. It is bound already, so that an address in use is known before anything else happens.
+/// A bound socket. Binding before startup reports a port conflict before any file changes.
 #[derive(Debug)]
 pub enum Socket {
     Tcp(TcpListener),
     Unix(UnixListener, SocketFile),
 }
 
-/// The file of a socket, which goes away with this.
+/// The file of a Unix socket. Dropping this removes the file.
 #[derive(Debug)]
 pub struct SocketFile {
     path: PathBuf,
-    /// Device and inode.
+    /// The file's device and inode numbers.
     own: (u64, u64),
 }
 
 impl Drop for SocketFile {
     fn drop(&mut self) {
-        // Unlike etcd: somebody else's, in the meantime, stays.
+        // Unlike etcd, keep the file if another process has replaced it.
         let own = |metadata: &Metadata| (metadata.dev(), metadata.ino()) == self.own;
         if fs::symlink_metadata(&self.path).is_ok_and(|metadata| own(&metadata))
             && let Err(error) = fs::remove_file(&self.path)
@@ -83,10 +83,10 @@ impl Drop for SocketFile {
 }
 
 impl Socket {
-    /// Listens; with `shares`, beside others that listen on the same port (SO_REUSEPORT).
+    /// Binds and listens. `reuse_port` sets `SO_REUSEPORT`.
     ///
     /// # Errors
-    /// The address is in use, or not ours to take.
+    /// Fails if the address is in use or not permitted.
     pub fn bind(address: &Address, shares: bool) -> io::Result<Self> {
         let socket = match address {
             Address::Tcp(address) => Self::Tcp(bind_tcp(*address, shares)?),
@@ -98,8 +98,8 @@ impl Socket {
                 Self::Unix(listener, SocketFile { path: path.clone(), own })
             }
         };
-        // As many as the system lets wait to be accepted, as Go does. The standard library asks for
-        // 128: of a thousand clients that come at once some are then let wait for a second and more.
+        // Request the largest backlog that the system allows, as Go does. With the standard
+        // library's 128, a burst of clients would wait a second or more to connect.
         match &socket {
             Self::Tcp(listener) => {
                 net::listen(listener, i32::MAX)?;
@@ -113,10 +113,7 @@ impl Socket {
         Ok(socket)
     }
 
-    /// Where it listens: with the port that it was given.
-    ///
-    /// # Errors
-    /// The system does not say.
+    /// Returns the bound address, including the port that the system chose.
     pub fn address(&self) -> io::Result<Address> {
         Ok(match self {
             Self::Tcp(listener) => Address::Tcp(listener.local_addr()?),
@@ -135,7 +132,7 @@ impl Socket {
     }
 }
 
-/// As Go: one of all addresses, of either family, takes both families, where the system has both.
+/// Binds a TCP socket. As in Go, a wildcard address accepts both IPv4 and IPv6 if possible.
 fn bind_tcp(address: SocketAddr, shares: bool) -> Result<TcpListener, Errno> {
     let all = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
     if address.ip().is_unspecified() {
@@ -185,20 +182,20 @@ fn remove_stale_socket(path: &Path) -> io::Result<()> {
             let text = "the path exists and is not a socket; remove it or choose another path";
             return Err(io::Error::new(io::ErrorKind::AlreadyExists, text));
         }
-        // Binding says what is wrong with it.
+        // `bind` reports any error other than a missing file.
         Err(_) => return Ok(()),
     }
     let probe = stream_socket(AddressFamily::UNIX)?;
     rustix::io::ioctl_fionbio(&probe, true)?;
     match net::connect(&probe, &SocketAddrUnix::new(path)?) {
         Err(Errno::CONNREFUSED) => fs::remove_file(path),
-        // The second: so many wait to be accepted that there is no place for one more.
+        // EAGAIN means that a listener exists and its backlog is full.
         Ok(()) | Err(Errno::AGAIN) => Err(Errno::ADDRINUSE.into()),
         Err(error) => Err(error.into()),
     }
 }
 
-/// A socket within a runtime.
+/// A socket that is registered with a runtime.
 #[derive(Debug)]
 pub(crate) enum Listener {
     Tcp(tokio::net::TcpListener),
@@ -214,7 +211,7 @@ impl Listener {
         match self {
             Self::Tcp(listener) => {
                 let (stream, mut peer) = listener.accept().await?;
-                // One of IPv4 on a socket of both.
+                // A dual-stack socket reports an IPv4 client as an IPv4-mapped address.
                 peer.set_ip(peer.ip().to_canonical());
                 Ok(Stream::Tcp(stream.into_std()?, peer))
             }
@@ -223,7 +220,7 @@ impl Listener {
     }
 }
 
-/// A connection on its way to its runtime.
+/// An accepted connection that is not yet registered with a runtime.
 #[derive(Debug)]
 pub(crate) enum Stream {
     Tcp(std::net::TcpStream, SocketAddr),
@@ -276,7 +273,6 @@ mod tests {
         assert_eq!(sockopt::tcp_keepidle(&stream).unwrap(), Duration::from_secs(30));
     }
 
-    /// More than the 128 that the standard library asks for.
     #[test]
     #[cfg(target_os = "linux")]
     fn many_clients_may_wait_to_be_accepted() {
@@ -284,7 +280,7 @@ mod tests {
         let clients = system_limit.trim().parse::<usize>().unwrap().min(300);
         let socket = Socket::bind(&Address::Tcp("127.0.0.1:0".parse().unwrap()), false).unwrap();
         let Address::Tcp(address) = socket.address().unwrap() else { panic!("a port") };
-        // Who finds no place is let wait a second before it tries again, and is given up by then.
+        // A client that finds the backlog full retries after a second, which exceeds this limit.
         let limit = Duration::from_millis(900);
         let waiting: Vec<_> = (0..clients)
             .map(|_| std::net::TcpStream::connect_timeout(&address, limit).unwrap())
@@ -296,7 +292,7 @@ mod tests {
     fn a_socket_that_nobody_serves_is_taken_over() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("s");
-        // Its file stays: the standard library does not remove it.
+        // The standard library leaves the socket file behind.
         drop(UnixListener::bind(&path).unwrap());
         let socket = bind_unix(&path).unwrap();
         UnixStream::connect(&path).unwrap();
@@ -325,7 +321,7 @@ mod tests {
             "the path exists and is not a socket; remove it or choose another path"
         );
         assert_eq!(fs::read_to_string(&path).unwrap(), "text");
-        // Nor what has taken its place.
+        // A file that has replaced the socket is kept too.
         let own = folder.path().join("s");
         let socket = bind_unix(&own).unwrap();
         fs::remove_file(&own).unwrap();
@@ -353,7 +349,7 @@ mod tests {
         };
         assert!(reached("0.0.0.0:0", "127.0.0.1") && reached("[::]:0", "127.0.0.1"));
         assert!(!reached("127.0.0.1:0", "::1"));
-        // Where there is no IPv6, IPv4 is served.
+        // Without IPv6, the wildcard address falls back to IPv4.
         let has_both = TcpListener::bind("[::1]:0").is_ok();
         assert_eq!(reached("0.0.0.0:0", "::1"), has_both);
     }

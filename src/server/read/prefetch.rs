@@ -18,20 +18,21 @@ use crate::pb::etcdserverpb::RangeRequest;
 use crate::server::node::Node;
 use crate::store::{Error, View};
 
-/// Listings that are known of at a time, by runtime.
+/// The maximum number of listings that one runtime tracks.
 const LISTINGS: usize = 4;
 
-/// Bytes of a page for which the next is read ahead: less is not worth it, more is not kept.
+/// The page sizes that are prefetched. Smaller pages gain little, and larger ones cost too much
+/// memory.
 const SIZES: RangeInclusive<usize> = 32 << 10..=4 << 20;
 
-/// How long a page that was read ahead is kept.
+/// How long a prefetched page is kept.
 const KEPT: Duration = Duration::from_secs(1);
 
-/// What is expected to be asked for next.
+/// Predicts and prefetches page requests.
 #[derive(Debug, Default)]
 pub struct Ahead {
     expected: RefCell<VecDeque<Expected>>,
-    /// Expectations so far.
+    /// The ID of the next prediction.
     numbers: Cell<u64>,
 }
 
@@ -39,29 +40,29 @@ pub struct Ahead {
 struct Expected {
     number: u64,
     request: RangeRequest,
-    /// The answer, if it is being read.
+    /// The prefetched page, or `None` if the request is only predicted.
     page: Option<oneshot::Receiver<Page>>,
 }
 
 impl Ahead {
-    /// A page, from `view` or read ahead.
+    /// Returns a prefetched page, or reads the page from `view`.
     ///
     /// # Errors
-    /// The revision is compacted or not there yet; the key space cannot be read.
+    /// Fails if the revision is compacted or in the future, or if the store cannot be read.
     pub async fn page(
         self: &Rc<Self>,
         node: &Node,
         view: &View,
         mut request: RangeRequest,
     ) -> Result<Page, Error> {
-        // Which member it may come from changes nothing of what it is.
+        // The flag does not affect the result, so it must not prevent a match.
         request.serializable = false;
         let expected = self.take(&request);
-        // What was read ahead may have been compacted meanwhile.
+        // The revision may have been compacted since the page was prefetched.
         view.at(request.revision)?;
         let listed = expected.is_some();
         let read = match expected.and_then(|expected| expected.page) {
-            // What failed ahead is tried again.
+            // If the prefetch failed, the page is read again below.
             Some(page) => page.await.ok(),
             None => None,
         };
@@ -83,7 +84,7 @@ impl Ahead {
         expected.remove(at)
     }
 
-    /// The next page of a listing, if it is one, is read; `size` is that of the one before.
+    /// Records the next request, and prefetches it if `prefetch` is set. `size` is a size estimate.
     fn expect(self: &Rc<Self>, node: &Node, request: &RangeRequest, size: usize, listed: bool) {
         let number = self.numbers.get();
         self.numbers.set(number + 1);
@@ -106,14 +107,14 @@ impl Ahead {
     }
 }
 
-/// Reads a page for whom it is kept for; ends when it is out of date.
+/// Reads a page and sends it to `sender`. Returns when the page should be evicted.
 async fn read(node: Node, request: RangeRequest, size: usize, mut sender: oneshot::Sender<Page>) {
-    // The reply at hand goes out first.
+    // Let the current reply go out first.
     tokio::task::yield_now().await;
     let view = node.view();
     let page = tokio::select! {
         page = Page::read(&view, &request, size + size / 8) => page,
-        // Other listings have taken its place.
+        // Newer listings have evicted this one.
         () = sender.closed() => return,
     };
     drop((view, node));
@@ -176,23 +177,23 @@ mod tests {
                 (61, vec![false]),
                 "one page is no listing"
             );
-            // What is written meanwhile is none of its.
+            // A later write does not appear in the listing.
             put(&node, 25, "new").await;
             let third = ask(&second).await.unwrap().unwrap();
             assert_eq!(kept(&ahead), [true]);
             let third = RangeRequest { serializable: true, ..third };
             let fourth = ask(&third).await.unwrap().unwrap();
             assert_eq!(kept(&ahead), [true]);
-            // Another place, another limit: not what is expected.
+            // A request with a different limit does not match the prediction.
             let other = RangeRequest { limit: 11, ..fourth.clone() };
             ask(&other).await.unwrap().unwrap();
             assert_eq!(kept(&ahead), [true, false]);
-            // A compaction is heeded, though the page has been read.
+            // A compaction invalidates a page that was already prefetched.
             let compact = CompactionRequest { revision: 62, physical: true };
             node.propose(Checked::Compact(compact)).await.unwrap();
             let late = ahead.page(&node, &node.view(), fourth).await;
             assert!(matches!(late, Err(Error::OutOfRange(_))));
-            // Small pages are not read ahead.
+            // Small pages are not prefetched.
             let mut next = Some(RangeRequest { limit: 2, ..begin.clone() });
             while let Some(request) = next {
                 next = ask(&request).await.unwrap();

@@ -9,10 +9,10 @@ use crate::pb::mvccpb;
 use crate::server::grpc::Encoded;
 use crate::store::{Answer, Error, View};
 
-/// Answers a range at once, without a header: of a transaction.
+/// Evaluates a range without yielding, for use in a transaction. The response has no header.
 ///
 /// # Errors
-/// The revision is compacted or not there yet; the key space cannot be read.
+/// Fails if the revision is compacted or in the future, or if the store cannot be read.
 pub fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, Error> {
     let mut scan = Scan::begin(view, request)?;
     let mut kvs = Vec::new();
@@ -24,10 +24,7 @@ fn response(answer: Answer, kvs: Vec<mvccpb::KeyValue>) -> RangeResponse {
     RangeResponse { header: None, kvs, more: answer.more, count: answer.count.cast_signed() }
 }
 
-/// The same, letting others run between slices.
-///
-/// # Errors
-/// As [`range()`].
+/// Like [`range()`], but yields to other tasks between slices.
 pub(super) async fn range_yielding(
     view: &View,
     request: &RangeRequest,
@@ -38,10 +35,7 @@ pub(super) async fn range_yielding(
     Ok(response(scan.answer(), kvs))
 }
 
-/// Answers a range with its header, encoded; letting others run between slices.
-///
-/// # Errors
-/// As [`range()`].
+/// Like [`range()`], but yields between slices and returns the encoded response with `header`.
 pub async fn encoded(
     view: &View,
     request: &RangeRequest,
@@ -55,13 +49,13 @@ pub async fn encoded(
     Ok(out)
 }
 
-/// Room for a reply with one key of middling size.
+/// Fits a reply with one key of typical size.
 pub(super) const INITIAL_CAPACITY: usize = 512;
 
-/// Room for a header: a tag, a length, four numbers.
+/// A header has a tag, a length and four tagged varints.
 const MAX_HEADER_BYTES: usize = 2 + 4 * 11;
 
-/// Whether an answer to this is one page of several that are in the order of their keys.
+/// Returns whether `request` asks for one page of an unfiltered listing in key order.
 pub fn is_page(request: &RangeRequest) -> bool {
     request.limit > 0
         && !request.count_only
@@ -70,19 +64,19 @@ pub fn is_page(request: &RangeRequest) -> bool {
         && !has_filters(request)
 }
 
-/// One of several pages, but for its header: that is of the time when it is sent.
+/// An encoded page without its header, which is added when the page is sent.
 #[derive(Debug)]
 pub struct Page {
     reply: Encoded,
-    /// The request for the page behind it, if there is one: at the same revision.
+    /// The request for the next page at the same revision, if there is one.
     pub next: Option<RangeRequest>,
 }
 
 impl Page {
-    /// Reads a page ([`is_page`]) of about `size` bytes; letting others run between slices.
+    /// Reads a page, with `size` bytes reserved for it. `request` must satisfy [`is_page`].
     ///
     /// # Errors
-    /// As [`range()`].
+    /// Fails in the same cases as [`range()`].
     pub async fn read(view: &View, request: &RangeRequest, size: usize) -> Result<Self, Error> {
         let mut scan = Scan::begin(view, request)?;
         scan.last = Some(Vec::new());
@@ -97,12 +91,12 @@ impl Page {
         Ok(Self { reply, next })
     }
 
-    /// Bytes of the reply without its header.
+    /// Returns the size of the reply without its header.
     pub fn size(&self) -> usize {
         self.reply.len() - MAX_HEADER_BYTES
     }
 
-    /// The reply.
+    /// Adds the header and returns the finished reply.
     pub fn with(mut self, header: &ResponseHeader) -> Encoded {
         let mut fields = Vec::with_capacity(MAX_HEADER_BYTES);
         message::encode(1, header, &mut fields);
@@ -111,7 +105,7 @@ impl Page {
     }
 }
 
-/// The fields behind the keys.
+/// Appends the `more` and `count` fields, which follow the keys.
 pub(super) fn encode_totals(out: &mut Encoded, answer: Answer) {
     let out = out.fields();
     if answer.more {

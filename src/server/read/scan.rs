@@ -11,14 +11,14 @@ use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::store::{Answer, Counting, End, Error, Found, KeyRange, View, Walked};
 
-/// How much of a range is read before others get their turn.
+/// How much a scan reads before it yields.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Slice {
     pub(super) rows: usize,
     bytes: usize,
 }
 
-/// Keys that are read together: at most, and the first time.
+/// The maximum and the initial number of keys whose records are fetched together.
 const BATCH: usize = 256;
 const FIRST_BATCH: usize = 16;
 
@@ -28,7 +28,7 @@ fn unreadable(row: Revision, error: &NotKeyValue) -> Error {
     Error::Row { row, reason: error.to_string() }
 }
 
-/// What keys are sorted by.
+/// The value by which a key is sorted.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Key,
@@ -38,44 +38,45 @@ enum Rank {
 
 #[derive(Debug, PartialEq, Eq)]
 enum Stage {
-    /// At an older revision: what changed since is looked at.
+    /// Counting the keys. At an old revision, this scans the changes made since.
     Count,
     Walk,
-    /// Of what was sorted, this one is shown next.
+    /// Emitting the sorted keys, starting at this index.
     Emit(usize),
     Done,
 }
 
-/// A range being read, slice by slice, from one view or from several at the same revision.
+/// A resumable range scan. Each step may use a different view that contains its revision.
 #[derive(Debug)]
 pub(super) struct Scan<'q> {
     request: &'q RangeRequest,
     pub(super) at: i64,
-    /// None where nothing is counted.
+    /// `None` if the caller needs no count.
     count: Option<Counting>,
-    /// Keys to show at most.
+    /// The maximum number of keys to emit.
     limit: u64,
-    /// Keys to look at at most: as etcd, a limit cuts the walk where nothing is filtered or sorted
-    /// but by keys or by default.
+    /// The maximum number of keys to visit. As in etcd, the request's limit applies to the walk
+    /// only if there are no filters and the order is the default.
     scan_limit: u64,
     scanned: u64,
     filters: bool,
-    /// What the walk collects, if it does not show at once; `true`: the other way round.
+    /// The sort target and whether it is descending, or `None` if keys are emitted as they are
+    /// found.
     sort: Option<(SortTarget, bool)>,
     shape: Shape,
     ranked: Vec<(Rank, Revision, Box<[u8]>)>,
     pub(super) emitted: u64,
     pub(super) more: bool,
-    /// How many keys are read together next: fewer where values are large.
+    /// The number of keys to fetch next. It shrinks when values are large.
     batch: usize,
     stage: Stage,
-    /// Where the walk goes on.
+    /// The key at which the walk resumes.
     next: Vec<u8>,
-    /// The last key that was shown, if that is asked for.
+    /// The last emitted key. It is tracked only if this starts as `Some`.
     pub(super) last: Option<Vec<u8>>,
 }
 
-/// Whether revisions leave keys out.
+/// Returns whether the request filters by create or mod revision.
 pub(super) fn has_filters(request: &RangeRequest) -> bool {
     let bounds = [
         request.min_mod_revision,
@@ -87,10 +88,7 @@ pub(super) fn has_filters(request: &RangeRequest) -> bool {
 }
 
 impl<'q> Scan<'q> {
-    /// Begins to read `view`.
-    ///
-    /// # Errors
-    /// The revision is compacted, or not there yet.
+    /// Starts a scan. Fails if the revision is compacted or in the future.
     pub(super) fn begin(view: &View, request: &'q RangeRequest) -> Result<Self, Error> {
         Self::new(view, request, true)
     }
@@ -135,12 +133,12 @@ impl<'q> Scan<'q> {
         })
     }
 
-    /// The same of a piece: nothing is counted, and the last key is kept.
+    /// Starts the scan of one RangeStream chunk, which skips the count and tracks the last key.
     pub(super) fn begin_piece(view: &View, request: &'q RangeRequest) -> Result<Self, Error> {
         Ok(Self { last: Some(Vec::new()), ..Self::new(view, request, false)? })
     }
 
-    /// Reads on, for about a slice. Whether all is read.
+    /// Reads about one slice. Returns whether the scan is complete.
     pub(super) fn step(
         &mut self,
         view: &View,
@@ -163,7 +161,7 @@ impl<'q> Scan<'q> {
         Ok(self.stage == Stage::Done)
     }
 
-    /// Reads all that is left, letting others run between slices.
+    /// Reads the rest, and yields to other tasks between slices.
     pub(super) async fn finish(&mut self, view: &View, sink: &mut impl Sink) -> Result<(), Error> {
         while !self.step(view, sink, SLICE)? {
             tokio::task::yield_now().await;
@@ -199,7 +197,7 @@ impl<'q> Scan<'q> {
         let idle = self.scanned >= self.scan_limit || self.more;
         match ended {
             Walked::Paused(key) if !idle => self.next = key,
-            // One key is not walked on behind.
+            // A single-key range has nothing left to resume.
             Walked::Broken if end != End::One && !idle => {}
             _ => {
                 self.next.clear();
@@ -209,8 +207,9 @@ impl<'q> Scan<'q> {
         Ok(())
     }
 
-    /// Shows keys until that makes so many bytes; whether all of them. If not, the walk goes on behind
-    /// the last one that was shown.
+    /// Emits keys until they reach `max` bytes, and returns whether it emitted the whole batch.
+    ///
+    /// If it did not, the walk resumes after the last emitted key.
     fn emit_batch(
         &mut self,
         view: &View,
@@ -243,7 +242,7 @@ impl<'q> Scan<'q> {
             return Ok(true);
         }
         self.batch = emitted;
-        // Without filters what was looked at and is not shown will be looked at again.
+        // The keys that were not emitted will be visited again, so they must not count as scanned.
         (self.scanned, self.more) = (self.emitted, false);
         self.resume_after(last);
         Ok(false)
@@ -255,7 +254,6 @@ impl<'q> Scan<'q> {
         self.next.push(0);
     }
 
-    /// Whether a key passes the filters.
     fn passes_filters(&self, found: &Found<'_>) -> Result<bool, Error> {
         if !self.filters {
             return Ok(true);
@@ -272,7 +270,7 @@ impl<'q> Scan<'q> {
         })
     }
 
-    /// Puts a key among those to be shown, or keeps its rank: how many bytes that was.
+    /// Adds a key to `batch`, or stores its sort key. Returns the number of bytes stored.
     fn take<'v>(&mut self, found: Found<'v>, batch: &mut Vec<Found<'v>>) -> Result<usize, Error> {
         let Some((target, _)) = self.sort else {
             if self.emitted + batch.len() as u64 >= self.limit {
@@ -294,7 +292,7 @@ impl<'q> Scan<'q> {
         Ok(bytes + found.key.len())
     }
 
-    /// All keys are looked at.
+    /// Sorts the collected keys if necessary, and moves to the next stage.
     fn finish_walk(&mut self) {
         let Some((target, descends)) = self.sort else {
             self.stage = Stage::Done;

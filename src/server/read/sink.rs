@@ -7,22 +7,21 @@ use crate::mvcc::{KeyValue, NotKeyValue};
 use crate::pb::mvccpb;
 use crate::server::grpc::Encoded;
 
-/// Where the keys of a range go, one after the other.
+/// Receives the records of a range in order.
 pub(super) trait Sink {
-    /// Takes an encoded `KeyValue`: how many bytes that made.
+    /// Appends an encoded `KeyValue`, and returns the number of bytes that it counts for.
     fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue>;
 
     /// Announces that about `bytes` more will follow.
     fn expect(&mut self, _bytes: usize) {}
 }
 
-/// What of a record is shown.
+/// The fields of a record that a response includes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shape {
     Whole,
-    /// Without its value.
     Emptied,
-    /// Without value and lease, as etcd 3.7 answers `keys_only` from its index.
+    /// Neither value nor lease, because etcd 3.7 answers `keys_only` from its index.
     Key,
 }
 
@@ -36,7 +35,7 @@ impl Shape {
     }
 }
 
-/// `RangeResponse.kvs`, encoded.
+/// Appends each record as a `RangeResponse.kvs` field.
 impl Sink for Encoded {
     /// Reserving once avoids copying a large reply each time its buffer doubles.
     fn expect(&mut self, bytes: usize) {

@@ -1,4 +1,4 @@
-//! Replies to RangeStream requests, in pieces of adaptive size.
+//! Replies to RangeStream requests, in chunks of adaptive size.
 
 use std::collections::VecDeque;
 
@@ -13,12 +13,13 @@ use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::server::grpc::Encoded;
 use crate::store::{Answer, Error, View};
 
-/// A range that is answered in pieces, each from whatever view is given for it. A sorted one is
-/// read as a whole and cut: a piece of it does not tell where the next one begins.
+/// The state of a RangeStream call. Each chunk may be read from a newer view.
+///
+/// A sorted range is read whole and then split, because its chunks have no key to resume from.
 #[derive(Debug)]
 pub struct Pieces {
     request: RangeRequest,
-    /// Of the newest change when it began.
+    /// The header from the start of the call. The last chunk carries it.
     header: ResponseHeader,
     size: PieceSize,
     left: u64,
@@ -27,20 +28,19 @@ pub struct Pieces {
     done: bool,
 }
 
-/// How large pieces are, as etcd's.
+/// Adapts the number of keys per chunk by etcd's rule.
 #[derive(Debug, Clone, Copy)]
 struct PieceSize {
-    /// Keys of the next piece.
+    /// The number of keys in the next chunk.
     keys: u64,
-    /// Bytes that a piece is to have about.
+    /// The target size of a chunk, in bytes.
     target: usize,
 }
 
 impl PieceSize {
-    /// Keys of the first piece.
     const FIRST: u64 = 10;
 
-    /// A piece came to so many bytes.
+    /// Doubles or halves the key count if a chunk of `bytes` was far from the target.
     fn adapt(&mut self, bytes: usize) {
         if bytes < self.target / 2 {
             self.keys = self.keys.saturating_mul(2);
@@ -50,7 +50,7 @@ impl PieceSize {
     }
 }
 
-/// Takes keys in the order in which they are shown, and cuts them into pieces.
+/// A sink that splits its records into chunks.
 #[derive(Debug)]
 struct Splitter {
     pieces: VecDeque<Encoded>,
@@ -73,32 +73,32 @@ impl Sink for Splitter {
 }
 
 impl Pieces {
-    /// `header` is of the newest change in `view`, `target` is `--max-request-bytes`.
+    /// Starts a stream. `header` has the revision of `view`, and `target` is `--max-request-bytes`.
     ///
     /// # Errors
-    /// The revision is compacted, or not there yet.
+    /// Fails if the revision is compacted or in the future.
     pub fn begin(
         view: &View,
         mut request: RangeRequest,
         header: ResponseHeader,
         target: usize,
     ) -> Result<Self, Error> {
-        // Every piece reads the revision that the first one reads.
+        // Pin the revision, so that all chunks are consistent.
         request.revision = view.at(request.revision)?;
         let left = u64::try_from(request.limit).ok().filter(|limit| *limit > 0);
         // etcd accepts only the default order here, so the field has no effect.
         request.sort_order = 0;
         let left = left.unwrap_or(u64::MAX);
-        // As etcd: below zero there is no limit, not even of a piece.
+        // As in etcd, a negative limit also disables chunking.
         let keys = if request.limit < 0 { u64::MAX } else { PieceSize::FIRST };
         let size = PieceSize { keys, target };
         Ok(Self { request, header, size, left, sent: 0, cut: None, done: false })
     }
 
-    /// The next `RangeStreamResponse`; none after the last.
+    /// Returns the next encoded `RangeStreamResponse`, or `None` after the last.
     ///
     /// # Errors
-    /// The revision has been compacted meanwhile; the key space cannot be read.
+    /// Fails if the revision has been compacted, or if the store cannot be read.
     pub async fn next(&mut self, view: &View) -> Result<Option<Encoded>, Error> {
         if self.done {
             return Ok(None);
@@ -142,7 +142,7 @@ impl Pieces {
         Ok(Some(stream_response(&inner)))
     }
 
-    /// All pieces of a sorted range.
+    /// Reads a sorted range and splits it into chunks.
     async fn cut(&self, view: &View) -> Result<VecDeque<Encoded>, Error> {
         let now = Encoded::with_capacity(INITIAL_CAPACITY);
         let mut cut = Splitter { pieces: VecDeque::new(), now, keys: 0, size: self.size };
@@ -156,7 +156,7 @@ impl Pieces {
         Ok(cut.pieces)
     }
 
-    /// Keys behind the last one that was sent.
+    /// Counts the keys after the last one that was sent.
     async fn count_rest(&self, view: &View) -> Result<u64, Error> {
         let request = RangeRequest { count_only: true, limit: 0, ..self.request.clone() };
         let mut scan = Scan::begin(view, &request)?;
@@ -165,7 +165,7 @@ impl Pieces {
     }
 }
 
-/// `RangeStreamResponse.range_response`.
+/// Wraps an encoded `RangeResponse` in a `RangeStreamResponse`.
 fn stream_response(inner: &Encoded) -> Encoded {
     let mut out = Encoded::with_capacity(inner.len() + 8);
     encode_key(1, WireType::LengthDelimited, out.fields());

@@ -8,7 +8,7 @@ use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{Compare, ResponseHeader, ResponseOp, TxnRequest, TxnResponse};
 use crate::store::{Comparing, Error, View};
 
-/// Whether a comparison holds; of many keys, letting others run between slices.
+/// Evaluates a comparison, and yields between slices of a large range.
 async fn holds(view: &View, compare: &Compare) -> Result<bool, Error> {
     let mut comparing = Comparing::begin(compare);
     loop {
@@ -19,10 +19,10 @@ async fn holds(view: &View, compare: &Compare) -> Result<bool, Error> {
     }
 }
 
-/// Runs a transaction that only reads. Its own header is left to be made.
+/// Runs a read-only transaction. The caller sets the header of the response.
 ///
 /// # Errors
-/// A revision asked for is compacted or not there yet; the key space cannot be read.
+/// Fails if a revision is compacted or in the future, or if the store cannot be read.
 pub async fn txn(view: &View, request: &TxnRequest) -> Result<TxnResponse, Error> {
     let mut succeeded = true;
     for compare in &request.compare {
@@ -38,10 +38,10 @@ pub async fn txn(view: &View, request: &TxnRequest) -> Result<TxnResponse, Error
             _ => None,
         })
     };
-    // As etcd: all are checked before the first is answered.
+    // As in etcd, every revision is checked before any range is read.
     for range in ranges() {
         view.at(range.revision)?;
-        // As etcd: in a transaction a revision below zero is one, and compacted once any is.
+        // In a transaction, etcd compares even a negative revision with the compacted revision.
         if range.revision < 0 && view.compacted() > range.revision {
             return Err(OutOfRange::Compacted.into());
         }
@@ -49,7 +49,7 @@ pub async fn txn(view: &View, request: &TxnRequest) -> Result<TxnResponse, Error
     let mut responses = Vec::with_capacity(taken.len());
     for range in ranges() {
         let mut answer = range_yielding(view, range).await?;
-        // As etcd: of an operation's header only the revision is filled in.
+        // As in etcd, a nested header has only the revision.
         let revision = view.revision();
         answer.header = Some(ResponseHeader { revision, ..ResponseHeader::default() });
         responses.push(ResponseOp { response: Some(Response::ResponseRange(answer)) });

@@ -3,7 +3,7 @@
 //! ```text
 //!  groups by revision:   12: {a b}      57: {c}             900: {d e f}       newest 1000
 //!                         |---- rows ---->|
-//!                         a step ends here at the latest: the group then joins the next one
+//!                        a step stops here at the latest, and the two groups merge
 //! ```
 //! Watchers at the same revision form a group that reads history once. Groups take turns and merge
 //! when they meet. Each step reads a bounded number of rows and does not retain its view.
@@ -18,35 +18,35 @@ use super::matcher::Matcher;
 use super::response::Says;
 use crate::store::{Error, View};
 
-/// Rows that a step reads, and bytes of them.
+/// The limits on what one step reads.
 const ROWS: usize = 2000;
 const BYTES: usize = 1 << 20;
-/// As etcd: revisions in one response at most.
+/// The maximum number of revisions in one response. The value is etcd's.
 const REVISIONS: u32 = 1000;
-/// Bytes of events after which those found are sent. What a client takes by default (4 MiB) is more.
+/// Buffered events are sent once they reach this size, which is below gRPC's default 4 MiB limit.
 const GATHERED: usize = 3 << 20;
 const GATHERED_LEAST: usize = 256 << 10;
 
-/// Watchers that have been told of everything below one revision.
+/// Watchers that resume from the same revision.
 #[derive(Debug, Default)]
 pub(super) struct Group {
-    /// The next revision to be read.
+    /// The next revision to read.
     pub(super) position: i64,
     pub(super) members: Matcher,
-    /// Members that events were found for; some may be gone since.
+    /// The members with buffered events. Some may have been canceled since.
     touched: Vec<u32>,
-    /// Of those events; and revisions, for the one that has most.
+    /// The size of the buffered events, and the most revisions that any member has buffered.
     bytes: usize,
     revisions: u32,
 }
 
-/// All groups, by name and by position.
+/// All groups, indexed by ID and by position.
 #[derive(Debug, Default)]
 pub(super) struct Groups {
     named: HashMap<u32, Group>,
     by_position: BTreeMap<i64, u32>,
     last_name: u32,
-    /// Where the one stood that was served last.
+    /// The position of the group that ran last.
     turn: i64,
 }
 
@@ -55,7 +55,7 @@ impl Groups {
         self.named.is_empty()
     }
 
-    /// The group at a position, which is made if there is none.
+    /// Returns the group at `position` with its ID, and creates the group if necessary.
     pub(super) fn at(&mut self, position: i64) -> (u32, &mut Group) {
         let name = *self.by_position.entry(position).or_insert_with(|| {
             self.last_name = self.last_name.wrapping_add(1);
@@ -75,7 +75,7 @@ impl Groups {
         Some(group)
     }
 
-    /// Takes out the group whose turn it is.
+    /// Removes and returns the next group in round-robin order.
     fn next(&mut self) -> Option<(u32, Group)> {
         let behind = self.by_position.range(self.turn + 1..).next();
         let (position, name) = behind.or_else(|| self.by_position.iter().next())?;
@@ -84,7 +84,7 @@ impl Groups {
         self.remove(name).map(|group| (name, group))
     }
 
-    /// Where the first group stands that is at a position or behind it.
+    /// Returns the position of the first group at or after `position`.
     fn first_from(&self, position: i64) -> Option<i64> {
         self.by_position.range(position..).next().map(|(position, _)| *position)
     }
@@ -96,11 +96,10 @@ impl Groups {
 }
 
 impl Hub {
-    /// Leads one group of those that are behind on; whether there is more to do. `view` is what is
-    /// visible now.
+    /// Advances one group by one step through the current `view`. Returns whether work remains.
     ///
     /// # Errors
-    /// The store cannot be read.
+    /// Fails if the store cannot be read.
     pub fn catch_up(&mut self, view: &View) -> Result<bool, Error> {
         let Some((name, mut group)) = self.groups.next() else { return Ok(false) };
         if group.position < view.compacted() {
@@ -114,7 +113,7 @@ impl Hub {
         Ok(!self.groups.is_empty())
     }
 
-    /// Reads on for a group: the revision it has come to.
+    /// Buffers the next events for a group's members, and returns the group's new position.
     fn read(&mut self, name: u32, group: &mut Group, view: &View) -> Result<i64, Error> {
         let limit = self.groups.first_from(group.position).unwrap_or(i64::MAX);
         let most = self.meter.share(GATHERED_LEAST, GATHERED);
@@ -164,7 +163,7 @@ impl Hub {
         Ok(reached.unwrap_or_else(|| limit.min(view.revision() + 1)))
     }
 
-    /// Puts a group where it has come to.
+    /// Reinserts a group at its new position, or marks its members as synced if it has caught up.
     fn settle(&mut self, name: u32, mut group: Group, view: &View) {
         if group.position > view.revision().max(self.revision) {
             self.flush(name, &mut group, view.revision());
@@ -179,7 +178,7 @@ impl Hub {
         let Some(other) = self.groups.by_position.get(&group.position).copied() else {
             return self.groups.put(name, group);
         };
-        // They have met: the smaller one goes into the larger.
+        // Two groups are at the same position. Merge the smaller into the larger.
         let met = self.groups.remove(other).expect("a group of a position");
         let ((name, mut large), mut small) = if group.members.len() < met.members.len() {
             ((other, met), group)
@@ -198,13 +197,12 @@ impl Hub {
         self.groups.put(name, large);
     }
 
-    /// Sends what was found for the members of a group. Where there is no room a member leaves it, to
-    /// read the same again later.
+    /// Sends the buffered events. A member whose queue is full is parked, and rereads them later.
     fn flush(&mut self, name: u32, group: &mut Group, revision: i64) {
         (group.bytes, group.revisions) = (0, 0);
         let mut last: Option<Events> = None;
         for slot in std::mem::take(&mut group.touched) {
-            // Its place may have been taken by another since, of this group or not.
+            // The watcher may have been canceled, and its slot reused.
             let Some(watcher) = self.watchers[slot as usize].as_mut() else { continue };
             if watcher.state != State::Group(name) {
                 continue;
@@ -230,7 +228,7 @@ impl Hub {
         }
     }
 
-    /// Cancels the members of a group whose revision has been compacted, once their clients read.
+    /// Cancels a group whose position was compacted. Members with a full queue are parked first.
     fn end_compacted(&mut self, group: &mut Group, compacted: i64) {
         for slot in group.members.drain() {
             let watcher = self.watcher(slot);

@@ -12,14 +12,14 @@ use crate::server::node::Node;
 use crate::server::state::Interest;
 use crate::store::{self, View};
 
-/// etcd's `--watch-progress-notify-interval`, and the shortest there is.
+/// The default of `--watch-progress-notify-interval`.
 pub const NOTIFY_INTERVAL: Duration = Duration::from_secs(600);
 const NOTIFY_LEAST: Duration = Duration::from_millis(100);
 
-/// What a message may be larger than a request at most: as etcd.
+/// How much a gRPC message may exceed `--max-request-bytes`. The value is etcd's.
 const OVERHEAD: usize = 512 << 10;
 
-/// The watchers of a runtime.
+/// Owns the watch hub of one runtime.
 #[derive(Debug)]
 pub struct Watching {
     hub: RefCell<Hub>,
@@ -29,7 +29,7 @@ pub struct Watching {
 }
 
 impl Watching {
-    /// `max_request_bytes` and `interval` are etcd's flags.
+    /// `interval` is the value of `--watch-progress-notify-interval`.
     pub(crate) fn new(
         node: &Node,
         interest: Interest,
@@ -43,13 +43,13 @@ impl Watching {
         Self { hub: RefCell::new(hub), interest, interval: interval.max(NOTIFY_LEAST), calls }
     }
 
-    /// The hub, for a moment. Whom it has to wake is woken when the moment is over.
+    /// Borrows the hub. Dropping the guard wakes the streams that have new responses.
     pub fn hub(&self) -> Held<'_> {
         Held { hub: self.hub.borrow_mut(), calls: &self.calls }
     }
 
     pub fn open(&self) -> StreamId {
-        // Before any view is taken for it: see [`Interest`].
+        // Subscribe before the stream takes its first view, so that no batch is missed.
         self.interest.set(true);
         self.hub().open()
     }
@@ -66,27 +66,20 @@ impl Watching {
         self.hub.borrow().counts()
     }
 
-    /// How long a stream waits before it notifies its watchers of progress: up to a tenth more than
-    /// the flag says, so that not all do so at once.
+    /// Returns a stream's progress notification interval, with up to 10% of jitter added.
     pub fn interval(&self) -> Duration {
         self.interval + self.interval.mul_f64(fastrand::f64() / 10.0)
     }
 
-    /// Tells the watchers what a batch has changed.
-    ///
-    /// # Errors
-    /// The store cannot be read.
+    /// Sends the events up to `view` to the synced watchers. Fails if the store cannot be read.
     pub fn feed(&self, view: &View) -> Result<(), store::Error> {
         self.hub().feed(view)
     }
 
-    /// Leads those that are behind through history, a step at a time; others have their turn between.
-    ///
-    /// # Errors
-    /// The store cannot be read.
+    /// Runs catch-up steps, and yields between them. Returns only if the store cannot be read.
     pub async fn catch_up(&self, node: &Node) -> Result<(), store::Error> {
         loop {
-            // A fresh view a step: history that nobody reads any more is given back.
+            // Each step takes a new view, so that old database pages are not pinned.
             if !self.hub().catch_up(&node.view())? {
                 self.wait_behind().await;
             }
@@ -107,7 +100,7 @@ impl Watching {
     }
 }
 
-/// A hub that is being used.
+/// A borrowed hub. Dropping it wakes streams and updates the watch metrics.
 #[derive(Debug)]
 pub struct Held<'w> {
     hub: RefMut<'w, Hub>,

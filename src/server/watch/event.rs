@@ -2,8 +2,8 @@
 //!
 //! ```text
 //!  WatchResponse   header 0a .. | watch_id 10 .. | fragment 38 01 | events 5a .. 5a .. 5a ..
-//!                  `-- a few bytes, for each watcher anew --'       `- Event::body, shared -'
-//!  an event        5a len ( 08 01 if a deletion | 12 len KeyValue | 1a len KeyValue before )
+//!                 `-- encoded for each watcher -------------'       `- Event::body, shared -'
+//! an event        5a len ( 08 01 if a deletion | 12 len KeyValue | 1a len previous KeyValue )
 //! ```
 //! A put's `KeyValue` is the stored row. A delete's holds only the key and the revision.
 
@@ -16,12 +16,12 @@ use crate::mvcc::{KeyValue, OutOfRange};
 use crate::pb::write;
 use crate::store::{Change, Error, View};
 
-/// Bytes that are kept for clients that have not read them, when each gets its least share.
+/// The memory budget for unsent responses. Once it is used up, each queue gets only its minimum.
 const ALL: usize = 32 << 20;
-/// Of what is left, one may have this part.
+/// One queue may use the free budget divided by this number.
 const SHARE: usize = 8;
 
-/// Bytes of everything that waits to be sent, events that are shared counted once.
+/// Tracks the memory that unsent responses use. A shared event is counted once.
 #[derive(Debug, Clone)]
 pub(super) struct Meter {
     bytes: Rc<Cell<usize>>,
@@ -35,7 +35,6 @@ impl Default for Meter {
 }
 
 impl Meter {
-    /// Counts as the default one does, and shares out so many bytes.
     #[cfg(test)]
     pub(super) fn of(all: usize) -> Self {
         Self { all, ..Self::default() }
@@ -45,7 +44,7 @@ impl Meter {
         self.bytes.get()
     }
 
-    /// What one may have of the rest: between `least` and `most`.
+    /// Returns one queue's share of the free budget, clamped to `min..=max`.
     pub(super) fn share(&self, least: usize, most: usize) -> usize {
         (self.all.saturating_sub(self.bytes()) / SHARE).clamp(least, most)
     }
@@ -59,11 +58,11 @@ impl Meter {
     }
 }
 
-/// A key that was set or deleted.
+/// A put or a deletion of one key.
 #[derive(Debug)]
 pub(super) struct Event {
     pub(super) main: i64,
-    /// The key was not alive before.
+    /// The put created the key, so there is no previous value.
     created: bool,
     key: Box<[u8]>,
     plain: Bytes,
@@ -71,11 +70,11 @@ pub(super) struct Event {
     meter: Meter,
 }
 
-/// Field `events` of a `WatchResponse`.
+/// The field number of `WatchResponse.events`.
 const EVENTS: u32 = 11;
 
 impl Event {
-    /// `record` is the row of `change`, decoded.
+    /// Encodes the event for `change`. `record` is its decoded row.
     pub(super) fn new(change: &Change<'_>, record: &KeyValue<'_>, meter: &Meter) -> Rc<Self> {
         let main = change.revision.main;
         let mut name = Vec::new();
@@ -102,8 +101,7 @@ impl Event {
         })
     }
 
-    /// Looks up what the key was before, for those who want to know. A view that has forgotten it
-    /// has nothing to show, which is no error.
+    /// Encodes the variant with `prev_kv`. The previous value is omitted if it was compacted.
     pub(super) fn look_back(&self, view: &View) -> Result<(), Error> {
         if self.created || self.main < 2 || self.with_previous.get().is_some() {
             return Ok(());
@@ -127,7 +125,7 @@ impl Event {
         Ok(())
     }
 
-    /// Field `events` of a response, tag and all.
+    /// Returns the encoded `events` field, including its tag and length.
     pub(super) fn body(&self, previous: bool) -> &Bytes {
         if previous { self.with_previous.get().unwrap_or(&self.plain) } else { &self.plain }
     }
@@ -146,7 +144,7 @@ fn field(content: &[u8]) -> Bytes {
     out.into()
 }
 
-/// What is behind the tag and the length, both of which `field` wrote.
+/// Returns the content of a field that [`field`] encoded.
 fn field_content(field: &[u8]) -> &[u8] {
     let length = field[1..].iter().position(|byte| *byte < 0x80).map_or(0, |at| at + 1);
     &field[1 + length..]
@@ -167,7 +165,7 @@ impl Events {
         }
     }
 
-    /// Whether it is the same list, not one that is equal.
+    /// Returns whether both lists are the same allocation.
     pub(super) fn is(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::One(a), Self::One(b)) => Rc::ptr_eq(a, b),

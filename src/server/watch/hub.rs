@@ -4,9 +4,9 @@
 //!            create                       behind the newest revision
 //!              |--------------------------------.
 //!              v                                v
-//!   synced: told by `feed`            groups: told by `catch_up`, from history
+//!  synced: served by `feed`          groups: served by `catch_up`, from history
 //!              |        ^                  |          ^
-//!    outlet full        `-- caught up -----|          | outlet drained
+//!    queue full        `-- caught up -----|          | queue drained
 //!              `------> parked: waits at a revision --'
 //! ```
 //! A watcher that falls behind stores only the revision to resume from. It receives every event
@@ -27,32 +27,32 @@ use crate::pb::errors;
 use crate::pb::etcdserverpb::WatchCreateRequest;
 use crate::store::{Change, Error, View};
 
-/// A stream of a hub.
+/// Identifies a watch stream within its hub.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct StreamId(u32);
 
-/// How many there are.
+/// The statistics of a hub.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Counts {
     pub streams: usize,
     pub watchers: usize,
-    /// Watchers that are behind, or wait for their client to read.
+    /// Watchers that are catching up or parked.
     pub slow: usize,
-    /// Events put into outlets, ever.
+    /// The total number of events that were queued.
     pub events: u64,
-    /// Those of them that are there still.
+    /// The number of events that are still queued.
     pub pending: u64,
-    /// Bytes held for clients that have not read them yet.
+    /// The memory that unsent responses use.
     pub bytes: usize,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum State {
     Synced,
-    /// In the group of this name.
+    /// Catching up in the group with this ID.
     Group(u32),
     Parked,
-    /// Canceled by a compaction; its id is known until the client cancels it too.
+    /// Canceled by a compaction. The watch ID stays in use until the client cancels it too.
     Ended,
 }
 
@@ -61,29 +61,30 @@ pub(super) struct Watcher {
     pub(super) stream: u32,
     pub(super) id: i64,
     pub(super) keys: Keys,
-    /// As asked for; 0 is from now on.
+    /// The requested start revision, or 0 to start after the current revision.
     start: i64,
-    /// It is not told of revisions below: it has been, or did not ask. Of a member of a group the
-    /// group's position stands for it.
+    /// The first revision still to be delivered. In a group, the group's position applies instead.
     pub(super) from: i64,
     pub(super) state: State,
-    /// In its matcher.
+    /// The index that the watcher's [`Matcher`] assigned to it.
     pub(super) place: u32,
     no_puts: bool,
     no_deletions: bool,
     pub(super) previous: bool,
     fragments: bool,
     notify: bool,
-    /// Told of an event since the last notification was due.
+    /// Whether an event was sent since the last progress notification was due.
     told: bool,
-    /// What its group has found for it so far.
+    /// The events that catch-up has read but not yet queued.
     pub(super) gathered: Vec<Rc<Event>>,
     pub(super) revisions: u32,
 }
 
 impl Watcher {
-    /// Whether it has been told of everything up to a revision, that of its start included. One that
-    /// was made ahead of what the hub has been fed is not there yet.
+    /// Returns whether a progress notification at `revision` would be accurate for this watcher.
+    ///
+    /// That is not so if the watcher starts later, or was created from a view that the hub has not
+    /// been fed yet.
     fn is_at(&self, revision: i64) -> bool {
         self.state == State::Synced && self.start <= revision && self.from <= revision + 1
     }
@@ -96,23 +97,23 @@ impl Watcher {
 #[derive(Debug, Default)]
 pub(super) struct Stream {
     pub(super) outlet: Outlet,
-    /// Slots of its watchers, by id.
+    /// Maps each watch ID to the watcher's slot.
     ids: HashMap<i64, u32>,
     next_id: i64,
     pub(super) parked: BTreeSet<u32>,
     woken: bool,
-    /// Progress asked for before all events up to this revision were here: how many times.
+    /// The number of progress requests that wait until the hub reaches `progress_revision`.
     asked: u32,
     asked_at: i64,
 }
 
-/// All watchers of a runtime. It has no lock, no clock and no thread.
+/// All watchers of one runtime. The hub has no lock, clock or thread.
 #[derive(Debug)]
 pub struct Hub {
     ids: Ids,
-    /// A message of so many bytes is cut into pieces, if its watcher takes them.
+    /// The size from which a response is fragmented, if its watcher allows fragments.
     limit: usize,
-    /// All synced watchers have been told of it.
+    /// The revision up to which events were delivered to the synced watchers.
     pub(super) revision: i64,
     pub(super) watchers: Vec<Option<Watcher>>,
     free: Vec<u32>,
@@ -120,9 +121,9 @@ pub struct Hub {
     free_streams: Vec<u32>,
     synced: Matcher,
     pub(super) groups: Groups,
-    /// Streams to be woken.
+    /// The streams that have new responses.
     to_wake: Vec<u32>,
-    /// Streams that asked for progress ahead of what was here.
+    /// The streams with deferred progress requests.
     asking: Vec<u32>,
     pub(super) meter: Meter,
     pub(super) counts: Counts,
@@ -130,7 +131,8 @@ pub struct Hub {
 }
 
 impl Hub {
-    /// `limit` is etcd's `--max-request-bytes` and half a mebibyte; `view` what is visible now.
+    /// Creates a hub at the revision of `view`. Responses of `limit` bytes or more may be
+    /// fragmented.
     pub fn new(ids: Ids, limit: usize, view: &View) -> Self {
         Self {
             ids,
@@ -169,7 +171,7 @@ impl Hub {
         })
     }
 
-    /// Ends a stream and all its watchers.
+    /// Closes a stream and removes its watchers.
     pub fn close(&mut self, stream: StreamId) {
         let Some(open) = self.streams[stream.0 as usize].as_mut() else { return };
         let slots: Vec<u32> = open.ids.values().copied().collect();
@@ -183,11 +185,10 @@ impl Hub {
         self.counts.streams -= 1;
     }
 
-    /// Answers a request for a watcher. `view` is what is visible now, which may be newer than what
-    /// the hub has been fed.
+    /// Handles a create request. `view` is the current view, which may be ahead of the hub.
     pub fn create(&mut self, stream: StreamId, request: &WatchCreateRequest, view: &View) {
         if self.counts.watchers == 0 {
-            // There was nobody to tell: it need not have been fed.
+            // A hub without watchers may not have been fed.
             self.revision = self.revision.max(view.revision());
         }
         let current = self.revision.max(view.revision());
@@ -195,7 +196,7 @@ impl Hub {
             Ok(slot) => {
                 let watcher = self.watcher(slot);
                 let (id, keys, from) = (watcher.id, watcher.keys.clone(), watcher.from);
-                // The answer comes before anything it is told.
+                // The confirmation must precede the watcher's first event.
                 self.answer(stream.0, id, current, Says::Created);
                 if from > current {
                     let place = self.synced.insert(&keys, slot);
@@ -213,13 +214,13 @@ impl Hub {
         }
     }
 
-    /// Answers a request for a watcher that its caller may not have.
+    /// Rejects a create request, for example because the caller lacks permission.
     pub fn refuse(&mut self, stream: StreamId, reason: String, view: &View) {
         let current = self.revision.max(view.revision());
         self.answer(stream.0, NO_WATCHER, current, Says::Refused(reason.into()));
     }
 
-    /// A slot for a watcher that may be, in no list yet.
+    /// Validates a request and allocates the watcher's slot. The caller adds it to a matcher.
     fn add(
         &mut self,
         stream: u32,
@@ -229,7 +230,7 @@ impl Hub {
         if request.start_revision < 0 {
             return Err(errors::COMPACTED);
         }
-        // As etcd: no key is the first one there can be.
+        // As in etcd, an empty key means the smallest possible key.
         let start: &[u8] = if request.key.is_empty() { b"\0" } else { &request.key };
         let end = match &*request.range_end {
             [] => End::One,
@@ -284,7 +285,7 @@ impl Hub {
         Ok(slot)
     }
 
-    /// Answers a request to cancel a watcher: silence, if there is none of this id.
+    /// Handles a cancel request. An unknown ID gets no response.
     pub fn cancel(&mut self, stream: StreamId, id: i64, view: &View) {
         let Some(slot) = self.stream(stream.0).ids.get(&id).copied() else { return };
         self.forget(slot);
@@ -292,8 +293,10 @@ impl Hub {
         self.answer(stream.0, id, current, Says::Canceled);
     }
 
-    /// Answers a request for progress, once the hub has been fed all that is visible now: silence, if
-    /// a watcher of the stream is behind, or waits for a revision to come, or there is none.
+    /// Handles a progress request. The response is deferred until the hub has been fed `view`.
+    ///
+    /// There is no response if the stream has no watchers, if one of them is behind or starts in
+    /// the future, or if the queue is full.
     pub fn progress(&mut self, stream: StreamId, view: &View) {
         let (revision, asked_at) = (self.revision, view.revision());
         let open = self.stream_mut(stream.0);
@@ -322,8 +325,8 @@ impl Hub {
         self.answer(stream, NO_WATCHER, revision, Says::Progress);
     }
 
-    /// Tells the watchers of a stream that want to know how far they are, and were told of nothing
-    /// since this was last called.
+    /// Sends a progress notification to each subscribed watcher that had no event since the last
+    /// call.
     pub fn notify(&mut self, stream: StreamId) {
         let slots: Vec<u32> = self.stream(stream.0).ids.values().copied().collect();
         let revision = self.revision;
@@ -340,11 +343,13 @@ impl Hub {
         }
     }
 
-    /// Tells all synced watchers what has changed since it was last called. While there are watchers
-    /// it is to be called with the view of every batch that changes keys, or of every few.
+    /// Sends the events since the last call to the synced watchers.
+    ///
+    /// While there are watchers, call this after batches that change keys. One call may cover
+    /// several batches.
     ///
     /// # Errors
-    /// The store cannot be read. Some may have been told and others not: the streams are to end.
+    /// Fails if the store cannot be read. Delivery may then be partial, so all streams must end.
     pub fn feed(&mut self, view: &View) -> Result<(), Error> {
         if view.revision() > self.revision {
             if self.synced.len() > 0 {
@@ -358,7 +363,7 @@ impl Hub {
     }
 
     fn tell(&mut self, view: &View) -> Result<(), Error> {
-        // Of one revision: who is told what, in order of rows.
+        // The matches of the current revision, in row order.
         let mut found: Vec<(u32, Rc<Event>)> = Vec::new();
         let (mut watching, mut main, mut rows) = (Vec::new(), 0, 0);
         view.changes(self.revision + 1, |change| {
@@ -388,10 +393,10 @@ impl Hub {
         Ok(())
     }
 
-    /// Puts the events of one revision into the outlets. Where there is no room the watcher waits.
+    /// Queues the events of one revision. A watcher whose queue is full is parked.
     fn deliver(&mut self, main: i64, rows: usize, found: &mut Vec<(u32, Rc<Event>)>) {
         if rows > 1 {
-            // By watcher; the order of its events stays.
+            // The sort is stable, so each watcher's events stay in order.
             found.sort_by_key(|(slot, _)| *slot);
         }
         let mut full: Vec<u32> = Vec::new();
@@ -401,7 +406,7 @@ impl Hub {
             let events = match same {
                 [(_, event)] => Events::One(Rc::clone(event)),
                 _ => {
-                    // Watchers of the same rows share a list.
+                    // Watchers that matched the same rows share one list.
                     let shared = last.as_ref().filter(|last| {
                         let list = same.iter().map(|(_, event)| event);
                         list.len() == last.as_slice().len()
@@ -425,7 +430,7 @@ impl Hub {
         }
     }
 
-    /// Puts events into the outlet of a watcher, if it has room.
+    /// Queues events for a watcher. Returns `false` if its stream's queue is full.
     pub(super) fn send(&mut self, slot: u32, revision: i64, events: Events) -> bool {
         let Some(watcher) = self.watchers[slot as usize].as_mut() else { return true };
         let at = watcher.stream;
@@ -447,7 +452,7 @@ impl Hub {
         true
     }
 
-    /// Puts an answer into the outlet of a stream.
+    /// Queues a response without events, even if the queue is full.
     pub(super) fn answer(&mut self, stream: u32, watch_id: i64, revision: i64, says: Says) {
         let response = Response { ids: self.ids, watch_id, revision, says };
         let Some(open) = self.streams[stream as usize].as_mut() else { return };
@@ -472,7 +477,7 @@ impl Hub {
         }
     }
 
-    /// Wakes those who carry answers and events away, each once for all that it has.
+    /// Wakes each stream that has new responses.
     pub fn wake(&mut self) {
         for at in self.to_wake.drain(..) {
             if let Some(stream) = self.streams[at as usize].as_mut() {
@@ -484,7 +489,7 @@ impl Hub {
         }
     }
 
-    /// What a stream is to send next. If nothing, `waker` is woken when there is something.
+    /// Returns a stream's next response. If there is none, `waker` is woken when one arrives.
     pub fn next(&mut self, stream: StreamId, waker: &Waker) -> Option<Response> {
         let (limit, at) = (self.limit, stream.0);
         let open = self.streams[at as usize].as_mut().expect("a stream that is open");
@@ -502,17 +507,17 @@ impl Hub {
         response
     }
 
-    /// Whether a stream is to go on reading requests: not while many answers wait to be sent.
+    /// Returns whether a stream may read more requests. It may not while many replies are queued.
     pub fn takes_requests(&self, stream: StreamId) -> bool {
         self.stream(stream.0).outlet.takes_requests()
     }
 
-    /// Whether [`Hub::catch_up`] has something to do.
+    /// Returns whether [`Hub::catch_up`] has work to do.
     pub fn is_behind(&self) -> bool {
         !self.groups.is_empty()
     }
 
-    /// Wakes `waker` when it has.
+    /// Registers `waker` to be woken when there is catch-up work.
     pub fn wait_behind(&mut self, waker: &Waker) {
         self.catcher = Some(waker.clone());
     }
@@ -523,7 +528,7 @@ impl Hub {
         }
     }
 
-    /// Lets a watcher, which is in no list, wait until its client reads.
+    /// Parks a watcher until its stream's queue drains. The watcher must not be in a matcher.
     pub(super) fn park(&mut self, slot: u32, from: i64) {
         let watcher = self.watcher_mut(slot);
         (watcher.state, watcher.from) = (State::Parked, from);
@@ -533,7 +538,7 @@ impl Hub {
         self.stream_mut(stream).parked.insert(slot);
     }
 
-    /// Puts a watcher, which is in no list, into the group that reads from its revision.
+    /// Adds a watcher to the catch-up group for its revision. It must not be in a matcher.
     fn join_group(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
         let (from, keys) = (watcher.from, watcher.keys.clone());
@@ -543,7 +548,7 @@ impl Hub {
         (watcher.state, watcher.place) = (State::Group(name), place);
     }
 
-    /// Puts a watcher, which is in no list, among those that are told as things happen.
+    /// Adds a watcher that has caught up to the synced set. It must not be in a matcher.
     pub(super) fn join_synced(&mut self, slot: u32, from: i64) {
         let keys = self.watcher(slot).keys.clone();
         let place = self.synced.insert(&keys, slot);
@@ -561,7 +566,7 @@ impl Hub {
         }
     }
 
-    /// Takes a watcher out of every list.
+    /// Removes a watcher and frees its slot.
     fn forget(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
         let (stream, id, keys, place) =
@@ -609,7 +614,7 @@ impl Hub {
     }
 }
 
-/// The record of a row.
+/// Decodes the `KeyValue` of a change.
 pub(super) fn decode<'c>(change: &Change<'c>) -> Result<KeyValue<'c>, Error> {
     KeyValue::decode(change.record)
         .map_err(|source| Error::Row { row: change.revision, reason: source.to_string() })

@@ -1,22 +1,23 @@
 //! An interval tree that finds the key ranges containing a key.
 //!
 //! ```text
-//!              [c, k)  far k
+//!             [c, k)  max_end open
 //!             /             \
-//!     [a, d)  far m          [f, ..)  far: open
+//!    [a, d)  max_end m      [f, ..)  max_end open
 //!        \
-//!     [b, m)  far m              in order of start, then end; `far` is the furthest end below
+//!    [b, m)  max_end m
 //! ```
-//! The tree is a treap with random priorities, so no insertion order makes it deep. Watchers of the
+//! Nodes are ordered by start, then by end. `max_end` is the largest end in a node's subtree. The
+//! tree is a treap with random priorities, so no insertion order makes it deep. Watchers of the
 //! same range share a node.
 
 use std::cmp::Ordering;
 use std::rc::Rc;
 
-/// Where a range ends: before a key, or (none) with the last one.
+/// The exclusive end of a range, or `None` if the range is unbounded.
 pub(super) type Before = Option<Rc<[u8]>>;
 
-/// Place in the arena.
+/// An index into `Intervals::nodes`.
 type At = u32;
 const NONE: At = At::MAX;
 
@@ -31,7 +32,7 @@ struct Node {
     right: At,
 }
 
-/// A set of watchers, each of a range.
+/// A set of watchers, indexed by their key ranges.
 #[derive(Debug)]
 pub(super) struct Intervals {
     nodes: Vec<Node>,
@@ -46,7 +47,7 @@ impl Default for Intervals {
     }
 }
 
-/// An open end is behind all others.
+/// Compares two ends. An unbounded end is the greatest.
 fn by_end(a: &Before, b: &Before) -> Ordering {
     match (a, b) {
         (None, None) => Ordering::Equal,
@@ -57,7 +58,7 @@ fn by_end(a: &Before, b: &Before) -> Ordering {
 }
 
 impl Intervals {
-    /// Adds a watcher; its place among those of the same range.
+    /// Adds a watcher, and returns its index among the watchers of the same range.
     pub(super) fn insert(&mut self, start: &Rc<[u8]>, end: &Before, member: u32) -> u32 {
         if let Some(at) = self.find(start, end) {
             let members = &mut self.node_mut(at).members;
@@ -87,7 +88,7 @@ impl Intervals {
         0
     }
 
-    /// Takes out the watcher at a place of a range; the one that has this place now, if another moved.
+    /// Removes the watcher at `index`. Returns the watcher that moved to that index, if any.
     pub(super) fn remove(&mut self, start: &Rc<[u8]>, end: &Before, place: u32) -> Option<u32> {
         let at = self.find(start, end)?;
         let members = &mut self.node_mut(at).members;
@@ -103,12 +104,12 @@ impl Intervals {
         moved
     }
 
-    /// Shows the watchers whose range holds `key`.
+    /// Calls `visit` for each watcher whose range contains `key`.
     pub(super) fn holding(&self, key: &[u8], visit: &mut impl FnMut(u32)) {
         self.holding_below(self.root, key, visit);
     }
 
-    /// Takes all watchers out.
+    /// Removes all watchers, and calls `visit` for each.
     pub(super) fn drain(&mut self, mut visit: impl FnMut(u32)) {
         for node in self.nodes.drain(..) {
             node.members.into_iter().for_each(&mut visit);
@@ -119,7 +120,7 @@ impl Intervals {
 
     fn holding_below(&self, at: At, key: &[u8], visit: &mut impl FnMut(u32)) {
         let mut at = at;
-        // Down the right by a loop, down the left by a call: as deep as the treap, which is shallow.
+        // The recursion is bounded by the treap's depth, which is logarithmic.
         while let Some(node) = self.nodes.get(at as usize) {
             if node.far.as_ref().is_some_and(|far| **far <= *key) {
                 return;
@@ -160,7 +161,7 @@ impl Intervals {
         None
     }
 
-    /// Sets `far` by the node's own end and its children's.
+    /// Recomputes a node's `max_end` from its own end and its children.
     fn measure(&mut self, at: At) {
         let node = self.node(at);
         let mut far = &node.end;
@@ -173,7 +174,7 @@ impl Intervals {
         self.node_mut(at).far = far;
     }
 
-    /// The root of the tree below `at` with `new` in it.
+    /// Inserts `new` into the subtree `at`, and returns the subtree's new root.
     fn hang(&mut self, at: At, new: At) -> At {
         if at == NONE {
             return new;
@@ -197,7 +198,7 @@ impl Intervals {
         at
     }
 
-    /// The tree below `at` in two: what is before the range of `by`, and what is behind.
+    /// Splits the subtree `at` into the nodes that sort before `by` and those that sort after it.
     fn split(&mut self, at: At, by: At) -> (At, At) {
         if at == NONE {
             return (NONE, NONE);
@@ -216,7 +217,7 @@ impl Intervals {
         }
     }
 
-    /// The root of the tree below `at` without the node `gone`, which is in it.
+    /// Removes `target` from the subtree `at`, which must contain it. Returns the new root.
     fn unhang(&mut self, at: At, gone: At) -> At {
         if at == gone {
             let (left, right) = (self.node(at).left, self.node(at).right);
@@ -234,7 +235,7 @@ impl Intervals {
         at
     }
 
-    /// Two trees as one; all of the first is before all of the second.
+    /// Joins two subtrees. Every node in `left` must sort before every node in `right`.
     fn join(&mut self, left: At, right: At) -> At {
         if left == NONE || right == NONE {
             return if left == NONE { right } else { left };
@@ -266,13 +267,12 @@ mod tests {
     }
 
     proptest! {
-        /// Inserted, removed and asked as a plain list.
         #[test]
         fn the_tree_holds_what_a_list_holds(
             steps in prop::collection::vec((0u8..4, 0u8..12, 0u8..13), 1..200),
         ) {
             let mut tree = Intervals::default();
-            // By watcher: range and place.
+            // The model maps each watcher to its range and index.
             let mut list: BTreeMap<u32, (Rc<[u8]>, Before, u32)> = BTreeMap::new();
             for (name, (what, a, b)) in steps.into_iter().enumerate() {
                 let name = name as u32;
@@ -326,7 +326,7 @@ mod tests {
             }
             most
         };
-        // 20,000 by chance stand about 35 deep; twice that is beyond any chance.
+        // A random treap of 20,000 nodes is about 35 deep, so 80 is practically impossible.
         assert!(depth(&tree) < 80);
         let mut found = Vec::new();
         tree.holding(&key(777), &mut |n| found.push(n));

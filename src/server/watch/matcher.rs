@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::interval::{Before, Intervals};
 
-/// The keys of a watcher.
+/// The key or range that a watcher watches.
 #[derive(Debug, Clone)]
 pub(super) struct Keys {
     pub(super) start: Rc<[u8]>,
@@ -14,12 +14,12 @@ pub(super) struct Keys {
 
 #[derive(Debug, Clone)]
 pub(super) enum End {
-    /// The key `start` alone.
+    /// Only the key `start`.
     One,
     To(Before),
 }
 
-/// A set of watchers, by what they watch.
+/// A set of watchers, indexed by their keys.
 #[derive(Debug, Default)]
 pub(super) struct Matcher {
     single: HashMap<Rc<[u8]>, Vec<u32>>,
@@ -32,7 +32,7 @@ impl Matcher {
         self.length
     }
 
-    /// Adds a watcher: its place, which it has to keep.
+    /// Adds a watcher, and returns the index that [`Matcher::remove`] needs.
     pub(super) fn insert(&mut self, keys: &Keys, watcher: u32) -> u32 {
         self.length += 1;
         match &keys.end {
@@ -45,7 +45,7 @@ impl Matcher {
         }
     }
 
-    /// Takes out the watcher at a place. Another may have moved there: that one.
+    /// Removes the watcher at `index`. Returns the watcher that moved to that index, if any.
     pub(super) fn remove(&mut self, keys: &Keys, place: u32) -> Option<u32> {
         self.length -= 1;
         let end = match &keys.end {
@@ -63,7 +63,7 @@ impl Matcher {
         self.ranges.remove(&keys.start, end, place)
     }
 
-    /// Appends those who watch `key`.
+    /// Appends the watchers of `key` to `found`.
     pub(super) fn watching(&self, key: &[u8], found: &mut Vec<u32>) {
         if let Some(members) = self.single.get(key) {
             found.extend_from_slice(members);
@@ -71,7 +71,7 @@ impl Matcher {
         self.ranges.holding(key, &mut |watcher| found.push(watcher));
     }
 
-    /// Takes all watchers out.
+    /// Removes and returns all watchers.
     pub(super) fn drain(&mut self) -> Vec<u32> {
         let mut all = Vec::with_capacity(self.length);
         self.single.drain().for_each(|(_, members)| all.extend(members));

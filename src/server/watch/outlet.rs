@@ -10,16 +10,15 @@ use std::task::Waker;
 use super::event::{Events, Meter};
 use super::response::{Response, Says};
 
-/// An outlet may always hold so much, and never more than so much.
+/// The bounds on one queue's share of the budget.
 const LEAST: usize = 16 << 10;
 const MOST: usize = 8 << 20;
-/// Answers that may wait before requests do.
+/// The number of queued replies at which a stream stops reading requests.
 const ANSWERS: usize = 128;
 
-/// What one entry of the queue costs.
 const ENTRY: usize = size_of::<Response>();
 
-/// How many bytes one outlet may hold now.
+/// Returns how many bytes one queue may hold now.
 fn allowance(meter: &Meter) -> usize {
     meter.share(LEAST, MOST)
 }
@@ -27,19 +26,19 @@ fn allowance(meter: &Meter) -> usize {
 #[derive(Debug, Default)]
 pub(super) struct Outlet {
     queue: VecDeque<Response>,
-    /// Of the queue: its entries, and each list of events in it once.
+    /// The size of the entries and their events. Adjacent entries that share a list count it once.
     held: usize,
     answers: usize,
     pub(super) waker: Option<Waker>,
 }
 
 impl Outlet {
-    /// Whether events may be pushed.
+    /// Returns whether the queue accepts events.
     pub(super) fn has_room(&self, meter: &Meter) -> bool {
         self.held < allowance(meter)
     }
 
-    /// Whether watchers that fell behind may come back: not before half has been read.
+    /// Returns whether parked watchers may resume. Waiting for half the allowance avoids thrashing.
     pub(super) fn is_drained(&self, meter: &Meter) -> bool {
         self.held < allowance(meter) / 2
     }
@@ -62,7 +61,7 @@ impl Outlet {
         self.queue.push_back(response);
     }
 
-    /// What is to be sent next; `limit` is the size from which on a message is cut into pieces.
+    /// Returns the next response, or its next fragment if it has `limit` bytes or more.
     pub(super) fn next(&mut self, limit: usize, meter: &Meter) -> Option<Response> {
         let first = self.queue.front_mut()?;
         if let Some(piece) = first.cut(limit) {
@@ -82,7 +81,7 @@ impl Outlet {
                 0
             }
         };
-        // Two watchers of one list may want it with and without what was before: near enough.
+        // A shared list has a different size with and without `prev_kv`, so the count can drift.
         self.held = if self.queue.is_empty() { 0 } else { self.held.saturating_sub(ENTRY + gone) };
         if self.queue.is_empty() && self.queue.capacity() > 1024 {
             self.queue = VecDeque::new();
@@ -90,7 +89,7 @@ impl Outlet {
         Some(whole)
     }
 
-    /// Gives back what it holds: so many events.
+    /// Empties the queue, and returns the number of events that it held.
     pub(super) fn clear(&mut self, meter: &Meter) -> u64 {
         meter.take(self.queue.len() * ENTRY);
         (self.held, self.answers) = (0, 0);

@@ -7,10 +7,10 @@ use bytes::BytesMut;
 use super::event::Events;
 use crate::pb::write;
 
-/// As etcd: the watch id of answers that are of no watcher, or of all of a stream.
+/// The watch ID of a rejected create request, or of a progress response for a whole stream.
 pub const NO_WATCHER: i64 = -1;
 
-/// The part of a response header that never changes.
+/// The fields of a response header that never change.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Ids {
     pub cluster: u64,
@@ -23,7 +23,7 @@ pub struct Ids {
 pub struct Response {
     pub(super) ids: Ids,
     pub(super) watch_id: i64,
-    /// In the header.
+    /// The revision in the header.
     pub(super) revision: i64,
     pub(super) says: Says,
 }
@@ -33,22 +33,22 @@ pub(super) enum Says {
     Created,
     Refused(Cow<'static, str>),
     Canceled,
-    /// Canceled, because what it asks for has been compacted: up to this revision.
+    /// The watcher is canceled because history was compacted up to this revision.
     Compacted(i64),
     Progress,
     Events(Told),
 }
 
-/// Events of one watcher, some of a list.
+/// The events of one response.
 #[derive(Debug, Clone)]
 pub(super) struct Told {
     pub(super) events: Events,
     pub(super) previous: bool,
-    /// It may be sent in pieces.
+    /// Whether the watcher allows fragments.
     pub(super) fragments: bool,
-    /// Which of the list.
+    /// The start and end of the slice of `events` to send.
     pub(super) part: (u32, u32),
-    /// It is a piece, and not the last one.
+    /// Whether more fragments follow.
     pub(super) more: bool,
 }
 
@@ -65,12 +65,12 @@ impl Told {
 }
 
 impl Response {
-    /// How many events it holds.
+    /// Returns the number of events.
     pub(super) fn events(&self) -> u64 {
         if let Says::Events(told) = &self.says { (told.part.1 - told.part.0).into() } else { 0 }
     }
 
-    /// Bytes of everything but the events.
+    /// Returns the encoded size without the events.
     fn head_length(&self) -> usize {
         let header = self.header_length();
         let mut length = 1 + write::varint_length(header as u64) + header;
@@ -96,7 +96,7 @@ impl Response {
         set.map(|number| 1 + write::varint_length(number)).sum()
     }
 
-    /// Bytes of the encoded message.
+    /// Returns the size of the encoded message.
     pub fn encoded_len(&self) -> usize {
         let events = if let Says::Events(told) = &self.says { told.bytes() } else { 0 };
         self.head_length() + events
@@ -135,14 +135,15 @@ impl Response {
         }
     }
 
-    /// Cuts off what is to be sent first, if it is large and its watcher takes pieces: the rest is
-    /// left. As etcd: a message of `limit` bytes or more is cut before the event that would make it so
-    /// large, and holds one event at least.
+    /// Splits off the next fragment, if the response is large and its watcher allows fragments.
+    ///
+    /// As in etcd, a fragment ends before the event that would bring it to `limit` bytes, but it
+    /// has at least one event.
     pub(super) fn cut(&mut self, limit: usize) -> Option<Self> {
         let whole = self.encoded_len();
         let Says::Events(told) = &mut self.says else { return None };
         let (from, to) = told.part;
-        // A rest is measured as a piece is, the mark of a piece included.
+        // A remainder is measured with the two bytes of the `fragment` flag.
         let whole = if from == 0 { whole } else { whole + 2 };
         if !told.fragments || whole < limit || to - from < 2 {
             return None;

@@ -1,4 +1,4 @@
-//! The hub against a plain list of every event, and etcd's rules one by one.
+//! Tests the hub against etcd's watch rules, and against a model that lists every event.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -20,14 +20,14 @@ use crate::store::{self, KeyRange, Loaded, View};
 const LIMIT: usize = 4000;
 const IDS: Ids = Ids { cluster: 7, member: 8, term: 2 };
 
-/// An event as it should be: main revision, key, value if it was set.
+/// An expected event: its main revision, its key, and its value unless it is a deletion.
 type Told = (i64, Vec<u8>, Option<Vec<u8>>);
 
 struct World {
     loaded: Loaded,
     hub: Hub,
     events: Vec<Told>,
-    /// Published, and not fed yet.
+    /// The views that were published but not yet fed to the hub.
     views: Vec<Arc<View>>,
 }
 
@@ -46,7 +46,7 @@ impl World {
         self.loaded.writer.shared().view()
     }
 
-    /// One transaction; a value of none deletes. A key may stand in it once.
+    /// Runs one transaction. A value of `None` deletes the key. Each key may appear only once.
     fn txn(&mut self, changes: &[(&[u8], Option<&[u8]>)]) {
         let mut txn = self.loaded.writer.txn();
         let main = txn.revision() + 1;
@@ -91,7 +91,7 @@ impl World {
         self.settle();
     }
 
-    /// All that the memory holds goes to the file, and what is compacted leaves it.
+    /// Commits the buffered rows and finishes any compaction.
     fn settle(&mut self) {
         if let Some(job) = self.loaded.writer.freeze() {
             self.loaded.committer.commit(job).unwrap();
@@ -120,7 +120,7 @@ impl World {
         self.hub.progress(stream, &view);
     }
 
-    /// The next response of a stream.
+    /// Returns a stream's next response, after checking its encoding against prost.
     fn next(&mut self, stream: StreamId) -> Option<WatchResponse> {
         let response = self.hub.next(stream, Waker::noop())?;
         let mut bytes = BytesMut::new();
@@ -133,7 +133,7 @@ impl World {
         Some(decoded)
     }
 
-    /// All that there is to say, in short.
+    /// Runs catch-up and returns a summary of every queued response.
     fn said(&mut self, stream: StreamId) -> Vec<String> {
         let mut all = Vec::new();
         loop {
@@ -282,7 +282,7 @@ fn filters_previous_values_and_deletions() {
     world.said(stream);
     world.create(stream, &previous(1));
     assert_eq!(world.said(stream), ["5@6 created", "5@6 a=1:2 a=2:3<1 -a:4<2 a=3:5 a=4:6<3"]);
-    // What compaction has taken is not shown.
+    // A compacted previous value is omitted.
     world.compact(4);
     world.create(stream, &previous(4));
     assert_eq!(world.said(stream), ["6@6 created", "6@6 -a:4 a=3:5 a=4:6<3"]);
@@ -302,7 +302,7 @@ fn at_the_compacted_revision_a_watch_begins_and_below_it_ends() {
         world.said(stream),
         ["0@4 created", "1@4 created", "1@0 canceled compacted=4", "0@4 -a:4"]
     );
-    // As etcd: it is behind for good, so there is no progress, and its id is known.
+    // As in etcd, the canceled watcher blocks progress responses and keeps its ID.
     world.progress(stream);
     assert_eq!(world.said(stream), [""; 0]);
     world.create(stream, &WatchCreateRequest { watch_id: 1, ..watch(b"a", b"", 0) });
@@ -346,7 +346,7 @@ fn progress_is_never_ahead_of_what_was_fed() {
     world.said(stream);
     world.txn(&[(b"a", Some(b"1"))]);
     world.publish();
-    // Visible, but not yet told.
+    // The put is visible to readers, but the hub has not been fed.
     world.progress(stream);
     world.hub.notify(stream);
     assert_eq!(world.said(stream), ["0@1"]);
@@ -354,7 +354,7 @@ fn progress_is_never_ahead_of_what_was_fed() {
     world.hub.notify(stream);
     world.feed();
     assert_eq!(world.said(stream), ["1@2 created", "0@1", "0@2 a=1:2", "-1@2"]);
-    // Told of an event: the next notification is left out, the one after it is not.
+    // An event suppresses only the next notification.
     world.hub.notify(stream);
     assert_eq!(world.said(stream), [""; 0]);
     world.hub.notify(stream);
@@ -385,7 +385,7 @@ fn large_responses_are_cut_for_those_who_take_pieces() {
         [(0, false, 0), (1, false, 0), (0, true, 2), (0, true, 2), (0, false, 1), (1, false, 5)]
     );
     assert_eq!(pending, [10, 10, 8, 6, 5, 0]);
-    // A single event is never cut.
+    // A single event is never fragmented.
     world.put(b"f", &[b'x'; 9000]);
     let said = [world.next(stream).unwrap(), world.next(stream).unwrap()];
     assert!(said.iter().all(|response| !response.fragment && response.events.len() == 1));
@@ -428,7 +428,7 @@ fn watchers_that_nobody_reads_for_cost_a_bounded_number_of_bytes() {
     }
     assert!(most < 2 << 20, "{most} bytes");
     assert_eq!(world.hub.counts().slow, 100);
-    // One of them reads after all.
+    // One of the stalled clients resumes reading.
     let mut next = 2;
     while let Some(response) = world.next(streams[7]) {
         for event in &response.events {
@@ -486,14 +486,14 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// What a client knows of one of its watchers.
+/// The client's record of one watcher.
 #[derive(Debug)]
 struct Seen {
     request: WatchCreateRequest,
-    /// Its first revision.
+    /// The first revision that the watcher should receive.
     start: i64,
     told: Vec<Told>,
-    /// The last response was a piece.
+    /// Whether the last response was a fragment with more to follow.
     open: bool,
     canceled: bool,
     compacted: Option<i64>,
@@ -501,7 +501,7 @@ struct Seen {
 
 #[derive(Debug, Default)]
 struct Client {
-    /// Requests whose answer has not been read.
+    /// The create requests that are not yet confirmed, each with the revision when it was sent.
     asked: Vec<(WatchCreateRequest, i64)>,
     seen: BTreeMap<i64, Seen>,
 }
@@ -513,7 +513,7 @@ fn wanted(seen: &Seen, told: &Told) -> bool {
     *main >= seen.start && KeyRange::new(&request.key, &request.range_end).holds(key) && !filtered
 }
 
-/// What a client makes of a response, and whether it may be so.
+/// Checks a response against the model, and records it in `client`.
 fn read(client: &mut Client, response: &WatchResponse, all: &[Told], compacted: i64) {
     let (id, at) = (response.watch_id, revision(response));
     if response.created {
@@ -540,7 +540,8 @@ fn read(client: &mut Client, response: &WatchResponse, all: &[Told], compacted: 
     }
     let seen = client.seen.get_mut(&id).unwrap();
     if seen.compacted.is_some() && response.canceled && response.compact_revision == 0 {
-        // The client cancels what the server has canceled.
+        // This confirms the client's cancellation of a watcher that compaction had already
+        // canceled.
         return;
     }
     assert!(!seen.canceled);
@@ -589,11 +590,11 @@ fn pick<T: Copy>(list: &[T], number: u8) -> Option<T> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
 
-    /// Whatever happens, and however slowly it is read: each watcher is told of each of its events
-    /// once, in order, whole revisions at a time; progress is never ahead.
+    /// Each watcher receives its events once, in order and in whole revisions, however slowly its
+    /// client reads. Progress never passes an undelivered event.
     #[test]
     fn every_watcher_is_told_of_every_event_once(steps in prop::collection::vec(step(), 1..250)) {
-        // No room beyond the least that an outlet has.
+        // A budget of zero leaves each queue its minimum size.
         let mut world = World::new(0);
         let mut streams: Vec<StreamId> = Vec::new();
         let mut clients: BTreeMap<StreamId, Client> = BTreeMap::new();
@@ -721,7 +722,7 @@ proptest! {
 
 #[test]
 fn changes_are_visited_once_each() {
-    // The list that the tests above compare with is what the store has.
+    // Confirms that the model used above matches the store.
     let mut world = World::new(0);
     world.put(b"a", b"1");
     world.delete(b"a");

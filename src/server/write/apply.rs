@@ -21,23 +21,23 @@ use crate::server::cluster::members::{Cluster, Rows};
 use crate::server::metrics::Tally;
 use crate::server::state::State;
 
-/// Answers a range inside a transaction: `read::range` of this module is one. No header.
+/// Evaluates a range inside a transaction, without a header. The server uses `read::range`.
 pub type RangeFn = fn(&View, &RangeRequest) -> Result<RangeResponse, store::Error>;
 
-/// What a batch has changed.
+/// The changes that one batch made to the key space.
 #[derive(Debug)]
 pub struct Changes {
-    /// All of it and nothing later.
+    /// The state right after the batch.
     pub view: Arc<View>,
-    /// The rows it has added, in order.
+    /// The rows that the batch added, in revision order.
     pub rows: Fresh,
 }
 
-/// What happened to a lease, in the order of the log.
+/// A change to a lease. Changes are reported in WAL order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LeaseChange {
-    /// With its TTL as it is kept, in seconds: never below the least. At the start of a server each
-    /// lease there is is told of so, `remaining` being what was checkpointed, or 0.
+    /// A lease was granted, or was loaded at startup. `ttl` is in seconds and is at least the
+    /// minimum TTL. `remaining` is the checkpointed TTL, or 0.
     Granted {
         id: i64,
         ttl: i64,
@@ -52,37 +52,37 @@ pub enum LeaseChange {
     },
 }
 
-/// Told of what happened to leases, on the apply thread, after the view is published and before the
-/// replies are sent. Must not wait.
+/// Observes lease changes. It runs on the apply thread, after the view is published and before the
+/// replies are sent, so it must not block.
 pub type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
 
-/// What came of a batch, not told to anybody yet.
+/// The results of a batch, before they are delivered to clients.
 #[derive(Debug)]
 pub struct Stepped {
     pub changes: Arc<Changes>,
     pub outcomes: Vec<(Waiter, Result<Outcome, Unanswered>)>,
     pub leases: Vec<LeaseChange>,
-    /// What the server is to propose on its own: an alarm, because the quota is spent.
+    /// Requests for the server to propose next, namely NOSPACE alarms.
     pub proposals: Vec<Checked>,
-    /// Entries by kind, and whether they were refused.
+    /// The number of entries by request type and success.
     pub tally: Tally,
-    /// There was a compaction: the one before the last of them, or -1.
+    /// Set if the batch had a compaction: the compacted revision before its last one, or -1.
     pub compacted_before: Option<i64>,
 }
 
-/// How entries are applied.
+/// The settings of an [`Applier`].
 #[derive(Debug, Clone, Copy)]
 pub struct Applying {
-    /// The version that the directory keeps.
+    /// The etcd release whose format the data directory uses.
     pub release: Release,
     pub member: u64,
     pub ranges: RangeFn,
     pub max_learners: usize,
-    /// Bytes that the file may have; none is without limit.
+    /// The database size limit in bytes, or `None` for no limit.
     pub quota: Option<u64>,
 }
 
-/// Changes the key space and the cluster.
+/// The state machine that applies WAL entries.
 #[derive(Debug)]
 pub struct Applier {
     pub(crate) writer: Writer,
@@ -95,7 +95,7 @@ pub struct Applier {
     leases: Vec<LeaseChange>,
     proposals: Vec<Checked>,
     compacted_before: Option<i64>,
-    /// Cluster or alarms are others than those last published.
+    /// `cluster` or `alarms` differs from the published state.
     changed: bool,
 }
 
@@ -115,7 +115,7 @@ impl Applier {
         }
     }
 
-    /// The key space: leases and their keys, what is applied, the newest state.
+    /// Returns the store's writer, which has the latest keys and leases.
     pub fn writer(&self) -> &Writer {
         &self.writer
     }
@@ -131,7 +131,8 @@ impl Applier {
     /// Applies a batch and publishes it.
     ///
     /// # Errors
-    /// The key space has failed; the server is to stop. What is refused is an outcome, no error.
+    /// Fails if the store fails, and the server must then stop. A rejected request is not an error
+    /// here; it is reported in the result.
     pub fn step(
         &mut self,
         batch: Durable,
@@ -217,7 +218,7 @@ impl Applier {
         Ok(outcome.map_err(ProposalError::into_unanswered))
     }
 
-    /// Applies one entry on behalf of `who`. A replay clears `answers` to skip building responses.
+    /// Applies one entry on behalf of `who`. A replay clears `respond` to skip building responses.
     pub(crate) fn apply(
         &mut self,
         index: u64,
@@ -261,7 +262,7 @@ impl Applier {
         let ranges = self.how.ranges;
         let mut answer = move |view: &View, range: &RangeRequest| ranges(view, range);
         let ranges: store::Ranges<'_> = if answers { Some(&mut answer) } else { None };
-        // As etcd: it is persisted where the cluster is 3.6 or later.
+        // etcd persists lease checkpoints from 3.6 on.
         let checkpoints = self.how.release >= Release::V3_6;
         let (op, compacted) = (request.op(), self.writer.compacted());
         let applied = store::apply(&mut self.writer, &mut self.alarms, op, ranges, checkpoints)?;
@@ -270,7 +271,7 @@ impl Applier {
         }
         self.note(request);
         if spent {
-            // As etcd: made, and yet refused; the alarm is raised if it is not yet.
+            // As in etcd, the write is applied, but the client gets NOSPACE.
             if !self.alarms.raised(AlarmType::Nospace) {
                 self.proposals.push(crate::server::node::no_space(self.how.member));
             }
@@ -287,7 +288,7 @@ impl Applier {
                 .is_some_and(|quota| self.writer.shared().sizes().0.saturating_add(cost) >= quota)
     }
 
-    /// Keeps what leases and alarms have become, for who follows them.
+    /// Records the lease and alarm changes that an applied request made.
     fn note(&mut self, request: &Checked) {
         match request {
             Checked::LeaseGrant(grant) => {
@@ -327,7 +328,7 @@ fn log_auth_change(who: Option<&Identity>, change: &AuthChange) {
     tracing::info!(request = change.name(), user, role, by, "applied an auth change");
 }
 
-/// Why an entry has changed nothing.
+/// Why an entry failed.
 enum Stop {
     Denied(AuthError),
     Refused(Unanswered),

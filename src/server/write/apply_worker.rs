@@ -15,38 +15,38 @@ use crate::server::cluster::downgrade;
 use crate::server::maintenance::snapshot::{Pending, Snapshots};
 use crate::server::node::{Node, Order, Work};
 
-/// The apply thread.
+/// The state of the apply thread.
 pub(crate) struct ApplyThread {
     pub(crate) node: Node,
     pub(crate) applier: Applier,
     pub(crate) worked: Receiver<Work>,
     pub(crate) done: Receiver<()>,
     pub(crate) background: Background,
-    /// None while the thread that writes one has it.
+    /// `None` while the snapshot thread owns it, and during shutdown.
     pub(crate) snapshots: Option<Snapshots>,
     pub(crate) snapshot: Snapshot,
-    /// When the cluster's version is to become which.
+    /// When to propose the next cluster version, and that version.
     pub(crate) version: Option<(Instant, Version)>,
 }
 
-/// How far a disk snapshot is.
+/// The progress of a disk snapshot.
 pub(crate) enum Snapshot {
     None,
-    /// The database is being committed up to it.
+    /// Waiting for the database to commit the snapshot's index.
     Committing(Box<Pending>),
     Writing(JoinHandle<Result<Snapshots, Error>>),
 }
 
-/// As etcd: its version monitor looks this often.
+/// The period of etcd's version monitor.
 const VERSION_CHECK_INTERVAL: Duration = Duration::from_secs(4);
 
-/// How soon to look again for a commit under way when the next is due.
+/// How often to check whether the commit thread has finished its job.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
-/// Rows in memory at which entries wait for the commit thread.
+/// The number of uncommitted rows above which applying waits for the commit thread.
 const ROWS_AHEAD: usize = 80_000;
 
-/// And bytes.
+/// The same limit in bytes.
 const BYTES_AHEAD: usize = 4 * store::BATCH_BYTES;
 
 impl ApplyThread {
@@ -59,7 +59,7 @@ impl ApplyThread {
         }
     }
 
-    /// How long to wait for work; none is without end.
+    /// Returns how long to wait for a message before background work is due. `None` means forever.
     fn timeout(&self, now: Instant) -> Option<Duration> {
         let due = self.applier.writer.due(now).map(|due| due.max(POLL_INTERVAL));
         let snapshot = match &self.snapshot {
@@ -120,7 +120,7 @@ impl ApplyThread {
         }
     }
 
-    /// Counts how long a batch took, and tells of it if that was long.
+    /// Records how long a batch took to apply, and logs a warning if it was slow.
     fn took(&self, took: Duration, stepped: &Stepped) {
         let state = &self.node.state;
         let slow = took > state.warn_apply;
@@ -131,23 +131,24 @@ impl ApplyThread {
         }
     }
 
-    /// Whether so much waits for the commit thread that nothing more may.
+    /// Returns whether the uncommitted rows exceed their memory limit.
     fn is_far_ahead(&self) -> bool {
         let writer = &self.applier.writer;
         writer.pending() > ROWS_AHEAD || writer.pending_bytes() > BYTES_AHEAD
     }
 
-    /// Sends what the server wants on its own.
+    /// Proposes a request on the server's own behalf, without waiting for its result.
     fn propose(&self, request: Checked) {
         let state = &self.node.state;
         let proposal = Proposal::new(request, state.next_id(), state.release, None);
-        // Where persist has ended nothing is proposed any more.
+        // Sending fails only if the persist thread has stopped.
         let _ = self.node.orders.send(Order::Propose(proposal));
     }
 
-    /// As etcd: some time after a downgrade was enabled the cluster's version is lowered to its
-    /// target, and with it that of the storage; a disk snapshot follows. After it was cancelled
-    /// both are raised again.
+    /// Moves the cluster version toward its target after a downgrade is enabled or canceled.
+    ///
+    /// As in etcd, the change is proposed after a delay, and the storage version follows it. A disk
+    /// snapshot is forced once the new version is applied.
     fn follow_downgrade(&mut self) {
         let cluster = self.applier.cluster();
         match (downgrade::wanted(cluster, self.node.state.release), &self.version) {
@@ -178,7 +179,7 @@ impl ApplyThread {
         }
     }
 
-    /// Takes a disk snapshot a step further.
+    /// Starts a disk snapshot if one is due, or advances the one in progress. Never blocks.
     fn step_snapshot(&mut self) -> Result<(), Error> {
         match std::mem::replace(&mut self.snapshot, Snapshot::None) {
             Snapshot::None => {
@@ -214,7 +215,8 @@ impl ApplyThread {
                     state.counters.snap_saves.record(written.took);
                     let index = written.record.index;
                     tracing::info!(snapshot_index = index, "saved snapshot to disk");
-                    // Where persist has ended the file stands without a record, and is ignored.
+                    // If the persist thread has stopped, the file gets no WAL record and is
+                    // ignored.
                     let _ = orders.send(Order::Mark(written.record, written.purge));
                     Ok(snapshots)
                 };
@@ -237,7 +239,7 @@ impl ApplyThread {
         Ok(())
     }
 
-    /// Hands the next job to the commit thread, if that has done the one before.
+    /// Sends the buffered rows to the commit thread. Returns `false` if that thread is still busy.
     fn freeze(&mut self) -> Result<bool, store::Error> {
         match self.applier.writer.freeze() {
             Some(job) => self.background.hand(job).map(|()| true),
@@ -245,7 +247,7 @@ impl ApplyThread {
         }
     }
 
-    /// Waits until all that is applied is in the file.
+    /// Waits until everything applied is committed to the database.
     fn commit_all(&mut self) -> Result<(), store::Error> {
         while !self.freeze()? {
             std::thread::sleep(POLL_INTERVAL);

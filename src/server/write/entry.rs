@@ -1,4 +1,4 @@
-//! Turns a WAL entry of `ekd` or of etcd 3.4 and later into the command it asks for.
+//! Decodes a WAL entry from `ekd` or from etcd 3.4 and later into a command.
 //!
 //! Two v2 requests are applied: setting a member's attributes and setting the cluster version. QGET
 //! and SYNC change nothing. Any other v2 request is rejected, because the server preserves the v2
@@ -36,7 +36,7 @@ fn undecodable(error: impl ToString) -> Unserved {
     Unserved::Undecodable(error.to_string())
 }
 
-/// A membership change, if the entry is one.
+/// Returns the entry's membership change, if it has one.
 pub(crate) fn conf(entry: &Entry<'_>) -> Result<Option<Conf>, Unserved> {
     if entry.kind != EntryKind::ConfChange {
         return Ok(None);
@@ -175,7 +175,6 @@ mod tests {
         }
     }
 
-    /// Everything that is written is read as what it was.
     #[test]
     fn what_is_written_is_read() {
         let put = PutRequest { key: "k".into(), value: "v".into(), ..PutRequest::default() };
@@ -235,7 +234,7 @@ mod tests {
         let refused = read(EntryKind::Normal, &request.encode_to_vec()).unwrap_err().to_string();
         assert!(refused.contains("PUT /1/key"), "{refused}");
         assert!(read(EntryKind::Normal, b"\xff\xff").is_err());
-        // Whatever it holds.
+        // These kinds are rejected regardless of their payload.
         let second = read(EntryKind::ConfChangeV2, b"").unwrap_err().to_string();
         assert!(second.contains("a ConfChangeV2 entry"), "{second}");
         let other = read(EntryKind::Unknown(7), b"").unwrap_err().to_string();

@@ -13,7 +13,7 @@ use crate::wal::{Appender, Batch, Encoder, Entry, SnapshotRecord, WriteError};
 
 use super::propose::Proposal;
 
-/// Entries that the disk has acknowledged.
+/// A batch of entries that has been written and fsynced.
 #[derive(Debug)]
 pub struct Durable {
     pub(crate) first: u64,
@@ -21,7 +21,7 @@ pub struct Durable {
     pub(crate) proposals: Vec<Proposal>,
 }
 
-/// The writing half of the log. It has no thread and no clock: a thread steps it, or a simulation.
+/// Appends batches to the WAL. It has no thread or clock, so a simulation can drive it.
 #[derive(Debug)]
 pub struct Persister {
     encoder: Encoder,
@@ -32,17 +32,17 @@ pub struct Persister {
 }
 
 impl Persister {
-    /// Goes on at the end of a log, as the leader of `term`.
+    /// Continues an open WAL as the leader of `term`.
     pub fn new(encoder: Encoder, appender: Appender, member: u64, term: u64) -> Self {
         Self { encoder, appender, batch: Batch::new(), member, term }
     }
 
-    /// Of the last entry that is durable.
+    /// Returns the index of the last durable entry.
     pub fn last_index(&self) -> u64 {
         self.encoder.last_index()
     }
 
-    /// Writes the term and the vote for oneself: before the term's first entry.
+    /// Writes the new term and this member's vote for itself. Call this before the first batch.
     pub fn begin_term(&mut self) -> Result<(), WriteError> {
         let commit = self.encoder.hard_state().commit();
         let state = self.state(commit);
@@ -54,7 +54,7 @@ impl Persister {
         HardState { term: Some(self.term), vote: Some(self.member), commit: Some(commit) }
     }
 
-    /// Writes and syncs a batch.
+    /// Writes and fsyncs a batch.
     pub fn step(&mut self, proposals: Vec<Proposal>) -> Result<Durable, WriteError> {
         let (term, first) = (self.term, self.encoder.last_index() + 1);
         let last = self.encoder.last_index() + proposals.len() as u64;
@@ -68,13 +68,14 @@ impl Persister {
         Ok(Durable { first, term, proposals })
     }
 
-    /// How long writing and syncing the last batch took.
+    /// Returns how long the last write and the last fsync took.
     pub fn took(&self) -> (Duration, Duration) {
         self.appender.took()
     }
 
-    /// Marks that a disk snapshot stands at an index, and gives up the segments before it. The
-    /// snapshot's file has to be durable.
+    /// Appends a snapshot record and releases the segments before its index.
+    ///
+    /// The `.snap` file must already be durable.
     pub fn mark(&mut self, snapshot: &SnapshotRecord) -> Result<(), WriteError> {
         self.encoder.encode_snapshot(&mut self.batch, snapshot)?;
         self.appender.append(&self.batch)?;
@@ -82,12 +83,12 @@ impl Persister {
         Ok(())
     }
 
-    /// Removes segments that are not needed, down to a number.
+    /// Deletes released segments until at most `keep` segments remain. Returns their paths.
     pub fn purge(&mut self, keep: usize) -> Result<Vec<std::path::PathBuf>, WriteError> {
         self.appender.purge(keep)
     }
 
-    /// Writes what waits in memory: the orderly end.
+    /// Flushes buffered records during a clean shutdown.
     pub fn finish(mut self) -> Result<(), WriteError> {
         self.appender.flush()
     }

@@ -11,19 +11,19 @@ use super::propose::{Proposal, Waiter};
 use crate::server::maintenance::snapshot::Purge;
 use crate::server::node::{Node, Order, Work};
 
-/// Entries and bytes of them that are written and synced together at most.
+/// A batch is closed when it reaches either of these limits.
 const BATCH_ENTRIES: usize = 8192;
 const BATCH_BYTES: usize = 16 << 20;
 
-/// The persist thread.
+/// The state of the persist thread.
 pub(crate) struct PersistThread {
     pub(crate) node: Node,
     pub(crate) persister: Persister,
     pub(crate) ordered: Receiver<Order>,
     pub(crate) work: Sender<Work>,
-    /// A place for each batch that may be ahead of apply.
+    /// Holds one token per unapplied batch, which bounds how far this thread runs ahead.
     pub(crate) begun: SyncSender<()>,
-    /// Those that were on their way when the leader was lost.
+    /// Callers whose proposals were queued when the leader was lost. They wait until they time out.
     pub(crate) unanswered: Vec<Waiter>,
 }
 
@@ -54,8 +54,8 @@ impl PersistThread {
                 };
                 match order {
                     Some(Order::Propose(proposal)) => {
-                        // A change of the membership ends its batch: what follows it may be
-                        // nothing that one voter can commit.
+                        // A membership change gets its own batch. If it adds a voter, later entries
+                        // must not be committed.
                         let conf = proposal.command.kind() != EntryKind::Normal;
                         if conf && !batch.is_empty() {
                             held = Some(proposal);
@@ -81,7 +81,7 @@ impl PersistThread {
             previous_len = batch.len();
             if !batch.is_empty() {
                 if self.node.state.failed() {
-                    // What nobody will apply is not written either.
+                    // The apply thread has failed, so the batch would never be applied.
                     return Ok(());
                 }
                 if self.node.state.leaderless() {
@@ -94,7 +94,8 @@ impl PersistThread {
                     counters.log_syncs.record(synced);
                     counters.log_bytes.add(bytes as u64);
                     self.node.state.set_durable(self.persister.last_index());
-                    // Waits while apply is too far behind; where it has ended, it has said why.
+                    // This blocks while the apply thread is too far behind. If that thread has
+                    // stopped, it has already reported the reason.
                     if self.begun.send(()).is_err() || self.work.send(Work::Batch(durable)).is_err()
                     {
                         return Ok(());
@@ -115,7 +116,7 @@ impl PersistThread {
 
     fn mark(&mut self, record: &SnapshotRecord, purge: &Purge) -> Result<(), WriteError> {
         match self.persister.mark(record) {
-            // The next one can be marked: see `wal::Refusal`.
+            // A rejected record leaves the WAL unchanged, so this is not fatal.
             Err(WriteError::Refused(refusal)) => {
                 tracing::warn!(%refusal, "cannot record the snapshot in the WAL; the next one will retry");
                 return Ok(());
@@ -129,18 +130,17 @@ impl PersistThread {
         Ok(())
     }
 
-    /// Waits until all that is durable is applied.
+    /// Waits until every durable entry is applied.
     fn await_applied(&self) {
         let (reply, answer) = mpsc::sync_channel(1);
-        // It waits below.
         let ask = Box::new(move |_: &mut Applier| reply.send(()).unwrap_or_default());
         if self.work.send(Work::Ask(ask)).is_ok() {
-            // Where it ended before it answered, the next batch finds out.
+            // If the apply thread stops first, sending the next batch detects it.
             let _ = answer.recv();
         }
     }
 
-    /// Without a leader nothing is written, and nobody answers: as in etcd, who waits gives up.
+    /// Drops a batch that cannot commit without a leader. As in etcd, its callers time out.
     fn hold(&mut self, batch: Vec<Proposal>) {
         self.node.state.waiting.fetch_sub(
             batch.iter().filter(|proposal| proposal.waiter.is_some()).count(),

@@ -23,60 +23,58 @@ use crate::store::auth::{AuthChange, AuthError, Identity};
 use crate::store::{Applied, Op, Refusal};
 use crate::wal::{ConfChange, ConfChangeType, EntryKind};
 
-/// A request that is ready for the log: nothing about it is left to be judged but what depends on
-/// the key space at its turn. `validate` makes those of clients.
+/// A request that can be written to the WAL. This type does not imply that it was validated.
 ///
-/// A message with `Bytes` in it may hold on to the network buffer it came in: `apply` copies what
-/// stays, so that the buffer lives as long as the request does and no longer.
+/// A `Bytes` field may point into a network buffer. `apply` copies the data that it keeps, so the
+/// buffer is freed with the request.
 #[derive(Debug, Clone)]
 pub enum Checked {
     Put(PutRequest),
     DeleteRange(DeleteRangeRequest),
-    /// One that writes: a transaction of reads alone is answered from a view.
+    /// A transaction that may write. Read-only transactions run on a view instead.
     Txn(Box<TxnRequest>),
     Compact(CompactionRequest),
-    /// With its id chosen: see [`crate::server::Node::lease_id`].
+    /// A grant whose ID is already chosen. See [`crate::server::Node::lease_id`].
     LeaseGrant(LeaseGrantRequest),
     LeaseRevoke(LeaseRevokeRequest),
     LeaseCheckpoint(LeaseCheckpointRequest),
-    /// Also one that only asks, as etcd's goes through the log.
+    /// Any alarm request. As in etcd, even listing alarms goes through the WAL.
     Alarm(AlarmRequest),
-    /// The server's own: see [`ClusterChange`].
     Cluster(Box<ClusterChange>),
 }
 
-/// What a server writes into the log for itself and about its cluster.
+/// A WAL entry that changes the cluster's metadata.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ClusterChange {
-    /// The empty entry that begins a leader's term. Of a log that is read also what only asks.
+    /// A no-op: the empty entry that starts a term, or a read-only request in a WAL from etcd.
     Nothing,
-    /// What a member publishes about itself.
+    /// The name and client URLs that a member publishes.
     Attributes {
         member: u64,
         name: String,
         client_urls: Vec<String>,
     },
     Version(Version),
-    /// A downgrade to that version is under way; none ends it.
+    /// Starts a downgrade to the given version. `None` ends the downgrade.
     Downgrade(Option<Version>),
     Conf(Conf),
 }
 
-/// A membership change, owned.
+/// A membership change.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Conf {
-    /// 0 for those that a cluster begins with.
+    /// The request ID, or 0 for a change that is written at startup.
     pub id: u64,
     pub kind: ConfChangeType,
     pub node: u64,
-    /// None for a removal.
+    /// `None` for a removal.
     pub member: Option<Member>,
-    /// Of an `AddNode`: the learner of that id becomes a voter.
+    /// Whether an `AddNode` promotes an existing learner.
     pub promote: bool,
 }
 
 impl Conf {
-    /// The context as etcd writes it.
+    /// Returns the JSON context of the `ConfChange`, in etcd's format.
     pub fn context(&self) -> String {
         match &self.member {
             Some(member) if self.promote => {
@@ -106,7 +104,7 @@ impl Checked {
         }
     }
 
-    /// What the key space is to do.
+    /// Returns the operation on the key space.
     pub fn op(&self) -> Op<'_> {
         match self {
             Self::Put(put) => Op::Put(put),
@@ -121,8 +119,10 @@ impl Checked {
         }
     }
 
-    /// What it costs of the quota, in bytes, as etcd reckons: a put 256 and its key and value, a
-    /// transaction the dearer of its branches, a lease 64, all else nothing.
+    /// Returns the bytes that the request counts against the quota, by etcd's formula.
+    ///
+    /// A put costs 256 plus its key and value, and a lease grant costs 64. A transaction costs as
+    /// much as its more expensive branch. Everything else is free.
     pub fn cost(&self) -> u64 {
         match self {
             Self::Put(put) => put_cost(put),
@@ -132,8 +132,9 @@ impl Checked {
         }
     }
 
-    /// The data of its entry: the request with a header of this id, as etcd of that release writes
-    /// it. Empty only for [`ClusterChange::Nothing`].
+    /// Encodes the data of the WAL entry as etcd `release` would, with `id` in its header.
+    ///
+    /// The result is empty only for [`ClusterChange::Nothing`].
     pub fn encode(&self, id: u64, release: Release) -> Vec<u8> {
         self.encode_as(None, id, release)
     }
@@ -153,7 +154,7 @@ impl Checked {
     }
 }
 
-/// Anything that a WAL entry can ask for.
+/// A request or an auth change: everything that a WAL entry can contain.
 #[derive(Debug)]
 pub(crate) enum Command {
     Request(Checked),
@@ -227,7 +228,7 @@ impl ClusterChange {
     fn encode(&self, id: u64, release: Release) -> Vec<u8> {
         let header = Some(RequestHeader { id, ..RequestHeader::default() });
         let request = InternalRaftRequest { header, ..InternalRaftRequest::default() };
-        // As etcd up to 3.5: members and version are set in the v2 store, by a v2 request.
+        // Up to 3.5, etcd sets member attributes and the cluster version with v2 requests.
         let v2 = release <= Release::V3_5;
         match self {
             Self::Nothing => Vec::new(),
@@ -257,7 +258,7 @@ impl ClusterChange {
     }
 }
 
-/// `{"name":..,"clientURLs":[..]}`, as Go writes it: empty ones left out.
+/// Encodes `{"name":..,"clientURLs":[..]}` as Go does, omitting empty fields.
 fn v2_attributes(name: &str, urls: &Member) -> String {
     let mut parts = Vec::new();
     if !name.is_empty() {
@@ -278,7 +279,7 @@ fn v2_attributes(name: &str, urls: &Member) -> String {
     format!("{{{}}}", parts.join(","))
 }
 
-/// A v2 PUT, bare: every number of the message written, though it is 0.
+/// Encodes a v2 PUT request. etcd up to 3.5 writes its scalar fields even when they are zero.
 fn v2_put(id: u64, path: &str, value: &str) -> Vec<u8> {
     let mut out = Vec::with_capacity(value.len() + path.len() + 48);
     write::number(&mut out, 1, id);
@@ -288,46 +289,45 @@ fn v2_put(id: u64, path: &str, value: &str) -> Vec<u8> {
     write::number(&mut out, 5, 0);
     write::bytes(&mut out, 6, b"");
     write::number(&mut out, 7, 0);
-    // 8 and 17, prevExist and refresh, are absent where not asked for.
+    // Fields 8 (`prevExist`) and 17 (`refresh`) are optional, so they are omitted.
     for field in 9..=16 {
         write::number(&mut out, field, 0);
     }
     out
 }
 
-/// What an entry has come to.
+/// The result of applying an entry.
 #[derive(Debug)]
 pub struct Outcome {
-    /// Of the key space after it: what the reply's header says.
+    /// The store's revision after the entry, for the response header.
     pub revision: i64,
-    /// The reply itself; its own header is left for `reply` to fill. Headers of operations inside
-    /// a transaction are made already.
+    /// The response. The handler sets its header; nested transaction responses already have theirs.
     pub applied: Applied,
 }
 
-/// Why a proposal has no outcome, in etcd's words.
+/// Why a proposal failed. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unanswered {
-    /// It was applied, and refused: nothing has changed, with one exception: as etcd, a write that
-    /// is over the quota only at its turn is made and yet answered so.
+    /// The store rejected the request, and nothing changed. The exception is a write that first
+    /// exceeds the quota at apply time: as in etcd, it takes effect but returns NOSPACE.
     #[error(transparent)]
     Refused(#[from] Refusal),
-    /// Larger than `--max-request-bytes` once encoded. InvalidArgument.
+    /// The encoded request exceeds `--max-request-bytes`.
     #[error("{}", errors::REQUEST_TOO_LARGE)]
     TooLarge,
-    /// More is on its way than the log can take. As etcd, code Unknown.
+    /// Too many proposals are in flight.
     #[error("{}", errors::TOO_MANY_REQUESTS)]
     TooMany,
-    /// It did not come out of the log in time; it may yet. Unavailable.
+    /// The request was not applied in time. It may still be applied.
     #[error("{}", errors::TIMEOUT)]
     TimedOut,
-    /// No leader: one of several voters, alone. It was not written. DeadlineExceeded.
+    /// The cluster has several voters and therefore no leader. The request was not written.
     #[error("context deadline exceeded")]
     NoLeader,
-    /// The server ends, or has failed: it may have been written or not. Unavailable.
+    /// The server is stopping or has failed. The request may have been written.
     #[error("{}", errors::STOPPED)]
     Stopped,
-    /// A membership change was refused.
+    /// A membership change was rejected.
     #[error(transparent)]
     Members(#[from] crate::server::cluster::members::Refused),
 }
@@ -358,7 +358,7 @@ impl ProposalError {
     }
 }
 
-/// Who waits for an outcome, and on which runtime.
+/// A caller that waits for an outcome, and the runtime on which it waits.
 #[derive(Debug)]
 pub struct Waiter {
     pub(crate) runtime: Option<usize>,
@@ -366,7 +366,7 @@ pub struct Waiter {
 }
 
 impl Waiter {
-    /// Hands over the outcome; who no longer waits gets none.
+    /// Sends the outcome. It is discarded if the caller has stopped waiting.
     pub fn complete(self, outcome: Result<Outcome, Unanswered>) {
         let _ = self.reply.send(outcome.map_err(ProposalError::from));
     }
@@ -376,14 +376,14 @@ impl Waiter {
     }
 }
 
-/// A request on its way to the log.
+/// A command that is encoded and ready for the WAL.
 #[derive(Debug)]
 pub struct Proposal {
     pub(crate) command: Command,
     pub(crate) identity: Option<Identity>,
-    /// Of its entry.
+    /// The data of the WAL entry.
     pub(crate) data: Vec<u8>,
-    /// None for what nobody waits for.
+    /// `None` if no caller waits for the outcome.
     pub(crate) waiter: Option<Waiter>,
 }
 
@@ -430,7 +430,7 @@ mod tests {
         assert!(leader.encode(5, Release::V3_7).is_empty());
     }
 
-    /// The version entry of a 3.4.23.
+    /// The expected bytes come from the cluster version entry of etcd 3.4.23.
     #[test]
     fn a_v2_request_is_what_3_4_writes() {
         let version = ClusterChange::Version(Version::new(3, 4, 0));

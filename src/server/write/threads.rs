@@ -14,10 +14,10 @@ use crate::server::bootstrap::start::{Error, Parts};
 use crate::server::node::{Node, Order, Work};
 use crate::server::state::{Life, lock};
 
-/// Batches that may be durable and not applied.
+/// The maximum number of batches that are queued for the apply thread.
 const BATCHES_AHEAD: usize = 4;
 
-/// The threads of a server.
+/// The running threads of the write path.
 #[derive(Debug)]
 pub struct Running {
     node: Node,
@@ -26,7 +26,7 @@ pub struct Running {
 }
 
 impl Parts {
-    /// Starts the threads.
+    /// Starts the commit, apply and persist threads.
     pub fn run(self, storage: Arc<dyn Storage>) -> Result<(Node, Running), Error> {
         let Self { state, persister, applier, committer, snapshots } = self;
         let thread = |name| move |source| Error::Thread { name, source };
@@ -62,7 +62,7 @@ impl Parts {
             let run = move || {
                 if catch_unwind(AssertUnwindSafe(run)).is_err() {
                     state.fail(&format!("the {name} thread panicked"));
-                    // Without persist nobody else would end apply.
+                    // The persist thread normally stops the apply thread, but it may have panicked.
                     let _ = work.send(Work::Stop);
                 }
             };
@@ -75,11 +75,10 @@ impl Parts {
 }
 
 impl Running {
-    /// Ends the threads in the order that requests pass them: what was proposed before is written,
-    /// applied, answered and committed to the file.
+    /// Stops the threads after every queued proposal is written, applied, answered and committed.
     ///
     /// # Errors
-    /// The server had failed before, or fails in ending.
+    /// Fails if the server had already failed, or fails during shutdown.
     pub fn stop(self) -> Result<(), Error> {
         let Self { node, persist, apply } = self;
         node.state.life.send_if_modified(|life| {
@@ -89,12 +88,12 @@ impl Running {
             }
             serving
         });
-        // Before the log ends: a snapshot that is being written is yet to be marked in it.
+        // A snapshot in progress must send its record before the persist thread stops.
         let (reply, settled) = mpsc::sync_channel(1);
         if node.work.send(Work::Settle(reply)).is_ok() {
             let _ = settled.recv();
         }
-        // Where it has ended already, it has said why.
+        // If the thread has already stopped, it has reported the reason.
         let _ = node.orders.send(Order::Stop);
         for thread in [persist, apply] {
             if thread.join().is_err() {

@@ -24,10 +24,10 @@ pub(crate) fn range(request: &RangeRequest) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Of a range that is answered in pieces: as etcd 3.7, in the order of keys and without filters.
+/// Validates a RangeStream request. etcd 3.7 supports only key order, and no revision filters.
 pub(crate) fn range_stream(request: &RangeRequest) -> Result<(), Refused> {
     range(request)?;
-    // As etcd: what is not ordered may name any target; it is not heeded.
+    // As in etcd, any sort target is accepted if the order is `NONE`.
     let by_key = request.sort_target == SortTarget::Key as i32;
     let plain = request.sort_order == SortOrder::None as i32
         || (request.sort_order == SortOrder::Ascend as i32 && by_key);
@@ -60,7 +60,7 @@ pub(crate) fn delete_range(request: &DeleteRangeRequest) -> Result<(), Refused> 
     if request.key.is_empty() { Err(texts::EMPTY_KEY) } else { Ok(()) }
 }
 
-/// A transaction: how many operations, each of them, and whether two of them write the same key.
+/// Checks a transaction's size, each of its operations, and that no key is written twice.
 pub(crate) fn txn(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
     operations(request, max_ops)?;
     written(&request.success)?;
@@ -70,7 +70,7 @@ pub(crate) fn txn(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
 
 fn operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
     let most = request.compare.len().max(request.success.len()).max(request.failure.len());
-    // As etcd: what this level leaves over is each nested one's own, siblings are not added up.
+    // As in etcd, each nested transaction gets the whole remainder. Siblings are not added up.
     let Some(left) = max_ops.checked_sub(most) else { return Err(texts::TOO_MANY_OPS) };
     if request.compare.iter().any(|compare| compare.key.is_empty()) {
         return Err(texts::EMPTY_KEY);
@@ -81,21 +81,20 @@ fn operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
             Some(Request::RequestPut(request)) => put(request)?,
             Some(Request::RequestDeleteRange(request)) => delete_range(request)?,
             Some(Request::RequestTxn(request)) => operations(request, left)?,
-            // As etcd says to an operation that is none.
+            // etcd returns this error for an empty operation.
             None => return Err(texts::KEY_NOT_FOUND),
         }
     }
     Ok(())
 }
 
-/// Whether a transaction reads and does nothing else: it is answered without the log. As etcd: a
-/// nested one makes it a write.
+/// Returns whether a transaction can bypass the WAL. As in etcd, any nested one counts as a write.
 pub(crate) fn reads_only(request: &TxnRequest) -> bool {
     let reads = |op: &RequestOp| matches!(op.request, Some(Request::RequestRange(_)));
     request.success.iter().chain(&request.failure).all(reads)
 }
 
-/// Whether a transaction that only reads need not be linearizable: each of its reads says so.
+/// Returns whether every range in a read-only transaction is serializable.
 pub(crate) fn serializable(request: &TxnRequest) -> bool {
     request
         .success
@@ -104,29 +103,27 @@ pub(crate) fn serializable(request: &TxnRequest) -> bool {
         .all(|op| !matches!(&op.request, Some(Request::RequestRange(range)) if !range.serializable))
 }
 
-/// What a list of operations writes: keys that are put, ranges that are deleted.
+/// The keys that a list of operations puts, and the ranges that it deletes.
 #[derive(Debug, Default)]
 struct Writes<'r> {
     puts: BTreeSet<&'r [u8]>,
     deletes: Deletes<'r>,
 }
 
-/// Ranges that lie apart: by their start, the end (not part of it), and whether the end is a key
-/// that is part of it itself.
+/// A set of disjoint ranges, as a map from start to end.
 #[derive(Debug, Default)]
 struct Deletes<'r>(BTreeMap<&'r [u8], Edge<'r>>);
 
-/// Where a range ends: ordered by the first key behind it.
+/// The end of a range. Ends are ordered by the first key after the range.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Edge<'r> {
     key: &'r [u8],
-    /// `key` is the last one of the range; false: the first behind it.
     holds: bool,
 }
 
 impl<'r> Deletes<'r> {
     fn add(&mut self, request: &'r DeleteRangeRequest) {
-        // As etcd: an end of one zero byte is not read as the open end here.
+        // etcd's duplicate check does not treat `\0` as an open end, so such a range is empty here.
         let (start, end) = (&request.key[..], &request.range_end[..]);
         let end = match end {
             [] => Edge { key: start, holds: true },
@@ -169,7 +166,7 @@ impl Edge<'_> {
     }
 }
 
-/// What a list of operations writes, if none of it is written twice in a way that etcd refuses.
+/// Collects the writes of `ops`. Fails if they overlap in a way that etcd rejects.
 fn written(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
     let mut all = Writes::default();
     for op in ops {
@@ -186,7 +183,7 @@ fn written(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
             }
         }
         for key in &failure.puts {
-            // One of the two branches is taken: both may put the same key.
+            // Only one branch runs, so both may put the same key.
             let twice = all.puts.contains(key) && !success.puts.contains(key);
             if twice || all.deletes.hold(key) {
                 return Err(texts::DUPLICATE_KEY);
@@ -353,7 +350,6 @@ mod tests {
     }
 
     proptest! {
-        /// Ranges that were put together hold the keys that any of them holds.
         #[test]
         fn ranges_put_together_hold_what_each_holds(
             ranges in proptest::collection::vec((0u8..20, 0u8..22), 0..12),
@@ -361,7 +357,7 @@ mod tests {
         ) {
             let requests: Vec<_> = ranges.iter().map(|(start, end)| DeleteRangeRequest {
                 key: vec![b'a' + start].into(),
-                // 21 stands for none: the key alone.
+                // 21 selects an empty `range_end`, which means a single key.
                 range_end: if *end == 21 { "".into() } else { vec![b'a' + end].into() },
                 prev_kv: false,
             }).collect();

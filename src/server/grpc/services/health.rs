@@ -9,7 +9,7 @@ use crate::server::error::{Refused, texts};
 use crate::server::grpc::{Call, Outgoing, Table};
 use crate::server::net::context::Local;
 
-/// `ServingStatus`.
+/// Values of the `ServingStatus` enum.
 const SERVING: i32 = 1;
 const SERVICE_UNKNOWN: i32 = 3;
 
@@ -54,8 +54,7 @@ async fn list(_: Rc<Local>, _: Call, _: ListRequest) -> Result<ListResponse, Ref
     Ok(ListResponse { statuses })
 }
 
-/// Says how it is, and then how it changes: it does not until the server ends, and the stream with
-/// it.
+/// Sends the status once. It never changes, so the stream then stays idle until shutdown.
 async fn watch(
     _: Rc<Local>,
     _: Call,

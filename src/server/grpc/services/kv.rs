@@ -76,7 +76,7 @@ async fn range_stream(
     let header = local.node.header(view.revision());
     let mut pieces = read::Pieces::begin(&view, request, header, local.rules.max_request_bytes)?;
     drop(view);
-    // A view a piece: a client that does not read holds no pages.
+    // Each chunk takes a new view, so that a stalled client pins no database pages.
     loop {
         let began = Instant::now();
         let piece = pieces.next(&local.node.view()).await;
@@ -156,7 +156,7 @@ pub(crate) async fn txn(
     }
 }
 
-/// How soon to look again whether a compaction has deleted what it was to delete.
+/// How often a physical compaction checks whether the rows have been deleted.
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 async fn compact(
@@ -166,7 +166,7 @@ async fn compact(
 ) -> Result<CompactionResponse, Refused> {
     let (physical, revision) = (request.physical, request.revision);
     let outcome = local.node.write_for(&call, Checked::Compact(request)).await;
-    // As etcd: it is waited for though it was asked for before.
+    // As in etcd, a repeated request waits for the earlier compaction too.
     let under_way = matches!(&outcome, Err(refused) if *refused == texts::COMPACTED);
     if physical && (outcome.is_ok() || under_way) {
         while local.node.finished_compaction() < revision.min(local.node.view().compacted()) {
@@ -181,7 +181,7 @@ async fn compact(
     Ok(CompactionResponse { header: Some(local.node.header(outcome.revision)) })
 }
 
-/// `apply` answers a request in kind; what else it says is a fault of ours, and no panic.
+/// Builds the error for a response whose type does not match its request, which is a server bug.
 pub(crate) fn unexpected(outcome: &Outcome) -> Refused {
     Refused::unknown(format!(
         "etcdserver: internal error: unexpected response type: {:?}",

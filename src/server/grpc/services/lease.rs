@@ -68,14 +68,14 @@ async fn time_to_live(
 ) -> Result<LeaseTimeToLiveResponse, Refused> {
     let LeaseTimeToLiveRequest { id, keys: with_keys } = request;
     if !local.node.has_leader() {
-        // As etcd: it looks for one as long as a proposal would wait.
+        // etcd waits one request timeout for a leader.
         tokio::time::sleep(PATIENCE).await;
         return Err(texts::NO_LEADER);
     }
     let keys = if with_keys { Some(keys(&local, &call, id).await?) } else { None };
     let header = Some(local.node.header_now());
     let left = local.node.lessor().left(id, Instant::now());
-    // As etcd: no error where there is no lease.
+    // etcd reports a missing lease as a TTL of -1, not as an error.
     Ok(match left {
         Some(left) => LeaseTimeToLiveResponse {
             header,
@@ -129,8 +129,8 @@ async fn keep_alive(
 ) -> Result<(), Refused> {
     let work = async {
         while let Some(LeaseKeepAliveRequest { id }) = requests.next().await? {
-            // As etcd: the revision from before the renewal, so that it is never one at which the
-            // lease was gone already.
+            // As in etcd, take the revision before renewing, so that the lease exists at that
+            // revision.
             let header = Some(local.node.header_now());
             local.node.check_renewal(&call, id).await?;
             let ttl = renew(&local, id).await?;
@@ -143,7 +143,7 @@ async fn keep_alive(
     local.unless_leaderless(&call, work).await
 }
 
-/// The TTL that a keepalive is answered with: 0 where there is no such lease.
+/// Renews a lease and returns its TTL, or 0 if it does not exist.
 async fn renew(local: &Local, id: i64) -> Result<i64, Refused> {
     if !local.node.has_leader() {
         return Err(texts::NO_LEADER);
@@ -152,8 +152,7 @@ async fn renew(local: &Local, id: i64) -> Result<i64, Refused> {
         match local.node.lessor().renew(id, Instant::now()) {
             Renewal::Renewed(ttl) => return Ok(ttl),
             Renewal::Gone => return Ok(0),
-            // Woken by an error: whoever was to send has been dropped with the lease. Without a
-            // leader nobody revokes it.
+            // The channel closes when the lease is revoked, which cannot happen without a leader.
             Renewal::Expired(gone) => {
                 let mut leaderless = local.leaderless.clone();
                 tokio::select! {

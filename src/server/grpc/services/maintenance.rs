@@ -47,14 +47,14 @@ async fn alarm(
         local.node.caller(&call)?.check_admin()?;
     }
     if !(0..=2).contains(&request.action) {
-        // Unlike etcd, which dies of it.
+        // etcd crashes on an unknown action.
         let text = "etcdserver: alarm action must be GET, ACTIVATE or DEACTIVATE";
         return Err(Refused::new(Code::InvalidArgument, text));
     }
     let known = [AlarmType::Nospace, AlarmType::Corrupt].map(|kind| kind as i32);
     let activates = request.action == AlarmAction::Activate as i32;
     if activates && local.node.release() < Release::V3_6 && !known.contains(&request.alarm) {
-        // Those servers die of it, and of its entry at every start.
+        // etcd before 3.6 crashes on such an entry, and again at every start.
         if request.alarm == AlarmType::None as i32 {
             let header = Some(local.node.header_now());
             return Ok(AlarmResponse { header, alarms: Vec::new() });
@@ -99,7 +99,7 @@ fn storage_version(facts: &Facts) -> String {
     facts.storage_version.as_ref().map(ToString::to_string).unwrap_or_default()
 }
 
-/// An alarm as etcd's text form of it: what is zero is left out, an unknown kind is a number.
+/// Formats an alarm in protobuf text format, as etcd does. Zero fields are omitted.
 fn alarm_text(alarm: &AlarmMember) -> String {
     let mut parts = Vec::new();
     if alarm.member_id != 0 {
@@ -131,14 +131,14 @@ async fn defragment(
     Ok(DefragmentResponse::default())
 }
 
-/// Runs what reads the whole database.
+/// Runs a scan of the whole database on a blocking thread, one at a time.
 async fn heavy<T: Send + 'static>(
     local: &Local,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Refused> {
     let place = Arc::clone(&local.heavy).acquire_owned().await;
     let place = place.map_err(|_| texts::STOPPED)?;
-    // A caller that goes does not end the work: its place is kept until it is done.
+    // Canceling the call does not stop the scan, so the thread must own the permit.
     let run = move || {
         let outcome = work();
         drop(place);
@@ -204,7 +204,7 @@ async fn move_leader(
         return Err(texts::NOT_LEADER);
     }
     let voter = local.node.members().iter().any(|m| m.id == request.target_id && !m.is_learner);
-    // A second voter has no leader beside it: who gets here is the only one.
+    // There is a leader, so this member is the only voter and the transfer is a no-op.
     if voter { Ok(MoveLeaderResponse::default()) } else { Err(texts::BAD_TRANSFEREE) }
 }
 

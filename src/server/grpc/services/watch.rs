@@ -31,14 +31,14 @@ impl Reply for Response {
     }
 }
 
-/// Bytes handed on at a time, and one response more: a client that stops reading leaves so much on its
-/// way, and a larger piece would be cut into frames of this size anyhow.
+/// The bytes to send per poll, which the last response may exceed. A small value limits what a
+/// stalled client holds, and HTTP/2 splits larger writes into frames of this size anyway.
 const MAX_SEND_BYTES: usize = 16 << 10;
 
-/// Requests that are looked at before others get their turn.
+/// The number of requests to handle before yielding to other tasks.
 const MAX_REQUESTS_PER_POLL: usize = 256;
 
-/// A stream of the hub, for as long as its call is open.
+/// Closes the hub's stream when the call ends.
 struct Open {
     local: Rc<Local>,
     stream: StreamId,
@@ -81,9 +81,9 @@ fn authorize(local: &Local, call: &Call, create: &WatchCreateRequest) -> Result<
 struct Work<'c> {
     call: &'c Call,
     requests: Incoming<WatchRequest>,
-    /// The client may send more. That it does not ends nothing: events go on.
+    /// False once the client has closed its sending side. Events continue after that.
     more: bool,
-    /// Requests wait until answers have been read.
+    /// Whether reading is paused until the client reads the queued replies.
     held: bool,
     out: Outgoing<Response>,
     open: Open,
@@ -112,7 +112,7 @@ impl Work<'_> {
     fn take_requests(&mut self, cx: &mut Context<'_>) -> Result<(), Refused> {
         let (local, stream) = (&self.open.local, self.open.stream);
         for _ in 0..MAX_REQUESTS_PER_POLL {
-            // As many answers may wait as the client likes to read, but not more.
+            // Backpressure keeps a client that never reads from queuing unlimited replies.
             self.held = !local.watching.hub().takes_requests(stream);
             if !self.more || self.held {
                 return Ok(());
@@ -145,7 +145,7 @@ impl Work<'_> {
                     hub.cancel(stream, cancel.watch_id, &view);
                 }
                 Some(RequestUnion::ProgressRequest(_)) => hub.progress(stream, &view),
-                // As etcd: what it does not know it passes over.
+                // etcd ignores unknown request types.
                 None => {}
             }
         }
@@ -153,7 +153,7 @@ impl Work<'_> {
         Ok(())
     }
 
-    /// Hands on what the hub has to say, as far as the client takes it.
+    /// Moves responses from the hub to the client while the send buffer has room.
     fn send_responses(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Refused>> {
         let (local, stream) = (&self.open.local, self.open.stream);
         let mut hub = local.watching.hub();

@@ -28,26 +28,28 @@ const HEADERS: u8 = 1;
 const PADDED: u8 = 0x8;
 const PRIORITY: u8 = 0x20;
 
-/// The largest frame that a client may send: we ask for no larger.
+/// HTTP/2's default maximum frame size, which this server does not raise.
 const MAX_FRAME_BYTES: usize = 1 << 14;
 
-/// Place of `:authority` in HPACK's static table.
+/// The index of `:authority` in HPACK's static table.
 const AUTHORITY: usize = 1;
 
-/// The bit of a length that says that the value is coded.
+/// The bit in a string's length byte that marks Huffman coding.
 const HUFFMAN: u8 = 0x80;
 
-/// What of a connection has come behind its preface and may not go on yet.
+/// Filters the bytes that a client sends after the HTTP/2 preface.
 #[derive(Debug, Default)]
 pub(crate) struct AuthorityRewriter {
     held: BytesMut,
-    /// So much of it, and of what follows, passes unseen.
+    /// The number of bytes to forward before the next frame header.
     passing: usize,
     rewritten: bool,
 }
 
 impl AuthorityRewriter {
-    /// Takes what has come, and adds to `out` what may go on. False once all has, and all that follows may.
+    /// Consumes `input`, and appends the bytes that are ready to `out`.
+    ///
+    /// Returns `false` when nothing is buffered and the rest of the stream needs no filtering.
     pub(crate) fn pass(&mut self, came: &[u8], out: &mut BytesMut) -> bool {
         self.held.extend_from_slice(came);
         loop {
@@ -73,7 +75,7 @@ impl AuthorityRewriter {
     }
 }
 
-/// The fields of HEADERS, as far as they are in this frame.
+/// Returns the header block fragment of a HEADERS payload.
 fn fields(payload: &mut [u8], flags: u8) -> Option<&mut [u8]> {
     let (mut begin, mut padding) = (0, 0);
     if flags & PADDED != 0 {
@@ -87,7 +89,7 @@ fn fields(payload: &mut [u8], flags: u8) -> Option<&mut [u8]> {
     payload.get_mut(begin..end)
 }
 
-/// Writes over an authority that is none; whether there was one.
+/// Overwrites an invalid authority. Returns whether there was one.
 fn rewrite(block: &mut [u8]) -> bool {
     let Some(Text { head, value, huffman }) = (Fields { block, at: 0 }).authority() else {
         return false;
@@ -106,21 +108,21 @@ fn rewrite(block: &mut [u8]) -> bool {
     true
 }
 
-/// A string of a field: where its length begins, and where it lies.
+/// The location of an HPACK string literal. `head` is the offset of its length.
 struct Text {
     head: usize,
     value: Range<usize>,
     huffman: bool,
 }
 
-/// Reads fields one by one, by RFC 7541, section 6; what is not whole is not there.
+/// Parses header fields as in RFC 7541, section 6. A truncated field yields `None`.
 struct Fields<'b> {
     block: &'b [u8],
     at: usize,
 }
 
 impl Fields<'_> {
-    /// The first `:authority` that is written out. A request with a second is refused.
+    /// Finds the first literal `:authority` value. h2 rejects a request that has two.
     fn authority(&mut self) -> Option<Text> {
         loop {
             let (bits, literal) = match self.block.get(self.at)?.leading_zeros() {
@@ -152,7 +154,7 @@ impl Fields<'_> {
         Some(Text { head, value, huffman: self.block[head] & HUFFMAN != 0 })
     }
 
-    /// One that begins in so many low bits, of the size that the h2 crate takes.
+    /// Reads an integer with a prefix of `bits` bits, up to the size that h2 accepts.
     fn integer(&mut self, bits: u32) -> Option<usize> {
         let most = (1 << bits) - 1;
         let mut value = usize::from(self.byte()?) & most;
@@ -176,8 +178,8 @@ impl Fields<'_> {
     }
 }
 
-/// HPACK's Huffman code, as far as it has what an authority may hold: of codes of a length, the first, and
-/// the characters in their order.
+/// The part of HPACK's Huffman code that covers valid authorities. Each row has a code length, the
+/// first code of that length, and the characters in code order.
 const CODES: [(u32, u16, &[u8]); 8] = [
     (5, 0x00, b"012aceiost"),
     (6, 0x14, b" %-./3456789=A_bdfghlmnpru"),
@@ -189,7 +191,7 @@ const CODES: [(u32, u16, &[u8]); 8] = [
     (13, 0x1ff8, b"\0$@[]~"),
 ];
 
-/// None for what holds other characters.
+/// Decodes Huffman-coded text. Returns `None` if it has a character outside [`CODES`].
 fn decoded(text: &[u8]) -> Option<Vec<u8>> {
     let mut out = Vec::with_capacity(text.len() * 8 / 5);
     let (mut code, mut length) = (0u16, 0);
@@ -205,7 +207,7 @@ fn decoded(text: &[u8]) -> Option<Vec<u8>> {
             return None;
         }
     }
-    // What is left of the last byte is filled up with ones.
+    // Any remaining bits are padding.
     Some(out)
 }
 
@@ -216,8 +218,8 @@ mod tests {
 
     use super::*;
 
-    /// What etcdctl 3.4 sends with `--cluster` behind its preface: SETTINGS, their acknowledgement,
-    /// HEADERS, DATA, PING.
+    /// The frames that etcdctl 3.4 sends after its preface with `--cluster`: SETTINGS, a SETTINGS
+    /// acknowledgement, HEADERS, DATA and PING.
     const CLUSTER: &str = "000000040000000000 000000040100000000 000077010400000001\
         8386459760a924882d9dcb6571afa066a925a87510ac6e48d36a3f4190\
         9d29aee30c044eae05c0b86e3220043f\
@@ -229,7 +231,7 @@ mod tests {
         hex::decode(text.replace(' ', "")).unwrap()
     }
 
-    /// All that goes on of bytes that come in pieces, then what is held; and whether the next is looked at.
+    /// Filters `bytes` in chunks. Returns all output, and whether the rewriter is still active.
     fn passed(bytes: &[u8], piece: usize) -> (Vec<u8>, bool) {
         let (mut frames, mut out, mut looks) =
             (AuthorityRewriter::default(), BytesMut::new(), true);
@@ -252,7 +254,7 @@ mod tests {
         [&length[1..], &[kind, flags, 0, 0, 0, 1], payload].concat()
     }
 
-    /// A number in the low bits of a byte that begins with `first`.
+    /// Encodes an HPACK integer whose first byte has the high bits `first`.
     fn integer(first: u8, bits: u32, value: usize) -> Vec<u8> {
         let most = (1 << bits) - 1;
         let byte = |value| u8::try_from(value).unwrap();
@@ -293,7 +295,7 @@ mod tests {
     fn another_authority_stays_and_ends_the_looking() {
         for value in ["127.0.0.1:2379", "[::1]:2379", "etcd.test", "u@h:1", ""] {
             let first = frame(HEADERS, 4, &authority(value));
-            // A client that began so sends no such second.
+            // A real client never sends an invalid authority after a valid one.
             let bytes = [first, frame(HEADERS, 4, &authority("/run/a.sock"))].concat();
             for piece in 1..=bytes.len() {
                 assert_eq!(passed(&bytes, piece), (bytes.clone(), false), "{value}");
@@ -313,7 +315,7 @@ mod tests {
         }
     }
 
-    /// Behind padding and a priority, and in a request that comes later.
+    /// Covers padding, priority fields and later requests.
     #[test]
     fn fields_are_found_in_their_frame() {
         let block = |value: &str| [&[0x83, 0x3f, 0xe1, 0x1f][..], &authority(value)].concat();
@@ -341,14 +343,14 @@ mod tests {
     fn the_code_is_the_one_of_the_standard() {
         // RFC 7541, C.4.1.
         assert_eq!(decoded(&unhex("f1e3c2e5f23a6ba0ab90f4ff")).unwrap(), b"www.example.com");
-        // Canonical: each length goes on where the shorter one ended.
+        // The code is canonical: each length continues where the previous one ended.
         let mut next = (5, 0);
         for (bits, first, characters) in CODES {
             assert_eq!(first, next.1 << (bits - next.0));
             assert!(characters.is_sorted());
             next = (bits, first + u16::try_from(characters.len()).unwrap());
         }
-        // All that an authority may hold is there, and a backslash is not.
+        // The table has every valid authority character. The last input is a backslash.
         let known = CODES.map(|(.., characters)| characters).concat();
         for byte in (0..=255).filter(|byte| Authority::try_from(&[b'a', *byte][..]).is_ok()) {
             assert!(known.contains(&byte), "{}", char::from(byte));
@@ -377,7 +379,7 @@ mod tests {
         assert_eq!(passed(&refused, 1000), (refused.clone(), false));
     }
 
-    /// A field in any of its forms, none of which is an authority.
+    /// Generates a header field of any representation other than `:authority`.
     fn other() -> impl Strategy<Value = Vec<u8>> {
         let name = prop_oneof![2..70usize, 100..1000usize];
         let value = || vec(any::<u8>(), 0..300);
@@ -409,7 +411,6 @@ mod tests {
             prop_assert!(!rewrite(&mut before.concat()));
         }
 
-        /// Any bytes: as many go on as came, and none of another frame than HEADERS is another.
         #[test]
         fn any_bytes_go_on(
             frames in vec((0..10u8, any::<u8>(), vec(any::<u8>(), 0..40)), 0..8),

@@ -110,7 +110,7 @@ impl http_body::Body for Body {
         match &self.0 {
             Kind::Plain(bytes) => http_body::SizeHint::with_exact(bytes.len() as u64),
             Kind::End | Kind::Failed(_) => http_body::SizeHint::with_exact(0),
-            // gRPC names no length.
+            // A gRPC response has no Content-Length.
             _ => http_body::SizeHint::default(),
         }
     }
@@ -144,17 +144,17 @@ fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<Body> {
     response
 }
 
-/// One reply.
+/// Builds a response with one reply.
 pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: Bytes) -> Response<Body> {
     answer(content_type, gzip, Kind::Reply(frame))
 }
 
-/// Replies as they come.
+/// Builds a response that streams the handler's replies.
 pub(crate) fn stream(content_type: HeaderValue, gzip: bool, running: Running) -> Response<Body> {
     answer(content_type, gzip, Kind::Stream(Box::new(running)))
 }
 
-/// A trailers-only response: the headers carry the status.
+/// Builds a trailers-only response, whose headers carry the status.
 pub(crate) fn refused(content_type: HeaderValue, refused: Option<&Refused>) -> Response<Body> {
     let mut response =
         answer(content_type, false, refused.cloned().map_or(Kind::End, Kind::Failed));

@@ -73,10 +73,7 @@ pub(crate) fn is_grpc(headers: &HeaderMap) -> bool {
     value.and_then(|value| value.get(..GRPC.len())).is_some_and(|v| v.eq_ignore_ascii_case(GRPC))
 }
 
-/// The content type that answers a request: its own, if it is one of gRPC's.
-///
-/// # Errors
-/// What is said to a request that is not gRPC.
+/// Returns the content type for the response. Fails if the request is not gRPC.
 pub(crate) fn content_type(headers: &HeaderMap) -> Result<HeaderValue, Refused> {
     let value = headers.get(hyper::header::CONTENT_TYPE);
     let bytes = value.map(HeaderValue::as_bytes).unwrap_or_default();
@@ -97,14 +94,14 @@ pub(crate) fn content_type(headers: &HeaderMap) -> Result<HeaderValue, Refused> 
     }
 }
 
-/// As Go's `%q`.
+/// Quotes `bytes` as Go's `%q` does.
 pub(crate) fn quoted(bytes: &[u8]) -> String {
     let mut out = Vec::new();
     crate::pb::quote::quote(&mut out, bytes);
     String::from_utf8_lossy(&out).into_owned()
 }
 
-/// The value of `grpc-timeout`: up to eight digits and a unit.
+/// Parses a `grpc-timeout` value: up to eight digits and a unit.
 pub(crate) fn timeout(value: &[u8]) -> Result<Duration, Refused> {
     let bad = |reason: String| {
         Err(Refused::with(Code::Internal, format!("malformed grpc-timeout: {reason}")))
@@ -135,7 +132,7 @@ pub(crate) fn timeout(value: &[u8]) -> Result<Duration, Refused> {
     Ok(unit * count)
 }
 
-/// As grpc-go: what a key that ends in `-bin` carries is base64, whether a handler looks at it or not.
+/// Checks that every `-bin` header is base64. grpc-go does so even for headers that go unused.
 pub(crate) fn binary_metadata(headers: &HeaderMap) -> Result<(), Refused> {
     let binary = headers.iter().filter(|(name, _)| name.as_str().ends_with("-bin"));
     for (name, value) in binary {
@@ -150,24 +147,25 @@ pub(crate) fn binary_metadata(headers: &HeaderMap) -> Result<(), Refused> {
     Ok(())
 }
 
-/// The first byte that is none of base64, padded to whole groups of four or not padded; none is wrong.
-/// Bits that no byte is made of may be anything.
+/// Returns the offset at which Go rejects `text` as base64, or `None` if it is valid.
+///
+/// Padding is optional, and unused trailing bits may have any value.
 fn not_base64(text: &[u8]) -> Option<usize> {
     let digits = text.iter().take_while(|b| b.is_ascii_alphanumeric() || b"+/".contains(b)).count();
     match (digits == text.len(), text.len() % 4, &text[digits..]) {
-        // One digit more than whole groups is not a byte.
+        // A final group of one digit cannot encode a byte.
         (true, 1, _) => Some(digits - 1),
         (true, ..) => None,
         (false, 0, b"=") if digits % 4 == 3 => None,
         (false, 0, b"==") if digits % 4 == 2 => None,
-        // Padded after all of it: what follows is too much.
+        // Data follows the padding.
         (false, 0, [b'=', ..]) if digits % 4 == 3 => Some(digits + 1),
         (false, 0, [b'=', b'=', ..]) if digits % 4 == 2 => Some(digits + 2),
         _ => Some(digits),
     }
 }
 
-/// A text as `grpc-message` carries it: printable ASCII but `%` as it is, other bytes as `%XX`.
+/// Encodes a `grpc-message` value. `%` and bytes outside printable ASCII become `%XX`.
 pub(crate) fn percent_encoded(text: &str) -> HeaderValue {
     let plain = |byte: u8| matches!(byte, b' '..=b'~') && byte != b'%';
     let mut out = Vec::with_capacity(text.len());

@@ -18,33 +18,33 @@ use std::time::Duration;
 use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-/// Frames that answer a connection's own questions: acknowledgements and window updates.
+/// The limit for held control frames, such as acknowledgements and window updates.
 const MAX_HELD_BYTES: usize = 64;
 
 /// The limit for collected DATA frames.
 const MAX_COLLECTED_BYTES: usize = 64 << 10;
 
-/// How an answer to a PING begins, and how long it is.
+/// The first bytes of a PING acknowledgement frame.
 const PING_ACK_HEADER: [u8; 5] = [0, 0, 8, 6, 1];
 const PING_ACK_BYTES: usize = 17;
 
-/// How long such an answer waits for something to go out with. (A timer that is nearer than the kernel's own
-/// tick costs as much at each sleep as the packets that it saves.)
+/// How long a PING acknowledgement waits for other data. A timer shorter than the kernel's tick
+/// would cost as much as the packets that it saves.
 const PING_ACK_DELAY: Duration = Duration::from_millis(10);
 
-/// To be used on a [`tokio::task::LocalSet`].
+/// A stream that merges small writes. It must be used on a [`tokio::task::LocalSet`].
 #[derive(Debug)]
 pub(crate) struct Coalescing<T> {
     stream: T,
     held: BytesMut,
-    /// Whether there is more in it than answers to PINGs.
+    /// Whether `held` contains anything other than PING acknowledgements.
     urgent: bool,
-    /// Begun when it was asked to flush.
+    /// The delay that the first flush started.
     wait: Option<Rc<Wait>>,
     answers: Answers,
 }
 
-/// The answers to PINGs that wait on the connections of one runtime: they share a timer.
+/// The delayed PING acknowledgements of one runtime's connections, which share one timer.
 #[derive(Debug, Clone, Default)]
 pub struct Answers(Rc<RefCell<Vec<Rc<Wait>>>>);
 
@@ -64,7 +64,7 @@ impl Answers {
     }
 }
 
-/// What bytes are held for.
+/// A delay after which the held bytes must be written.
 #[derive(Debug, Default)]
 struct Wait {
     over: Cell<bool>,
@@ -72,7 +72,7 @@ struct Wait {
 }
 
 impl Wait {
-    /// For a turn of the tasks of this thread.
+    /// Returns a delay that ends once the thread's other tasks have run.
     fn turn() -> Rc<Self> {
         let turn = Rc::<Self>::default();
         let own = Rc::clone(&turn);
@@ -110,7 +110,7 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
 
     fn cancel_wait(&mut self) {
         if let Some(wait) = self.wait.take() {
-            // It may outlive this by a moment.
+            // The timer still holds the `Wait`, so remove the waker to avoid a spurious wakeup.
             wait.waker.take();
         }
     }
@@ -123,7 +123,7 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
         Poll::Ready(Ok(()))
     }
 
-    /// Notes that so many of the held bytes, and then others, have gone out: how many others.
+    /// Consumes the held bytes among `count` written bytes. Returns how many were the caller's.
     fn written(&mut self, count: usize) -> io::Result<usize> {
         if count == 0 {
             return Err(io::ErrorKind::WriteZero.into());
@@ -222,7 +222,7 @@ mod tests {
 
     use super::*;
 
-    /// Each write as it came, of at most so many bytes.
+    /// Records each write, and accepts at most the given number of bytes per write.
     struct Writes(Rc<RefCell<Vec<Vec<u8>>>>, usize);
 
     impl AsyncWrite for Writes {
@@ -265,7 +265,7 @@ mod tests {
         tokio::task::LocalSet::new().block_on(&runtime, test);
     }
 
-    /// Whether all is out.
+    /// Polls a flush once, and returns whether it completed.
     async fn flushed(held: &mut Coalescing<Writes>) -> bool {
         std::future::poll_fn(|cx| Poll::Ready(Pin::new(&mut *held).poll_flush(cx).is_ready())).await
     }
@@ -314,7 +314,7 @@ mod tests {
             assert!(begun.elapsed() >= PING_ACK_DELAY && begun.elapsed() < PING_ACK_DELAY * 3);
             assert_eq!(*writes.borrow(), [&*answer, &*answer]);
 
-            // It goes with a reply, and with small bytes that somebody waits for, in their turn.
+            // Any other frame, large or small, releases the acknowledgement without a delay.
             let held = &mut held[0];
             for (reply, size) in [([7; 65].to_vec(), 65 + 17), ([7; 9].to_vec(), 9 + 17)] {
                 held.write_all(&answer).await.unwrap();
@@ -349,7 +349,6 @@ mod tests {
         assert_eq!(held.held.capacity(), 0);
     }
 
-    /// However little is taken at a time, every byte goes out once and in order.
     #[test]
     fn partial_writes_lose_nothing() {
         for most in 1..40 {

@@ -17,12 +17,12 @@ use crate::client::Code;
 use crate::framing::{Frames, HEAD};
 use crate::server::error::Refused;
 
-/// What a handler answers: a message, or one that it has encoded itself.
+/// A handler's reply: a protobuf message, or bytes that the handler encoded itself.
 pub trait Reply: 'static {
-    /// Appends the reply with its head.
+    /// Appends the reply as a gRPC frame, including the five-byte prefix.
     fn append(&self, out: &mut BytesMut);
 
-    /// The reply with its head.
+    /// Converts the reply into a gRPC frame.
     fn frame(self) -> BytesMut
     where
         Self: Sized,
@@ -43,7 +43,7 @@ impl<M: Message + 'static> Reply for M {
     }
 }
 
-/// What does not fit is beyond [`MAX_REPLY_BYTES`] too.
+/// Saturating is safe, because such a length exceeds [`MAX_REPLY_BYTES`] and is never sent.
 fn framed_length(length: usize) -> u32 {
     u32::try_from(length).unwrap_or(u32::MAX)
 }
@@ -52,10 +52,10 @@ fn put_length(out: &mut BytesMut, length: usize) {
     out.put_u32(framed_length(length));
 }
 
-/// Bytes of the longest message that is sent, as grpc-go has it.
+/// grpc-go's limit on the size of a sent message.
 const MAX_REPLY_BYTES: usize = i32::MAX as usize;
 
-/// Whether a reply, without its head, may be sent.
+/// Checks the length of a reply, excluding its prefix.
 pub(crate) fn may_be_sent(length: usize) -> Result<(), Refused> {
     if length <= MAX_REPLY_BYTES {
         return Ok(());
@@ -65,7 +65,7 @@ pub(crate) fn may_be_sent(length: usize) -> Result<(), Refused> {
     Err(Refused::with(Code::ResourceExhausted, text))
 }
 
-/// A message that its handler encodes by hand; the head is filled in when it is sent.
+/// A message that its handler encodes directly. Space is reserved for the frame prefix.
 #[derive(Debug)]
 pub struct Encoded(BytesMut);
 
@@ -76,22 +76,24 @@ impl Default for Encoded {
 }
 
 impl Encoded {
-    /// Room for a message of `length` bytes.
+    /// Creates an empty message with capacity for `length` bytes.
     pub fn with_capacity(length: usize) -> Self {
         let mut bytes = BytesMut::with_capacity(HEAD + length);
         bytes.put_bytes(0, HEAD);
         Self(bytes)
     }
 
-    /// The same, with `front` bytes before it for fields that are known last: [`Encoded::put_front`]
-    /// is to follow.
+    /// Also reserves `front` bytes for leading fields. [`Encoded::put_front`] must be called later.
     pub fn with_front(front: usize, length: usize) -> Self {
         let mut out = Self::with_capacity(front + length);
         out.0.put_bytes(0, front);
         out
     }
 
-    /// Puts fields before the others, into the `front` bytes that were left free; there has to be room.
+    /// Writes `fields` into the `front` reserved bytes, and drops the unused ones.
+    ///
+    /// # Panics
+    /// `fields` must not be longer than `front`.
     pub fn put_front(&mut self, front: usize, fields: &[u8]) {
         let free = front - fields.len();
         self.0.advance(free);
@@ -99,17 +101,17 @@ impl Encoded {
         self.0[HEAD..HEAD + fields.len()].copy_from_slice(fields);
     }
 
-    /// Where the fields of the message are appended.
+    /// Returns the buffer to which fields are appended.
     pub fn fields(&mut self) -> &mut BytesMut {
         &mut self.0
     }
 
-    /// The message so far.
+    /// Returns the message without the frame prefix.
     pub fn message(&self) -> &[u8] {
         &self.0[HEAD..]
     }
 
-    /// Bytes of the message so far.
+    /// Returns the length of the message without the frame prefix.
     pub fn len(&self) -> usize {
         self.0.len() - HEAD
     }
@@ -134,7 +136,7 @@ impl Reply for Encoded {
     }
 }
 
-/// The same frame with its message zipped. As grpc-go: an empty message stays as it is.
+/// Appends `frame` with its message compressed. Like grpc-go, it leaves an empty message as is.
 pub(crate) fn zip(frame: &[u8], out: &mut BytesMut) {
     let message = &frame[HEAD..];
     if message.is_empty() {
@@ -150,7 +152,7 @@ pub(crate) fn zip(frame: &[u8], out: &mut BytesMut) {
     out.extend_from_slice(&zipped);
 }
 
-/// What Go's gzip calls it; it also knows where a stream is corrupt.
+/// Returns Go's message for a gzip error, except that Go also reports the offset of corrupt data.
 fn go_gzip(error: &std::io::Error, in_header: bool) -> String {
     let text = error.to_string();
     if error.kind() == std::io::ErrorKind::UnexpectedEof {
@@ -166,7 +168,7 @@ fn go_gzip(error: &std::io::Error, in_header: bool) -> String {
 
 fn unzip(bytes: &[u8], limit: usize) -> Result<Bytes, Refused> {
     let reader = flate2::read::MultiGzDecoder::new(bytes);
-    // As grpc-go, the header is another step than what follows it.
+    // grpc-go has separate messages for errors in the gzip header and after it.
     let (step, in_header) = match reader.header() {
         Some(_) => ("read decompressed data", false),
         None => ("decompress the message", true),
@@ -183,7 +185,7 @@ fn unzip(bytes: &[u8], limit: usize) -> Result<Bytes, Refused> {
     Ok(out.into())
 }
 
-/// The texts for bytes that are no message: one for unary calls, one for streams.
+/// Selects the message for a decoding error, which differs between unary calls and streams.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Undecodable {
     Unary,
@@ -197,7 +199,7 @@ pub(crate) fn decode<Q: Message + Default>(bytes: Bytes, kind: Undecodable) -> R
             Undecodable::Unary => "grpc: error unmarshalling request: ",
             Undecodable::Stream => "grpc: failed to unmarshal the received message: ",
         };
-        // As etcd 3.7, whose decoder tells these two apart and nothing more.
+        // etcd 3.7 reports only these two reasons.
         let reason = if error.to_string().contains("not UTF-8") {
             "string field contains invalid UTF-8"
         } else {
@@ -241,22 +243,22 @@ pub(crate) struct Messages {
     body: Source,
     frames: Frames,
     limits: Bounds,
-    /// The encoding that the request names.
+    /// The request's `grpc-encoding`.
     zipped: Encoding,
     unfinished: Unfinished,
 }
 
-/// In bytes: of one message, and of all that are unfinished.
+/// The byte limits for one message, and for all partly received messages of a runtime.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Bounds {
     pub(crate) message: usize,
     pub(crate) unfinished: usize,
 }
 
-/// Bytes of messages that have not come whole, over all calls of a runtime.
+/// The total size of the partly received messages of a runtime.
 ///
-/// A client may open any number of calls and send all but the last byte of a large message on each:
-/// what is held for them is bounded by `Limits::unfinished`, and a message beyond is refused.
+/// A client could open many calls and withhold the last byte of a large message on each.
+/// `Limits::unfinished` bounds that memory, and a message that exceeds it is rejected.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Unfinished(Rc<Cell<usize>>);
 
@@ -313,7 +315,7 @@ impl Messages {
         Self { body, frames: Frames::default(), limits, zipped, unfinished }
     }
 
-    /// Keeps a piece of the body. Of a message of several it is counted.
+    /// Buffers a chunk. Bytes that are copied to reassemble a message count toward the limit.
     fn push(&mut self, part: Bytes) -> Result<(), Refused> {
         let before = self.frames.copied();
         self.frames.push(part);
@@ -325,10 +327,11 @@ impl Messages {
         Ok(())
     }
 
-    /// The next message; none when the client has sent its last.
+    /// Returns the next message, or `None` at the end of the body.
     ///
     /// # Errors
-    /// Too large, not decompressible, or cut short; nothing more is to be read then.
+    /// Fails if a message is too large, truncated or cannot be decompressed. The caller must then
+    /// stop reading.
     pub(crate) async fn next(&mut self) -> Result<Option<Bytes>, Refused> {
         poll_fn(|cx| self.poll_next(cx)).await
     }
@@ -346,7 +349,7 @@ impl Messages {
                 None if self.frames.is_empty() => {
                     return Poll::Ready(Ok(None));
                 }
-                // As grpc-go: it has not seen a message yet, or not all of it.
+                // grpc-go distinguishes a truncated prefix from a truncated message.
                 None if self.frames.head().is_none() => {
                     return Poll::Ready(Err(Refused::unknown("EOF")));
                 }
@@ -356,7 +359,7 @@ impl Messages {
         }
     }
 
-    /// The first message of what has come, if all of it has.
+    /// Removes and returns the first buffered message, if it is complete.
     fn whole(&mut self) -> Result<Option<Bytes>, Refused> {
         let Some((flag, size)) = self.frames.head() else { return Ok(None) };
         let limit = self.limits.message;
@@ -431,7 +434,7 @@ mod tests {
             (good[..5].to_vec(), begins, "unexpected EOF"),
             (b"no gzip at all".to_vec(), begins, "gzip: invalid header"),
             (with(2, 7), begins, "gzip: invalid header"),
-            // Its own checksum.
+            // This flag announces a header checksum, which is missing.
             (with(3, 2), begins, "gzip: invalid header"),
             (good[..10].to_vec(), goes_on, "unexpected EOF"),
             (good[..good.len() / 2].to_vec(), goes_on, "unexpected EOF"),

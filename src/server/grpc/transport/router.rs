@@ -86,7 +86,7 @@ impl<S> fmt::Debug for Table<S> {
 }
 
 impl<S: Admit> Table<S> {
-    /// No methods, and a handler for what comes by HTTP/1.
+    /// Creates a table without methods. `plain` handles the HTTP requests that are not gRPC.
     pub fn new<F, A>(plain: F) -> Self
     where
         F: Fn(Rc<S>, Request<RequestBody>) -> A + 'static,
@@ -108,7 +108,7 @@ impl<S: Admit> Table<S> {
         self
     }
 
-    /// A method that answers one request with one reply.
+    /// Adds a method with one request and one reply.
     #[must_use]
     pub fn unary<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
@@ -138,7 +138,7 @@ impl<S: Admit> Table<S> {
         })
     }
 
-    /// A method that answers one request with any number of replies.
+    /// Adds a method with one request and a stream of replies.
     #[must_use]
     pub fn server_stream<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
@@ -150,7 +150,7 @@ impl<S: Admit> Table<S> {
         self.add(path, true, move |started| {
             let handler = handler.clone();
             streaming(started, move |state, call, mut messages, outgoing| async move {
-                // As grpc-go, which does not look at what follows the request of a unary call.
+                // Unlike a unary call, a server stream in grpc-go requires exactly one request.
                 let Some(bytes) = messages.next().await? else {
                     let text = "cardinality violation: received no request message from non-client-streaming RPC";
                     return Err(Refused::new(Code::Internal, text));
@@ -165,7 +165,7 @@ impl<S: Admit> Table<S> {
         })
     }
 
-    /// A method with any number of requests and replies, in any order.
+    /// Adds a bidirectional streaming method.
     #[must_use]
     pub fn bidi<Q, R, F, A>(self, path: &'static str, handler: F) -> Self
     where
@@ -273,7 +273,7 @@ impl<S: Admit> Table<S> {
             return refuse(StatusCode::METHOD_NOT_ALLOWED, &refused);
         }
         let deadline = timeout.and_then(|timeout| begun.checked_add(timeout));
-        // As grpc-go: one of so short a time is over before it is looked at.
+        // As in grpc-go, an expired deadline is reported before an unknown method.
         if deadline.is_some_and(|at| at <= Instant::now()) {
             return refuse(StatusCode::OK, &texts::DEADLINE);
         }
@@ -328,7 +328,7 @@ impl<S: Admit> Table<S> {
     }
 }
 
-/// A refusal before any method is known.
+/// Builds the response for a call that is rejected before its handler starts.
 fn early(status: StatusCode, answer_type: HeaderValue, refused: &Refused) -> Box<Response<Body>> {
     let mut response = body::refused(answer_type, Some(refused));
     *response.status_mut() = status;
@@ -378,7 +378,7 @@ where
         outcome
     };
     let mut running = Some(Running::new(&outgoing, &streams, Box::pin(work)));
-    // As grpc-go: no headers before there is something to say.
+    // As in grpc-go, the headers are sent only with the first reply or the final status.
     Box::pin(std::future::poll_fn(move |cx| {
         let Some(mut begun) = running.take() else { return Poll::Pending };
         if begun.poll_run(cx).is_pending() {

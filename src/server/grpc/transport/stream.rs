@@ -22,7 +22,7 @@ use crate::framing::HEAD;
 use super::frame::{self, Messages, Reply, Undecodable};
 use crate::server::error::{Refused, texts};
 
-/// The client has gone, or the call has ended: nobody reads what would be sent.
+/// The error for sending on a stream whose call has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the stream is closed")]
 pub struct Gone;
@@ -40,15 +40,15 @@ impl<Q: Message + Default> Incoming<Q> {
         Self { messages, ended: false, request: PhantomData }
     }
 
-    /// The next request; none once the client has sent its last. Dropping the future loses nothing.
+    /// Returns the next request, or `None` once the client closes its side. This is cancel safe.
     ///
     /// # Errors
-    /// What came is no request. The stream is to end with it.
+    /// Fails if the client sent an invalid message. End the call with that error.
     pub async fn next(&mut self) -> Result<Option<Q>, Refused> {
         poll_fn(|cx| self.poll_next(cx)).await
     }
 
-    /// The same, to be polled.
+    /// The polling form of [`Incoming::next`].
     pub fn poll_next(&mut self, cx: &mut Context<'_>) -> Poll<Result<Option<Q>, Refused>> {
         if self.ended {
             return Poll::Ready(Ok(None));
@@ -64,7 +64,7 @@ impl<Q: Message + Default> Incoming<Q> {
     }
 }
 
-/// The replies of a stream. Clones write to the same one.
+/// The replies of a stream. Clones write to the same stream.
 pub struct Outgoing<R> {
     shared: Rc<Shared>,
     reply: PhantomData<fn(R)>,
@@ -85,13 +85,13 @@ impl<R> fmt::Debug for Outgoing<R> {
 struct Shared {
     gzip: bool,
     closed: Cell<bool>,
-    /// Replies in their frames.
+    /// The encoded frames that are not yet sent.
     waiting: RefCell<BytesMut>,
-    /// Replies so far, and their bytes.
+    /// The number of replies so far, and their total size.
     sent: Rc<Cell<(u64, u64)>>,
-    /// The task that carries replies away, while it has none.
+    /// The task that waits for replies to send.
     reader: Cell<Option<Waker>>,
-    /// Those that wait for room.
+    /// The tasks that wait for buffer space.
     writers: RefCell<Vec<Waker>>,
 }
 
@@ -102,7 +102,7 @@ impl fmt::Debug for Shared {
 }
 
 impl<R: Reply> Outgoing<R> {
-    /// Bytes that may wait before [`Outgoing::send`] does.
+    /// The number of buffered bytes at which [`Outgoing::send`] waits.
     pub const ROOM: usize = 64 << 10;
 
     pub(crate) fn new(gzip: bool) -> Self {
@@ -117,29 +117,23 @@ impl<R: Reply> Outgoing<R> {
         Self { shared: Rc::new(shared), reply: PhantomData }
     }
 
-    /// How many replies there were, and their bytes.
+    /// Returns the shared count of replies and their bytes.
     pub(crate) fn sent(&self) -> Rc<Cell<(u64, u64)>> {
         Rc::clone(&self.shared.sent)
     }
 
-    /// Sends a reply when there is room for it.
-    ///
-    /// # Errors
-    /// The stream has ended.
+    /// Waits for buffer space and sends a reply. Fails if the stream has ended.
     pub async fn send(&self, reply: R) -> Result<(), Gone> {
         self.ready().await?;
         self.push(&reply)
     }
 
-    /// Waits for room.
-    ///
-    /// # Errors
-    /// The stream has ended.
+    /// Waits for buffer space. Fails if the stream has ended.
     pub async fn ready(&self) -> Result<(), Gone> {
         poll_fn(|cx| self.poll_ready(cx)).await
     }
 
-    /// The same, to be polled.
+    /// The polling form of [`Outgoing::ready`].
     pub fn poll_ready(&self, cx: &mut Context<'_>) -> Poll<Result<(), Gone>> {
         if self.shared.closed.get() {
             return Poll::Ready(Err(Gone));
@@ -158,10 +152,9 @@ impl<R: Reply> Outgoing<R> {
         self.shared.waiting.borrow().len() < Self::ROOM
     }
 
-    /// Sends a reply whether there is room or not: whoever calls this keeps the bound.
+    /// Sends a reply without waiting. Fails if the stream has ended.
     ///
-    /// # Errors
-    /// The stream has ended.
+    /// The caller must bound the buffer by checking [`Outgoing::has_room`].
     pub fn push(&self, reply: &R) -> Result<(), Gone> {
         if self.shared.closed.get() {
             return Err(Gone);
@@ -195,7 +188,7 @@ impl Shared {
         }
     }
 
-    /// All that waits, if anything does.
+    /// Takes the buffered frames, if any, and wakes the writers.
     fn take(&self) -> Option<Bytes> {
         let bytes = std::mem::take(&mut *self.waiting.borrow_mut());
         if bytes.is_empty() {
@@ -208,7 +201,7 @@ impl Shared {
     }
 }
 
-/// The streams of a runtime, so that they can be ended; and what all its calls hold together.
+/// The open streams of a runtime, and the memory budget that all its calls share.
 #[derive(Debug, Default)]
 pub(crate) struct Streams {
     open: RefCell<HashMap<u64, Weak<Shared>>>,
@@ -219,7 +212,7 @@ pub(crate) struct Streams {
 }
 
 impl Streams {
-    /// Ends all of them, and those that are opened from now on, with what they have said so far.
+    /// Ends all current and future streams with the status `with`, after their buffered replies.
     pub(crate) fn end(&self, with: Refused) {
         *self.end.borrow_mut() = Some(with);
         let open: Vec<_> = self.open.borrow().values().filter_map(Weak::upgrade).collect();
@@ -252,7 +245,7 @@ impl Streams {
 
 type Handler = Pin<Box<dyn Future<Output = Result<(), Refused>>>>;
 
-/// A handler at work, and what it says.
+/// A running stream handler and its buffered replies.
 pub(crate) struct Running {
     shared: Rc<Shared>,
     handler: Option<Handler>,
@@ -280,7 +273,7 @@ impl Running {
         Self { shared, handler: Some(handler), streams, number, end: None }
     }
 
-    /// Runs the handler as far as it goes. Ready when something is to be said, or it has ended.
+    /// Polls the handler. Returns `Ready` when there are replies to send or the handler has ended.
     pub(crate) fn poll_run(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         if self.shared.closed.get() && self.handler.take().is_some() {
             self.end = Some(texts::STOPPED);
@@ -302,13 +295,13 @@ impl Running {
         Poll::Pending
     }
 
-    /// How it ended, if it did so without a word.
+    /// Returns the final status if the handler has ended with no replies to send.
     pub(crate) fn silent_end(&mut self) -> Option<Option<Refused>> {
         let over = self.handler.is_none() && self.shared.waiting.borrow().is_empty();
         over.then(|| self.end.take())
     }
 
-    /// What is to be sent next; as an error, how it ended.
+    /// Returns the next frames, or `Err` with the final status. A status of `None` means OK.
     pub(crate) fn poll_data(
         &mut self,
         cx: &mut Context<'_>,
