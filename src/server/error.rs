@@ -236,7 +236,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_the_store_refuses_has_the_same_text_here() {
+    fn store_rejections_keep_their_message() {
         for refusal in [
             Refusal::KeyNotFound,
             Refusal::LeaseNotFound,

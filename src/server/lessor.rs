@@ -18,17 +18,17 @@ use super::write::apply::LeaseChange;
 use crate::pb::etcdserverpb::LeaseCheckpoint;
 
 /// The interval between scans for expired leases. This value and the limits below are etcd's.
-pub(super) const ROUND: Duration = Duration::from_millis(500);
-pub(super) const ROUND_LEASES: usize = 500;
+pub(super) const EXPIRY_INTERVAL: Duration = Duration::from_millis(500);
+pub(super) const MAX_EXPIRED_PER_SCAN: usize = 500;
 /// How long to wait before reporting a lease again if its revocation has not been applied.
-const AGAIN: Duration = Duration::from_secs(7);
+const REVOKE_RETRY_DELAY: Duration = Duration::from_secs(7);
 /// The interval between checkpoints. A lease with a shorter TTL is never checkpointed.
-const CHECKPOINT: Duration = Duration::from_secs(300);
+const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(300);
 /// The maximum number of checkpoints in one request.
-pub(super) const CHECKPOINTS: usize = 1000;
+pub(super) const MAX_CHECKPOINTS: usize = 1000;
 /// Limits the expiry rate after a restart with at least [`SPREAD_THRESHOLD`] leases.
-const RESTART_PACE: usize = 750;
-const MANY: usize = 1000;
+const MAX_EXPIRIES_PER_SECOND: usize = 750;
+const SPREAD_THRESHOLD: usize = 1000;
 
 #[derive(Debug)]
 struct Lease {
@@ -38,7 +38,7 @@ struct Lease {
     remaining: i64,
     deadline: Instant,
     /// The earliest time at which an expired lease is reported again.
-    again: Option<Instant>,
+    retry_at: Option<Instant>,
     /// When the next checkpoint is due. Heap entries with any other time are stale.
     checkpoint: Option<Instant>,
     /// Keepalives that arrived after the deadline. Dropping the lease wakes them.
@@ -60,7 +60,7 @@ pub enum Renewal {
 
 /// The granted and remaining TTL of a lease.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Left {
+pub struct TimeToLive {
     /// The granted TTL, in seconds.
     pub granted: i64,
     /// The remaining whole seconds, rounded toward zero. Negative if the lease is overdue.
@@ -84,14 +84,14 @@ pub struct Lessor {
 }
 
 /// The longest TTL that can be granted. Clamping to it keeps `Instant` arithmetic from overflowing.
-const AHEAD: i64 = 9_000_000_000;
+const MAX_TTL_SECONDS: i64 = 9_000_000_000;
 
 fn seconds(count: i64) -> Duration {
-    Duration::from_secs(count.clamp(0, AHEAD).cast_unsigned())
+    Duration::from_secs(count.clamp(0, MAX_TTL_SECONDS).cast_unsigned())
 }
 
 impl Lease {
-    fn starts_with(&self) -> i64 {
+    fn initial_ttl(&self) -> i64 {
         if self.remaining > 0 { self.remaining } else { self.ttl }
     }
 }
@@ -116,26 +116,26 @@ impl Lessor {
                         ttl,
                         remaining,
                         deadline: now,
-                        again: None,
+                        retry_at: None,
                         checkpoint: None,
                         waiting: Vec::new(),
                     };
-                    lease.deadline += seconds(lease.starts_with());
+                    lease.deadline += seconds(lease.initial_ttl());
                     state.deadlines.push(Reverse((lease.deadline, id)));
                     state.leases.insert(id, lease);
-                    self.schedule(&mut state, id, now);
+                    self.schedule_checkpoint(&mut state, id, now);
                 }
                 // Dropping the lease wakes the keepalives that wait for it.
                 LeaseChange::Revoked { id } => drop(state.leases.remove(&id)),
                 LeaseChange::Checkpointed { id, remaining } => {
                     if let Some(lease) = state.leases.get_mut(&id) {
                         lease.remaining = remaining;
-                        self.schedule(&mut state, id, now);
+                        self.schedule_checkpoint(&mut state, id, now);
                     }
                 }
             }
         }
-        state.tidy();
+        state.prune_heaps();
     }
 
     /// Restarts every lease from its full TTL or its last checkpoint.
@@ -147,21 +147,21 @@ impl Lessor {
         let mut order: Vec<(Instant, i64)> = state
             .leases
             .iter()
-            .map(|(id, lease)| (now + extend + seconds(lease.starts_with()), *id))
+            .map(|(id, lease)| (now + extend + seconds(lease.initial_ttl()), *id))
             .collect();
         order.sort_unstable();
-        if order.len() >= MANY {
-            for at in RESTART_PACE..order.len() {
-                let least = order[at - RESTART_PACE].0 + Duration::from_secs(1);
-                order[at].0 = order[at].0.max(least);
+        if order.len() >= SPREAD_THRESHOLD {
+            for at in MAX_EXPIRIES_PER_SECOND..order.len() {
+                let earliest = order[at - MAX_EXPIRIES_PER_SECOND].0 + Duration::from_secs(1);
+                order[at].0 = order[at].0.max(earliest);
             }
         }
         state.deadlines = order.iter().copied().map(Reverse).collect();
         for (deadline, id) in order {
             if let Some(lease) = state.leases.get_mut(&id) {
-                (lease.deadline, lease.again) = (deadline, None);
+                (lease.deadline, lease.retry_at) = (deadline, None);
             }
-            self.schedule(&mut state, id, now);
+            self.schedule_checkpoint(&mut state, id, now);
         }
     }
 
@@ -175,7 +175,7 @@ impl Lessor {
             let left = lease.deadline.saturating_duration_since(now).saturating_sub(by);
             if left.is_zero() {
                 expired.push((lease.deadline, *id));
-                lease.again = Some(now + AGAIN);
+                lease.retry_at = Some(now + REVOKE_RETRY_DELAY);
             }
             lease.deadline = now + left;
             deadlines.push(Reverse((lease.deadline, *id)));
@@ -184,9 +184,10 @@ impl Lessor {
         expired.into_iter().map(|(_, id)| id).collect()
     }
 
-    fn schedule(&self, state: &mut State, id: i64, now: Instant) {
+    fn schedule_checkpoint(&self, state: &mut State, id: i64, now: Instant) {
         let Some(lease) = state.leases.get_mut(&id).filter(|_| self.checkpoints) else { return };
-        lease.checkpoint = (seconds(lease.starts_with()) > CHECKPOINT).then_some(now + CHECKPOINT);
+        lease.checkpoint = (seconds(lease.initial_ttl()) > CHECKPOINT_INTERVAL)
+            .then_some(now + CHECKPOINT_INTERVAL);
         if let Some(at) = lease.checkpoint {
             state.checkpoints.push(Reverse((at, id)));
         }
@@ -215,20 +216,20 @@ impl Lessor {
     pub fn renew_cleared(&self, id: i64, now: Instant) -> Option<i64> {
         let mut state = self.state();
         let lease = state.leases.get_mut(&id)?;
-        lease.deadline = now + seconds(lease.starts_with());
+        lease.deadline = now + seconds(lease.initial_ttl());
         let ttl = lease.ttl;
         state.renewed += 1;
         Some(ttl)
     }
 
     /// Returns the TTL of a lease, or `None` if it does not exist.
-    pub fn left(&self, id: i64, now: Instant) -> Option<Left> {
+    pub fn left(&self, id: i64, now: Instant) -> Option<TimeToLive> {
         let state = self.state();
         let lease = state.leases.get(&id)?;
         let ahead = lease.deadline.saturating_duration_since(now).as_secs();
-        let behind = now.saturating_duration_since(lease.deadline).as_secs();
-        let seconds = ahead.cast_signed() - behind.cast_signed();
-        Some(Left { granted: lease.ttl, seconds })
+        let overdue = now.saturating_duration_since(lease.deadline).as_secs();
+        let seconds = ahead.cast_signed() - overdue.cast_signed();
+        Some(TimeToLive { granted: lease.ttl, seconds })
     }
 
     /// Returns the IDs of all leases, earliest deadline first.
@@ -256,10 +257,10 @@ impl Lessor {
     /// Returns up to `max` expired leases for the caller to revoke.
     ///
     /// A lease that still exists after the retry delay is returned again.
-    pub fn expired(&self, now: Instant, most: usize) -> Vec<i64> {
+    pub fn expired(&self, now: Instant, max: usize) -> Vec<i64> {
         let mut state = self.state();
         let mut expired = Vec::new();
-        while expired.len() < most {
+        while expired.len() < max {
             let State { leases, deadlines, .. } = &mut *state;
             let Some(&Reverse((at, id))) = deadlines.peek() else { break };
             if at > now {
@@ -267,12 +268,12 @@ impl Lessor {
             }
             deadlines.pop();
             let Some(lease) = leases.get_mut(&id) else { continue };
-            let due = lease.again.unwrap_or(lease.deadline).max(lease.deadline);
+            let due = lease.retry_at.unwrap_or(lease.deadline).max(lease.deadline);
             if due <= now {
-                lease.again = Some(now + AGAIN);
+                lease.retry_at = Some(now + REVOKE_RETRY_DELAY);
                 expired.push(id);
             }
-            deadlines.push(Reverse((lease.again.unwrap_or(due).max(due), id)));
+            deadlines.push(Reverse((lease.retry_at.unwrap_or(due).max(due), id)));
         }
         expired
     }
@@ -281,7 +282,7 @@ impl Lessor {
     pub fn due_checkpoints(&self, now: Instant) -> Vec<LeaseCheckpoint> {
         let mut state = self.state();
         let mut due = Vec::new();
-        while due.len() < CHECKPOINTS {
+        while due.len() < MAX_CHECKPOINTS {
             let State { leases, checkpoints, .. } = &mut *state;
             let Some(&Reverse((at, id))) = checkpoints.peek() else { break };
             if at > now {
@@ -292,8 +293,8 @@ impl Lessor {
                 continue;
             };
             // This entry is the fallback if no checkpoint is applied. Applying one reschedules it.
-            lease.checkpoint = Some(now + CHECKPOINT);
-            checkpoints.push(Reverse((now + CHECKPOINT, id)));
+            lease.checkpoint = Some(now + CHECKPOINT_INTERVAL);
+            checkpoints.push(Reverse((now + CHECKPOINT_INTERVAL, id)));
             let left = lease.deadline.saturating_duration_since(now);
             let left = left.as_secs().cast_signed() + i64::from(left.subsec_nanos() > 0);
             if left > 0 && left < lease.ttl {
@@ -306,15 +307,15 @@ impl Lessor {
 
 impl State {
     /// Rebuilds a heap once most of its entries are stale, as those of revoked leases are.
-    fn tidy(&mut self) {
-        let most = 2 * self.leases.len() + 1024;
-        if self.deadlines.len() > most {
-            let place = |(id, lease): (&i64, &Lease)| Reverse((lease.deadline, *id));
-            self.deadlines = self.leases.iter().map(place).collect();
+    fn prune_heaps(&mut self) {
+        let max = 2 * self.leases.len() + 1024;
+        if self.deadlines.len() > max {
+            let entry = |(id, lease): (&i64, &Lease)| Reverse((lease.deadline, *id));
+            self.deadlines = self.leases.iter().map(entry).collect();
         }
-        if self.checkpoints.len() > most {
-            let place = |(id, lease): (&i64, &Lease)| Some(Reverse((lease.checkpoint?, *id)));
-            self.checkpoints = self.leases.iter().filter_map(place).collect();
+        if self.checkpoints.len() > max {
+            let entry = |(id, lease): (&i64, &Lease)| Some(Reverse((lease.checkpoint?, *id)));
+            self.checkpoints = self.leases.iter().filter_map(entry).collect();
         }
     }
 }
@@ -340,7 +341,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lease_runs_out_unless_it_is_kept() {
+    fn lease_expires_unless_renewed() {
         let (lessor, start) = (Lessor::new(false), Instant::now());
         lessor.follow(&[grant(1, 10), grant(2, 10), grant(3, 5)], start);
         assert_eq!(lessor.by_deadline(), [3, 1, 2]);
@@ -363,11 +364,11 @@ mod tests {
     }
 
     #[test]
-    fn a_keepalive_past_the_deadline_waits_for_the_end() {
+    fn late_keepalive_waits_for_the_revocation() {
         let (lessor, start) = (Lessor::new(false), Instant::now());
         lessor.follow(&[grant(1, 2)], start);
         let Renewal::Expired(mut woken) = lessor.renew(1, after(start, 2000)) else {
-            panic!("it is past its deadline")
+            panic!("the lease should have expired")
         };
         assert_eq!(woken.try_recv(), Err(oneshot::error::TryRecvError::Empty));
         lessor.follow(&[LeaseChange::Revoked { id: 1 }], after(start, 2100));
@@ -376,40 +377,40 @@ mod tests {
     }
 
     #[test]
-    fn rounds_are_bounded_and_take_the_longest_overdue_first() {
+    fn expiry_scans_are_bounded_and_start_with_the_oldest() {
         let (lessor, start) = (Lessor::new(false), Instant::now());
         let all: Vec<_> = (0..1200).map(|id| grant(id, 2 + id % 2)).collect();
         lessor.follow(&all, start);
-        let first = lessor.expired(after(start, 60_000), ROUND_LEASES);
+        let first = lessor.expired(after(start, 60_000), MAX_EXPIRED_PER_SCAN);
         assert!(first.len() == 500 && first.iter().all(|id| id % 2 == 0));
-        let second = lessor.expired(after(start, 60_500), ROUND_LEASES);
+        let second = lessor.expired(after(start, 60_500), MAX_EXPIRED_PER_SCAN);
         assert_eq!(second.iter().filter(|id| *id % 2 == 0).count(), 100);
-        assert_eq!(lessor.expired(after(start, 61_000), ROUND_LEASES).len(), 200);
-        assert_eq!(lessor.expired(after(start, 61_500), ROUND_LEASES), [0; 0]);
+        assert_eq!(lessor.expired(after(start, 61_000), MAX_EXPIRED_PER_SCAN).len(), 200);
+        assert_eq!(lessor.expired(after(start, 61_500), MAX_EXPIRED_PER_SCAN), [0; 0]);
     }
 
     #[test]
-    fn after_a_restart_each_begins_anew_or_where_it_was() {
+    fn restart_resumes_from_the_full_ttl_or_the_checkpoint() {
         let (lessor, start) = (Lessor::new(true), Instant::now());
         lessor.follow(
             &[grant(1, 10), LeaseChange::Granted { id: 2, ttl: 1000, remaining: 400 }],
             start,
         );
-        let serves = after(start, 60_000);
-        lessor.promote(serves, Duration::from_secs(1));
-        assert_eq!(lessor.left(1, serves), Some(Left { granted: 10, seconds: 11 }));
-        assert_eq!(lessor.left(2, serves), Some(Left { granted: 1000, seconds: 401 }));
-        assert_eq!(lessor.expired(serves, 10), [0; 0]);
+        let restart = after(start, 60_000);
+        lessor.promote(restart, Duration::from_secs(1));
+        assert_eq!(lessor.left(1, restart), Some(TimeToLive { granted: 10, seconds: 11 }));
+        assert_eq!(lessor.left(2, restart), Some(TimeToLive { granted: 1000, seconds: 401 }));
+        assert_eq!(lessor.expired(restart, 10), [0; 0]);
         // A renewal restores the full TTL only after the checkpoint is cleared.
-        assert!(matches!(lessor.renew(2, serves), Renewal::Checkpointed));
-        lessor.follow(&[LeaseChange::Checkpointed { id: 2, remaining: 0 }], serves);
-        assert_eq!(lessor.renew_cleared(2, serves), Some(1000));
-        assert_eq!(lessor.left(2, serves).unwrap().seconds, 1000);
-        assert_eq!(lessor.renew_cleared(3, serves), None);
+        assert!(matches!(lessor.renew(2, restart), Renewal::Checkpointed));
+        lessor.follow(&[LeaseChange::Checkpointed { id: 2, remaining: 0 }], restart);
+        assert_eq!(lessor.renew_cleared(2, restart), Some(1000));
+        assert_eq!(lessor.left(2, restart).unwrap().seconds, 1000);
+        assert_eq!(lessor.renew_cleared(3, restart), None);
     }
 
     #[test]
-    fn many_leases_do_not_run_out_in_one_second() {
+    fn restart_spreads_out_simultaneous_expiries() {
         let (lessor, start) = (Lessor::new(false), Instant::now());
         let all: Vec<_> = (0..3000).map(|id| grant(id, 5)).collect();
         lessor.follow(&all, start);
@@ -422,7 +423,7 @@ mod tests {
     }
 
     #[test]
-    fn what_remains_of_long_leases_is_stored_every_five_minutes() {
+    fn long_leases_are_checkpointed_every_five_minutes() {
         let (lessor, start) = (Lessor::new(true), Instant::now());
         lessor.follow(&[grant(1, 1000), grant(2, 300), grant(3, 500)], start);
         assert_eq!(lessor.due_checkpoints(after(start, 299_999)), []);
@@ -435,11 +436,11 @@ mod tests {
         let applied =
             due.iter().map(|d| LeaseChange::Checkpointed { id: d.id, remaining: d.remaining_ttl });
         lessor.follow(&applied.collect::<Vec<_>>(), now);
-        let again = lessor.due_checkpoints(after(start, 600_000));
+        let second = lessor.due_checkpoints(after(start, 600_000));
         assert_eq!(
-            again,
+            second,
             [LeaseCheckpoint { id: 1, remaining_ttl: 400 }],
-            "200 s are not worth it"
+            "lease 3 is too short for another checkpoint"
         );
         // With the gate disabled, there are no checkpoints and a renewal needs no WAL entry.
         let plain = Lessor::new(false);
@@ -449,7 +450,7 @@ mod tests {
     }
 
     #[test]
-    fn leases_that_come_and_go_leave_nothing_behind() {
+    fn revoked_leases_are_pruned_from_the_heaps() {
         let (lessor, start) = (Lessor::new(true), Instant::now());
         for id in 0..10_000 {
             lessor.follow(&[grant(id, i64::MAX), LeaseChange::Revoked { id }], start);

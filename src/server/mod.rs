@@ -50,30 +50,42 @@ pub(crate) use net::tls::TlsListener;
 
 #[doc(hidden)]
 pub use self::{
-    bootstrap::from_backup::{Error as FromError, of_writing, on_backup},
+    bootstrap::from_backup::{Error as FromError, is_write_error, on_backup},
     bootstrap::recover::Refused as DirectoryRefused,
     bootstrap::start::{Error, MAX_REQUEST_BYTES, NewMember, Options, Parts, QUOTA, start},
     cluster::downgrade::{Downgrade, Refused as DowngradeRefused},
     cluster::features::{FEATURES, Feature},
     cluster::members::{Cluster, MemberChange, Refused as MembersRefused, Rules},
     error::{Refused, texts},
-    lessor::{Left, Lessor, Renewal},
+    lessor::{Lessor, Renewal, TimeToLive},
     maintenance::auto_compact::{Compactor, Retention},
-    maintenance::hashes::Kept,
+    maintenance::hashes::CompactionHash,
     maintenance::snapshot::{Pending, Snapshots},
     metrics::{Tally, Traffic},
     net::context::{Local, Rules as LocalRules},
     net::http::VERSION,
-    net::listener::{Door, GRACE, Listen, OWN_FILES, Serving, file_limit, on_disk, serve},
+    net::listener::{
+        GRACE, Listen, ListenerKind, RESERVED_FILES, Serving, file_limit, on_disk, serve,
+    },
     net::socket::{Address, Socket, SocketFile},
-    node::{Defragment, Facts, Ids, Node, PATIENCE},
-    state::{Done, Inbox, Interest, Known, Life, State},
+    node::{DefragmentError, Ids, Node, NodeStatus, REQUEST_TIMEOUT},
+    state::{AppliedBatch, ClusterState, Inbox, Interest, RunState, State},
     watch::driver::NOTIFY_INTERVAL,
-    write::apply::{Applier, Applying, Changes, LeaseChange, LeaseHook, RangeFn, Stepped},
-    write::entry::Unserved,
+    write::apply::{Applier, ApplyOptions, BatchResult, Changes, LeaseChange, LeaseHook, RangeFn},
+    write::entry::UnsupportedEntry,
     write::persist::{Durable, Persister},
     write::propose::{Checked, ClusterChange, Conf, Outcome, Proposal, Unanswered, Waiter},
     write::threads::Running,
 };
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{
+    AppliedBatch as Done, ApplyOptions as Applying, BatchResult as Stepped, ClusterState as Known,
+    CompactionHash as Kept, DefragmentError as Defragment, ListenerKind as Door,
+    NodeStatus as Facts, REQUEST_TIMEOUT as PATIENCE, RESERVED_FILES as OWN_FILES,
+    RunState as Life, TimeToLive as Left, UnsupportedEntry as Unserved,
+    is_write_error as of_writing,
+};
+
 #[doc(hidden)]
 pub use crate::disk::ignore_signal;

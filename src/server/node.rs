@@ -31,10 +31,10 @@ use super::auth::Auth;
 use super::cluster::features::Feature;
 use super::cluster::members::{self, MemberChange};
 use super::lessor::Lessor;
-use super::maintenance::hashes::Kept;
+use super::maintenance::hashes::CompactionHash;
 use super::maintenance::snapshot::Purge;
 use super::metrics::Counters;
-use super::state::{Inbox, Interest, Known, Life, Runtime, State, lock};
+use super::state::{ClusterState, Inbox, Interest, RunState, Runtime, State, lock};
 use super::write::apply::Applier;
 use super::write::persist::Durable;
 use super::write::propose::{
@@ -42,7 +42,7 @@ use super::write::propose::{
 };
 
 /// The timeout of a proposal or a linearizable read: etcd's 5 seconds plus two election timeouts.
-pub const PATIENCE: Duration = Duration::from_secs(7);
+pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
 
 /// The limit on proposals in flight. etcd instead limits committed but unapplied entries to 5,000.
 /// Here the bounded queue in front of the apply thread already limits those.
@@ -53,21 +53,21 @@ const MAX_PENDING_PROPOSALS: usize = 200_000;
 pub(crate) struct Enqueued(Option<oneshot::Receiver<Result<Outcome, ProposalError>>>);
 
 /// A message to the persist thread.
-pub(super) enum Order {
+pub(super) enum PersistMessage {
     Propose(Proposal),
     /// Appends the record of a durable `.snap` file to the WAL, then purges old files.
-    Mark(SnapshotRecord, Purge),
+    RecordSnapshot(SnapshotRecord, Purge),
     Stop,
 }
 
 /// A message to the apply thread.
-pub(super) enum Work {
+pub(super) enum ApplyMessage {
     Batch(Durable),
-    Ask(Box<dyn FnOnce(&mut Applier) + Send>),
+    Query(Box<dyn FnOnce(&mut Applier) + Send>),
     /// Commits everything applied so far to the database, then replies.
     Commit(oneshot::Sender<()>),
     /// Finishes any disk snapshot in progress, disables further snapshots, then replies.
-    Settle(SyncSender<()>),
+    FinishSnapshots(SyncSender<()>),
     Stop,
 }
 
@@ -75,8 +75,8 @@ pub(super) enum Work {
 #[derive(Clone)]
 pub struct Node {
     pub(super) state: Arc<State>,
-    pub(super) orders: Sender<Order>,
-    pub(super) work: Sender<Work>,
+    pub(super) persist_tx: Sender<PersistMessage>,
+    pub(super) apply_tx: Sender<ApplyMessage>,
     pub(super) commits: Commits,
     pub(super) storage: Arc<dyn Storage>,
     pub(super) runtime: Option<usize>,
@@ -98,7 +98,7 @@ pub struct Ids {
 
 /// The values that Status, `/health` and `/metrics` report.
 #[derive(Debug, Clone)]
-pub struct Facts {
+pub struct NodeStatus {
     /// The database size in bytes at the last commit, with and without free pages.
     pub db_size: u64,
     pub db_size_in_use: u64,
@@ -161,7 +161,7 @@ impl Node {
         if !self.state.leaderless() {
             return Ok(());
         }
-        tokio::time::sleep(PATIENCE).await;
+        tokio::time::sleep(REQUEST_TIMEOUT).await;
         Err(Unanswered::TimedOut)
     }
 
@@ -172,7 +172,7 @@ impl Node {
 
     /// Logs and applies a request with root's permissions.
     ///
-    /// Returns once the request is durable and visible, or after [`PATIENCE`]. Dropping the future
+    /// Returns once the request is durable and visible, or after [`REQUEST_TIMEOUT`]. Dropping the future
     /// does not withdraw the request.
     pub async fn propose(&self, request: Checked) -> Result<Outcome, Unanswered> {
         let outcome = self.propose_as(self.root_identity(), request.into()).await;
@@ -205,10 +205,10 @@ impl Node {
             Err(ProposalError::Unanswered(unanswered))
         };
         let Some(answer) = enqueued.0 else {
-            tokio::time::sleep(PATIENCE).await;
+            tokio::time::sleep(REQUEST_TIMEOUT).await;
             return failed(Unanswered::NoLeader);
         };
-        match tokio::time::timeout(PATIENCE, answer).await {
+        match tokio::time::timeout(REQUEST_TIMEOUT, answer).await {
             Ok(Ok(outcome)) => outcome,
             Ok(Err(_)) => failed(Unanswered::Stopped),
             Err(_) if self.state.leaderless() => failed(Unanswered::NoLeader),
@@ -230,11 +230,11 @@ impl Node {
         if proposal.data.len() > state.max_request_bytes {
             return Err(Unanswered::TooLarge);
         }
-        if state.waiting.fetch_add(1, Ordering::Relaxed) > MAX_PENDING_PROPOSALS {
-            state.waiting.fetch_sub(1, Ordering::Relaxed);
+        if state.pending_proposals.fetch_add(1, Ordering::Relaxed) > MAX_PENDING_PROPOSALS {
+            state.pending_proposals.fetch_sub(1, Ordering::Relaxed);
             return Err(Unanswered::TooMany);
         }
-        self.orders.send(Order::Propose(proposal)).map_err(|_| Unanswered::Stopped)?;
+        self.persist_tx.send(PersistMessage::Propose(proposal)).map_err(|_| Unanswered::Stopped)?;
         Ok(answer)
     }
 
@@ -245,17 +245,17 @@ impl Node {
     /// A cost of 0 always succeeds.
     pub fn afford(&self, cost: u64) -> Result<(), store::Refusal> {
         let state = &*self.state;
-        let spent = |quota| state.store.sizes().0.saturating_add(cost) >= quota;
-        if cost == 0 || !state.quota.is_some_and(spent) {
+        let exceeds = |quota| state.store.sizes().0.saturating_add(cost) >= quota;
+        if cost == 0 || !state.quota.is_some_and(exceeds) {
             return Ok(());
         }
         let nospace = AlarmType::Nospace as i32;
         let raised = state.known().alarms.iter().any(|alarm| alarm.alarm == nospace);
-        if !raised && !state.alarming.swap(true, Ordering::Relaxed) {
+        if !raised && !state.alarm_pending.swap(true, Ordering::Relaxed) {
             // Sending fails only if the server has stopped, and then no alarm is needed.
             let proposal =
-                Proposal::new(no_space(state.member), state.next_id(), state.release, None);
-            let _ = self.orders.send(Order::Propose(proposal));
+                Proposal::new(no_space_alarm(state.member), state.next_id(), state.release, None);
+            let _ = self.persist_tx.send(PersistMessage::Propose(proposal));
         }
         Err(store::Refusal::NoSpace)
     }
@@ -269,18 +269,18 @@ impl Node {
     ) -> Result<(u64, Vec<Member>), Unanswered> {
         if self.state.leaderless() && matches!(change, MemberChange::Promote(_)) {
             // etcd forwards a promotion to the leader, and fails when it finds none in time.
-            tokio::time::sleep(PATIENCE).await;
+            tokio::time::sleep(REQUEST_TIMEOUT).await;
             return Err(members::Refused::NoLeader.into());
         }
         let conf =
             self.state.known().cluster.may(&change, self.state.next_id(), self.state.rules)?;
-        let about = conf.node;
+        let member_id = conf.node;
         if self.state.leaderless() {
             return std::future::pending().await;
         }
         let request = Checked::Cluster(Box::new(ClusterChange::Conf(conf)));
         match self.submit(None, request.into())?.await {
-            Ok(Ok(_)) => Ok((about, self.members())),
+            Ok(Ok(_)) => Ok((member_id, self.members())),
             Ok(Err(error)) => Err(error.into_unanswered()),
             Err(_) => Err(Unanswered::Stopped),
         }
@@ -297,7 +297,7 @@ impl Node {
     }
 
     /// Returns the applied membership and alarms.
-    pub fn known(&self) -> Arc<Known> {
+    pub fn known(&self) -> Arc<ClusterState> {
         self.state.known()
     }
 
@@ -327,24 +327,24 @@ impl Node {
     /// short.
     pub async fn ask<T: Send + 'static>(
         &self,
-        question: impl FnOnce(&mut Applier) -> T + Send + 'static,
+        query: impl FnOnce(&mut Applier) -> T + Send + 'static,
     ) -> Result<T, Unanswered> {
         let (reply, answer) = oneshot::channel();
-        let ask = Box::new(move |applier: &mut Applier| drop(reply.send(question(applier))));
-        self.work.send(Work::Ask(ask)).map_err(|_| Unanswered::Stopped)?;
+        let ask = Box::new(move |applier: &mut Applier| drop(reply.send(query(applier))));
+        self.apply_tx.send(ApplyMessage::Query(ask)).map_err(|_| Unanswered::Stopped)?;
         answer.await.map_err(|_| Unanswered::Stopped)
     }
 
     /// Commits everything applied so far, and returns a view whose [`View::base`] contains it.
     pub async fn committed(&self) -> Result<Arc<View>, Unanswered> {
         let (reply, answer) = oneshot::channel();
-        self.work.send(Work::Commit(reply)).map_err(|_| Unanswered::Stopped)?;
+        self.apply_tx.send(ApplyMessage::Commit(reply)).map_err(|_| Unanswered::Stopped)?;
         answer.await.map_err(|_| Unanswered::Stopped)?;
         Ok(self.view())
     }
 
     /// Rewrites the database without its free pages. Reads and writes continue meanwhile.
-    pub async fn defragment(&self) -> Result<(), Defragment> {
+    pub async fn defragment(&self) -> Result<(), DefragmentError> {
         self.committed().await?;
         let (commits, storage) = (self.commits.clone(), Arc::clone(&self.storage));
         let (reply, answer) = oneshot::channel();
@@ -358,18 +358,18 @@ impl Node {
                 // The caller may have stopped waiting.
                 let _ = reply.send(outcome);
             })
-            .map_err(|source| Defragment::Failed(source.to_string()))?;
+            .map_err(|source| DefragmentError::Failed(source.to_string()))?;
         match answer.await {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(error)) => Err(Defragment::Failed(error.to_string())),
+            Ok(Err(error)) => Err(DefragmentError::Failed(error.to_string())),
             Err(_) => Err(Unanswered::Stopped.into()),
         }
     }
 
     /// Returns the hash of a recent compaction by this process. Waits if it is still being
     /// computed.
-    pub async fn compaction_hash(&self, revision: i64) -> Option<Kept> {
-        self.state.hashes.of(revision).await
+    pub async fn compaction_hash(&self, revision: i64) -> Option<CompactionHash> {
+        self.state.hashes.get(revision).await
     }
 
     pub(crate) fn auth(&self) -> &Auth {
@@ -396,7 +396,7 @@ impl Node {
     /// Waits until the compaction at `revision` has finished deleting rows.
     pub async fn compaction(&self, revision: i64) -> Result<(), Unanswered> {
         while self.finished_compaction() < revision {
-            if self.life() != Life::Serving {
+            if self.life() != RunState::Serving {
                 return Err(Unanswered::Stopped);
             }
             tokio::time::sleep(10 * super::write::apply_worker::POLL_INTERVAL).await;
@@ -409,11 +409,11 @@ impl Node {
         self.state.release
     }
 
-    pub fn facts(&self) -> Facts {
+    pub fn facts(&self) -> NodeStatus {
         let (state, known) = (&*self.state, self.state.known());
         let (db_size, db_size_in_use) = state.store.sizes();
         let cluster_version = known.cluster.version().cloned();
-        Facts {
+        NodeStatus {
             db_size,
             db_size_in_use,
             raft_index: state.durable.load(Ordering::Acquire),
@@ -430,7 +430,7 @@ impl Node {
             quota: state.quota,
             downgrade: known.cluster.downgrade().map(str::to_owned),
             is_learner: known.cluster.member(state.member).is_some_and(|own| own.is_learner),
-            proposals_pending: state.waiting.load(Ordering::Relaxed) as u64,
+            proposals_pending: state.pending_proposals.load(Ordering::Relaxed) as u64,
         }
     }
 
@@ -440,21 +440,21 @@ impl Node {
     }
 
     /// Returns whether the server is serving, stopping or failed.
-    pub fn life(&self) -> Life {
+    pub fn life(&self) -> RunState {
         self.state.life.borrow().clone()
     }
 
     /// Waits until the server begins to stop or fails.
-    pub async fn ended(&self) -> Life {
+    pub async fn ended(&self) -> RunState {
         let mut life = self.state.life.subscribe();
-        let ended = life.wait_for(|life| *life != Life::Serving).await;
-        ended.map_or(Life::Stopping, |life| life.clone())
+        let ended = life.wait_for(|life| *life != RunState::Serving).await;
+        ended.map_or(RunState::Stopping, |life| life.clone())
     }
 }
 
 /// Why a defragmentation failed.
 #[derive(Debug, thiserror::Error)]
-pub enum Defragment {
+pub enum DefragmentError {
     #[error(transparent)]
     Unanswered(#[from] Unanswered),
     #[error("{0}")]
@@ -462,7 +462,7 @@ pub enum Defragment {
 }
 
 /// Builds the request with which a member raises its own NOSPACE alarm.
-pub(super) fn no_space(member: u64) -> Checked {
+pub(super) fn no_space_alarm(member: u64) -> Checked {
     let alarm = AlarmType::Nospace as i32;
     Checked::Alarm(AlarmRequest { action: 1, member_id: member, alarm })
 }

@@ -19,19 +19,19 @@ use super::cluster::members::{Cluster, Rules};
 use super::lessor::Lessor;
 use super::maintenance::hashes::Hashes;
 use super::metrics::Counters;
-use super::write::apply::{Changes, LeaseChange, LeaseHook, Stepped};
+use super::write::apply::{BatchResult, Changes, LeaseChange, LeaseHook};
 use super::write::propose::{Outcome, Unanswered, Waiter};
 
 /// The membership and alarms that readers see.
 #[derive(Debug, Default)]
-pub struct Known {
+pub struct ClusterState {
     pub cluster: Cluster,
     pub alarms: Vec<AlarmMember>,
 }
 
 /// The run state of a server.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Life {
+pub enum RunState {
     Serving,
     /// A shutdown was requested.
     Stopping,
@@ -50,14 +50,14 @@ pub struct State {
     pub(super) max_request_bytes: usize,
     pub(super) max_wals: usize,
     pub(super) store: Arc<store::Shared>,
-    pub(super) known: Mutex<Arc<Known>>,
+    pub(super) known: Mutex<Arc<ClusterState>>,
     pub(super) durable: AtomicU64,
     pub(super) applied: AtomicU64,
     /// Set while the cluster has several voters. No entry can commit then.
     pub(super) leaderless: AtomicBool,
-    pub(super) waiting: AtomicUsize,
+    pub(super) pending_proposals: AtomicUsize,
     /// Set while a NOSPACE alarm is proposed but not yet applied.
-    pub(super) alarming: AtomicBool,
+    pub(super) alarm_pending: AtomicBool,
     pub(super) next_id: AtomicU64,
     pub(super) runtimes: Mutex<Vec<Runtime>>,
     pub(super) auth: Auth,
@@ -67,7 +67,7 @@ pub struct State {
     pub(super) counters: Counters,
     pub(super) features: Vec<(Feature, bool)>,
     pub(super) warn_apply: Duration,
-    pub(super) life: watch::Sender<Life>,
+    pub(super) life: watch::Sender<RunState>,
 }
 
 impl fmt::Debug for State {
@@ -84,7 +84,7 @@ impl fmt::Debug for State {
 
 #[derive(Debug)]
 pub(super) struct Runtime {
-    pub(super) inbox: channel::UnboundedSender<Done>,
+    pub(super) inbox: channel::UnboundedSender<AppliedBatch>,
     pub(super) watches: Arc<AtomicBool>,
 }
 
@@ -118,8 +118,8 @@ impl State {
             durable: AtomicU64::new(0),
             applied: AtomicU64::new(0),
             leaderless: AtomicBool::new(false),
-            waiting: AtomicUsize::new(0),
-            alarming: AtomicBool::new(false),
+            pending_proposals: AtomicUsize::new(0),
+            alarm_pending: AtomicBool::new(false),
             next_id: AtomicU64::new(first),
             runtimes: Mutex::default(),
             auth,
@@ -129,7 +129,7 @@ impl State {
             counters: Counters::default(),
             features: options.features.clone(),
             warn_apply: options.warn_apply,
-            life: watch::channel(Life::Serving).0,
+            life: watch::channel(RunState::Serving).0,
         }
     }
 
@@ -148,12 +148,12 @@ impl State {
     }
 
     pub(super) fn publish(&self, cluster: Cluster, alarms: Vec<AlarmMember>) {
-        let alone = cluster.voters().count() < 2;
-        self.leaderless.store(!alone, Ordering::SeqCst);
+        let single_voter = cluster.voters().count() < 2;
+        self.leaderless.store(!single_voter, Ordering::SeqCst);
         if alarms.iter().any(|alarm| alarm.alarm == AlarmType::Nospace as i32) {
-            self.alarming.store(false, Ordering::Relaxed);
+            self.alarm_pending.store(false, Ordering::Relaxed);
         }
-        *lock(&self.known) = Arc::new(Known { cluster, alarms });
+        *lock(&self.known) = Arc::new(ClusterState { cluster, alarms });
     }
 
     pub(super) fn set_applied(&self, index: u64) {
@@ -164,7 +164,7 @@ impl State {
         self.durable.store(index, Ordering::Release);
     }
 
-    pub(super) fn known(&self) -> Arc<Known> {
+    pub(super) fn known(&self) -> Arc<ClusterState> {
         Arc::clone(&lock(&self.known))
     }
 
@@ -173,23 +173,23 @@ impl State {
     }
 
     pub(super) fn failed(&self) -> bool {
-        matches!(*self.life.borrow(), Life::Failed(_))
+        matches!(*self.life.borrow(), RunState::Failed(_))
     }
 
     /// Marks the server as failed. Only the first reason is kept.
     pub(super) fn fail(&self, reason: &str) {
         self.life.send_if_modified(|life| {
-            let first = !matches!(life, Life::Failed(_));
+            let first = !matches!(life, RunState::Failed(_));
             if first {
                 tracing::error!(reason, "stopping after a fatal error; fix the cause and restart");
-                *life = Life::Failed(reason.into());
+                *life = RunState::Failed(reason.into());
             }
             first
         });
     }
 
     /// Passes lease changes to the lessor and to the optional hook.
-    pub(super) fn follow(&self, leases: &[LeaseChange]) {
+    pub(super) fn update_leases(&self, leases: &[LeaseChange]) {
         if leases.is_empty() {
             return;
         }
@@ -201,15 +201,15 @@ impl State {
 
     /// Answers a proposal that the auth state machine rejected.
     pub(super) fn deny(&self, waiter: Waiter, error: AuthError) {
-        self.waiting.fetch_sub(1, Ordering::Relaxed);
+        self.pending_proposals.fetch_sub(1, Ordering::Relaxed);
         waiter.deny(error);
     }
 
     /// Sends a batch's changes and replies to the runtimes. Its view must already be published.
-    pub(super) fn deliver(&self, stepped: Stepped) {
-        let Stepped { changes, outcomes, leases, .. } = stepped;
-        self.follow(&leases);
-        self.waiting.fetch_sub(outcomes.len(), Ordering::Relaxed);
+    pub(super) fn deliver(&self, stepped: BatchResult) {
+        let BatchResult { changes, outcomes, leases, .. } = stepped;
+        self.update_leases(&leases);
+        self.pending_proposals.fetch_sub(outcomes.len(), Ordering::Relaxed);
         let runtimes = lock(&self.runtimes);
         let mut parts: Vec<Vec<_>> = runtimes.iter().map(|_| Vec::new()).collect();
         for (waiter, outcome) in outcomes {
@@ -222,7 +222,7 @@ impl State {
             let watches = !changes.rows.is_empty() && runtime.watches.load(Ordering::SeqCst);
             if watches || !replies.is_empty() {
                 // Sending fails only if the runtime has stopped, and then its callers are gone too.
-                let _ = runtime.inbox.send(Done { changes: Arc::clone(&changes), replies });
+                let _ = runtime.inbox.send(AppliedBatch { changes: Arc::clone(&changes), replies });
             }
         }
     }
@@ -230,13 +230,13 @@ impl State {
 
 /// One runtime's share of an applied batch.
 #[derive(Debug)]
-pub struct Done {
+pub struct AppliedBatch {
     /// The batch's changes, which may be empty. Pass them to the watchers before replying.
     pub changes: Arc<Changes>,
     replies: Vec<(Waiter, Result<Outcome, Unanswered>)>,
 }
 
-impl Done {
+impl AppliedBatch {
     /// Sends the replies to the calls that wait on this runtime.
     pub fn complete(self) {
         for (waiter, outcome) in self.replies {
@@ -248,13 +248,13 @@ impl Done {
 /// Receives the applied batches for one runtime.
 #[derive(Debug)]
 pub struct Inbox {
-    pub(super) receiver: channel::UnboundedReceiver<Done>,
+    pub(super) receiver: channel::UnboundedReceiver<AppliedBatch>,
     pub(super) interest: Interest,
 }
 
 impl Inbox {
     /// Returns the next batch, or `None` once the server has stopped.
-    pub async fn next(&mut self) -> Option<Done> {
+    pub async fn next(&mut self) -> Option<AppliedBatch> {
         self.receiver.recv().await
     }
 

@@ -73,12 +73,12 @@ pub(crate) fn admit(node: &Node, call: &Call) -> Result<(), Refused> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::server::Door;
+    use crate::server::ListenerKind;
     use crate::server::net::context::table;
 
     #[test]
     fn every_served_rpc_has_a_rule() {
-        let table = table(Door::Client);
+        let table = table(ListenerKind::Client);
         let missing: Vec<_> = table.paths().filter(|path| rule(path).is_none()).collect();
         assert_eq!(missing, [""; 0]);
         assert!(rule("/etcdserverpb.KV/Undeclared").is_none());

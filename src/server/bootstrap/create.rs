@@ -20,15 +20,15 @@ use crate::schema::{Bucket, Member, keys};
 use crate::store::{self, Alarms, Loaded};
 use crate::wal::{self, ConfChangeType, Entry, EntryKind, Metadata};
 
-use super::recover::Places;
-use super::start::{Error, NewMember, Options, Taken};
+use super::recover::Paths;
+use super::start::{Error, NewMember, OpenedDir, Options};
 use crate::server::cluster::members::Cluster;
-use crate::server::write::apply::{Applier, Applying};
+use crate::server::write::apply::{Applier, ApplyOptions};
 use crate::server::write::propose::{Checked, ClusterChange, Conf};
 
 /// The permission bits of the database file and of the directories.
 const DB_MODE: u32 = 0o600;
-pub(crate) const FOLDER_MODE: u32 = 0o700;
+pub(crate) const DIR_MODE: u32 = 0o700;
 
 /// The member and cluster ID of a new data directory.
 #[derive(Debug, Clone)]
@@ -49,7 +49,7 @@ impl Identity {
 }
 
 /// The delay between attempts to lock the database. The value is bbolt's.
-const RETRY: Duration = Duration::from_millis(50);
+const LOCK_RETRY_DELAY: Duration = Duration::from_millis(50);
 /// How long to wait for the lock before logging a warning.
 const WARN_AFTER: Duration = Duration::from_secs(2);
 
@@ -63,10 +63,10 @@ pub(crate) fn open(
     if !storage.exists(path)? || storage.open(path, disk::Open::Read)?.length()? == 0 {
         return Ok(None);
     }
-    locked(storage, path, options).map(Some)
+    open_locked(storage, path, options).map(Some)
 }
 
-fn locked(
+fn open_locked(
     storage: &dyn Storage,
     path: &Path,
     options: &bolt::Options,
@@ -83,7 +83,7 @@ fn locked(
                     );
                     warned = true;
                 }
-                std::thread::sleep(RETRY);
+                std::thread::sleep(LOCK_RETRY_DELAY);
             }
             outcome => return outcome,
         }
@@ -96,13 +96,13 @@ pub(crate) fn database(
     path: &Path,
     options: &bolt::Options,
 ) -> Result<Db, bolt::WriteError> {
-    let mut db = locked(storage, path, &bolt::Options { create: Some(DB_MODE), ..*options })?;
-    buckets(&mut db)?;
+    let mut db = open_locked(storage, path, &bolt::Options { create: Some(DB_MODE), ..*options })?;
+    create_buckets(&mut db)?;
     Ok(db)
 }
 
 /// Creates the missing buckets, as etcd does at every start.
-pub(crate) fn buckets(db: &mut Db) -> Result<(), bolt::WriteError> {
+pub(crate) fn create_buckets(db: &mut Db) -> Result<(), bolt::WriteError> {
     let missing = {
         let snapshot = db.snapshot()?;
         let tx = snapshot.tx();
@@ -132,19 +132,19 @@ pub(crate) fn buckets(db: &mut Db) -> Result<(), bolt::WriteError> {
 pub(crate) fn create(
     storage: &Arc<dyn Storage>,
     options: &Options,
-    places: &Places,
-) -> Result<Taken, Error> {
+    paths: &Paths,
+) -> Result<OpenedDir, Error> {
     let release = options.new.release;
     let Identity { member, cluster_id } = Identity::new(&options.new);
-    let db = database(&**storage, &places.db, &options.bolt)?;
+    let db = database(&**storage, &paths.db, &options.bolt)?;
     let Loaded { mut writer, mut committer, .. } = store::load(db, options.bolt)?;
     writer.set_least_ttl(options.least_ttl);
     committer.set_stores_term(release >= Release::V3_5);
     let metadata = Metadata { node_id: member.id, cluster_id };
     let wal_options =
         wal::Options { release, ahead: options.ahead, segment_bytes: options.segment_bytes };
-    let mut log = wal::create(storage, &places.wal, metadata, &wal_options)?;
-    let how = Applying {
+    let mut log = wal::create(storage, &paths.wal, metadata, &wal_options)?;
+    let apply_options = ApplyOptions {
         release,
         member: member.id,
         ranges: options.ranges,
@@ -152,15 +152,24 @@ pub(crate) fn create(
         quota: options.quota,
     };
     let alarms = Alarms::load(&writer.shared().view())?;
-    let mut applier = Applier::new(writer, alarms, Cluster::default(), how);
-    let own = member.id;
-    first_entry(&mut log, &mut applier, member, release)?;
-    let (snapshot, carried) = (0, None);
-    Ok(Taken { applier, committer, log, member: own, cluster_id, release, snapshot, carried })
+    let mut applier = Applier::new(writer, alarms, Cluster::default(), apply_options);
+    let member_id = member.id;
+    write_first_entry(&mut log, &mut applier, member, release)?;
+    let (snapshot, v2_store) = (0, None);
+    Ok(OpenedDir {
+        applier,
+        committer,
+        log,
+        member: member_id,
+        cluster_id,
+        release,
+        snapshot,
+        v2_store,
+    })
 }
 
 /// Writes and applies the first WAL entry, which adds `member` to the cluster.
-pub(crate) fn first_entry(
+pub(crate) fn write_first_entry(
     log: &mut wal::Writer,
     applier: &mut Applier,
     member: Member,

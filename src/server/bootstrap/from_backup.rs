@@ -45,7 +45,7 @@ fn at(path: &Path) -> impl FnOnce(io::Error) -> Error {
 }
 
 /// Whether an error was caused by a full or read-only disk.
-pub fn of_writing(error: &(dyn std::error::Error + 'static)) -> bool {
+pub fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool {
     use io::ErrorKind::{FileTooLarge, QuotaExceeded, ReadOnlyFilesystem, StorageFull};
     let full = |error: &io::Error| {
         matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge | ReadOnlyFilesystem)
@@ -116,7 +116,7 @@ fn copy_except(from: &Path, to: &Path, skip: &Path) -> Result<(), Error> {
             copy_except(&path, &target, skip)?;
         } else if kind.is_file() && path != skip {
             disk::copy_sparse(&path, &target).map_err(|source| {
-                let file = if of_writing(&source) { target } else { path };
+                let file = if is_write_error(&source) { target } else { path };
                 Error::Io { path: file, source }
             })?;
         }

@@ -29,23 +29,23 @@ use crate::wal::{self, ConfChangeType, Entry, Opened, SnapshotRecord, Start, Sum
 pub use self::error::Refused;
 use self::release::{detect_release, minor};
 use super::create;
-use super::start::{Error, Options, Taken};
-use crate::server::cluster::members::{Cluster, Rows};
-use crate::server::write::apply::{Applier, Applying};
-use crate::server::write::entry::{self, Unserved};
+use super::start::{Error, OpenedDir, Options};
+use crate::server::cluster::members::{Cluster, ClusterRows};
+use crate::server::write::apply::{Applier, ApplyOptions};
+use crate::server::write::entry::{self, UnsupportedEntry};
 use crate::server::write::propose::{Checked, ClusterChange, Conf};
 
 /// The paths inside a data directory.
 #[derive(Debug, Clone)]
-pub(crate) struct Places {
+pub(crate) struct Paths {
     pub(crate) snap: PathBuf,
     pub(crate) db: PathBuf,
     pub(crate) wal: PathBuf,
 }
 
-impl Places {
+impl Paths {
     /// Returns the path of the database that a leader sent with the snapshot at `index`.
-    fn received(&self, index: u64) -> PathBuf {
+    fn received_db(&self, index: u64) -> PathBuf {
         self.snap.join(format!("{index:016x}.snap.db"))
     }
 }
@@ -58,14 +58,14 @@ struct Database {
     auth: AuthState,
     /// Auth buckets with unreadable records.
     damaged_auth: Vec<Bucket>,
-    keys: bool,
+    has_keys: bool,
 }
 
 impl Database {
     fn read(db: &mut Db) -> Result<Self, store::Error> {
         let snapshot = db.snapshot()?;
         let tx = snapshot.tx();
-        let (mut cluster, mut keys) = (Cluster::default(), false);
+        let (mut cluster, mut has_keys) = (Cluster::default(), false);
         // Decoding `auth` rejects a damaged flag, which etcd would take for "disabled".
         for bucket in [Bucket::Members, Bucket::MembersRemoved, Bucket::Cluster, Bucket::Auth] {
             store::each_row(tx, bucket, |row| match row {
@@ -79,10 +79,10 @@ impl Database {
         if let Some(bucket) = tx.bucket(Bucket::Key.name().as_bytes())? {
             let mut cursor = bucket.cursor();
             cursor.first()?;
-            keys = cursor.entry()?.is_some();
+            has_keys = cursor.entry()?.is_some();
         }
         let (auth, damaged_auth) = AuthState::load(tx)?;
-        Ok(Self { meta: store::read_meta(tx)?, cluster, auth, damaged_auth, keys })
+        Ok(Self { meta: store::read_meta(tx)?, cluster, auth, damaged_auth, has_keys })
     }
 
     fn index(&self) -> u64 {
@@ -94,32 +94,32 @@ impl Database {
 pub(crate) fn recover(
     storage: &Arc<dyn Storage>,
     options: &Options,
-    places: &Places,
-) -> Result<Option<Taken>, Error> {
-    let found = create::open(&**storage, &places.db, &options.bolt)?;
-    let wal = wal::look(&**storage, &places.wal)?;
+    paths: &Paths,
+) -> Result<Option<OpenedDir>, Error> {
+    let found = create::open(&**storage, &paths.db, &options.bolt)?;
+    let wal = wal::look(&**storage, &paths.wal)?;
     match (found, wal) {
         (None, None) => Ok(None),
         // As in etcd 3.6, a missing database is rebuilt from a WAL that starts at entry 1.
         (None, Some(wal)) => {
             let newest = newest(&locate_error(&wal, wal::valid_snapshots(&wal))?);
-            let wanted = places.received(newest);
+            let wanted = paths.received_db(newest);
             if newest > 0 && !storage.exists(&wanted)? {
-                let db = places.db.clone();
+                let db = paths.db.clone();
                 return Err(Refused::NoDatabase { db, snapshot: newest, wanted }.into());
             }
-            let db = create::database(&**storage, &places.db, &options.bolt)?;
-            open_existing(storage, options, places, db, &wal).map(Some)
+            let db = create::database(&**storage, &paths.db, &options.bolt)?;
+            open_existing(storage, options, paths, db, &wal).map(Some)
         }
         (Some(mut db), None) => {
             let database = Database::read(&mut db)?;
-            if database.keys || database.index() > 0 {
-                let (db, wal) = (places.db.clone(), places.wal.clone());
+            if database.has_keys || database.index() > 0 {
+                let (db, wal) = (paths.db.clone(), paths.wal.clone());
                 return Err(Refused::NoLog { db, wal, found: database.index() }.into());
             }
             Ok(None)
         }
-        (Some(db), Some(wal)) => open_existing(storage, options, places, db, &wal).map(Some),
+        (Some(db), Some(wal)) => open_existing(storage, options, paths, db, &wal).map(Some),
     }
 }
 
@@ -139,55 +139,55 @@ fn newest(snapshots: &[SnapshotRecord]) -> u64 {
 fn open_existing(
     storage: &Arc<dyn Storage>,
     options: &Options,
-    places: &Places,
+    paths: &Paths,
     mut db: Db,
-    look: &Wal,
-) -> Result<Taken, Error> {
+    wal: &Wal,
+) -> Result<OpenedDir, Error> {
     let mut database = Database::read(&mut db)?;
-    let snapshots = locate_error(look, wal::valid_snapshots(look))?;
+    let snapshots = locate_error(wal, wal::valid_snapshots(wal))?;
     let newest = newest(&snapshots);
-    let mut place = places.db.clone();
-    let wanted = places.received(newest);
+    let mut db_path = paths.db.clone();
+    let wanted = paths.received_db(newest);
     let mut received = None;
     if database.index() < newest
         && let Some(mut newer) = create::open(&**storage, &wanted, &options.bolt)?
     {
         database = Database::read(&mut newer)?;
-        place.clone_from(&wanted);
+        db_path.clone_from(&wanted);
         received = Some(newer);
     }
-    let release = detect_release(options, places, &place, &database, look, &snapshots)?;
+    let release = detect_release(options, paths, &db_path, &database, wal, &snapshots)?;
     for bucket in &database.damaged_auth {
         if database.auth.enabled() {
-            return Err(Refused::AuthOn { db: place }.into());
+            return Err(Refused::AuthOn { db: db_path }.into());
         }
         let bucket = bucket.name();
         tracing::warn!(bucket, "skipped damaged records; run `ekutl doctor` before enabling auth");
     }
-    if database.keys && database.index() == 0 {
-        return Err(Refused::NoIndex { db: place }.into());
+    if database.has_keys && database.index() == 0 {
+        return Err(Refused::NoIndex { db: db_path }.into());
     }
     if database.index() < newest {
         let found = database.index();
-        return Err(Refused::BehindSnapshot { db: place, found, snapshot: newest, wanted }.into());
+        return Err(Refused::BehindSnapshot { db: db_path, found, snapshot: newest, wanted }.into());
     }
-    let base = Base::choose(&**storage, places, release, &database, &snapshots)?;
+    let base = Base::choose(&**storage, paths, release, &database, &snapshots)?;
     let wal_options =
         wal::Options { release, ahead: options.ahead, segment_bytes: options.segment_bytes };
-    let opened = wal::open(storage, &places.wal, base.start, database.index(), &wal_options)?;
+    let opened = wal::open(storage, &paths.wal, base.start, database.index(), &wal_options)?;
     if let Some(copy) = &opened.repaired {
         tracing::warn!(copy = %copy.display(), "truncated a torn write at the end of the WAL and kept a copy of the segment");
     }
     let (from, term) = (database.index(), database.meta.term.unwrap_or(0));
-    let recovery = Recovery { options, places, release, base, from, term, opened };
+    let recovery = Recovery { options, paths, release, base, from, term, opened };
     let plan = recovery.plan()?;
     if let Some(newer) = received {
         drop((db, newer));
-        storage.rename(&wanted, &places.db)?;
-        storage.sync_dir(&places.snap)?;
-        db = create::database(&**storage, &places.db, &options.bolt)?;
+        storage.rename(&wanted, &paths.db)?;
+        storage.sync_dir(&paths.snap)?;
+        db = create::database(&**storage, &paths.db, &options.bolt)?;
     }
-    create::buckets(&mut db)?;
+    create::create_buckets(&mut db)?;
     recovery.run(db, database.auth, plan)
 }
 
@@ -198,13 +198,13 @@ struct Base {
     /// The index of the last entry that `cluster` reflects.
     cluster_at: u64,
     /// Up to 3.5, the snapshot whose v2 store is preserved.
-    carried: Option<Snap>,
+    v2_store: Option<Snap>,
 }
 
 impl Base {
     fn choose(
         storage: &dyn Storage,
-        places: &Places,
+        paths: &Paths,
         release: Release,
         database: &Database,
         snapshots: &[SnapshotRecord],
@@ -214,18 +214,18 @@ impl Base {
             let begin = snapshots.iter().rfind(|snapshot| snapshot.index <= index);
             let start = begin.map_or(Start::default(), |s| Start { index: s.index, term: s.term });
             let cluster = database.cluster.clone();
-            return Ok(Self { start, cluster, cluster_at: index, carried: None });
+            return Ok(Self { start, cluster, cluster_at: index, v2_store: None });
         }
         let known = |name: SnapName| {
             snapshots.iter().any(|record| (record.index, record.term) == (name.index, name.term))
         };
-        let chosen = snap::choose(storage, &places.snap, known)?;
+        let chosen = snap::choose(storage, &paths.snap, known)?;
         for error in chosen.unusable {
             tracing::warn!(%error, "skipped an unreadable .snap file; run `ekutl doctor` for details");
         }
         let Some(snap) = chosen.snap else {
             let (start, cluster) = (Start::default(), Cluster::default());
-            return Ok(Self { start, cluster, cluster_at: 0, carried: None });
+            return Ok(Self { start, cluster, cluster_at: 0, v2_store: None });
         };
         let store = snap.store()?;
         let member = |member: &snap::Member| {
@@ -239,7 +239,7 @@ impl Base {
             downgrade: database.cluster.downgrade.clone(),
         };
         let start = Start { index: snap.index, term: snap.term };
-        Ok(Self { start, cluster, cluster_at: snap.index, carried: Some(snap) })
+        Ok(Self { start, cluster, cluster_at: snap.index, v2_store: Some(snap) })
     }
 }
 
@@ -255,7 +255,7 @@ struct Plan {
 /// A recovery in progress.
 struct Recovery<'r> {
     options: &'r Options,
-    places: &'r Places,
+    paths: &'r Paths,
     release: Release,
     base: Base,
     /// The database's consistent index and term.
@@ -269,14 +269,14 @@ impl Recovery<'_> {
         &self.opened.summary
     }
 
-    fn refused(&self, index: u64, reason: Unserved) -> Refused {
-        Refused::Entry { wal: self.places.wal.clone(), index, reason }
+    fn refused(&self, index: u64, reason: UnsupportedEntry) -> Refused {
+        Refused::Entry { wal: self.paths.wal.clone(), index, reason }
     }
 
     /// Validates the WAL before any entry is applied.
     fn plan(&self) -> Result<Plan, Refused> {
         let (summary, start) = (self.summary(), self.base.start);
-        let wal = || self.places.wal.clone();
+        let wal = || self.paths.wal.clone();
         let metadata = summary.metadata.ok_or_else(|| Refused::NoMetadata { wal: wal() })?;
         let last = summary.last_index.unwrap_or(0).max(start.index);
         let commit = summary.hard_state.commit();
@@ -293,17 +293,17 @@ impl Recovery<'_> {
         }
         // Simulate the membership changes to find the cluster after the replay.
         let mut cluster = self.base.cluster.clone();
-        let rows = &mut Rows { writer: None, release: self.release };
-        let (own, committed) = (metadata.node_id, commit.max(self.from));
+        let rows = &mut ClusterRows { writer: None, release: self.release };
+        let (own_id, committed) = (metadata.node_id, commit.max(self.from));
         // If the member records are lost, `--force-new-cluster` keeps every entry.
         let assumed_voter =
-            (self.base.cluster_at > 0 && cluster.voters().next().is_none()).then_some(own);
+            (self.base.cluster_at > 0 && cluster.voters().next().is_none()).then_some(own_id);
         let mut to = committed.min(last);
         // Both the database and `cluster` reflect the entries up to this index.
         let below = self.from.min(self.base.cluster_at);
         summary.each_entry_above(&self.opened.wal, below, |entry| {
             let voters = cluster.voters().map(|voter| voter.id).chain(assumed_voter);
-            if !schema::is_replayed(entry.index, committed, Some(own), voters) {
+            if !schema::is_replayed(entry.index, committed, Some(own_id), voters) {
                 return Ok(());
             }
             to = to.max(entry.index);
@@ -323,10 +323,10 @@ impl Recovery<'_> {
                 Err(reason) if entry.index > self.from => Err(self.refused(entry.index, reason)),
                 // Up to 3.5, the database may already reflect this entry while the v2 store in the
                 // `.snap` file does not. Skipping the entry would lose its v2 change.
-                Err(reason @ (Unserved::V2 { .. } | Unserved::Kind(_)))
+                Err(reason @ (UnsupportedEntry::V2 { .. } | UnsupportedEntry::Kind(_)))
                     if entry.index > self.base.cluster_at =>
                 {
-                    let (index, snap) = (entry.index, self.places.snap.clone());
+                    let (index, snap) = (entry.index, self.paths.snap.clone());
                     Err(Refused::V2 { wal: wal(), index, reason, snap })
                 }
                 _ => Ok(()),
@@ -335,16 +335,16 @@ impl Recovery<'_> {
         let dir = || self.options.data_dir.clone();
         // An empty WAL is left by an interrupted creation. `run` adds the first entry.
         let empty = last == 0;
-        if !empty && cluster.removed.contains(&own) {
-            let db = self.places.db.clone();
-            return Err(Refused::Removed { dir: dir(), member: own, db });
+        if !empty && cluster.removed.contains(&own_id) {
+            let db = self.paths.db.clone();
+            return Err(Refused::Removed { dir: dir(), member: own_id, db });
         }
         let forced = if self.options.force_new_cluster && !empty {
-            let forced = Self::force(&cluster, own, &self.options.new.peer_urls);
+            let forced = Self::forced_changes(&cluster, own_id, &self.options.new.peer_urls);
             for conf in &forced {
                 cluster
                     .change(conf, self.options.rules.max_learners, rows)
-                    .map_err(|reason| Refused::Forced { dir: dir(), member: own, reason })?;
+                    .map_err(|reason| Refused::Forced { dir: dir(), member: own_id, reason })?;
             }
             if to < last {
                 tracing::warn!(
@@ -356,7 +356,7 @@ impl Recovery<'_> {
             forced
         } else {
             let voters: Vec<Member> = cluster.voters().cloned().collect();
-            if !empty && (voters.len() != 1 || voters.iter().any(|voter| voter.id != own)) {
+            if !empty && (voters.len() != 1 || voters.iter().any(|voter| voter.id != own_id)) {
                 return Err(Refused::Voters { dir: dir(), voters });
             }
             Vec::new()
@@ -365,31 +365,31 @@ impl Recovery<'_> {
     }
 
     /// Returns the changes that make this member a voter and remove all other members.
-    fn force(cluster: &Cluster, own: u64, peer_urls: &[String]) -> Vec<Conf> {
+    fn forced_changes(cluster: &Cluster, own_id: u64, peer_urls: &[String]) -> Vec<Conf> {
         let conf = |kind, node, member| Conf { id: 0, kind, node, member, promote: false };
         let mut forced = Vec::new();
-        match cluster.member(own) {
+        match cluster.member(own_id) {
             Some(member) if !member.is_learner => {}
             // Promote a learner. etcd does not, which leaves its new cluster without a voter.
             Some(_) => {
-                let member = Some(Member { id: own, ..Member::default() });
-                let promoted = conf(ConfChangeType::AddNode, own, member);
+                let member = Some(Member { id: own_id, ..Member::default() });
+                let promoted = conf(ConfChangeType::AddNode, own_id, member);
                 forced.push(Conf { promote: true, ..promoted });
             }
             None => {
                 let peer_urls = peer_urls.to_vec();
-                let member = Member { id: own, peer_urls, ..Member::default() };
-                forced.push(conf(ConfChangeType::AddNode, own, Some(member)));
+                let member = Member { id: own_id, peer_urls, ..Member::default() };
+                forced.push(conf(ConfChangeType::AddNode, own_id, Some(member)));
             }
         }
-        let others = cluster.members().filter(|member| member.id != own);
+        let others = cluster.members().filter(|member| member.id != own_id);
         forced.extend(others.map(|other| conf(ConfChangeType::RemoveNode, other.id, None)));
         forced
     }
 
     /// Applies the entries that the database lacks.
-    fn run(self, db: Db, auth: AuthState, plan: Plan) -> Result<Taken, Error> {
-        let Self { options, places, release, base, from, opened, .. } = self;
+    fn run(self, db: Db, auth: AuthState, plan: Plan) -> Result<OpenedDir, Error> {
+        let Self { options, paths, release, base, from, opened, .. } = self;
         let Opened { writer: mut log, summary, wal, .. } = opened;
         let Plan { metadata, to, forced } = plan;
         let Loaded { mut writer, mut committer, warnings, .. } = store::load(db, options.bolt)?;
@@ -399,7 +399,7 @@ impl Recovery<'_> {
         writer.set_least_ttl(options.least_ttl);
         committer.set_stores_term(release >= Release::V3_5);
         let alarms = Alarms::load(&writer.shared().view())?;
-        let how = Applying {
+        let apply_options = ApplyOptions {
             release,
             member: metadata.node_id,
             ranges: options.ranges,
@@ -409,7 +409,7 @@ impl Recovery<'_> {
         let mut cluster = base.cluster;
         if base.cluster_at < from {
             // Up to 3.5, the membership from the `.snap` file can be older than the database.
-            let rows = &mut Rows { writer: None, release };
+            let rows = &mut ClusterRows { writer: None, release };
             summary.each_entry_above(&wal, base.cluster_at, |entry| -> Result<(), Error> {
                 if entry.index > from {
                     return Ok(());
@@ -422,7 +422,7 @@ impl Recovery<'_> {
             })?;
         }
         let mut doubts = store::AlarmDoubts::default();
-        let mut applier = Applier::new(writer, alarms, cluster, how);
+        let mut applier = Applier::new(writer, alarms, cluster, apply_options);
         applier.auth = Arc::new(auth);
         summary.each_entry_above(&wal, from, |entry| -> Result<(), Error> {
             if entry.index > to {
@@ -442,19 +442,19 @@ impl Recovery<'_> {
         drop(wal);
         let reached = applier.writer.applied().0;
         if to > from && reached != to {
-            let wal = places.wal.clone();
+            let wal = paths.wal.clone();
             return Err(Refused::Changed { wal, last: to, found: reached }.into());
         }
         if to == 0 && forced.is_empty() {
             // The directory's creation was interrupted before its first entry.
             let mut member = create::Identity::new(&options.new).member;
             member.id = metadata.node_id;
-            create::first_entry(&mut log, &mut applier, member, release)?;
+            create::write_first_entry(&mut log, &mut applier, member, release)?;
         }
         if !forced.is_empty() {
-            force(&mut log, &mut applier, &forced, to, &summary.hard_state, release)?;
+            apply_forced(&mut log, &mut applier, &forced, to, &summary.hard_state, release)?;
         }
-        Ok(Taken {
+        Ok(OpenedDir {
             applier,
             committer,
             log,
@@ -462,13 +462,13 @@ impl Recovery<'_> {
             cluster_id: metadata.cluster_id,
             release,
             snapshot: base.start.index,
-            carried: base.carried,
+            v2_store: base.v2_store,
         })
     }
 }
 
 /// Writes and applies the forced membership changes, replacing the entries after `to`.
-fn force(
+fn apply_forced(
     log: &mut wal::Writer,
     applier: &mut Applier,
     forced: &[Conf],
@@ -491,7 +491,7 @@ fn force(
     for (index, request) in (to + 1..).zip(&requests) {
         // `plan` has validated these changes, so a rejection is a bug.
         if let Err(refused) = applier.entry(index, term, request, false)? {
-            return Err(Error::Failed { reason: format!("entry {index} was refused: {refused}") });
+            return Err(Error::Failed { reason: format!("entry {index} was rejected: {refused}") });
         }
     }
     Ok(())

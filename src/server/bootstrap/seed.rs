@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use futures_util::future::try_join_all;
 
-use super::create::FOLDER_MODE;
+use super::create::DIR_MODE;
 use super::start::{Error, Options, start_with_auth};
 use crate::analysis::seed::{self, Role, Seed, User};
 use crate::disk::{self, AtomicFile, Storage, parent_of};
@@ -69,7 +69,7 @@ pub(crate) fn create_seeded(
 ) -> Result<Option<String>, SeedError> {
     let directory = &options.data_dir;
     let (member, staging) = (directory.join("member"), directory.join(STAGING_DIR));
-    storage.create_dir_all(directory, FOLDER_MODE)?;
+    storage.create_dir_all(directory, DIR_MODE)?;
     // Another process may be using the staging directory.
     let lock = File::open(directory).map_err(at(directory))?;
     lock.lock().map_err(at(directory))?;
@@ -88,7 +88,7 @@ pub(crate) fn create_seeded(
     storage.remove_all(&password_file)?;
     if seed.auth && !seed.users.iter().any(|user| user.name == ROOT) {
         let password = random_secret().map_err(rejected(None, "the root password"))?;
-        storage.create_dir_all(parent_of(&password_file), FOLDER_MODE)?;
+        storage.create_dir_all(parent_of(&password_file), DIR_MODE)?;
         AtomicFile::write(&password_file, password.as_bytes()).map_err(at(&password_file))?;
         let (name, password) = (ROOT.to_owned(), Some(password));
         seed.users.push(User { line: None, name, password, roles: Vec::new() });

@@ -22,14 +22,14 @@ use crate::snap::{self, Snap};
 use crate::store::{self, Committer};
 use crate::wal;
 
-use super::create::{self, FOLDER_MODE};
-use super::recover::{self, Places};
+use super::create::{self, DIR_MODE};
+use super::recover::{self, Paths};
 use crate::server::auth::{Auth, AuthOptions};
 use crate::server::cluster::features::{FEATURES, Feature};
 use crate::server::cluster::members::Rules;
 use crate::server::maintenance::snapshot::Snapshots;
 use crate::server::state::State;
-use crate::server::write::apply::{Applier, LeaseChange, LeaseHook, RangeFn, Stepped};
+use crate::server::write::apply::{Applier, BatchResult, LeaseChange, LeaseHook, RangeFn};
 use crate::server::write::persist::Persister;
 use crate::server::write::propose::{Checked, ClusterChange, Proposal};
 
@@ -231,21 +231,29 @@ pub(crate) fn start_with_auth(
     let member = options.data_dir.join("member");
     let snap = member.join("snap");
     let wal = options.wal_dir.clone().unwrap_or_else(|| member.join("wal"));
-    let places = Places { db: snap.join("db"), snap, wal };
-    storage.create_dir_all(&places.snap, FOLDER_MODE)?;
-    let taken = match (recover::recover(storage, options, &places)?, &options.new.refused) {
-        (Some(taken), _) => taken,
+    let paths = Paths { db: snap.join("db"), snap, wal };
+    storage.create_dir_all(&paths.snap, DIR_MODE)?;
+    let opened = match (recover::recover(storage, options, &paths)?, &options.new.refused) {
+        (Some(opened), _) => opened,
         (None, Some(reason)) => return Err(Error::NotMade { reason: reason.clone() }),
-        (None, None) => create::create(storage, options, &places)?,
+        (None, None) => create::create(storage, options, &paths)?,
     };
     // The database lock is held, so no other server can be writing these files.
-    snap::remove_leftovers(&**storage, &places.snap)?;
-    let Taken { mut applier, mut committer, log, member, cluster_id, release, snapshot, carried } =
-        taken;
+    snap::remove_leftovers(&**storage, &paths.snap)?;
+    let OpenedDir {
+        mut applier,
+        mut committer,
+        log,
+        member,
+        cluster_id,
+        release,
+        snapshot,
+        v2_store,
+    } = opened;
     applier.writer.set_pace(options.pace);
     committer.set_pace(options.pace);
     let (count, keep) = (options.snapshot_count, options.max_snapshots);
-    let snapshots = Snapshots::new(release, places, count, keep, snapshot, carried.as_ref());
+    let snapshots = Snapshots::new(release, paths, count, keep, snapshot, v2_store.as_ref());
     let (encoder, appender) = log.split();
     let term = encoder.hard_state().term().max(applier.writer.applied().1) + 1;
     let shared = applier.writer.shared();
@@ -253,16 +261,16 @@ pub(crate) fn start_with_auth(
     let state = Arc::new(State::new(member, cluster_id, term, release, shared, options, auth));
     let persister = Persister::new(encoder, appender, member, term);
     let mut parts = Parts { state, persister, applier, committer, snapshots };
-    parts.lead(options)?;
-    let (all, used) = parts.committer.sizes();
+    parts.start_term(options)?;
+    let (size, used) = parts.committer.sizes();
     match options.defrag_from {
-        Some(least) if all - used >= least => {
-            let text = "defragmenting the database before the start";
-            tracing::info!(size = all, in_use = used, "{text}");
+        Some(threshold) if size - used >= threshold => {
+            let text = "defragmenting the database at startup";
+            tracing::info!(size, in_use = used, "{text}");
             parts.defragment(storage)?;
         }
-        Some(least) => {
-            tracing::info!(free = all - used, threshold = least, "Skipping defragmentation");
+        Some(threshold) => {
+            tracing::info!(free = size - used, threshold, "Skipping defragmentation");
         }
         None => {}
     }
@@ -270,7 +278,7 @@ pub(crate) fn start_with_auth(
 }
 
 /// An open data directory whose member has not started its term yet.
-pub(crate) struct Taken {
+pub(crate) struct OpenedDir {
     pub(crate) applier: Applier,
     pub(crate) committer: Committer,
     pub(crate) log: wal::Writer,
@@ -280,12 +288,12 @@ pub(crate) struct Taken {
     /// The index of the last disk snapshot, or 0 if there is none.
     pub(crate) snapshot: u64,
     /// Up to 3.5, the snapshot whose v2 store is preserved.
-    pub(crate) carried: Option<Snap>,
+    pub(crate) v2_store: Option<Snap>,
 }
 
 impl Parts {
     /// Starts a new term, and writes and applies the leader's first entries.
-    fn lead(&mut self, options: &Options) -> Result<(), Error> {
+    fn start_term(&mut self, options: &Options) -> Result<(), Error> {
         self.persister.begin_term()?;
         let state = Arc::clone(&self.state);
         let member = state.member();
@@ -310,14 +318,14 @@ impl Parts {
             Proposal::new(request, state.next_id(), state.release(), None)
         };
         let stepped = self.step(changes.into_iter().map(propose).collect(), Instant::now())?;
-        debug_assert!(stepped.proposals.is_empty(), "none of these costs quota");
+        debug_assert!(stepped.proposals.is_empty(), "cluster changes use no quota");
         let leases: Vec<LeaseChange> = (self.applier.writer().leases().iter())
             .map(|lease| {
                 let (id, ttl) = (lease.id, lease.ttl.max(options.least_ttl));
                 LeaseChange::Granted { id, ttl, remaining: lease.remaining }
             })
             .collect();
-        state.follow(&leases);
+        state.update_leases(&leases);
         Ok(())
     }
 
@@ -364,7 +372,7 @@ impl Parts {
     }
 
     /// Persists, applies and publishes a batch of proposals.
-    pub fn step(&mut self, proposals: Vec<Proposal>, now: Instant) -> Result<Stepped, Error> {
+    pub fn step(&mut self, proposals: Vec<Proposal>, now: Instant) -> Result<BatchResult, Error> {
         let durable = self.persister.step(proposals)?;
         self.state.set_durable(self.persister.last_index());
         Ok(self.applier.step(durable, &self.state, now)?)

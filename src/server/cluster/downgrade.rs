@@ -48,12 +48,12 @@ fn parse(text: &str) -> Option<Version> {
 }
 
 /// Parses a target version and checks that the cluster can be downgraded to it.
-fn judge(cluster: &Cluster, release: Release, text: &str) -> Result<Version, Refused> {
+fn validate_target(cluster: &Cluster, release: Release, text: &str) -> Result<Version, Refused> {
     let target = parse(text).ok_or(Refused::Format)?;
-    let now = cluster.version().ok_or(Refused::NoVersion)?;
+    let current = cluster.version().ok_or(Refused::NoVersion)?;
     // The WAL format of 3.4 has no downgrade entry.
-    let known = release >= Release::V3_5;
-    if !known || (target.major, target.minor + 1) != (now.major, now.minor) {
+    let supported = release >= Release::V3_5;
+    if !supported || (target.major, target.minor + 1) != (current.major, current.minor) {
         return Err(Refused::Target);
     }
     if cluster.downgrade().is_some() {
@@ -67,24 +67,25 @@ fn judge(cluster: &Cluster, release: Release, text: &str) -> Result<Version, Ref
 /// During a downgrade this is the target. Otherwise the version is only ever raised to `release`. A
 /// server that is killed soon after an upgrade has a cluster version above its storage version, and
 /// etcd does not lower it either.
-pub(crate) fn wanted(cluster: &Cluster, release: Release) -> Option<Version> {
-    let now = cluster.version();
+pub(crate) fn target_version(cluster: &Cluster, release: Release) -> Option<Version> {
+    let current = cluster.version();
     match cluster.downgrade() {
-        Some(target) => Version::parse(target).filter(|target| now != Some(target)),
-        None => Some(version_of(release))
-            .filter(|own| now.is_none_or(|now| (now.major, now.minor) < (own.major, own.minor))),
+        Some(target) => Version::parse(target).filter(|target| current != Some(target)),
+        None => Some(version_of(release)).filter(|own| {
+            current.is_none_or(|current| (current.major, current.minor) < (own.major, own.minor))
+        }),
     }
 }
 
 impl Node {
     /// Handles a Downgrade request, and returns the cluster version, such as `3.7`.
-    pub async fn downgrade(&self, asked: Downgrade) -> Result<String, Refused> {
-        if let Downgrade::Validate(target) | Downgrade::Enable(target) = &asked {
+    pub async fn downgrade(&self, action: Downgrade) -> Result<String, Refused> {
+        if let Downgrade::Validate(target) | Downgrade::Enable(target) = &action {
             parse(target).ok_or(Refused::Format)?;
         }
-        let led = self.linearizable().await;
+        let linearizable = self.linearizable().await;
         let known = self.known();
-        let change = match (&asked, led) {
+        let change = match (&action, linearizable) {
             // etcd only logs a failure to cancel.
             (Downgrade::Cancel, Err(error)) => {
                 tracing::warn!(%error, "failed to cancel downgrade");
@@ -94,11 +95,11 @@ impl Node {
             // As in etcd, canceling writes no entry unless a downgrade is in progress.
             (Downgrade::Cancel, Ok(())) => known.cluster.downgrade().map(|_| None),
             (Downgrade::Validate(target), Ok(())) => {
-                judge(&known.cluster, self.release(), target)?;
+                validate_target(&known.cluster, self.release(), target)?;
                 None
             }
             (Downgrade::Enable(target), Ok(())) => {
-                Some(Some(judge(&known.cluster, self.release(), target)?))
+                Some(Some(validate_target(&known.cluster, self.release(), target)?))
             }
         };
         if let Some(target) = change {
@@ -114,26 +115,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_target_is_one_minor_below() {
+    fn target_must_be_one_minor_version_below() {
         let cluster = Cluster { version: Some(Version::new(3, 7, 0)), ..Cluster::default() };
-        let judged = |text: &str| judge(&cluster, Release::V3_7, text);
+        let validate = |text: &str| validate_target(&cluster, Release::V3_7, text);
         for text in ["3.6", "3.6.0", "3.6.9"] {
-            assert_eq!(judged(text), Ok(Version::new(3, 6, 0)), "{text}");
+            assert_eq!(validate(text), Ok(Version::new(3, 6, 0)), "{text}");
         }
         for text in ["3.5.0", "3.7.0", "3.8", "2.6"] {
-            assert_eq!(judged(text), Err(Refused::Target), "{text}");
+            assert_eq!(validate(text), Err(Refused::Target), "{text}");
         }
         for text in ["", "3", "x", "3.x", "3.6.0.0"] {
-            assert_eq!(judged(text), Err(Refused::Format), "{text}");
+            assert_eq!(validate(text), Err(Refused::Format), "{text}");
         }
         let mut running = cluster.clone();
         running.downgrade.enabled = true;
-        assert_eq!(judge(&running, Release::V3_7, "3.6"), Err(Refused::InProcess));
-        assert_eq!(judge(&Cluster::default(), Release::V3_7, "3.6"), Err(Refused::NoVersion));
+        assert_eq!(validate_target(&running, Release::V3_7, "3.6"), Err(Refused::InProcess));
+        assert_eq!(
+            validate_target(&Cluster::default(), Release::V3_7, "3.6"),
+            Err(Refused::NoVersion)
+        );
     }
 
     #[test]
-    fn versions_follow_a_downgrade_and_fall_for_nothing_else() {
+    fn only_a_downgrade_lowers_the_version() {
         let at = |minor, downgrade: Option<&str>| {
             let version = Some(Version::new(3, minor, 0));
             let mut cluster = Cluster { version, ..Cluster::default() };
@@ -141,7 +145,8 @@ mod tests {
             cluster.downgrade.target_version = downgrade.unwrap_or_default().to_owned();
             cluster
         };
-        let minor = |cluster: &Cluster, release| wanted(cluster, release).map(|to| to.minor);
+        let minor =
+            |cluster: &Cluster, release| target_version(cluster, release).map(|to| to.minor);
         assert_eq!(minor(&at(7, None), Release::V3_7), None);
         assert_eq!(minor(&at(7, Some("3.6.0")), Release::V3_7), Some(6));
         assert_eq!(minor(&at(6, Some("3.6.0")), Release::V3_7), None);

@@ -38,10 +38,11 @@ impl Feature {
     ///
     /// As in etcd, the gate's own name overrides `AllAlpha` and `AllBeta`, and the last setting
     /// wins.
-    pub fn is_open(&self, said: &[(&str, bool)]) -> bool {
-        let of = |name| said.iter().rfind(|(gate, _)| *gate == name).map(|(_, open)| *open);
+    pub fn is_open(&self, settings: &[(&str, bool)]) -> bool {
+        let setting =
+            |name| settings.iter().rfind(|(gate, _)| *gate == name).map(|(_, open)| *open);
         let stage = if self.stage == "ALPHA" { "AllAlpha" } else { "AllBeta" };
-        of(self.name).or_else(|| of(stage)).unwrap_or(self.default)
+        setting(self.name).or_else(|| setting(stage)).unwrap_or(self.default)
     }
 }
 
@@ -50,16 +51,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_gate_goes_before_its_stage() {
-        let open = |said: &[(&str, bool)]| {
-            let open = FEATURES.iter().filter(|feature| feature.is_open(said));
+    fn gate_setting_overrides_its_stage() {
+        let open = |settings: &[(&str, bool)]| {
+            let open = FEATURES.iter().filter(|feature| feature.is_open(settings));
             open.map(|feature| feature.name).collect::<Vec<_>>()
         };
         let default = ["FastLeaseKeepAlive", "TxnModeWriteWithSharedBuffer"];
         assert_eq!(open(&[]), default);
         assert_eq!(open(&[("AllBeta", false)]), [""; 0]);
-        let said = [("PriorityRequest", false), ("AllAlpha", true)];
-        let all = open(&said);
+        let settings = [("PriorityRequest", false), ("AllAlpha", true)];
+        let all = open(&settings);
         assert_eq!(all.len(), 9);
         assert!(all.contains(&"LeaseCheckpoint") && !all.contains(&"PriorityRequest"));
         let twice = [("LeaseCheckpoint", true), ("LeaseCheckpoint", false)];

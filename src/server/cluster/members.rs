@@ -234,7 +234,7 @@ impl Cluster {
         &mut self,
         conf: &Conf,
         max_learners: usize,
-        rows: &mut Rows<'_>,
+        rows: &mut ClusterRows<'_>,
     ) -> Result<(), Refused> {
         let member = conf.member.as_ref();
         let asked = Asked {
@@ -281,7 +281,7 @@ impl Cluster {
         &mut self,
         change: &ClusterChange,
         max_learners: usize,
-        rows: &mut Rows<'_>,
+        rows: &mut ClusterRows<'_>,
     ) -> Result<(), Refused> {
         match change {
             ClusterChange::Nothing => {}
@@ -296,7 +296,13 @@ impl Cluster {
     }
 
     /// Stores the name and client URLs that a member published.
-    fn attributes(&mut self, id: u64, name: &str, client_urls: &[String], rows: &mut Rows<'_>) {
+    fn attributes(
+        &mut self,
+        id: u64,
+        name: &str,
+        client_urls: &[String],
+        rows: &mut ClusterRows<'_>,
+    ) {
         // etcd also ignores the attributes of an unknown or removed member.
         let Some(member) = self.members.get_mut(&id) else { return };
         name.clone_into(&mut member.name);
@@ -304,12 +310,12 @@ impl Cluster {
         rows.member(member);
     }
 
-    fn set_version(&mut self, version: &Version, rows: &mut Rows<'_>) {
+    fn set_version(&mut self, version: &Version, rows: &mut ClusterRows<'_>) {
         self.version = Some(version.clone());
         rows.version(version);
     }
 
-    fn set_downgrade(&mut self, target: Option<&Version>, rows: &mut Rows<'_>) {
+    fn set_downgrade(&mut self, target: Option<&Version>, rows: &mut ClusterRows<'_>) {
         let target_version = target.map(ToString::to_string).unwrap_or_default();
         self.downgrade = Downgrade { target_version, enabled: target.is_some() };
         rows.downgrade(&self.downgrade);
@@ -337,13 +343,13 @@ impl Standing for Cluster {
 
 /// Writes cluster metadata to the database, in the format of an etcd release.
 #[derive(Debug)]
-pub(crate) struct Rows<'w> {
+pub(crate) struct ClusterRows<'w> {
     /// `None` during a replay of entries that the database already reflects.
     pub(crate) writer: Option<&'w mut Writer>,
     pub(crate) release: Release,
 }
 
-impl Rows<'_> {
+impl ClusterRows<'_> {
     fn set(&mut self, bucket: Bucket, key: impl Into<Vec<u8>>, value: Option<Vec<u8>>) {
         if let Some(writer) = &mut self.writer {
             writer.set(bucket, key, value);

@@ -5,7 +5,7 @@ use crate::pb::errors;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::transport::router::Injection;
 use crate::server::net::context::table;
-use crate::server::net::listener::Door;
+use crate::server::net::listener::ListenerKind;
 
 static ERRORS: [(&str, Refused); 16] = [
     ("no-leader", texts::NO_LEADER),
@@ -93,7 +93,7 @@ impl Fault {
     }
 
     fn paths(&self) -> Result<Vec<&'static str>, String> {
-        let table = table(Door::Client);
+        let table = table(ListenerKind::Client);
         // The health service has a method named Watch too.
         let paths = || table.paths().filter(|path| !path.starts_with("/grpc."));
         let Some(method) = &self.method else {

@@ -10,7 +10,7 @@ use super::fault::{Fault, PendingFault};
 use crate::server::error::Refused;
 use crate::server::grpc::Stop;
 use crate::server::grpc::transport::router::Injection;
-use crate::server::lessor::ROUND_LEASES;
+use crate::server::lessor::MAX_EXPIRED_PER_SCAN;
 use crate::server::node::Node;
 use crate::server::state::lock;
 use crate::server::write::propose::Unanswered;
@@ -30,7 +30,7 @@ impl Controls {
     /// Ages every lease. Returns how many expired, once their keys are deleted.
     pub(crate) async fn advance_leases(&self, node: &Node, by: Duration) -> Result<usize, Refused> {
         let expired = node.lessor().advance(Instant::now(), by);
-        for batch in expired.chunks(ROUND_LEASES) {
+        for batch in expired.chunks(MAX_EXPIRED_PER_SCAN) {
             for revoked in join_all(batch.iter().map(|id| node.revoke_expired(*id))).await {
                 match revoked {
                     // A client or the expiry task may have revoked it first.

@@ -15,7 +15,9 @@ use crate::client::{Config, Identity, Tls};
 use crate::disk::Storage;
 use crate::input::{self, Input};
 use crate::server::auth::{AuthOptions, start_with_auth};
-use crate::server::{self, Address, Door, Listen, Options, ServerBuilder, Socket, TlsListener};
+use crate::server::{
+    self, Address, Listen, ListenerKind, Options, ServerBuilder, Socket, TlsListener,
+};
 use crate::store::auth::ROOT;
 use crate::tls::{self, ClientAuth, MutualTlsFiles, Protocol};
 
@@ -158,9 +160,9 @@ impl Builder {
         let builder = match tls {
             Some((listener, client)) => {
                 config.tls = client;
-                listen(Vec::new()).tls_socket(Door::Client, socket, listener)
+                listen(Vec::new()).tls_socket(ListenerKind::Client, socket, listener)
             }
-            None => listen(vec![(Door::Client, socket)]),
+            None => listen(vec![(ListenerKind::Client, socket)]),
         };
         let controls = self.test_controls.then(Arc::default);
         let serving = Some(builder.controls(controls.clone()).serve(node, running)?);

@@ -100,12 +100,12 @@ fn strip_version(path: &str) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::server::Door;
+    use crate::server::ListenerKind;
     use crate::server::net::context::table;
 
     #[test]
     fn every_etcd_rpc_but_range_stream_has_a_route() {
-        let table = table(Door::Client);
+        let table = table(ListenerKind::Client);
         let routed = |rpc: &str| ROUTES.values().any(|route| route.rpc == rpc);
         let missing: Vec<_> =
             table.paths().filter(|rpc| !rpc.starts_with("/grpc.") && !routed(rpc)).collect();

@@ -15,9 +15,13 @@ pub(crate) mod transport;
 
 pub use transport::body::Body;
 pub use transport::call::Call;
-pub use transport::coalesce::Answers;
+pub use transport::coalesce::PingAcks;
 pub use transport::connection::{Limits, Served, Stop, connection};
 pub use transport::frame::{Encoded, Reply};
 pub use transport::hooks::{Admit, Ended};
 pub use transport::router::Table;
-pub use transport::stream::{Gone, Incoming, Outgoing};
+pub use transport::stream::{Incoming, Outgoing, StreamClosed};
+
+// Former names, kept for compatibility.
+#[doc(hidden)]
+pub use self::{PingAcks as Answers, StreamClosed as Gone};

@@ -24,18 +24,18 @@ pub enum Retention {
 const HOUR: Duration = Duration::from_secs(3600);
 
 /// The interval between compactions in revision mode.
-const BY_REVISIONS: Duration = Duration::from_secs(300);
+const REVISION_MODE_INTERVAL: Duration = Duration::from_secs(300);
 
 /// How often the revision is sampled per retention period, or per hour if that is shorter.
-const NOTES: u32 = 10;
+const SAMPLES: u32 = 10;
 
 /// Decides when to compact and at which revision, on etcd's schedule.
 #[derive(Debug)]
 pub struct Compactor {
     retention: Retention,
     /// The sampled revisions, oldest first.
-    notes: VecDeque<i64>,
-    next_note: Instant,
+    samples: VecDeque<i64>,
+    next_sample: Instant,
     next_compaction: Instant,
     /// The revision of the last successful compaction.
     last: i64,
@@ -43,29 +43,29 @@ pub struct Compactor {
 
 impl Compactor {
     pub fn new(retention: Retention, now: Instant) -> Self {
-        let next_compaction = now + Self::first(retention);
-        Self { retention, notes: VecDeque::new(), next_note: now, next_compaction, last: 0 }
+        let next_compaction = now + Self::first_delay(retention);
+        Self { retention, samples: VecDeque::new(), next_sample: now, next_compaction, last: 0 }
     }
 
-    fn first(retention: Retention) -> Duration {
+    fn first_delay(retention: Retention) -> Duration {
         match retention {
             Retention::Time(kept) => kept,
-            Retention::Revisions(_) => BY_REVISIONS,
+            Retention::Revisions(_) => REVISION_MODE_INTERVAL,
         }
     }
 
     /// Returns the delay between samples, which is also the delay before a retry.
     fn interval(&self) -> Duration {
         match self.retention {
-            Retention::Time(kept) => kept.min(HOUR) / NOTES,
-            Retention::Revisions(_) => BY_REVISIONS,
+            Retention::Time(kept) => kept.min(HOUR) / SAMPLES,
+            Retention::Revisions(_) => REVISION_MODE_INTERVAL,
         }
     }
 
     /// Returns when to call [`Compactor::tick`] next.
     pub fn next(&self) -> Instant {
         match self.retention {
-            Retention::Time(_) => self.next_note,
+            Retention::Time(_) => self.next_sample,
             Retention::Revisions(_) => self.next_compaction,
         }
     }
@@ -74,18 +74,18 @@ impl Compactor {
     pub fn tick(&mut self, now: Instant, revision: i64) -> Option<i64> {
         match self.retention {
             Retention::Time(kept) => {
-                if now < self.next_note {
+                if now < self.next_sample {
                     return None;
                 }
                 let interval = self.interval();
-                self.next_note = now + interval;
+                self.next_sample = now + interval;
                 // etcd reads the oldest sample before it adds the new one.
-                let oldest = self.notes.front().copied();
-                let most = kept.as_nanos().checked_div(interval.as_nanos()).unwrap_or(0) + 1;
-                let most = usize::try_from(most).unwrap_or(usize::MAX);
-                self.notes.push_back(revision);
-                while self.notes.len() > most {
-                    self.notes.pop_front();
+                let oldest = self.samples.front().copied();
+                let max_samples = kept.as_nanos().checked_div(interval.as_nanos()).unwrap_or(0) + 1;
+                let max_samples = usize::try_from(max_samples).unwrap_or(usize::MAX);
+                self.samples.push_back(revision);
+                while self.samples.len() > max_samples {
+                    self.samples.pop_front();
                 }
                 oldest.filter(|oldest| now >= self.next_compaction && *oldest != self.last)
             }
@@ -93,7 +93,7 @@ impl Compactor {
                 if now < self.next_compaction {
                     return None;
                 }
-                self.next_compaction = now + BY_REVISIONS;
+                self.next_compaction = now + REVISION_MODE_INTERVAL;
                 let at = revision.saturating_sub(kept);
                 (at > 0 && at != self.last).then_some(at)
             }
@@ -109,7 +109,7 @@ impl Compactor {
             let wait = if compacted { kept.min(HOUR) } else { self.interval() };
             self.next_compaction = now + wait;
             // etcd also restarts its sampling timer after a compaction.
-            self.next_note = now + self.interval();
+            self.next_sample = now + self.interval();
         }
     }
 
@@ -175,32 +175,32 @@ mod tests {
 
     /// As in etcd 3.7, compactions after the first keep a tenth more than the retention period.
     #[test]
-    fn a_short_time_is_kept() {
+    fn short_retention_follows_etcds_schedule() {
         let found = run(Retention::Time(Duration::from_secs(60)), 3600, 1);
         assert_eq!(found[..3], [(60, 1), (120, 55), (180, 115)]);
     }
 
     #[test]
-    fn a_long_time_is_kept_and_compacted_hourly() {
+    fn long_retention_compacts_hourly() {
         let found = run(Retention::Time(10 * HOUR), 13 * 3600, 10);
         assert_eq!(found, [(36_000, 1), (39_600, 3241), (43_200, 6841), (46_800, 10_441)]);
     }
 
     #[test]
-    fn revisions_are_kept() {
+    fn revision_mode_keeps_the_newest_revisions() {
         let found = run(Retention::Revisions(500), 1200, 1);
         // The revision is 301 after 300 seconds, and 601 after 600.
         assert_eq!(found, [(600, 101), (900, 401), (1200, 701)]);
     }
 
     #[test]
-    fn the_longest_time_is_no_overflow() {
+    fn maximum_retention_does_not_overflow() {
         let longest = Duration::from_nanos(i64::MAX.unsigned_abs());
         assert_eq!(run(Retention::Time(longest), 7200, 60), []);
     }
 
     #[test]
-    fn what_failed_is_tried_after_an_interval() {
+    fn failed_compaction_is_retried_after_one_interval() {
         let start = Instant::now();
         let at = |seconds| start + Duration::from_secs(seconds);
         let mut compactor = Compactor::new(Retention::Time(Duration::from_secs(60)), start);

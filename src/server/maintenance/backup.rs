@@ -6,7 +6,7 @@
 //!  SHA-256 of all pages                                             32 bytes, in its own message
 //! ```
 //! At most two chunks are in memory. Unlike etcd, the server disconnects a client that reads nothing
-//! for [`STALL`], because an open snapshot prevents page reuse.
+//! for [`STALL_TIMEOUT`], because an open snapshot prevents page reuse.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,50 +22,50 @@ use crate::server::grpc::Outgoing;
 use crate::store::View;
 
 /// The size of the data in one message.
-const CHUNK: usize = 32 << 10;
+const CHUNK_BYTES: usize = 32 << 10;
 
 /// The size of one read from the database.
-const PIECE: usize = 16 * CHUNK;
+const BLOCK_BYTES: usize = 16 * CHUNK_BYTES;
 
 /// How long a client may go without reading a message.
-const STALL: Duration = Duration::from_secs(600);
+const STALL_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Reads a snapshot and computes its checksum.
-struct Source {
+struct SnapshotReader {
     /// Keeps the commit's pages from being reused.
     view: Arc<View>,
-    head: Vec<u8>,
+    meta_pages: Vec<u8>,
     length: u64,
     read: u64,
-    sum: Sha256,
+    checksum: Sha256,
 }
 
-impl Source {
+impl SnapshotReader {
     fn new(view: Arc<View>) -> Self {
         let base = view.base();
-        let head = base.meta_pages().concat();
+        let meta_pages = base.meta_pages().concat();
         let length = base.meta().hwm.0.saturating_mul(u64::from(base.meta().page_size));
-        Self { head, length, read: 0, sum: Sha256::new(), view }
+        Self { meta_pages, length, read: 0, checksum: Sha256::new(), view }
     }
 
     /// Reads the next block, which is empty at the end.
-    fn piece(&mut self) -> Result<Bytes, disk::Error> {
+    fn next_block(&mut self) -> Result<Bytes, disk::Error> {
         let left = usize::try_from(self.length - self.read).unwrap_or(usize::MAX);
-        let size = left.min(PIECE);
-        let mut piece = Vec::with_capacity(size);
+        let size = left.min(BLOCK_BYTES);
+        let mut block = Vec::with_capacity(size);
         let at = usize::try_from(self.read).unwrap_or(usize::MAX);
-        if let Some(head) = self.head.get(at..) {
-            piece.extend_from_slice(&head[..head.len().min(size)]);
+        if let Some(meta_pages) = self.meta_pages.get(at..) {
+            block.extend_from_slice(&meta_pages[..meta_pages.len().min(size)]);
         }
-        let (from, rest) = (self.read + piece.len() as u64, size - piece.len());
+        let (from, rest) = (self.read + block.len() as u64, size - block.len());
         if rest > 0 {
             let image = self.view.base().image();
-            piece.extend_from_slice(&image.bytes(from, rest)?);
+            block.extend_from_slice(&image.bytes(from, rest)?);
             image.forget(from, rest as u64);
         }
         self.read += size as u64;
-        self.sum.update(&piece);
-        Ok(piece.into())
+        self.checksum.update(&block);
+        Ok(block.into())
     }
 }
 
@@ -75,26 +75,26 @@ pub(crate) async fn send(
     version: String,
     out: Outgoing<SnapshotResponse>,
 ) -> Result<(), Refused> {
-    let source = Source::new(view);
+    let source = SnapshotReader::new(view);
     let mut remaining = source.length;
-    let read = |mut source: Source| {
-        tokio::task::spawn_blocking(move || source.piece().map(|piece| (source, piece)))
+    let read = |mut source: SnapshotReader| {
+        tokio::task::spawn_blocking(move || source.next_block().map(|block| (source, block)))
     };
     let mut next = read(source);
     loop {
-        let (mut source, piece) =
+        let (mut source, block) =
             next.await.map_err(Refused::unknown)?.map_err(Refused::unknown)?;
-        if piece.is_empty() {
-            let blob = Bytes::copy_from_slice(&source.sum.finalize_reset());
-            return message(&out, 0, blob, &version).await.map(drop);
+        if block.is_empty() {
+            let blob = Bytes::copy_from_slice(&source.checksum.finalize_reset());
+            return send_chunk(&out, 0, blob, &version).await.map(drop);
         }
         // Read the next block while this one is sent.
         next = read(source);
-        let mut piece = piece;
-        while !piece.is_empty() {
-            let chunk = piece.split_to(piece.len().min(CHUNK));
+        let mut block = block;
+        while !block.is_empty() {
+            let chunk = block.split_to(block.len().min(CHUNK_BYTES));
             remaining -= chunk.len() as u64;
-            if !message(&out, remaining, chunk, &version).await? {
+            if !send_chunk(&out, remaining, chunk, &version).await? {
                 return Ok(());
             }
         }
@@ -102,7 +102,7 @@ pub(crate) async fn send(
 }
 
 /// Sends one message. Returns `false` if the client has disconnected.
-async fn message(
+async fn send_chunk(
     out: &Outgoing<SnapshotResponse>,
     remaining_bytes: u64,
     blob: Bytes,
@@ -110,11 +110,11 @@ async fn message(
 ) -> Result<bool, Refused> {
     let reply =
         SnapshotResponse { header: None, remaining_bytes, blob, version: version.to_owned() };
-    match tokio::time::timeout(STALL, out.send(reply)).await {
+    match tokio::time::timeout(STALL_TIMEOUT, out.send(reply)).await {
         Ok(sent) => Ok(sent.is_ok()),
         Err(_) => Err(Refused::new(
             Code::Aborted,
-            "etcdserver: the snapshot was not read for ten minutes: its pages are needed",
+            "etcdserver: snapshot download canceled: the client read nothing for ten minutes",
         )),
     }
 }

@@ -12,11 +12,11 @@ use tokio::sync::watch;
 use crate::store::View;
 
 /// The number of hashes to keep. The value is etcd's.
-const KEPT: usize = 10;
+const MAX_HASHES: usize = 10;
 
 /// The hash of one compaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Kept {
+pub struct CompactionHash {
     /// The compacted revision.
     pub revision: i64,
     /// The revision of the previous compaction, or -1 if there was none.
@@ -25,42 +25,42 @@ pub struct Kept {
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct HashState {
     /// The revisions that are being hashed.
     running: Vec<i64>,
-    kept: VecDeque<Kept>,
+    finished: VecDeque<CompactionHash>,
 }
 
 /// The hashes of a server's most recent compactions.
 #[derive(Debug, Default)]
-pub(crate) struct Hashes(watch::Sender<Known>);
+pub(crate) struct Hashes(watch::Sender<HashState>);
 
 impl Hashes {
     /// Starts hashing a compaction. `view` must show the compaction and still contain its rows.
     ///
     /// The compaction is skipped if another is still being hashed, which bounds the work.
-    pub(crate) fn take(self: &Arc<Self>, before: i64, view: Arc<View>) {
+    pub(crate) fn start(self: &Arc<Self>, before: i64, view: Arc<View>) {
         let revision = view.compacted();
-        let free = self.0.send_if_modified(|known| {
-            let free = known.running.is_empty();
-            if free {
-                known.running.push(revision);
+        let idle = self.0.send_if_modified(|state| {
+            let idle = state.running.is_empty();
+            if idle {
+                state.running.push(revision);
             }
-            free
+            idle
         });
-        if !free {
+        if !idle {
             return;
         }
-        let own = Arc::clone(self);
+        let this = Arc::clone(self);
         let run = move || {
             let hash = view.hash_compaction(before);
             drop(view);
-            own.0.send_modify(|known| {
-                known.running.retain(|running| *running != revision);
+            this.0.send_modify(|state| {
+                state.running.retain(|running| *running != revision);
                 match hash {
                     Ok(hash) => {
-                        known.kept.truncate(KEPT - 1);
-                        known.kept.push_front(Kept { revision, before, hash });
+                        state.finished.truncate(MAX_HASHES - 1);
+                        state.finished.push_front(CompactionHash { revision, before, hash });
                     }
                     Err(error) => {
                         tracing::warn!(%error, revision, "cannot hash the compacted revision")
@@ -71,14 +71,14 @@ impl Hashes {
         let spawned = std::thread::Builder::new().name("hash".to_owned()).spawn(run);
         if let Err(error) = spawned {
             tracing::warn!(%error, revision, "cannot hash the compacted revision");
-            self.0.send_modify(|known| known.running.retain(|running| *running != revision));
+            self.0.send_modify(|state| state.running.retain(|running| *running != revision));
         }
     }
 
     /// Returns the hash of a compaction. Waits if it is still being computed.
-    pub(crate) async fn of(&self, revision: i64) -> Option<Kept> {
-        let mut known = self.0.subscribe();
-        let known = known.wait_for(|known| !known.running.contains(&revision)).await.ok()?;
-        known.kept.iter().find(|kept| kept.revision == revision).copied()
+    pub(crate) async fn get(&self, revision: i64) -> Option<CompactionHash> {
+        let mut state = self.0.subscribe();
+        let state = state.wait_for(|state| !state.running.contains(&revision)).await.ok()?;
+        state.finished.iter().find(|hash| hash.revision == revision).copied()
     }
 }

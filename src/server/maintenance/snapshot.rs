@@ -19,7 +19,7 @@ use crate::pb::write::Release;
 use crate::snap::{self, Membership, SnapName};
 use crate::wal::SnapshotRecord;
 
-use crate::server::bootstrap::recover::Places;
+use crate::server::bootstrap::recover::Paths;
 use crate::server::bootstrap::start::Error;
 use crate::server::cluster::members::Cluster;
 
@@ -27,14 +27,14 @@ use crate::server::cluster::members::Cluster;
 #[derive(Debug, Clone)]
 pub struct Snapshots {
     release: Release,
-    places: Places,
+    paths: Paths,
     /// The number of entries between snapshots.
     count: u64,
     keep: usize,
     /// The index of the last snapshot.
     last: u64,
     /// Up to 3.5, the v2 store of the last snapshot.
-    carried: Option<Arc<[u8]>>,
+    v2_store: Option<Arc<[u8]>>,
     /// Whether a snapshot is due regardless of `count`.
     forced: bool,
 }
@@ -50,16 +50,16 @@ pub struct Pending {
 impl Snapshots {
     pub(crate) fn new(
         release: Release,
-        places: Places,
+        paths: Paths,
         count: Option<u64>,
         keep: usize,
         last: u64,
-        carried: Option<&snap::Snap>,
+        v2_store: Option<&snap::Snap>,
     ) -> Self {
         let default = if release >= Release::V3_6 { 10_000 } else { 100_000 };
-        let carried = carried.map(|snap| Arc::from(snap.json()));
+        let v2_store = v2_store.map(|snap| Arc::from(snap.json()));
         let count = count.unwrap_or(default);
-        Self { release, places, count, keep, last, carried, forced: false }
+        Self { release, paths, count, keep, last, v2_store, forced: false }
     }
 
     /// Requests a snapshot regardless of the entry count.
@@ -103,20 +103,21 @@ impl Snapshots {
         let version = cluster.version().map(ToString::to_string);
         let membership =
             Membership { members: &members, removed: &removed, version: version.as_deref() };
-        let json = match &self.carried {
+        let json = match &self.v2_store {
             Some(json) => {
-                snap::carry(&self.places.snap, json, &membership).map_err(snap::Error::from)?
+                snap::carry(&self.paths.snap, json, &membership).map_err(snap::Error::from)?
             }
             None => snap::generate(&membership, self.release),
         };
         let bytes = snap::encode(*name, &json, conf_state, self.release);
         let encoded = begun.elapsed();
-        let saved = snap::save(storage, &self.places.snap, *name, &bytes)?;
+        let saved = snap::save(storage, &self.paths.snap, *name, &bytes)?;
         let took = begun.elapsed();
         if self.release <= Release::V3_5 {
-            self.carried = Some(json.into());
+            self.v2_store = Some(json.into());
         }
-        let purge = Purge { folder: self.places.snap.clone(), keep: self.keep, index: name.index };
+        let purge =
+            Purge { directory: self.paths.snap.clone(), keep: self.keep, index: name.index };
         let conf_state = Some(conf_state.clone());
         let record = SnapshotRecord { index: name.index, term: name.term, conf_state };
         Ok(Written { record, purge, encoded, synced: saved.synced, took })
@@ -140,7 +141,7 @@ pub struct Written {
 /// Removes the files that a snapshot made obsolete.
 #[derive(Debug)]
 pub struct Purge {
-    folder: PathBuf,
+    directory: PathBuf,
     keep: usize,
     index: u64,
 }
@@ -148,8 +149,8 @@ pub struct Purge {
 impl Purge {
     /// Removes old `.snap.db` and `.snap` files.
     pub fn run(&self, storage: &dyn Storage) -> Result<(), disk::Error> {
-        snap::release_databases(storage, &self.folder, self.index)?;
-        snap::purge(storage, &self.folder, self.keep)?;
+        snap::release_databases(storage, &self.directory, self.index)?;
+        snap::purge(storage, &self.directory, self.keep)?;
         Ok(())
     }
 }

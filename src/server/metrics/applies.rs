@@ -36,7 +36,7 @@ pub(super) const OPERATIONS: [&str; 22] = [
 ];
 
 /// Returns a request's index in `OPERATIONS`.
-fn place(request: &Checked) -> Option<usize> {
+fn operation_index(request: &Checked) -> Option<usize> {
     Some(match request {
         Checked::Put(_) => 0,
         Checked::DeleteRange(_) => 1,
@@ -60,15 +60,15 @@ fn place(request: &Checked) -> Option<usize> {
 pub struct Tally([[u32; 2]; OPERATIONS.len()]);
 
 impl Tally {
-    pub(in super::super) fn count(&mut self, request: &Checked, done: bool) {
-        if let Some(place) = place(request) {
-            self.0[place][usize::from(done)] += 1;
+    pub(in super::super) fn count(&mut self, request: &Checked, succeeded: bool) {
+        if let Some(index) = operation_index(request) {
+            self.0[index][usize::from(succeeded)] += 1;
         }
     }
 
-    pub(in super::super) fn count_auth(&mut self, change: &AuthChange, done: bool) {
+    pub(in super::super) fn count_auth(&mut self, change: &AuthChange, succeeded: bool) {
         if let Some(index) = OPERATIONS.iter().position(|name| *name == change.name()) {
-            self.0[index][usize::from(done)] += 1;
+            self.0[index][usize::from(succeeded)] += 1;
         }
     }
 
@@ -114,7 +114,7 @@ mod tests {
     use crate::pb::etcdserverpb::{CompactionRequest, PutRequest};
 
     #[test]
-    fn each_entry_takes_as_long_as_its_batch() {
+    fn each_entry_is_charged_its_batch_duration() {
         let (applies, mut tally) = (Applies::default(), Tally::default());
         let put = Checked::Put(PutRequest::default());
         tally.count(&put, true);
@@ -123,9 +123,9 @@ mod tests {
         tally.count(&Checked::Compact(CompactionRequest::default()), true);
         tally.count(&Checked::Cluster(Box::new(ClusterChange::Nothing)), true);
         applies.record(Duration::from_millis(3), &tally, true);
-        let of = |name, done: bool| {
-            let place = OPERATIONS.iter().position(|own| *own == name).unwrap();
-            let durations = &applies.took[place][usize::from(done)];
+        let of = |name, succeeded: bool| {
+            let index = OPERATIONS.iter().position(|own| *own == name).unwrap();
+            let durations = &applies.took[index][usize::from(succeeded)];
             (durations.cumulative().last().unwrap().1, durations.total())
         };
         assert_eq!(of("Put", true), (2, Duration::from_millis(6)));

@@ -89,7 +89,7 @@ fn ranges() -> [Durations; 2] {
 }
 
 /// Returns a method's index in [`METHODS`].
-pub(super) fn place(path: &str) -> Option<usize> {
+pub(super) fn method_index(path: &str) -> Option<usize> {
     METHODS.iter().position(|(own, _)| *own == path)
 }
 
@@ -100,20 +100,20 @@ struct Method {
     received: Count,
     sent: Count,
     /// The number of calls in each latency bucket.
-    took: [Count; CLASSES],
+    took: [Count; BUCKETS],
     nanoseconds: Count,
     /// Present only for the methods in [`REQUESTS`].
     requests: Option<Box<[Durations; 2]>>,
 }
 
 /// The upper bounds of the latency buckets in milliseconds, as in gRPC's default histogram.
-pub(super) const BOUNDS: [u64; CLASSES - 1] =
+pub(super) const BOUNDS: [u64; BUCKETS - 1] =
     [5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000];
 /// The last bucket has no upper bound.
-pub(super) const CLASSES: usize = 12;
+pub(super) const BUCKETS: usize = 12;
 
 /// The maximum number of client API versions to track. Further versions count as unknown.
-const VERSIONS: usize = 32;
+const MAX_VERSIONS: usize = 32;
 
 /// The RPC counters of one runtime. Only that runtime writes them.
 #[derive(Debug)]
@@ -122,7 +122,7 @@ pub(crate) struct Calls {
     received: Count,
     sent: Count,
     /// The `[unary, stream]` call counts for each client API version.
-    versions: [(OnceLock<Box<str>>, [Count; 2]); VERSIONS],
+    versions: [(OnceLock<Box<str>>, [Count; 2]); MAX_VERSIONS],
     unknown: [Count; 2],
     watched: [AtomicU64; 5],
     ranges: [Durations; 2],
@@ -131,7 +131,7 @@ pub(crate) struct Calls {
 }
 
 /// The watch metrics of a runtime: streams, watchers, slow watchers, total events, queued events.
-pub(super) type Watched = [u64; 5];
+pub(super) type WatchCounts = [u64; 5];
 
 impl Calls {
     /// `timed` enables the latency histogram of every method.
@@ -157,22 +157,22 @@ impl Calls {
 
     /// Records the start of a call.
     pub(in super::super) fn started(&self, method: &str, streams: bool, version: Option<&str>) {
-        if let Some(place) = place(method) {
-            self.methods[place].started.add(1);
+        if let Some(index) = method_index(method) {
+            self.methods[index].started.add(1);
         }
         self.version(version)[usize::from(streams)].add(1);
     }
 
     /// Replaces the watch metrics.
-    pub(in super::super) fn watch(&self, now: Watched) {
+    pub(in super::super) fn watch(&self, now: WatchCounts) {
         for (own, now) in self.watched.iter().zip(now) {
             own.store(now, Ordering::Relaxed);
         }
     }
 
     /// Records the time to read a range or one RangeStream chunk.
-    pub(in super::super) fn ranged(&self, took: Duration, done: bool) {
-        self.ranges[usize::from(done)].record(took);
+    pub(in super::super) fn record_range(&self, took: Duration, succeeded: bool) {
+        self.ranges[usize::from(succeeded)].record(took);
     }
 
     fn version(&self, version: Option<&str>) -> &[Count; 2] {
@@ -190,8 +190,8 @@ impl Calls {
         let traffic = call.traffic;
         self.received.add(traffic.received.1);
         self.sent.add(traffic.sent.1);
-        let Some(place) = place(call.method) else { return };
-        let method = &self.methods[place];
+        let Some(index) = method_index(call.method) else { return };
+        let method = &self.methods[index];
         if let Some(count) = method.codes.get(call.code as usize) {
             count.add(1);
         }
@@ -199,8 +199,8 @@ impl Calls {
             requests[usize::from(call.code == Code::Ok)].record(call.took);
         }
         if self.timed {
-            let class = BOUNDS.partition_point(|bound| Duration::from_millis(*bound) < call.took);
-            method.took[class].add(1);
+            let bucket = BOUNDS.partition_point(|bound| Duration::from_millis(*bound) < call.took);
+            method.took[bucket].add(1);
             method.nanoseconds.add(u64::try_from(call.took.as_nanos()).unwrap_or(u64::MAX));
         }
         method.received.add(traffic.received.0);
@@ -210,23 +210,23 @@ impl Calls {
 
 /// The totals over all runtimes.
 #[derive(Debug)]
-pub(super) struct Sums {
+pub(super) struct Totals {
     /// For each of [`METHODS`]: calls started, calls by code, messages received, messages sent.
     pub(super) methods: Vec<(u64, [u64; CODES], u64, u64)>,
     /// For each of [`METHODS`]: calls by latency bucket and total nanoseconds, if they are
     /// recorded.
-    pub(super) took: Option<Vec<([u64; CLASSES], u64)>>,
+    pub(super) took: Option<Vec<([u64; BUCKETS], u64)>>,
     pub(super) received: u64,
     pub(super) sent: u64,
     pub(super) versions: std::collections::BTreeMap<Box<str>, [u64; 2]>,
-    pub(super) watched: Watched,
+    pub(super) watched: WatchCounts,
     /// The `[failed, succeeded]` latencies for each of [`REQUESTS`].
     pub(super) requests: [[Durations; 2]; REQUESTS.len()],
     /// The `[failed, succeeded]` latencies of range reads.
     pub(super) ranges: [Durations; 2],
 }
 
-impl Sums {
+impl Totals {
     pub(super) fn of<'c>(all: impl IntoIterator<Item = &'c Calls>) -> Self {
         let mut sums = Self {
             methods: vec![Default::default(); METHODS.len()],
@@ -234,7 +234,7 @@ impl Sums {
             received: 0,
             sent: 0,
             versions: std::collections::BTreeMap::new(),
-            watched: Watched::default(),
+            watched: WatchCounts::default(),
             requests: REQUESTS.map(|_| requests()),
             ranges: ranges(),
         };
@@ -248,7 +248,8 @@ impl Sums {
                 sum.3 += method.sent.get();
             }
             for ((path, _), sums) in REQUESTS.iter().zip(&sums.requests) {
-                let own = place(path).and_then(|place| calls.methods[place].requests.as_deref());
+                let own =
+                    method_index(path).and_then(|index| calls.methods[index].requests.as_deref());
                 for (sum, own) in sums.iter().zip(own.into_iter().flatten()) {
                     sum.add(own);
                 }
@@ -305,30 +306,30 @@ mod tests {
         other.started(range, false, None);
         other.ended(&ended(Code::OutOfRange, (0, 0), 60_000));
         other.started("/v3lockpb.Lock/Lock", false, Some("3.5.9"));
-        let sums = Sums::of([&one, &other]);
+        let sums = Totals::of([&one, &other]);
         let (started, codes, received, sent) = sums.methods[0];
         assert_eq!((started, received, sent), (2, 2, 1));
         assert_eq!((codes[0], codes[Code::OutOfRange as usize]), (1, 1));
         assert_eq!((sums.received, sums.sent), (10, 40));
-        let (classes, nanoseconds) = sums.took.as_ref().unwrap()[0];
-        assert_eq!(classes, [1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]);
+        let (buckets, nanoseconds) = sums.took.as_ref().unwrap()[0];
+        assert_eq!(buckets, [1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]);
         assert_eq!(nanoseconds, 60_005_000_000);
-        assert!(Sums::of([&Calls::new(false)]).took.is_none());
-        let [refused, done] = &sums.requests[0];
+        assert!(Totals::of([&Calls::new(false)]).took.is_none());
+        let [refused, succeeded] = &sums.requests[0];
         assert_eq!(refused.total(), Duration::from_secs(60));
-        assert_eq!((done.total(), done.cumulative()[2].1), (Duration::from_millis(5), 0));
-        assert_eq!(done.cumulative()[3].1, 1);
+        assert_eq!((succeeded.total(), succeeded.cumulative()[2].1), (Duration::from_millis(5), 0));
+        assert_eq!(succeeded.cumulative()[3].1, 1);
         assert_eq!((sums.versions["3.5.9"], sums.versions["unknown"]), ([2, 0], [1, 0]));
     }
 
     #[test]
-    fn a_client_cannot_make_versions_without_end() {
+    fn tracked_client_versions_are_bounded() {
         let calls = Calls::new(false);
         for number in 0..100 {
             calls.started("", true, Some(&number.to_string()));
         }
-        let sums = Sums::of([&calls]);
-        assert_eq!(sums.versions.len(), VERSIONS + 1);
-        assert_eq!(sums.versions["unknown"][1], 100 - VERSIONS as u64);
+        let sums = Totals::of([&calls]);
+        assert_eq!(sums.versions.len(), MAX_VERSIONS + 1);
+        assert_eq!(sums.versions["unknown"][1], 100 - MAX_VERSIONS as u64);
     }
 }

@@ -113,7 +113,12 @@ pub(in crate::server) struct Operations {
 
 impl Operations {
     /// Counts an applied request. `lease_keys` is the number of keys that a revocation deleted.
-    pub(in crate::server) fn applied(&self, request: &Checked, applied: &Applied, on_lease: usize) {
+    pub(in crate::server) fn applied(
+        &self,
+        request: &Checked,
+        applied: &Applied,
+        lease_keys: usize,
+    ) {
         match (request, applied) {
             (Checked::Put(put), _) => self.put(put),
             (Checked::DeleteRange(delete), _) => self.delete(delete),
@@ -125,8 +130,8 @@ impl Operations {
             (Checked::LeaseGrant(_), _) => self.granted.add(1),
             (Checked::LeaseRevoke(_), _) => {
                 self.revoked.add(1);
-                self.deletes.add(on_lease as u64);
-                self.txns.add(u64::from(on_lease > 1));
+                self.deletes.add(lease_keys as u64);
+                self.txns.add(u64::from(lease_keys > 1));
             }
             _ => {}
         }
@@ -147,9 +152,9 @@ impl Operations {
     pub(super) fn branch(&self, request: &TxnRequest, answer: &TxnResponse) -> u64 {
         let taken = if answer.succeeded { &request.success } else { &request.failure };
         let mut count = 0;
-        for (place, op) in taken.iter().enumerate() {
-            let inside = answer.responses.get(place).and_then(|answer| answer.response.as_ref());
-            count += self.operation(op, inside);
+        for (index, op) in taken.iter().enumerate() {
+            let nested = answer.responses.get(index).and_then(|answer| answer.response.as_ref());
+            count += self.operation(op, nested);
         }
         count
     }
@@ -159,8 +164,8 @@ impl Operations {
             (Some(Request::RequestPut(put)), _) => self.put(put),
             (Some(Request::RequestDeleteRange(delete)), _) => self.delete(delete),
             (Some(Request::RequestRange(_)), _) => self.ranges.add(1),
-            (Some(Request::RequestTxn(inside)), Some(Response::ResponseTxn(answer))) => {
-                return self.branch(inside, answer);
+            (Some(Request::RequestTxn(nested)), Some(Response::ResponseTxn(answer))) => {
+                return self.branch(nested, answer);
             }
             _ => return 0,
         }
@@ -194,8 +199,8 @@ mod tests {
             failure: vec![op(Request::RequestPut(put("never", "")))],
             ..TxnRequest::default()
         };
-        let inside = TxnResponse { succeeded: true, ..TxnResponse::default() };
-        let answers = [None, Some(Response::ResponseTxn(inside)), None];
+        let nested = TxnResponse { succeeded: true, ..TxnResponse::default() };
+        let answers = [None, Some(Response::ResponseTxn(nested)), None];
         let responses = answers.map(|response| ResponseOp { response }).to_vec();
         let answer = TxnResponse { succeeded: true, responses, ..TxnResponse::default() };
         let counted = Operations::default();
@@ -210,9 +215,9 @@ mod tests {
         let delete = DeleteRangeRequest { prev_kv: true, ..DeleteRangeRequest::default() };
         counted.applied(&Checked::DeleteRange(delete), &Applied::Done, 0);
         assert_eq!([&counted.puts, &counted.deletes, &counted.ranges].map(Count::get), [4, 1, 3]);
-        for on_lease in [1, 2] {
+        for lease_keys in [1, 2] {
             let revoke = Checked::LeaseRevoke(LeaseRevokeRequest { id: 1 });
-            counted.applied(&revoke, &Applied::Done, on_lease);
+            counted.applied(&revoke, &Applied::Done, lease_keys);
         }
         assert_eq!([counted.deletes.get(), counted.txns.get()], [4, 2], "a transaction of two");
     }

@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_name_of_a_process_may_hold_anything() {
+    fn process_name_may_contain_parentheses() {
         let stat = "7 (a) b (c) S 1 7 7 0 -1 4194304 100 0 0 0 150 50 0 0 20 0 4 0 1000 8192 3 0";
         let process = Process::of(stat, 1_000_000.0).unwrap();
         assert!((process.cpu_seconds - 2.0).abs() < 1e-9);

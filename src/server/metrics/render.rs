@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use super::super::node::Node;
-use super::calls::{BOUNDS, CODES, Kind, METHODS, Sums};
+use super::calls::{BOUNDS, CODES, Kind, METHODS, Totals};
 use super::process::Process;
 use super::text::{SECOND, Text};
 use crate::client::Code;
@@ -48,7 +48,7 @@ fn code_label(code: usize) -> &'static str {
 pub(in super::super) fn render(node: &Node) -> String {
     let mut text = Text(String::with_capacity(128 << 10));
     let calls = node.counters().lock().clone();
-    let sums = Sums::of(calls.iter().map(|calls| &**calls));
+    let sums = Totals::of(calls.iter().map(|calls| &**calls));
     cluster(&mut text, node, &sums);
     keys(&mut text, node, &sums);
     disk(&mut text, node);
@@ -57,7 +57,7 @@ pub(in super::super) fn render(node: &Node) -> String {
     text.0
 }
 
-fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
+fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
     let (facts, ids, counters) = (node.facts(), node.ids(), node.counters());
     let leads = u64::from(facts.leader == ids.member);
     if let Some(version) = &facts.cluster_version {
@@ -141,16 +141,16 @@ fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
         let labels = [("name", feature.name), ("stage", feature.stage)];
         text.sample(name, &labels, u64::from(*open));
     }
-    let [well, ill] = &counters.health;
+    let [healthy, unhealthy] = &counters.health;
     text.counter(
         "etcd_server_health_success",
         "Requests to /health that reported a healthy server.",
-        well.load(Ordering::Relaxed),
+        healthy.load(Ordering::Relaxed),
     );
     text.counter(
         "etcd_server_health_failures",
         "Requests to /health that reported an unhealthy server.",
-        ill.load(Ordering::Relaxed),
+        unhealthy.load(Ordering::Relaxed),
     );
     let name = "etcd_server_request_duration_seconds";
     text.head(name, "histogram", "Time to handle a request, by request type.");
@@ -180,9 +180,10 @@ fn cluster(text: &mut Text, node: &Node, sums: &Sums) {
     }
 }
 
-fn keys(text: &mut Text, node: &Node, sums: &Sums) {
+fn keys(text: &mut Text, node: &Node, sums: &Totals) {
     let (view, operations) = (node.view(), &node.counters().operations);
-    let called = |method| super::calls::place(method).map_or(0, |place| sums.methods[place].0);
+    let called =
+        |method| super::calls::method_index(method).map_or(0, |index| sums.methods[index].0);
     let ranges = called("/etcdserverpb.KV/Range") + called("/etcdserverpb.KV/RangeStream");
     text.counter("etcd_mvcc_put_total", "Put operations applied.", operations.puts.get());
     text.counter("etcd_mvcc_delete_total", "Delete operations applied.", operations.deletes.get());
@@ -338,44 +339,45 @@ fn disk(text: &mut Text, node: &Node) {
 }
 
 /// Writes the samples of one method, given its index in `METHODS` and its labels.
-type Show<'s> = dyn Fn(&mut Text, usize, [(&'static str, &'static str); 3]) + 's;
+type WriteSamples<'s> = dyn Fn(&mut Text, usize, [(&'static str, &'static str); 3]) + 's;
 
-fn methods(text: &mut Text, sums: &Sums) {
+fn methods(text: &mut Text, sums: &Totals) {
     let received = "etcd_network_client_grpc_received_bytes_total";
     text.counter(received, "Bytes of gRPC request messages.", sums.received);
     let sent = "etcd_network_client_grpc_sent_bytes_total";
     text.counter(sent, "Bytes of gRPC reply messages.", sums.sent);
-    let each = |text: &mut Text, name: &str, kind: &str, help: &str, show: &Show<'_>| {
+    let each = |text: &mut Text, name: &str, kind: &str, help: &str, write: &WriteSamples<'_>| {
         text.head(name, kind, help);
-        for (place, (path, kind)) in METHODS.iter().enumerate() {
-            let (service, method) = path[1..].rsplit_once('/').expect("a path of the table");
+        for (index, (path, kind)) in METHODS.iter().enumerate() {
+            let (service, method) =
+                path[1..].rsplit_once('/').expect("a method path has two parts");
             let labels =
                 [("grpc_method", method), ("grpc_service", service), ("grpc_type", kind.label())];
-            show(text, place, labels);
+            write(text, index, labels);
         }
     };
     let name = "grpc_server_started_total";
-    each(text, name, "counter", "RPCs started, by method.", &|text, place, labels| {
-        text.sample(name, &labels, sums.methods[place].0);
+    each(text, name, "counter", "RPCs started, by method.", &|text, index, labels| {
+        text.sample(name, &labels, sums.methods[index].0);
     });
     let name = "grpc_server_handled_total";
     each(text, name, "counter", "RPCs finished, by method and status code.", &|text,
-                                                                               place,
+                                                                               index,
                                                                                [
         method,
         service,
         kind,
     ]| {
-        for (code, count) in sums.methods[place].1.iter().enumerate() {
+        for (code, count) in sums.methods[index].1.iter().enumerate() {
             let labels = [("grpc_code", code_label(code)), method, service, kind];
             text.sample(name, &labels, count);
         }
     });
     let name = "grpc_server_msg_received_total";
-    each(text, name, "counter", "Request messages received, by method.", &|text, place, labels| {
+    each(text, name, "counter", "Request messages received, by method.", &|text, index, labels| {
         // The requests of bidirectional streams are not counted.
-        if METHODS[place].1 != Kind::Bidi {
-            text.sample(name, &labels, sums.methods[place].2);
+        if METHODS[index].1 != Kind::Bidi {
+            text.sample(name, &labels, sums.methods[index].2);
         }
     });
     let name = "grpc_server_msg_sent_total";
@@ -384,20 +386,20 @@ fn methods(text: &mut Text, sums: &Sums) {
         name,
         "counter",
         "Reply messages sent, by method. A stream is counted when it ends.",
-        &|text, place, labels| {
-            text.sample(name, &labels, sums.methods[place].3);
+        &|text, index, labels| {
+            text.sample(name, &labels, sums.methods[index].3);
         },
     );
     let Some(took) = &sums.took else { return };
     let name = "grpc_server_handling_seconds";
     let [bucket, sum, count] = ["bucket", "sum", "count"].map(|part| format!("{name}_{part}"));
     let help = "Time from the start of an RPC to its end, by method.";
-    each(text, name, "histogram", help, &|text, place, labels| {
-        let (classes, nanoseconds) = &took[place];
+    each(text, name, "histogram", help, &|text, index, labels| {
+        let (buckets, nanoseconds) = &took[index];
         let bounds = BOUNDS.map(|bound| Duration::from_millis(bound).as_secs_f64().to_string());
         let bounds = bounds.into_iter().chain(["+Inf".to_owned()]);
         let mut all = 0;
-        for (bound, count) in bounds.zip(classes) {
+        for (bound, count) in bounds.zip(buckets) {
             all += count;
             let [method, service, kind] = labels;
             text.sample(&bucket, &[method, service, kind, ("le", &bound)], all);

@@ -16,15 +16,15 @@ impl Text {
 
     pub(super) fn sample(&mut self, name: &str, labels: &[(&str, &str)], value: impl Display) {
         self.0.push_str(name);
-        for (place, (label, text)) in labels.iter().enumerate() {
-            self.0.push(if place == 0 { '{' } else { ',' });
+        for (index, (label, text)) in labels.iter().enumerate() {
+            self.0.push(if index == 0 { '{' } else { ',' });
             self.0.push_str(label);
             self.0.push_str("=\"");
-            for letter in text.chars() {
-                match letter {
-                    '"' | '\\' => self.0.extend(['\\', letter]),
+            for character in text.chars() {
+                match character {
+                    '"' | '\\' => self.0.extend(['\\', character]),
                     '\n' => self.0.push_str("\\n"),
-                    letter => self.0.push(letter),
+                    character => self.0.push(character),
                 }
             }
             self.0.push('"');
@@ -53,17 +53,17 @@ impl Text {
 
     pub(super) fn histogram(&mut self, name: &str, help: &str, durations: &Durations) {
         self.head(name, "histogram", help);
-        self.classes(name, &[], durations, SECOND);
+        self.buckets(name, &[], durations, SECOND);
     }
 
     /// Writes a histogram whose unit is milliseconds.
     pub(super) fn in_milliseconds(&mut self, name: &str, help: &str, durations: &Durations) {
         self.head(name, "histogram", help);
-        self.classes(name, &[], durations, SECOND / 1000);
+        self.buckets(name, &[], durations, SECOND / 1000);
     }
 
     /// Writes the buckets, sum and count of one histogram.
-    pub(super) fn classes(
+    pub(super) fn buckets(
         &mut self,
         name: &str,
         labels: &[(&str, &str)],
@@ -71,15 +71,15 @@ impl Text {
         unit: Duration,
     ) {
         let bucket = format!("{name}_bucket");
-        let classes = durations.cumulative();
-        for (bound, count) in &classes {
+        let buckets = durations.cumulative();
+        for (bound, count) in &buckets {
             let bound =
-                bound.map_or("+Inf".to_owned(), |bound| as_go(bound.div_duration_f64(unit)));
+                bound.map_or("+Inf".to_owned(), |bound| format_bound(bound.div_duration_f64(unit)));
             let labels: Vec<_> = labels.iter().copied().chain([("le", &*bound)]).collect();
             self.sample(&bucket, &labels, count);
         }
         self.sample(&format!("{name}_sum"), labels, durations.total().div_duration_f64(unit));
-        let all = classes.last().map_or(0, |(_, count)| *count);
+        let all = buckets.last().map_or(0, |(_, count)| *count);
         self.sample(&format!("{name}_count"), labels, all);
     }
 
@@ -107,7 +107,7 @@ impl Text {
         for (durations, success) in both.iter().zip(["false", "true"]) {
             if durations.cumulative().last().is_some_and(|(_, count)| *count > 0) {
                 let labels = [labels, &[("success", success)], rest].concat();
-                self.classes(name, &labels, durations, SECOND);
+                self.buckets(name, &labels, durations, SECOND);
             }
         }
     }
@@ -116,12 +116,12 @@ impl Text {
 pub(super) const SECOND: Duration = Duration::from_secs(1);
 
 /// Formats a bucket bound as Go does, because queries match the `le` label as text.
-fn as_go(number: f64) -> String {
+fn format_bound(number: f64) -> String {
     if number < 1e6 {
         return number.to_string();
     }
     let text = format!("{number:e}");
-    let (digits, exponent) = text.split_once('e').expect("it was asked for");
+    let (digits, exponent) = text.split_once('e').expect("`{:e}` always prints an exponent");
     format!("{digits}e+{exponent:0>2}")
 }
 
@@ -138,7 +138,7 @@ mod tests {
 
     #[test]
     fn bounds_are_written_as_go_writes_them() {
-        let texts = [0.0001, 0.5, 52.4288, 524_288.0, 1_048_576.0, 4e10].map(as_go);
+        let texts = [0.0001, 0.5, 52.4288, 524_288.0, 1_048_576.0, 4e10].map(format_bound);
         assert_eq!(texts, ["0.0001", "0.5", "52.4288", "524288", "1.048576e+06", "4e+10"]);
     }
 

@@ -16,7 +16,7 @@ use crate::server::write::propose::Checked;
 pub(super) async fn deliver_batches(local: Rc<Local>, mut inbox: Inbox) {
     while let Some(done) = inbox.next().await {
         if let Err(error) = local.watching.feed(&done.changes.view) {
-            return local.node.fail(&format!("events could not be read: {error}"));
+            return local.node.fail(&format!("cannot read watch events: {error}"));
         }
         done.complete();
     }
@@ -25,7 +25,7 @@ pub(super) async fn deliver_batches(local: Rc<Local>, mut inbox: Inbox) {
 /// Sends past events to watchers that are behind.
 pub(super) async fn catch_up_watchers(local: Rc<Local>) {
     if let Err(error) = local.watching.catch_up(&local.node).await {
-        local.node.fail(&format!("history could not be read: {error}"));
+        local.node.fail(&format!("cannot read watch history: {error}"));
     }
 }
 
@@ -44,12 +44,12 @@ pub(super) async fn expire_leases(local: Rc<Local>) {
     let (node, lessor) = (&local.node, local.node.lessor());
     let mut revoking = JoinSet::new();
     loop {
-        tokio::time::sleep(lessor::ROUND).await;
+        tokio::time::sleep(lessor::EXPIRY_INTERVAL).await;
         while revoking.try_join_next().is_some() {}
         if !node.has_leader() {
             continue;
         }
-        for id in lessor.expired(Instant::now(), lessor::ROUND_LEASES) {
+        for id in lessor.expired(Instant::now(), lessor::MAX_EXPIRED_PER_SCAN) {
             let node = node.clone();
             // If this fails, the lessor reports the lease again in a later round.
             revoking.spawn_local(async move {

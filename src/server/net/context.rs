@@ -8,7 +8,7 @@ use hyper::header::HeaderName;
 use tokio::sync::Semaphore;
 
 use super::http;
-use super::listener::Door;
+use super::listener::ListenerKind;
 use crate::client::Code;
 use crate::server::auth::rules;
 use crate::server::concurrency;
@@ -17,9 +17,9 @@ use crate::server::grpc::services::{auth, cluster, health, kv, lease, maintenanc
 use crate::server::grpc::{Admit, Call, Ended, Table};
 use crate::server::metrics::Calls;
 use crate::server::node::Node;
-use crate::server::read::prefetch::Ahead;
+use crate::server::read::prefetch::Prefetcher;
 use crate::server::state::Interest;
-use crate::server::watch::driver::{NOTIFY_INTERVAL, Watching};
+use crate::server::watch::driver::{NOTIFY_INTERVAL, WatchDriver};
 
 /// The settings for handling requests.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -66,8 +66,8 @@ impl Default for Rules {
 pub struct Local {
     pub node: Node,
     pub rules: Rc<Rules>,
-    pub watching: Watching,
-    pub ahead: Rc<Ahead>,
+    pub watching: WatchDriver,
+    pub ahead: Rc<Prefetcher>,
     /// Allows one scan of the whole database at a time.
     pub heavy: Arc<Semaphore>,
     pub(crate) calls: Arc<Calls>,
@@ -85,7 +85,7 @@ impl Local {
     ) -> Self {
         let calls = node.counters().join(rules.timed);
         let (bytes, interval) = (rules.max_request_bytes, rules.notify_interval);
-        let watching = Watching::new(&node, interest, bytes, interval, Arc::clone(&calls));
+        let watching = WatchDriver::new(&node, interest, bytes, interval, Arc::clone(&calls));
         let heavy = Arc::new(Semaphore::new(1));
         let ahead = Rc::default();
         Self { node, rules: Rc::new(rules), watching, ahead, heavy, calls, leaderless }
@@ -101,7 +101,7 @@ impl Local {
         call: &Call,
         work: impl Future<Output = Result<(), Refused>>,
     ) -> Result<(), Refused> {
-        if !insists_on_leader(call) {
+        if !requires_leader(call) {
             return work.await;
         }
         let mut leaderless = self.leaderless.clone();
@@ -113,7 +113,7 @@ impl Local {
     }
 }
 
-fn insists_on_leader(call: &Call) -> bool {
+fn requires_leader(call: &Call) -> bool {
     static HAS_LEADER: HeaderName = HeaderName::from_static("hasleader");
     call.metadata(&HAS_LEADER) == Some(b"true")
 }
@@ -123,7 +123,7 @@ impl Admit for Local {
         static VERSION: HeaderName = HeaderName::from_static("client-api-version");
         let version = call.metadata(&VERSION).map(std::str::from_utf8);
         self.calls.started(call.method, call.streams, version.and_then(Result::ok));
-        if !self.node.has_leader() && insists_on_leader(call) {
+        if !self.node.has_leader() && requires_leader(call) {
             return Err(texts::NO_LEADER);
         }
         match version {
@@ -151,12 +151,12 @@ impl Admit for Local {
 }
 
 /// Builds the method table for a kind of listener.
-pub(crate) fn table(door: Door) -> Table<Local> {
-    let table = match door {
-        Door::Client => Table::new(http::answer),
-        Door::Grpc => Table::new(http::nothing),
-        Door::Http => return Table::new(http::answer),
-        Door::Metrics => return Table::new(http::metrics_alone),
+pub(crate) fn table(kind: ListenerKind) -> Table<Local> {
+    let table = match kind {
+        ListenerKind::Client => Table::new(http::answer),
+        ListenerKind::Grpc => Table::new(http::answer_not_found),
+        ListenerKind::Http => return Table::new(http::answer),
+        ListenerKind::Metrics => return Table::new(http::answer_metrics_only),
     };
     let table = watch::methods(lease::methods(kv::methods(table)));
     let table = auth::methods(health::methods(table));

@@ -10,7 +10,7 @@ use hyper::{Method, Request, Response, StatusCode, Version};
 use tokio::io::AsyncWriteExt as _;
 
 use super::context::Local;
-use super::listener::Door;
+use super::listener::ListenerKind;
 use super::socket::Stream;
 use super::tls::Security;
 use super::{access, http};
@@ -33,7 +33,7 @@ const COMMON_NAME_IGNORED: &str = "CommonName of client sending a request agains
 
 /// The services behind one listener.
 pub(super) struct Frontend {
-    pub(super) kind: Door,
+    pub(super) kind: ListenerKind,
     pub(super) security: Security,
     pub(super) served: Rc<Served<Local>>,
     /// The gRPC methods that the JSON gateway calls, or `None` if the gateway is disabled.
@@ -81,8 +81,10 @@ impl Connection {
         // hyper omits the body of a HEAD response only on HTTP/1.
         let omit_body = request.method() == Method::HEAD && request.version() == Version::HTTP_2;
         let response = match kind {
-            Door::Client | Door::Http => self.check_and_route(request).await,
-            Door::Grpc | Door::Metrics => served.table.plain(&served.state, request).await,
+            ListenerKind::Client | ListenerKind::Http => self.check_and_route(request).await,
+            ListenerKind::Grpc | ListenerKind::Metrics => {
+                served.table.plain(&served.state, request).await
+            }
         };
         if omit_body { response.map(|_| Body::plain("")) } else { response }
     }

@@ -197,7 +197,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn queries_are_taken_apart() {
+    fn query_parameters_are_decoded() {
         let query = Query::parse("exclude=NOSPACE&exclude=a%20b+c&verbose&=x");
         assert_eq!(query.all("exclude").collect::<Vec<_>>(), ["NOSPACE", "a b c"]);
         assert_eq!(query.all("verbose").collect::<Vec<_>>(), [""]);
@@ -205,14 +205,14 @@ mod tests {
     }
 
     #[test]
-    fn probes_are_those_of_etcd() {
+    fn probe_checks_match_etcd() {
         let names = |path, query| {
             let probe = Probe::for_path(path)?;
             Some(probe.selected(&Query::parse(query)).map(Check::name).collect::<Vec<_>>())
         };
         let (serializable, linearizable) = ("serializable_read", "linearizable_read");
         let all = vec!["data_corruption", serializable, linearizable, "non_learner"];
-        for (path, query, made) in [
+        for (path, query, expected) in [
             ("/livez", "", Some(vec![serializable])),
             ("/livez", "exclude=serializable_read&verbose", Some(vec![])),
             ("/livez", "exclude=nope", Some(vec![serializable])),
@@ -228,7 +228,7 @@ mod tests {
             ("/readyz/", "", None),
             ("/readyzz", "", None),
         ] {
-            assert_eq!(names(path, query), made, "{path}?{query}");
+            assert_eq!(names(path, query), expected, "{path}?{query}");
         }
     }
 }

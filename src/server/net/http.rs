@@ -33,7 +33,10 @@ pub(crate) async fn discard_body(request: Request<Incoming>) {
 }
 
 /// Handles a request on a metrics listener.
-pub(crate) async fn metrics_alone(local: Rc<Local>, request: Request<Incoming>) -> Response<Body> {
+pub(crate) async fn answer_metrics_only(
+    local: Rc<Local>,
+    request: Request<Incoming>,
+) -> Response<Body> {
     let path = request.uri().path();
     if let Some(elsewhere) = redirect_unclean_path(&request) {
         return elsewhere;
@@ -43,7 +46,7 @@ pub(crate) async fn metrics_alone(local: Rc<Local>, request: Request<Incoming>) 
 }
 
 /// Handles an HTTP request on a gRPC-only listener.
-pub(crate) async fn nothing(_: Rc<Local>, _: Request<Incoming>) -> Response<Body> {
+pub(crate) async fn answer_not_found(_: Rc<Local>, _: Request<Incoming>) -> Response<Body> {
     not_found()
 }
 
@@ -171,14 +174,14 @@ mod tests {
         for path in ["/", "/health", "/health/", "/%2e/health", "/..a"] {
             assert_eq!(clean_path(path), None, "{path}");
         }
-        let way = |method: &str, uri: &str| {
+        let redirected = |method: &str, uri: &str| {
             let request = Request::builder().method(method).uri(uri).body(()).unwrap();
             let response = redirect_unclean_path(&request).unwrap();
             assert_eq!(response.status(), StatusCode::TEMPORARY_REDIRECT);
             let kind = response.headers().contains_key(CONTENT_TYPE);
             (response.headers()[LOCATION].to_str().unwrap().to_owned(), kind)
         };
-        assert_eq!(way("GET", "//health?x=1"), ("/health?x=1".to_owned(), true));
-        assert_eq!(way("POST", "//a%20b"), ("/a%2520b".to_owned(), false));
+        assert_eq!(redirected("GET", "//health?x=1"), ("/health?x=1".to_owned(), true));
+        assert_eq!(redirected("POST", "//a%20b"), ("/a%2520b".to_owned(), false));
     }
 }

@@ -23,12 +23,12 @@ use crate::server::write::threads::Running;
 pub const GRACE: Duration = Duration::from_secs(7);
 
 /// The file descriptors reserved for uses other than connections. The value is etcd's.
-pub const OWN_FILES: u64 = 150;
+pub const RESERVED_FILES: u64 = 150;
 
 /// The sockets and request limits of a server.
 #[derive(Debug)]
 pub struct Listen {
-    pub sockets: Vec<(Door, Socket)>,
+    pub sockets: Vec<(ListenerKind, Socket)>,
     /// The number of runtime threads. Zero means one.
     pub runtimes: usize,
     pub limits: Limits,
@@ -39,7 +39,7 @@ pub struct Listen {
 
 impl Listen {
     /// Uses etcd's defaults and one runtime per core.
-    pub fn new(sockets: Vec<(Door, Socket)>) -> Self {
+    pub fn new(sockets: Vec<(ListenerKind, Socket)>) -> Self {
         let runtimes = std::thread::available_parallelism().map_or(1, usize::from);
         Self {
             sockets,
@@ -59,7 +59,7 @@ pub fn on_disk(syncs: bool, locks: bool) -> Arc<dyn Storage> {
 
 /// The protocols that a listener serves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Door {
+pub enum ListenerKind {
     /// gRPC and HTTP.
     Client,
     /// gRPC only.
@@ -70,7 +70,7 @@ pub enum Door {
     Metrics,
 }
 
-impl Door {
+impl ListenerKind {
     pub(super) const ALL: [Self; 4] = [Self::Client, Self::Grpc, Self::Http, Self::Metrics];
 }
 
@@ -86,7 +86,7 @@ pub fn serve(listen: Listen, node: Node, running: Running) -> Result<Serving, Er
 #[derive(Debug)]
 pub(crate) struct ServerBuilder {
     listen: Listen,
-    sockets: Vec<(Door, Socket, Security)>,
+    sockets: Vec<(ListenerKind, Socket, Security)>,
     gateway: bool,
     controls: Option<Arc<Controls>>,
 }
@@ -100,13 +100,23 @@ impl ServerBuilder {
     }
 
     /// Adds an `https` or `unixs` listener.
-    pub(crate) fn tls_socket(mut self, kind: Door, socket: Socket, tls: TlsListener) -> Self {
+    pub(crate) fn tls_socket(
+        mut self,
+        kind: ListenerKind,
+        socket: Socket,
+        tls: TlsListener,
+    ) -> Self {
         self.sockets.push((kind, socket, Security::Tls(tls)));
         self
     }
 
     /// Adds a listener that accepts both TLS and plaintext.
-    pub(crate) fn mixed_socket(mut self, kind: Door, socket: Socket, tls: TlsListener) -> Self {
+    pub(crate) fn mixed_socket(
+        mut self,
+        kind: ListenerKind,
+        socket: Socket,
+        tls: TlsListener,
+    ) -> Self {
         self.sockets.push((kind, socket, Security::Mixed(tls)));
         self
     }
@@ -208,6 +218,6 @@ pub fn file_limit() -> u64 {
 }
 
 fn max_connections() -> usize {
-    let limit = file_limit().saturating_sub(OWN_FILES).max(1);
+    let limit = file_limit().saturating_sub(RESERVED_FILES).max(1);
     usize::try_from(limit).unwrap_or(usize::MAX).min(Semaphore::MAX_PERMITS)
 }

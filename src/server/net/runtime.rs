@@ -17,12 +17,12 @@ use tokio::task::JoinSet;
 use super::background;
 use super::context::{Local, Rules, table};
 use super::frontend::Frontend;
-use super::listener::Door;
+use super::listener::ListenerKind;
 use super::socket::{Socket, Stream};
 use super::tls::Security;
 use crate::server::controls::Controls;
 use crate::server::error::texts;
-use crate::server::grpc::{Answers, Limits, Served, Stop};
+use crate::server::grpc::{Limits, PingAcks, Served, Stop};
 use crate::server::maintenance::auto_compact::{self, Retention};
 use crate::server::node::Node;
 use crate::server::state::Inbox;
@@ -33,7 +33,7 @@ const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(20);
 /// A connection on its way to the runtime that will serve it.
 pub(super) struct Accepted {
     stream: Stream,
-    kind: Door,
+    kind: ListenerKind,
     security: Security,
     permit: OwnedSemaphorePermit,
 }
@@ -54,7 +54,7 @@ impl Balancer {
         Self { queues, loads, permits: Arc::new(Semaphore::new(max_connections)) }
     }
 
-    async fn accept(self: Arc<Self>, kind: Door, socket: Socket, security: Security) {
+    async fn accept(self: Arc<Self>, kind: ListenerKind, socket: Socket, security: Security) {
         let listener = match socket.into_listener() {
             Ok(listener) => listener,
             Err(error) => return tracing::error!(%error, "failed to start a listener"),
@@ -84,7 +84,7 @@ pub(super) struct Runtime {
     pub(super) node: Node,
     pub(super) inbox: Inbox,
     pub(super) index: usize,
-    pub(super) sockets: Vec<(Door, Socket, Security)>,
+    pub(super) sockets: Vec<(ListenerKind, Socket, Security)>,
     pub(super) limits: Limits,
     pub(super) rules: Rules,
     pub(super) retention: Option<Retention>,
@@ -117,11 +117,11 @@ impl Runtime {
         if index == 0 {
             tasks.spawn_local(background::expire_leases(Rc::clone(&state)));
         }
-        let (stop, answers) = (Stop::default(), Answers::default());
+        let (stop, answers) = (Stop::default(), PingAcks::default());
         if let Some(controls) = &self.controls {
             tasks.spawn_local(controls.attach(stop.clone()));
         }
-        let served = Door::ALL.map(|kind| {
+        let served = ListenerKind::ALL.map(|kind| {
             let table = match self.controls.clone() {
                 Some(controls) => {
                     table(kind).with_injections(move |path| controls.take_fault(path))
@@ -132,7 +132,7 @@ impl Runtime {
             let (stop, answers) = (stop.clone(), answers.clone());
             Rc::new(Served { table, state, limits, stop, answers })
         });
-        let gateway = self.gateway.then(|| Rc::clone(&served[Door::Client as usize]));
+        let gateway = self.gateway.then(|| Rc::clone(&served[ListenerKind::Client as usize]));
         let mut connections = JoinSet::new();
         let mut shutdown = pin!(async move {
             let deadline = shutdown.wait_for(Option::is_some).await;

@@ -67,14 +67,14 @@ pub enum Socket {
 pub struct SocketFile {
     path: PathBuf,
     /// The file's device and inode numbers.
-    own: (u64, u64),
+    identity: (u64, u64),
 }
 
 impl Drop for SocketFile {
     fn drop(&mut self) {
         // Unlike etcd, keep the file if another process has replaced it.
-        let own = |metadata: &Metadata| (metadata.dev(), metadata.ino()) == self.own;
-        if fs::symlink_metadata(&self.path).is_ok_and(|metadata| own(&metadata))
+        let is_ours = |metadata: &Metadata| (metadata.dev(), metadata.ino()) == self.identity;
+        if fs::symlink_metadata(&self.path).is_ok_and(|metadata| is_ours(&metadata))
             && let Err(error) = fs::remove_file(&self.path)
         {
             tracing::warn!(path = %self.path.display(), %error, "failed to remove the socket file");
@@ -87,15 +87,15 @@ impl Socket {
     ///
     /// # Errors
     /// Fails if the address is in use or not permitted.
-    pub fn bind(address: &Address, shares: bool) -> io::Result<Self> {
+    pub fn bind(address: &Address, reuse_port: bool) -> io::Result<Self> {
         let socket = match address {
-            Address::Tcp(address) => Self::Tcp(bind_tcp(*address, shares)?),
+            Address::Tcp(address) => Self::Tcp(bind_tcp(*address, reuse_port)?),
             Address::Unix(path) => {
                 remove_stale_socket(path)?;
                 let listener = UnixListener::bind(path)?;
                 let metadata = fs::symlink_metadata(path)?;
-                let own = (metadata.dev(), metadata.ino());
-                Self::Unix(listener, SocketFile { path: path.clone(), own })
+                let identity = (metadata.dev(), metadata.ino());
+                Self::Unix(listener, SocketFile { path: path.clone(), identity })
             }
         };
         // Request the largest backlog that the system allows, as Go does. With the standard
@@ -133,22 +133,22 @@ impl Socket {
 }
 
 /// Binds a TCP socket. As in Go, a wildcard address accepts both IPv4 and IPv6 if possible.
-fn bind_tcp(address: SocketAddr, shares: bool) -> Result<TcpListener, Errno> {
+fn bind_tcp(address: SocketAddr, reuse_port: bool) -> Result<TcpListener, Errno> {
     let all = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
     if address.ip().is_unspecified() {
-        match bind_exact(SocketAddr::new(all, address.port()), shares) {
+        match bind_exact(SocketAddr::new(all, address.port()), reuse_port) {
             Err(Errno::AFNOSUPPORT | Errno::ADDRNOTAVAIL) if address.is_ipv4() => {}
             bound => return bound,
         }
     }
-    bind_exact(address, shares)
+    bind_exact(address, reuse_port)
 }
 
-fn bind_exact(address: SocketAddr, shares: bool) -> Result<TcpListener, Errno> {
+fn bind_exact(address: SocketAddr, reuse_port: bool) -> Result<TcpListener, Errno> {
     let family = if address.is_ipv4() { AddressFamily::INET } else { AddressFamily::INET6 };
     let socket = stream_socket(family)?;
     sockopt::set_socket_reuseaddr(&socket, true)?;
-    if shares {
+    if reuse_port {
         sockopt::set_socket_reuseport(&socket, true)?;
     }
     if address.is_ipv6() {
@@ -275,7 +275,7 @@ mod tests {
 
     #[test]
     #[cfg(target_os = "linux")]
-    fn many_clients_may_wait_to_be_accepted() {
+    fn backlog_holds_more_than_128_clients() {
         let system_limit = fs::read_to_string("/proc/sys/net/core/somaxconn").unwrap();
         let clients = system_limit.trim().parse::<usize>().unwrap().min(300);
         let socket = Socket::bind(&Address::Tcp("127.0.0.1:0".parse().unwrap()), false).unwrap();
@@ -289,9 +289,9 @@ mod tests {
     }
 
     #[test]
-    fn a_socket_that_nobody_serves_is_taken_over() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("s");
+    fn stale_socket_file_is_replaced() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("s");
         // The standard library leaves the socket file behind.
         drop(UnixListener::bind(&path).unwrap());
         let socket = bind_unix(&path).unwrap();
@@ -301,9 +301,9 @@ mod tests {
     }
 
     #[test]
-    fn a_socket_that_is_served_is_left_alone() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("s");
+    fn live_socket_file_is_kept() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("s");
         let served = bind_unix(&path).unwrap();
         assert_eq!(bind_unix(&path).unwrap_err().kind(), io::ErrorKind::AddrInUse);
         UnixStream::connect(&path).unwrap();
@@ -312,8 +312,8 @@ mod tests {
 
     #[test]
     fn only_a_socket_is_removed() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("precious");
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("precious");
         fs::write(&path, "text").unwrap();
         let error = bind_unix(&path).unwrap_err();
         assert_eq!(
@@ -322,7 +322,7 @@ mod tests {
         );
         assert_eq!(fs::read_to_string(&path).unwrap(), "text");
         // A file that has replaced the socket is kept too.
-        let own = folder.path().join("s");
+        let own = directory.path().join("s");
         let socket = bind_unix(&own).unwrap();
         fs::remove_file(&own).unwrap();
         fs::write(&own, "other").unwrap();
@@ -331,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn a_port_is_shared_only_by_those_that_say_so() {
+    fn sharing_a_port_requires_reuse_port() {
         let any = Address::Tcp("127.0.0.1:0".parse().unwrap());
         let one = Socket::bind(&any, true).unwrap();
         let address = one.address().unwrap();
@@ -341,9 +341,9 @@ mod tests {
     }
 
     #[test]
-    fn one_of_all_addresses_takes_both_families() {
-        let reached = |asked: &str, from: &str| {
-            let bound = Socket::bind(&Address::Tcp(asked.parse().unwrap()), false).unwrap();
+    fn wildcard_address_accepts_ipv4_and_ipv6() {
+        let reached = |listen: &str, from: &str| {
+            let bound = Socket::bind(&Address::Tcp(listen.parse().unwrap()), false).unwrap();
             let Address::Tcp(address) = bound.address().unwrap() else { panic!() };
             std::net::TcpStream::connect((from.parse::<IpAddr>().unwrap(), address.port())).is_ok()
         };

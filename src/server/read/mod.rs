@@ -11,5 +11,9 @@ mod stream;
 mod txn;
 
 pub use range::{Page, encoded, is_page, range};
-pub use stream::Pieces;
+pub use stream::RangeChunks;
 pub use txn::txn;
+
+// The former name, kept for compatibility.
+#[doc(hidden)]
+pub use self::RangeChunks as Pieces;

@@ -19,32 +19,32 @@ use crate::server::node::Node;
 use crate::store::{Error, View};
 
 /// The maximum number of listings that one runtime tracks.
-const LISTINGS: usize = 4;
+const MAX_LISTINGS: usize = 4;
 
 /// The page sizes that are prefetched. Smaller pages gain little, and larger ones cost too much
 /// memory.
-const SIZES: RangeInclusive<usize> = 32 << 10..=4 << 20;
+const PAGE_SIZES: RangeInclusive<usize> = 32 << 10..=4 << 20;
 
 /// How long a prefetched page is kept.
-const KEPT: Duration = Duration::from_secs(1);
+const PAGE_TTL: Duration = Duration::from_secs(1);
 
 /// Predicts and prefetches page requests.
 #[derive(Debug, Default)]
-pub struct Ahead {
-    expected: RefCell<VecDeque<Expected>>,
+pub struct Prefetcher {
+    expected: RefCell<VecDeque<Prediction>>,
     /// The ID of the next prediction.
-    numbers: Cell<u64>,
+    next_id: Cell<u64>,
 }
 
 #[derive(Debug)]
-struct Expected {
-    number: u64,
+struct Prediction {
+    id: u64,
     request: RangeRequest,
     /// The prefetched page, or `None` if the request is only predicted.
     page: Option<oneshot::Receiver<Page>>,
 }
 
-impl Ahead {
+impl Prefetcher {
     /// Returns a prefetched page, or reads the page from `view`.
     ///
     /// # Errors
@@ -60,7 +60,7 @@ impl Ahead {
         let expected = self.take(&request);
         // The revision may have been compacted since the page was prefetched.
         view.at(request.revision)?;
-        let listed = expected.is_some();
+        let prefetch = expected.is_some();
         let read = match expected.and_then(|expected| expected.page) {
             // If the prefetch failed, the page is read again below.
             Some(page) => page.await.ok(),
@@ -71,39 +71,39 @@ impl Ahead {
             None => Page::read(view, &request, 0).await?,
         };
         if let Some(next) = &page.next
-            && SIZES.contains(&page.size())
+            && PAGE_SIZES.contains(&page.size())
         {
-            self.expect(node, next, page.size(), listed);
+            self.predict(node, next, page.size(), prefetch);
         }
         Ok(page)
     }
 
-    fn take(&self, request: &RangeRequest) -> Option<Expected> {
+    fn take(&self, request: &RangeRequest) -> Option<Prediction> {
         let mut expected = self.expected.borrow_mut();
         let at = expected.iter().position(|expected| expected.request == *request)?;
         expected.remove(at)
     }
 
     /// Records the next request, and prefetches it if `prefetch` is set. `size` is a size estimate.
-    fn expect(self: &Rc<Self>, node: &Node, request: &RangeRequest, size: usize, listed: bool) {
-        let number = self.numbers.get();
-        self.numbers.set(number + 1);
-        let page = listed.then(|| {
+    fn predict(self: &Rc<Self>, node: &Node, request: &RangeRequest, size: usize, prefetch: bool) {
+        let id = self.next_id.get();
+        self.next_id.set(id + 1);
+        let page = prefetch.then(|| {
             let (sender, page) = oneshot::channel();
-            let (ahead, node, request) = (Rc::downgrade(self), node.clone(), request.clone());
+            let (prefetcher, node, request) = (Rc::downgrade(self), node.clone(), request.clone());
             tokio::task::spawn_local(async move {
                 read(node, request, size, sender).await;
-                if let Some(ahead) = ahead.upgrade() {
-                    ahead.expected.borrow_mut().retain(|expected| expected.number != number);
+                if let Some(prefetcher) = prefetcher.upgrade() {
+                    prefetcher.expected.borrow_mut().retain(|expected| expected.id != id);
                 }
             });
             page
         });
         let mut expected = self.expected.borrow_mut();
-        if expected.len() == LISTINGS {
+        if expected.len() == MAX_LISTINGS {
             expected.pop_front();
         }
-        expected.push_back(Expected { number, request: request.clone(), page });
+        expected.push_back(Prediction { id, request: request.clone(), page });
     }
 }
 
@@ -119,7 +119,7 @@ async fn read(node: Node, request: RangeRequest, size: usize, mut sender: onesho
     };
     drop((view, node));
     if page.is_ok_and(|page| sender.send(page).is_ok()) {
-        tokio::time::sleep(KEPT).await;
+        tokio::time::sleep(PAGE_TTL).await;
     }
 }
 
@@ -135,8 +135,8 @@ mod tests {
     use crate::server::read;
     use crate::server::write::propose::Checked;
 
-    fn kept(ahead: &Ahead) -> Vec<bool> {
-        ahead.expected.borrow().iter().map(|expected| expected.page.is_some()).collect()
+    fn prefetched(prefetcher: &Prefetcher) -> Vec<bool> {
+        prefetcher.expected.borrow().iter().map(|expected| expected.page.is_some()).collect()
     }
 
     async fn put(node: &Node, key: usize, value: &str) {
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_of_a_listing_is_read_before_it_is_asked_for() {
+    fn next_page_of_a_listing_is_prefetched() {
         let storage: Arc<dyn Storage> = Arc::new(InMemory::default());
         storage.create_dir_all(Path::new("data"), 0o700).unwrap();
         let options = Options::new("data", read::range);
@@ -156,13 +156,13 @@ mod tests {
             for key in 0..60 {
                 put(&node, key, &"v".repeat(8 << 10)).await;
             }
-            let ahead = Rc::new(Ahead::default());
+            let prefetcher = Rc::new(Prefetcher::default());
             let header = node.header_now();
-            let ask = async |request: &RangeRequest| {
-                let page = ahead.page(&node, &node.view(), request.clone()).await?;
+            let fetch = async |request: &RangeRequest| {
+                let page = prefetcher.page(&node, &node.view(), request.clone()).await?;
                 let next = page.next.clone();
-                let alone = read::encoded(&node.view(), request, &header).await?;
-                assert_eq!(page.with(&header).message(), alone.message());
+                let direct = read::encoded(&node.view(), request, &header).await?;
+                assert_eq!(page.with(&header).message(), direct.message());
                 Ok::<_, Error>(next)
             };
             let begin = RangeRequest {
@@ -171,41 +171,45 @@ mod tests {
                 limit: 10,
                 ..RangeRequest::default()
             };
-            let second = ask(&begin).await.unwrap().unwrap();
+            let second = fetch(&begin).await.unwrap().unwrap();
             assert_eq!(
-                (second.revision, kept(&ahead)),
+                (second.revision, prefetched(&prefetcher)),
                 (61, vec![false]),
-                "one page is no listing"
+                "a first page starts no prefetch"
             );
             // A later write does not appear in the listing.
             put(&node, 25, "new").await;
-            let third = ask(&second).await.unwrap().unwrap();
-            assert_eq!(kept(&ahead), [true]);
+            let third = fetch(&second).await.unwrap().unwrap();
+            assert_eq!(prefetched(&prefetcher), [true]);
             let third = RangeRequest { serializable: true, ..third };
-            let fourth = ask(&third).await.unwrap().unwrap();
-            assert_eq!(kept(&ahead), [true]);
+            let fourth = fetch(&third).await.unwrap().unwrap();
+            assert_eq!(prefetched(&prefetcher), [true]);
             // A request with a different limit does not match the prediction.
             let other = RangeRequest { limit: 11, ..fourth.clone() };
-            ask(&other).await.unwrap().unwrap();
-            assert_eq!(kept(&ahead), [true, false]);
+            fetch(&other).await.unwrap().unwrap();
+            assert_eq!(prefetched(&prefetcher), [true, false]);
             // A compaction invalidates a page that was already prefetched.
             let compact = CompactionRequest { revision: 62, physical: true };
             node.propose(Checked::Compact(compact)).await.unwrap();
-            let late = ahead.page(&node, &node.view(), fourth).await;
+            let late = prefetcher.page(&node, &node.view(), fourth).await;
             assert!(matches!(late, Err(Error::OutOfRange(_))));
             // Small pages are not prefetched.
             let mut next = Some(RangeRequest { limit: 2, ..begin.clone() });
             while let Some(request) = next {
-                next = ask(&request).await.unwrap();
-                assert!(!kept(&ahead).contains(&true));
+                next = fetch(&request).await.unwrap();
+                assert!(!prefetched(&prefetcher).contains(&true));
             }
-            for _ in 0..2 * LISTINGS {
-                let second = ask(&begin).await.unwrap().unwrap();
-                ask(&second).await.unwrap();
+            for _ in 0..2 * MAX_LISTINGS {
+                let second = fetch(&begin).await.unwrap().unwrap();
+                fetch(&second).await.unwrap();
             }
-            assert_eq!(kept(&ahead), [true; LISTINGS], "the oldest make room");
-            tokio::time::sleep(KEPT + KEPT / 2).await;
-            assert!(kept(&ahead).is_empty(), "none is kept for long");
+            assert_eq!(
+                prefetched(&prefetcher),
+                [true; MAX_LISTINGS],
+                "the oldest listings are evicted"
+            );
+            tokio::time::sleep(PAGE_TTL + PAGE_TTL / 2).await;
+            assert!(prefetched(&prefetcher).is_empty(), "prefetched pages expire");
         }));
         drop(node);
         running.stop().unwrap();

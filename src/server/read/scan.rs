@@ -4,7 +4,7 @@
 
 use std::ops::ControlFlow;
 
-use super::sink::{Shape, Sink};
+use super::sink::{Projection, Sink};
 use crate::mvcc::range_order::{self, within};
 use crate::mvcc::{NotKeyValue, Revision};
 use crate::pb::etcdserverpb::RangeRequest;
@@ -19,7 +19,7 @@ pub(super) struct Slice {
 }
 
 /// The maximum and the initial number of keys whose records are fetched together.
-const BATCH: usize = 256;
+const MAX_BATCH: usize = 256;
 const FIRST_BATCH: usize = 16;
 
 pub(super) const SLICE: Slice = Slice { rows: 1000, bytes: 256 << 10 };
@@ -30,7 +30,7 @@ fn unreadable(row: Revision, error: &NotKeyValue) -> Error {
 
 /// The value by which a key is sorted.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
+enum SortKey {
     Key,
     Number(i64),
     Value(Box<[u8]>),
@@ -63,8 +63,8 @@ pub(super) struct Scan<'q> {
     /// The sort target and whether it is descending, or `None` if keys are emitted as they are
     /// found.
     sort: Option<(SortTarget, bool)>,
-    shape: Shape,
-    ranked: Vec<(Rank, Revision, Box<[u8]>)>,
+    projection: Projection,
+    sorted: Vec<(SortKey, Revision, Box<[u8]>)>,
     pub(super) emitted: u64,
     pub(super) more: bool,
     /// The number of keys to fetch next. It shrinks when values are large.
@@ -102,15 +102,15 @@ impl<'q> Scan<'q> {
         let target = SortTarget::try_from(request.sort_target).unwrap_or(SortTarget::Key);
         let order = SortOrder::try_from(request.sort_order).unwrap_or(SortOrder::None);
         let filters = has_filters(request);
-        let descends = order == SortOrder::Descend;
+        let descending = order == SortOrder::Descend;
         let default =
             order == SortOrder::None || (order == SortOrder::Ascend && target == SortTarget::Key);
-        let sort = (target != SortTarget::Key || descends).then_some((target, descends));
+        let sort = (target != SortTarget::Key || descending).then_some((target, descending));
         let scan_limit = range_order::scan_limit(request.limit, !default || filters);
-        let shape = match (request.keys_only, target) {
-            (false, _) => Shape::Whole,
-            (true, SortTarget::Value) => Shape::Emptied,
-            (true, _) => Shape::Key,
+        let projection = match (request.keys_only, target) {
+            (false, _) => Projection::Full,
+            (true, SortTarget::Value) => Projection::WithoutValue,
+            (true, _) => Projection::Key,
         };
         let stage = if counts { Stage::Count } else { Stage::Walk };
         Ok(Self {
@@ -122,8 +122,8 @@ impl<'q> Scan<'q> {
             scanned: 0,
             filters,
             sort,
-            shape,
-            ranked: Vec::new(),
+            projection,
+            sorted: Vec::new(),
             emitted: 0,
             more: false,
             batch: FIRST_BATCH,
@@ -134,7 +134,7 @@ impl<'q> Scan<'q> {
     }
 
     /// Starts the scan of one RangeStream chunk, which skips the count and tracks the last key.
-    pub(super) fn begin_piece(view: &View, request: &'q RangeRequest) -> Result<Self, Error> {
+    pub(super) fn begin_chunk(view: &View, request: &'q RangeRequest) -> Result<Self, Error> {
         Ok(Self { last: Some(Vec::new()), ..Self::new(view, request, false)? })
     }
 
@@ -180,12 +180,12 @@ impl<'q> Scan<'q> {
             if self.scanned < self.scan_limit && !self.more {
                 self.scanned += 1;
                 if self.passes_filters(&found)? {
-                    bytes += self.take(found, &mut batch)?;
+                    bytes += self.collect(found, &mut batch)?;
                 }
             }
-            let idle = self.scanned >= self.scan_limit || self.more;
+            let at_limit = self.scanned >= self.scan_limit || self.more;
             let full = rows >= slice.rows || bytes >= slice.bytes || batch.len() >= self.batch;
-            if idle || full {
+            if at_limit || full {
                 self.resume_after(found.key);
                 return Ok(ControlFlow::Break(()));
             }
@@ -194,11 +194,11 @@ impl<'q> Scan<'q> {
         if !self.emit_batch(view, &batch, sink, slice.bytes)? {
             return Ok(());
         }
-        let idle = self.scanned >= self.scan_limit || self.more;
+        let at_limit = self.scanned >= self.scan_limit || self.more;
         match ended {
-            Walked::Paused(key) if !idle => self.next = key,
+            Walked::Paused(key) if !at_limit => self.next = key,
             // A single-key range has nothing left to resume.
-            Walked::Broken if end != End::One && !idle => {}
+            Walked::Broken if end != End::One && !at_limit => {}
             _ => {
                 self.next.clear();
                 self.finish_walk();
@@ -219,7 +219,7 @@ impl<'q> Scan<'q> {
     ) -> Result<bool, Error> {
         let (mut emitted, mut bytes) = (0_usize, 0);
         view.encoded_each(batch, |found, record| {
-            let added = sink.record(record, self.shape);
+            let added = sink.record(record, self.projection);
             bytes += added.map_err(|error| unreadable(found.modified, &error))?;
             emitted += 1;
             Ok(if bytes < max { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
@@ -230,15 +230,15 @@ impl<'q> Scan<'q> {
         if self.emitted == 0 && !self.filters {
             let remaining = self.counted().min(self.limit).saturating_sub(emitted as u64);
             // Each record also has a tag and a length.
-            sink.expect((remaining as usize).saturating_mul(bytes / emitted + 8));
+            sink.reserve((remaining as usize).saturating_mul(bytes / emitted + 8));
         }
         self.emitted += emitted as u64;
-        if let Some(kept) = &mut self.last {
-            kept.clear();
-            kept.extend_from_slice(last);
+        if let Some(last_key) = &mut self.last {
+            last_key.clear();
+            last_key.extend_from_slice(last);
         }
         if emitted == batch.len() {
-            self.batch = (self.batch * 2).min(BATCH);
+            self.batch = (self.batch * 2).min(MAX_BATCH);
             return Ok(true);
         }
         self.batch = emitted;
@@ -271,7 +271,11 @@ impl<'q> Scan<'q> {
     }
 
     /// Adds a key to `batch`, or stores its sort key. Returns the number of bytes stored.
-    fn take<'v>(&mut self, found: Found<'v>, batch: &mut Vec<Found<'v>>) -> Result<usize, Error> {
+    fn collect<'v>(
+        &mut self,
+        found: Found<'v>,
+        batch: &mut Vec<Found<'v>>,
+    ) -> Result<usize, Error> {
         let Some((target, _)) = self.sort else {
             if self.emitted + batch.len() as u64 >= self.limit {
                 self.more = true;
@@ -280,28 +284,32 @@ impl<'q> Scan<'q> {
             }
             return Ok(0);
         };
-        let rank = match target {
-            SortTarget::Key => Rank::Key,
-            SortTarget::Mod => Rank::Number(found.modified.main),
-            SortTarget::Version => Rank::Number(found.record(|record| record.version)?),
-            SortTarget::Create => Rank::Number(found.record(|record| record.create)?),
-            SortTarget::Value => Rank::Value(found.record(|record| record.value.into())?),
+        let sort_key = match target {
+            SortTarget::Key => SortKey::Key,
+            SortTarget::Mod => SortKey::Number(found.modified.main),
+            SortTarget::Version => SortKey::Number(found.record(|record| record.version)?),
+            SortTarget::Create => SortKey::Number(found.record(|record| record.create)?),
+            SortTarget::Value => SortKey::Value(found.record(|record| record.value.into())?),
         };
-        let bytes = if let Rank::Value(value) = &rank { value.len() } else { 0 };
-        self.ranked.push((rank, found.modified, found.key.into()));
+        let bytes = if let SortKey::Value(value) = &sort_key { value.len() } else { 0 };
+        self.sorted.push((sort_key, found.modified, found.key.into()));
         Ok(bytes + found.key.len())
     }
 
     /// Sorts the collected keys if necessary, and moves to the next stage.
     fn finish_walk(&mut self) {
-        let Some((target, descends)) = self.sort else {
+        let Some((target, descending)) = self.sort else {
             self.stage = Stage::Done;
             return;
         };
-        self.more =
-            range_order::sort_and_limit(&mut self.ranked, descends, self.request.limit, |a, b| {
+        self.more = range_order::sort_and_limit(
+            &mut self.sorted,
+            descending,
+            self.request.limit,
+            |a, b| {
                 if target == SortTarget::Key { a.2.cmp(&b.2) } else { a.0.cmp(&b.0) }
-            });
+            },
+        );
         self.stage = Stage::Emit(0);
     }
 
@@ -313,13 +321,13 @@ impl<'q> Scan<'q> {
         slice: Slice,
     ) -> Result<(), Error> {
         let (mut at, mut bytes) = (from, 0);
-        while let Some((_, row, key)) = self.ranked.get(at) {
+        while let Some((_, row, key)) = self.sorted.get(at) {
             if at - from >= slice.rows || bytes >= slice.bytes {
                 self.stage = Stage::Emit(at);
                 return Ok(());
             }
-            let shape = self.shape;
-            let emitted = view.get(key, self.at, |record| sink.record(record, shape))?;
+            let projection = self.projection;
+            let emitted = view.get(key, self.at, |record| sink.record(record, projection))?;
             let emitted = emitted.transpose().map_err(|error| unreadable(*row, &error))?;
             bytes += emitted.unwrap_or(0);
             self.emitted += 1;

@@ -10,26 +10,26 @@ use crate::server::grpc::Encoded;
 /// Receives the records of a range in order.
 pub(super) trait Sink {
     /// Appends an encoded `KeyValue`, and returns the number of bytes that it counts for.
-    fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue>;
+    fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue>;
 
     /// Announces that about `bytes` more will follow.
-    fn expect(&mut self, _bytes: usize) {}
+    fn reserve(&mut self, _bytes: usize) {}
 }
 
 /// The fields of a record that a response includes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Shape {
-    Whole,
-    Emptied,
+pub(super) enum Projection {
+    Full,
+    WithoutValue,
     /// Neither value nor lease, because etcd 3.7 answers `keys_only` from its index.
     Key,
 }
 
-impl Shape {
-    fn of<'r>(self, record: KeyValue<'r>) -> KeyValue<'r> {
+impl Projection {
+    fn apply<'r>(self, record: KeyValue<'r>) -> KeyValue<'r> {
         match self {
-            Self::Whole => record,
-            Self::Emptied => KeyValue { value: b"", ..record },
+            Self::Full => record,
+            Self::WithoutValue => KeyValue { value: b"", ..record },
             Self::Key => KeyValue { value: b"", lease: 0, ..record },
         }
     }
@@ -38,18 +38,18 @@ impl Shape {
 /// Appends each record as a `RangeResponse.kvs` field.
 impl Sink for Encoded {
     /// Reserving once avoids copying a large reply each time its buffer doubles.
-    fn expect(&mut self, bytes: usize) {
+    fn reserve(&mut self, bytes: usize) {
         const MAX_RESERVATION: usize = 8 << 20;
         self.fields().reserve(bytes.min(MAX_RESERVATION));
     }
 
-    fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue> {
+    fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue> {
         let changed;
-        let record = if shape == Shape::Whole {
+        let record = if projection == Projection::Full {
             record
         } else {
             let mut out = Vec::with_capacity(record.len());
-            shape.of(KeyValue::decode(record)?).encode(&mut out);
+            projection.apply(KeyValue::decode(record)?).encode(&mut out);
             changed = out;
             &changed
         };
@@ -63,15 +63,15 @@ impl Sink for Encoded {
 }
 
 impl Sink for Vec<mvccpb::KeyValue> {
-    fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue> {
-        let own = shape.of(KeyValue::decode(record)?);
+    fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue> {
+        let kv = projection.apply(KeyValue::decode(record)?);
         self.push(mvccpb::KeyValue {
-            key: own.key.to_vec().into(),
-            create_revision: own.create,
-            mod_revision: own.modified,
-            version: own.version,
-            value: own.value.to_vec().into(),
-            lease: own.lease,
+            key: kv.key.to_vec().into(),
+            create_revision: kv.create,
+            mod_revision: kv.modified,
+            version: kv.version,
+            value: kv.value.to_vec().into(),
+            lease: kv.lease,
         });
         Ok(record.len())
     }

@@ -7,7 +7,7 @@ use prost::encoding::{WireType, encode_key, encode_varint, message};
 
 use super::range::{INITIAL_CAPACITY, encode_totals, encoded};
 use super::scan::Scan;
-use super::sink::{Shape, Sink};
+use super::sink::{Projection, Sink};
 use crate::mvcc::NotKeyValue;
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::server::grpc::Encoded;
@@ -17,28 +17,28 @@ use crate::store::{Answer, Error, View};
 ///
 /// A sorted range is read whole and then split, because its chunks have no key to resume from.
 #[derive(Debug)]
-pub struct Pieces {
+pub struct RangeChunks {
     request: RangeRequest,
     /// The header from the start of the call. The last chunk carries it.
     header: ResponseHeader,
-    size: PieceSize,
-    left: u64,
+    size: ChunkSize,
+    remaining: u64,
     sent: u64,
-    cut: Option<VecDeque<Encoded>>,
+    sorted: Option<VecDeque<Encoded>>,
     done: bool,
 }
 
 /// Adapts the number of keys per chunk by etcd's rule.
 #[derive(Debug, Clone, Copy)]
-struct PieceSize {
+struct ChunkSize {
     /// The number of keys in the next chunk.
     keys: u64,
     /// The target size of a chunk, in bytes.
     target: usize,
 }
 
-impl PieceSize {
-    const FIRST: u64 = 10;
+impl ChunkSize {
+    const INITIAL_KEYS: u64 = 10;
 
     /// Doubles or halves the key count if a chunk of `bytes` was far from the target.
     fn adapt(&mut self, bytes: usize) {
@@ -53,26 +53,27 @@ impl PieceSize {
 /// A sink that splits its records into chunks.
 #[derive(Debug)]
 struct Splitter {
-    pieces: VecDeque<Encoded>,
-    now: Encoded,
+    chunks: VecDeque<Encoded>,
+    current: Encoded,
     keys: u64,
-    size: PieceSize,
+    size: ChunkSize,
 }
 
 impl Sink for Splitter {
-    fn record(&mut self, record: &[u8], shape: Shape) -> Result<usize, NotKeyValue> {
+    fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue> {
         if self.keys == self.size.keys {
-            self.size.adapt(self.now.len());
+            self.size.adapt(self.current.len());
             self.keys = 0;
-            let full = std::mem::replace(&mut self.now, Encoded::with_capacity(INITIAL_CAPACITY));
-            self.pieces.push_back(full);
+            let full =
+                std::mem::replace(&mut self.current, Encoded::with_capacity(INITIAL_CAPACITY));
+            self.chunks.push_back(full);
         }
         self.keys += 1;
-        self.now.record(record, shape)
+        self.current.record(record, projection)
     }
 }
 
-impl Pieces {
+impl RangeChunks {
     /// Starts a stream. `header` has the revision of `view`, and `target` is `--max-request-bytes`.
     ///
     /// # Errors
@@ -85,14 +86,14 @@ impl Pieces {
     ) -> Result<Self, Error> {
         // Pin the revision, so that all chunks are consistent.
         request.revision = view.at(request.revision)?;
-        let left = u64::try_from(request.limit).ok().filter(|limit| *limit > 0);
+        let remaining = u64::try_from(request.limit).ok().filter(|limit| *limit > 0);
         // etcd accepts only the default order here, so the field has no effect.
         request.sort_order = 0;
-        let left = left.unwrap_or(u64::MAX);
+        let remaining = remaining.unwrap_or(u64::MAX);
         // As in etcd, a negative limit also disables chunking.
-        let keys = if request.limit < 0 { u64::MAX } else { PieceSize::FIRST };
-        let size = PieceSize { keys, target };
-        Ok(Self { request, header, size, left, sent: 0, cut: None, done: false })
+        let keys = if request.limit < 0 { u64::MAX } else { ChunkSize::INITIAL_KEYS };
+        let size = ChunkSize { keys, target };
+        Ok(Self { request, header, size, remaining, sent: 0, sorted: None, done: false })
     }
 
     /// Returns the next encoded `RangeStreamResponse`, or `None` after the last.
@@ -108,23 +109,23 @@ impl Pieces {
             return Ok(Some(stream_response(&encoded(view, &self.request, &self.header).await?)));
         }
         if self.request.sort_target != 0 {
-            if self.cut.is_none() {
-                self.cut = Some(self.cut(view).await?);
+            if self.sorted.is_none() {
+                self.sorted = Some(self.split_sorted(view).await?);
             }
-            let piece = self.cut.as_mut().and_then(VecDeque::pop_front);
-            self.done = self.cut.as_ref().is_none_or(VecDeque::is_empty);
-            return Ok(piece.map(|piece| stream_response(&piece)));
+            let chunk = self.sorted.as_mut().and_then(VecDeque::pop_front);
+            self.done = self.sorted.as_ref().is_none_or(VecDeque::is_empty);
+            return Ok(chunk.map(|chunk| stream_response(&chunk)));
         }
-        let keys = self.size.keys.min(self.left);
+        let keys = self.size.keys.min(self.remaining);
         self.request.limit = i64::try_from(keys).unwrap_or(i64::MAX);
-        let mut scan = Scan::begin_piece(view, &self.request)?;
+        let mut scan = Scan::begin_chunk(view, &self.request)?;
         let mut kvs = Encoded::with_capacity(INITIAL_CAPACITY);
         scan.finish(view, &mut kvs).await?;
         let Scan { more, emitted, last, .. } = scan;
         self.sent += emitted;
-        self.left -= emitted;
+        self.remaining -= emitted;
         let mut inner = Encoded::with_capacity(kvs.len() + 64);
-        self.done = !more || self.left == 0;
+        self.done = !more || self.remaining == 0;
         if self.done {
             message::encode(1, &self.header, inner.fields());
         }
@@ -143,17 +144,17 @@ impl Pieces {
     }
 
     /// Reads a sorted range and splits it into chunks.
-    async fn cut(&self, view: &View) -> Result<VecDeque<Encoded>, Error> {
-        let now = Encoded::with_capacity(INITIAL_CAPACITY);
-        let mut cut = Splitter { pieces: VecDeque::new(), now, keys: 0, size: self.size };
+    async fn split_sorted(&self, view: &View) -> Result<VecDeque<Encoded>, Error> {
+        let current = Encoded::with_capacity(INITIAL_CAPACITY);
+        let mut splitter = Splitter { chunks: VecDeque::new(), current, keys: 0, size: self.size };
         let mut scan = Scan::begin(view, &self.request)?;
-        scan.finish(view, &mut cut).await?;
-        let mut last = Encoded::with_capacity(cut.now.len() + 64);
+        scan.finish(view, &mut splitter).await?;
+        let mut last = Encoded::with_capacity(splitter.current.len() + 64);
         message::encode(1, &self.header, last.fields());
-        last.fields().put_slice(cut.now.message());
+        last.fields().put_slice(splitter.current.message());
         encode_totals(&mut last, scan.answer());
-        cut.pieces.push_back(last);
-        Ok(cut.pieces)
+        splitter.chunks.push_back(last);
+        Ok(splitter.chunks)
     }
 
     /// Counts the keys after the last one that was sent.

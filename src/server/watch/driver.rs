@@ -14,21 +14,21 @@ use crate::store::{self, View};
 
 /// The default of `--watch-progress-notify-interval`.
 pub const NOTIFY_INTERVAL: Duration = Duration::from_secs(600);
-const NOTIFY_LEAST: Duration = Duration::from_millis(100);
+const MIN_NOTIFY_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How much a gRPC message may exceed `--max-request-bytes`. The value is etcd's.
-const OVERHEAD: usize = 512 << 10;
+const GRPC_OVERHEAD_BYTES: usize = 512 << 10;
 
 /// Owns the watch hub of one runtime.
 #[derive(Debug)]
-pub struct Watching {
+pub struct WatchDriver {
     hub: RefCell<Hub>,
     interest: Interest,
     interval: Duration,
     calls: Arc<Calls>,
 }
 
-impl Watching {
+impl WatchDriver {
     /// `interval` is the value of `--watch-progress-notify-interval`.
     pub(crate) fn new(
         node: &Node,
@@ -39,13 +39,18 @@ impl Watching {
     ) -> Self {
         let crate::server::node::Ids { cluster, member, term } = node.ids();
         let ids = Ids { cluster, member, term };
-        let hub = Hub::new(ids, max_request_bytes + OVERHEAD, &node.view());
-        Self { hub: RefCell::new(hub), interest, interval: interval.max(NOTIFY_LEAST), calls }
+        let hub = Hub::new(ids, max_request_bytes + GRPC_OVERHEAD_BYTES, &node.view());
+        Self {
+            hub: RefCell::new(hub),
+            interest,
+            interval: interval.max(MIN_NOTIFY_INTERVAL),
+            calls,
+        }
     }
 
     /// Borrows the hub. Dropping the guard wakes the streams that have new responses.
-    pub fn hub(&self) -> Held<'_> {
-        Held { hub: self.hub.borrow_mut(), calls: &self.calls }
+    pub fn hub(&self) -> HubGuard<'_> {
+        HubGuard { hub: self.hub.borrow_mut(), calls: &self.calls }
     }
 
     pub fn open(&self) -> StreamId {
@@ -102,12 +107,12 @@ impl Watching {
 
 /// A borrowed hub. Dropping it wakes streams and updates the watch metrics.
 #[derive(Debug)]
-pub struct Held<'w> {
+pub struct HubGuard<'w> {
     hub: RefMut<'w, Hub>,
     calls: &'w Calls,
 }
 
-impl std::ops::Deref for Held<'_> {
+impl std::ops::Deref for HubGuard<'_> {
     type Target = Hub;
 
     fn deref(&self) -> &Hub {
@@ -115,13 +120,13 @@ impl std::ops::Deref for Held<'_> {
     }
 }
 
-impl std::ops::DerefMut for Held<'_> {
+impl std::ops::DerefMut for HubGuard<'_> {
     fn deref_mut(&mut self) -> &mut Hub {
         &mut self.hub
     }
 }
 
-impl Drop for Held<'_> {
+impl Drop for HubGuard<'_> {
     fn drop(&mut self) {
         self.hub.wake();
         let Counts { streams, watchers, slow, events, pending, .. } = self.hub.counts();

@@ -17,27 +17,27 @@ use crate::pb::write;
 use crate::store::{Change, Error, View};
 
 /// The memory budget for unsent responses. Once it is used up, each queue gets only its minimum.
-const ALL: usize = 32 << 20;
+const BUDGET_BYTES: usize = 32 << 20;
 /// One queue may use the free budget divided by this number.
-const SHARE: usize = 8;
+const SHARE_DIVISOR: usize = 8;
 
 /// Tracks the memory that unsent responses use. A shared event is counted once.
 #[derive(Debug, Clone)]
-pub(super) struct Meter {
+pub(super) struct MemoryBudget {
     bytes: Rc<Cell<usize>>,
-    all: usize,
+    limit: usize,
 }
 
-impl Default for Meter {
+impl Default for MemoryBudget {
     fn default() -> Self {
-        Self { bytes: Rc::default(), all: ALL }
+        Self { bytes: Rc::default(), limit: BUDGET_BYTES }
     }
 }
 
-impl Meter {
+impl MemoryBudget {
     #[cfg(test)]
-    pub(super) fn of(all: usize) -> Self {
-        Self { all, ..Self::default() }
+    pub(super) fn with_limit(limit: usize) -> Self {
+        Self { limit, ..Self::default() }
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -45,15 +45,15 @@ impl Meter {
     }
 
     /// Returns one queue's share of the free budget, clamped to `min..=max`.
-    pub(super) fn share(&self, least: usize, most: usize) -> usize {
-        (self.all.saturating_sub(self.bytes()) / SHARE).clamp(least, most)
+    pub(super) fn share(&self, min: usize, max: usize) -> usize {
+        (self.limit.saturating_sub(self.bytes()) / SHARE_DIVISOR).clamp(min, max)
     }
 
     pub(super) fn add(&self, bytes: usize) {
         self.bytes.set(self.bytes.get() + bytes);
     }
 
-    pub(super) fn take(&self, bytes: usize) {
+    pub(super) fn release(&self, bytes: usize) {
         self.bytes.set(self.bytes.get() - bytes);
     }
 }
@@ -67,7 +67,7 @@ pub(super) struct Event {
     key: Box<[u8]>,
     plain: Bytes,
     with_previous: OnceCell<Bytes>,
-    meter: Meter,
+    budget: MemoryBudget,
 }
 
 /// The field number of `WatchResponse.events`.
@@ -75,12 +75,17 @@ const EVENTS: u32 = 11;
 
 impl Event {
     /// Encodes the event for `change`. `record` is its decoded row.
-    pub(super) fn new(change: &Change<'_>, record: &KeyValue<'_>, meter: &Meter) -> Rc<Self> {
+    pub(super) fn new(
+        change: &Change<'_>,
+        record: &KeyValue<'_>,
+        budget: &MemoryBudget,
+    ) -> Rc<Self> {
         let main = change.revision.main;
-        let mut name = Vec::new();
+        let mut tombstone = Vec::new();
         let kv = if change.tombstone {
-            KeyValue { key: record.key, modified: main, ..KeyValue::default() }.encode(&mut name);
-            &name
+            KeyValue { key: record.key, modified: main, ..KeyValue::default() }
+                .encode(&mut tombstone);
+            &tombstone
         } else {
             change.record
         };
@@ -90,19 +95,19 @@ impl Event {
         }
         write::bytes(&mut content, 2, kv);
         let plain = field(&content);
-        meter.add(plain.len());
+        budget.add(plain.len());
         Rc::new(Self {
             main,
             created: !change.tombstone && record.create == main,
             key: record.key.into(),
             plain,
             with_previous: OnceCell::new(),
-            meter: meter.clone(),
+            budget: budget.clone(),
         })
     }
 
     /// Encodes the variant with `prev_kv`. The previous value is omitted if it was compacted.
-    pub(super) fn look_back(&self, view: &View) -> Result<(), Error> {
+    pub(super) fn load_previous(&self, view: &View) -> Result<(), Error> {
         if self.created || self.main < 2 || self.with_previous.get().is_some() {
             return Ok(());
         }
@@ -120,7 +125,7 @@ impl Event {
             }
             Err(error) => return Err(error),
         };
-        self.meter.add(body.len());
+        self.budget.add(body.len());
         let _first = self.with_previous.set(body);
         Ok(())
     }
@@ -134,7 +139,7 @@ impl Event {
 impl Drop for Event {
     fn drop(&mut self) {
         let more = self.with_previous.get().map_or(0, Bytes::len);
-        self.meter.take(self.plain.len() + more);
+        self.budget.release(self.plain.len() + more);
     }
 }
 
@@ -166,7 +171,7 @@ impl Events {
     }
 
     /// Returns whether both lists are the same allocation.
-    pub(super) fn is(&self, other: &Self) -> bool {
+    pub(super) fn ptr_eq(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::One(a), Self::One(b)) => Rc::ptr_eq(a, b),
             (Self::Many(a), Self::Many(b)) => Rc::ptr_eq(a, b),

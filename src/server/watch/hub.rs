@@ -18,10 +18,10 @@ use std::rc::Rc;
 use std::task::Waker;
 
 use super::catch_up::Groups;
-use super::event::{Event, Events, Meter};
+use super::event::{Event, Events, MemoryBudget};
 use super::matcher::{End, Keys, Matcher};
-use super::outlet::Outlet;
-use super::response::{Ids, NO_WATCHER, Response, Says, Told};
+use super::queue::SendQueue;
+use super::response::{EventList, Ids, NO_WATCHER, Payload, Response};
 use crate::mvcc::KeyValue;
 use crate::pb::errors;
 use crate::pb::etcdserverpb::WatchCreateRequest;
@@ -67,16 +67,16 @@ pub(super) struct Watcher {
     pub(super) from: i64,
     pub(super) state: State,
     /// The index that the watcher's [`Matcher`] assigned to it.
-    pub(super) place: u32,
+    pub(super) index: u32,
     no_puts: bool,
     no_deletions: bool,
     pub(super) previous: bool,
     fragments: bool,
     notify: bool,
     /// Whether an event was sent since the last progress notification was due.
-    told: bool,
+    sent_event: bool,
     /// The events that catch-up has read but not yet queued.
-    pub(super) gathered: Vec<Rc<Event>>,
+    pub(super) buffered: Vec<Rc<Event>>,
     pub(super) revisions: u32,
 }
 
@@ -96,15 +96,15 @@ impl Watcher {
 
 #[derive(Debug, Default)]
 pub(super) struct Stream {
-    pub(super) outlet: Outlet,
+    pub(super) queue: SendQueue,
     /// Maps each watch ID to the watcher's slot.
     ids: HashMap<i64, u32>,
     next_id: i64,
     pub(super) parked: BTreeSet<u32>,
     woken: bool,
     /// The number of progress requests that wait until the hub reaches `progress_revision`.
-    asked: u32,
-    asked_at: i64,
+    progress_requests: u32,
+    progress_revision: i64,
 }
 
 /// All watchers of one runtime. The hub has no lock, clock or thread.
@@ -124,10 +124,10 @@ pub struct Hub {
     /// The streams that have new responses.
     to_wake: Vec<u32>,
     /// The streams with deferred progress requests.
-    asking: Vec<u32>,
-    pub(super) meter: Meter,
+    awaiting_progress: Vec<u32>,
+    pub(super) budget: MemoryBudget,
     pub(super) counts: Counts,
-    catcher: Option<Waker>,
+    catch_up_waker: Option<Waker>,
 }
 
 impl Hub {
@@ -145,15 +145,15 @@ impl Hub {
             synced: Matcher::default(),
             groups: Groups::default(),
             to_wake: Vec::new(),
-            asking: Vec::new(),
-            meter: Meter::default(),
+            awaiting_progress: Vec::new(),
+            budget: MemoryBudget::default(),
             counts: Counts::default(),
-            catcher: None,
+            catch_up_waker: None,
         }
     }
 
     pub fn counts(&self) -> Counts {
-        Counts { bytes: self.meter.bytes(), ..self.counts }
+        Counts { bytes: self.budget.bytes(), ..self.counts }
     }
 
     pub fn open(&mut self) -> StreamId {
@@ -175,13 +175,13 @@ impl Hub {
     pub fn close(&mut self, stream: StreamId) {
         let Some(open) = self.streams[stream.0 as usize].as_mut() else { return };
         let slots: Vec<u32> = open.ids.values().copied().collect();
-        self.counts.pending -= open.outlet.clear(&self.meter);
+        self.counts.pending -= open.queue.clear(&self.budget);
         for slot in slots {
-            self.forget(slot);
+            self.remove(slot);
         }
         self.streams[stream.0 as usize] = None;
         self.free_streams.push(stream.0);
-        self.asking.retain(|asking| *asking != stream.0);
+        self.awaiting_progress.retain(|waiting| *waiting != stream.0);
         self.counts.streams -= 1;
     }
 
@@ -197,19 +197,19 @@ impl Hub {
                 let watcher = self.watcher(slot);
                 let (id, keys, from) = (watcher.id, watcher.keys.clone(), watcher.from);
                 // The confirmation must precede the watcher's first event.
-                self.answer(stream.0, id, current, Says::Created);
+                self.reply(stream.0, id, current, Payload::Created);
                 if from > current {
-                    let place = self.synced.insert(&keys, slot);
+                    let index = self.synced.insert(&keys, slot);
                     let watcher = self.watcher_mut(slot);
-                    (watcher.state, watcher.place) = (State::Synced, place);
+                    (watcher.state, watcher.index) = (State::Synced, index);
                 } else {
                     self.counts.slow += 1;
                     self.join_group(slot);
-                    self.wake_catcher();
+                    self.wake_catch_up();
                 }
             }
             Err(reason) => {
-                self.answer(stream.0, NO_WATCHER, current, Says::Refused(reason.into()));
+                self.reply(stream.0, NO_WATCHER, current, Payload::Refused(reason.into()));
             }
         }
     }
@@ -217,7 +217,7 @@ impl Hub {
     /// Rejects a create request, for example because the caller lacks permission.
     pub fn refuse(&mut self, stream: StreamId, reason: String, view: &View) {
         let current = self.revision.max(view.revision());
-        self.answer(stream.0, NO_WATCHER, current, Says::Refused(reason.into()));
+        self.reply(stream.0, NO_WATCHER, current, Payload::Refused(reason.into()));
     }
 
     /// Validates a request and allocates the watcher's slot. The caller adds it to a matcher.
@@ -238,7 +238,7 @@ impl Hub {
             end if end <= start => return Err("mvcc: watcher range is empty"),
             end => End::To(Some(Rc::from(end))),
         };
-        let open = self.streams[stream as usize].as_mut().expect("a stream that is open");
+        let open = self.streams[stream as usize].as_mut().expect("the stream is open");
         let id = match request.watch_id {
             0 => {
                 while open.ids.contains_key(&open.next_id) {
@@ -260,14 +260,14 @@ impl Hub {
             start: start_revision,
             from: if start_revision == 0 { current + 1 } else { start_revision },
             state: State::Synced,
-            place: 0,
+            index: 0,
             no_puts: request.filters.contains(&0),
             no_deletions: request.filters.contains(&1),
             previous: request.prev_kv,
             fragments: request.fragment,
             notify: request.progress_notify,
-            told: false,
-            gathered: Vec::new(),
+            sent_event: false,
+            buffered: Vec::new(),
             revisions: 0,
         });
         let slot = match self.free.pop() {
@@ -288,9 +288,9 @@ impl Hub {
     /// Handles a cancel request. An unknown ID gets no response.
     pub fn cancel(&mut self, stream: StreamId, id: i64, view: &View) {
         let Some(slot) = self.stream(stream.0).ids.get(&id).copied() else { return };
-        self.forget(slot);
+        self.remove(slot);
         let current = self.revision.max(view.revision());
-        self.answer(stream.0, id, current, Says::Canceled);
+        self.reply(stream.0, id, current, Payload::Canceled);
     }
 
     /// Handles a progress request. The response is deferred until the hub has been fed `view`.
@@ -298,31 +298,34 @@ impl Hub {
     /// There is no response if the stream has no watchers, if one of them is behind or starts in
     /// the future, or if the queue is full.
     pub fn progress(&mut self, stream: StreamId, view: &View) {
-        let (revision, asked_at) = (self.revision, view.revision());
+        let (revision, progress_revision) = (self.revision, view.revision());
         let open = self.stream_mut(stream.0);
-        if revision >= asked_at && open.asked == 0 {
-            self.tell_progress(stream.0);
+        if revision >= progress_revision && open.progress_requests == 0 {
+            self.send_progress(stream.0);
             return;
         }
-        if open.asked == 0 {
-            self.asking.push(stream.0);
+        if open.progress_requests == 0 {
+            self.awaiting_progress.push(stream.0);
         }
         let open = self.stream_mut(stream.0);
-        (open.asked, open.asked_at) = (open.asked.saturating_add(1), asked_at);
+        (open.progress_requests, open.progress_revision) =
+            (open.progress_requests.saturating_add(1), progress_revision);
     }
 
-    fn tell_progress(&mut self, stream: u32) {
+    fn send_progress(&mut self, stream: u32) {
         let open = self.stream(stream);
-        let here = |slot: &u32| {
+        let is_current = |slot: &u32| {
             let watcher = self.watcher(*slot);
             watcher.is_at(self.revision)
         };
-        if open.ids.is_empty() || !open.ids.values().all(here) || !open.outlet.has_room(&self.meter)
+        if open.ids.is_empty()
+            || !open.ids.values().all(is_current)
+            || !open.queue.has_room(&self.budget)
         {
             return;
         }
         let revision = self.revision;
-        self.answer(stream, NO_WATCHER, revision, Says::Progress);
+        self.reply(stream, NO_WATCHER, revision, Payload::Progress);
     }
 
     /// Sends a progress notification to each subscribed watcher that had no event since the last
@@ -335,10 +338,10 @@ impl Hub {
             if !watcher.notify {
                 continue;
             }
-            let told = std::mem::replace(&mut watcher.told, false);
-            let (here, id) = (watcher.is_at(revision), watcher.id);
-            if here && !told && self.stream(stream.0).outlet.has_room(&self.meter) {
-                self.answer(stream.0, id, revision, Says::Progress);
+            let sent_event = std::mem::replace(&mut watcher.sent_event, false);
+            let (is_current, id) = (watcher.is_at(revision), watcher.id);
+            if is_current && !sent_event && self.stream(stream.0).queue.has_room(&self.budget) {
+                self.reply(stream.0, id, revision, Payload::Progress);
             }
         }
     }
@@ -353,19 +356,19 @@ impl Hub {
     pub fn feed(&mut self, view: &View) -> Result<(), Error> {
         if view.revision() > self.revision {
             if self.synced.len() > 0 {
-                self.tell(view)?;
+                self.send_new_events(view)?;
             }
             self.revision = view.revision();
         }
-        self.answer_asking();
+        self.send_deferred_progress();
         self.wake();
         Ok(())
     }
 
-    fn tell(&mut self, view: &View) -> Result<(), Error> {
+    fn send_new_events(&mut self, view: &View) -> Result<(), Error> {
         // The matches of the current revision, in row order.
         let mut found: Vec<(u32, Rc<Event>)> = Vec::new();
-        let (mut watching, mut main, mut rows) = (Vec::new(), 0, 0);
+        let (mut matches, mut main, mut rows) = (Vec::new(), 0, 0);
         view.changes(self.revision + 1, |change| {
             if change.revision.main != main {
                 self.deliver(main, rows, &mut found);
@@ -373,17 +376,17 @@ impl Hub {
             }
             rows += 1;
             let record = decode(&change)?;
-            watching.clear();
-            self.synced.watching(record.key, &mut watching);
+            matches.clear();
+            self.synced.find(record.key, &mut matches);
             let mut event = None;
-            for slot in watching.drain(..) {
+            for slot in matches.drain(..) {
                 let watcher = self.watcher(slot);
                 if watcher.from > main || !watcher.wants(change.tombstone) {
                     continue;
                 }
-                let event = event.get_or_insert_with(|| Event::new(&change, &record, &self.meter));
+                let event = event.get_or_insert_with(|| Event::new(&change, &record, &self.budget));
                 if watcher.previous {
-                    event.look_back(view)?;
+                    event.load_previous(view)?;
                 }
                 found.push((slot, Rc::clone(event)));
             }
@@ -435,17 +438,17 @@ impl Hub {
         let Some(watcher) = self.watchers[slot as usize].as_mut() else { return true };
         let at = watcher.stream;
         let Some(stream) = self.streams[at as usize].as_mut() else { return true };
-        if !stream.outlet.has_room(&self.meter) {
+        if !stream.queue.has_room(&self.budget) {
             return false;
         }
-        watcher.told = true;
+        watcher.sent_event = true;
         let count = events.as_slice().len() as u64;
         self.counts.events += count;
         self.counts.pending += count;
-        let told = Told::new(events, watcher.previous, watcher.fragments);
+        let list = EventList::new(events, watcher.previous, watcher.fragments);
         let (ids, watch_id) = (self.ids, watcher.id);
-        let response = Response { ids, watch_id, revision, says: Says::Events(told) };
-        stream.outlet.push(response, &self.meter);
+        let response = Response { ids, watch_id, revision, payload: Payload::Events(list) };
+        stream.queue.push(response, &self.budget);
         if !std::mem::replace(&mut stream.woken, true) {
             self.to_wake.push(at);
         }
@@ -453,26 +456,26 @@ impl Hub {
     }
 
     /// Queues a response without events, even if the queue is full.
-    pub(super) fn answer(&mut self, stream: u32, watch_id: i64, revision: i64, says: Says) {
-        let response = Response { ids: self.ids, watch_id, revision, says };
+    pub(super) fn reply(&mut self, stream: u32, watch_id: i64, revision: i64, payload: Payload) {
+        let response = Response { ids: self.ids, watch_id, revision, payload };
         let Some(open) = self.streams[stream as usize].as_mut() else { return };
-        open.outlet.push(response, &self.meter);
+        open.queue.push(response, &self.budget);
         if !std::mem::replace(&mut open.woken, true) {
             self.to_wake.push(stream);
         }
     }
 
-    fn answer_asking(&mut self) {
-        let asking = std::mem::take(&mut self.asking);
-        for at in asking {
+    fn send_deferred_progress(&mut self) {
+        let awaiting_progress = std::mem::take(&mut self.awaiting_progress);
+        for at in awaiting_progress {
             let revision = self.revision;
             let stream = self.stream_mut(at);
-            if stream.asked_at > revision {
-                self.asking.push(at);
+            if stream.progress_revision > revision {
+                self.awaiting_progress.push(at);
                 continue;
             }
-            for _ in 0..std::mem::take(&mut stream.asked) {
-                self.tell_progress(at);
+            for _ in 0..std::mem::take(&mut stream.progress_requests) {
+                self.send_progress(at);
             }
         }
     }
@@ -482,7 +485,7 @@ impl Hub {
         for at in self.to_wake.drain(..) {
             if let Some(stream) = self.streams[at as usize].as_mut() {
                 stream.woken = false;
-                if let Some(waker) = stream.outlet.waker.take() {
+                if let Some(waker) = stream.queue.waker.take() {
                     waker.wake();
                 }
             }
@@ -492,24 +495,24 @@ impl Hub {
     /// Returns a stream's next response. If there is none, `waker` is woken when one arrives.
     pub fn next(&mut self, stream: StreamId, waker: &Waker) -> Option<Response> {
         let (limit, at) = (self.limit, stream.0);
-        let open = self.streams[at as usize].as_mut().expect("a stream that is open");
-        let response = open.outlet.next(limit, &self.meter);
+        let open = self.streams[at as usize].as_mut().expect("the stream is open");
+        let response = open.queue.next(limit, &self.budget);
         match &response {
             Some(response) => self.counts.pending -= response.events(),
-            None => open.outlet.waker = Some(waker.clone()),
+            None => open.queue.waker = Some(waker.clone()),
         }
-        if !open.parked.is_empty() && open.outlet.is_drained(&self.meter) {
+        if !open.parked.is_empty() && open.queue.is_drained(&self.budget) {
             for slot in std::mem::take(&mut open.parked) {
                 self.join_group(slot);
             }
-            self.wake_catcher();
+            self.wake_catch_up();
         }
         response
     }
 
     /// Returns whether a stream may read more requests. It may not while many replies are queued.
     pub fn takes_requests(&self, stream: StreamId) -> bool {
-        self.stream(stream.0).outlet.takes_requests()
+        self.stream(stream.0).queue.takes_requests()
     }
 
     /// Returns whether [`Hub::catch_up`] has work to do.
@@ -519,11 +522,11 @@ impl Hub {
 
     /// Registers `waker` to be woken when there is catch-up work.
     pub fn wait_behind(&mut self, waker: &Waker) {
-        self.catcher = Some(waker.clone());
+        self.catch_up_waker = Some(waker.clone());
     }
 
-    pub(super) fn wake_catcher(&mut self) {
-        if let Some(waker) = self.catcher.take() {
+    pub(super) fn wake_catch_up(&mut self) {
+        if let Some(waker) = self.catch_up_waker.take() {
             waker.wake();
         }
     }
@@ -532,7 +535,7 @@ impl Hub {
     pub(super) fn park(&mut self, slot: u32, from: i64) {
         let watcher = self.watcher_mut(slot);
         (watcher.state, watcher.from) = (State::Parked, from);
-        watcher.gathered = Vec::new();
+        watcher.buffered = Vec::new();
         watcher.revisions = 0;
         let stream = watcher.stream;
         self.stream_mut(stream).parked.insert(slot);
@@ -542,45 +545,45 @@ impl Hub {
     fn join_group(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
         let (from, keys) = (watcher.from, watcher.keys.clone());
-        let (name, group) = self.groups.at(from);
-        let place = group.members.insert(&keys, slot);
+        let (group_id, group) = self.groups.at(from);
+        let index = group.members.insert(&keys, slot);
         let watcher = self.watcher_mut(slot);
-        (watcher.state, watcher.place) = (State::Group(name), place);
+        (watcher.state, watcher.index) = (State::Group(group_id), index);
     }
 
     /// Adds a watcher that has caught up to the synced set. It must not be in a matcher.
     pub(super) fn join_synced(&mut self, slot: u32, from: i64) {
         let keys = self.watcher(slot).keys.clone();
-        let place = self.synced.insert(&keys, slot);
+        let index = self.synced.insert(&keys, slot);
         let watcher = self.watcher_mut(slot);
         watcher.from = watcher.from.max(from);
-        (watcher.state, watcher.place) = (State::Synced, place);
+        (watcher.state, watcher.index) = (State::Synced, index);
         self.counts.slow -= 1;
     }
 
     fn remove_synced(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
-        let (keys, place) = (watcher.keys.clone(), watcher.place);
-        if let Some(moved) = self.synced.remove(&keys, place) {
-            self.watcher_mut(moved).place = place;
+        let (keys, index) = (watcher.keys.clone(), watcher.index);
+        if let Some(moved) = self.synced.remove(&keys, index) {
+            self.watcher_mut(moved).index = index;
         }
     }
 
     /// Removes a watcher and frees its slot.
-    fn forget(&mut self, slot: u32) {
+    fn remove(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
-        let (stream, id, keys, place) =
-            (watcher.stream, watcher.id, watcher.keys.clone(), watcher.place);
+        let (stream, id, keys, index) =
+            (watcher.stream, watcher.id, watcher.keys.clone(), watcher.index);
         match watcher.state {
             State::Synced => self.remove_synced(slot),
-            State::Group(name) => {
-                let group = self.groups.get_mut(name).expect("the group of a member");
-                let moved = group.members.remove(&keys, place);
+            State::Group(group_id) => {
+                let group = self.groups.get_mut(group_id).expect("a watcher's group exists");
+                let moved = group.members.remove(&keys, index);
                 if group.members.len() == 0 {
-                    self.groups.remove(name);
+                    self.groups.remove(group_id);
                 }
                 if let Some(moved) = moved {
-                    self.watcher_mut(moved).place = place;
+                    self.watcher_mut(moved).index = index;
                 }
             }
             State::Parked => {
@@ -598,19 +601,19 @@ impl Hub {
     }
 
     pub(super) fn watcher(&self, slot: u32) -> &Watcher {
-        self.watchers[slot as usize].as_ref().expect("a watcher of a list")
+        self.watchers[slot as usize].as_ref().expect("the slot is in use")
     }
 
     pub(super) fn watcher_mut(&mut self, slot: u32) -> &mut Watcher {
-        self.watchers[slot as usize].as_mut().expect("a watcher of a list")
+        self.watchers[slot as usize].as_mut().expect("the slot is in use")
     }
 
     pub(super) fn stream(&self, at: u32) -> &Stream {
-        self.streams[at as usize].as_ref().expect("a stream that is open")
+        self.streams[at as usize].as_ref().expect("the stream is open")
     }
 
     pub(super) fn stream_mut(&mut self, at: u32) -> &mut Stream {
-        self.streams[at as usize].as_mut().expect("a stream that is open")
+        self.streams[at as usize].as_mut().expect("the stream is open")
     }
 }
 

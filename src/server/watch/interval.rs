@@ -15,29 +15,29 @@ use std::cmp::Ordering;
 use std::rc::Rc;
 
 /// The exclusive end of a range, or `None` if the range is unbounded.
-pub(super) type Before = Option<Rc<[u8]>>;
+pub(super) type UpperBound = Option<Rc<[u8]>>;
 
 /// An index into `Intervals::nodes`.
-type At = u32;
-const NONE: At = At::MAX;
+type NodeId = u32;
+const NONE: NodeId = NodeId::MAX;
 
 #[derive(Debug)]
 struct Node {
     start: Rc<[u8]>,
-    end: Before,
-    far: Before,
+    end: UpperBound,
+    max_end: UpperBound,
     members: Vec<u32>,
     priority: u32,
-    left: At,
-    right: At,
+    left: NodeId,
+    right: NodeId,
 }
 
 /// A set of watchers, indexed by their key ranges.
 #[derive(Debug)]
 pub(super) struct Intervals {
     nodes: Vec<Node>,
-    free: Vec<At>,
-    root: At,
+    free: Vec<NodeId>,
+    root: NodeId,
     random: fastrand::Rng,
 }
 
@@ -48,7 +48,7 @@ impl Default for Intervals {
 }
 
 /// Compares two ends. An unbounded end is the greatest.
-fn by_end(a: &Before, b: &Before) -> Ordering {
+fn compare_ends(a: &UpperBound, b: &UpperBound) -> Ordering {
     match (a, b) {
         (None, None) => Ordering::Equal,
         (None, Some(_)) => Ordering::Greater,
@@ -59,7 +59,7 @@ fn by_end(a: &Before, b: &Before) -> Ordering {
 
 impl Intervals {
     /// Adds a watcher, and returns its index among the watchers of the same range.
-    pub(super) fn insert(&mut self, start: &Rc<[u8]>, end: &Before, member: u32) -> u32 {
+    pub(super) fn insert(&mut self, start: &Rc<[u8]>, end: &UpperBound, member: u32) -> u32 {
         if let Some(at) = self.find(start, end) {
             let members = &mut self.node_mut(at).members;
             members.push(member);
@@ -68,7 +68,7 @@ impl Intervals {
         let node = Node {
             start: Rc::clone(start),
             end: end.clone(),
-            far: end.clone(),
+            max_end: end.clone(),
             members: vec![member],
             priority: self.random.u32(..),
             left: NONE,
@@ -81,23 +81,23 @@ impl Intervals {
             }
             None => {
                 self.nodes.push(node);
-                (self.nodes.len() - 1) as At
+                (self.nodes.len() - 1) as NodeId
             }
         };
-        self.root = self.hang(self.root, new);
+        self.root = self.insert_node(self.root, new);
         0
     }
 
     /// Removes the watcher at `index`. Returns the watcher that moved to that index, if any.
-    pub(super) fn remove(&mut self, start: &Rc<[u8]>, end: &Before, place: u32) -> Option<u32> {
+    pub(super) fn remove(&mut self, start: &Rc<[u8]>, end: &UpperBound, index: u32) -> Option<u32> {
         let at = self.find(start, end)?;
         let members = &mut self.node_mut(at).members;
-        members.swap_remove(place as usize);
-        let moved = members.get(place as usize).copied();
+        members.swap_remove(index as usize);
+        let moved = members.get(index as usize).copied();
         if members.is_empty() {
-            self.root = self.unhang(self.root, at);
+            self.root = self.remove_node(self.root, at);
             let node = self.node_mut(at);
-            (node.start, node.end, node.far) = (Rc::from([]), None, None);
+            (node.start, node.end, node.max_end) = (Rc::from([]), None, None);
             node.members = Vec::new();
             self.free.push(at);
         }
@@ -105,8 +105,8 @@ impl Intervals {
     }
 
     /// Calls `visit` for each watcher whose range contains `key`.
-    pub(super) fn holding(&self, key: &[u8], visit: &mut impl FnMut(u32)) {
-        self.holding_below(self.root, key, visit);
+    pub(super) fn containing(&self, key: &[u8], visit: &mut impl FnMut(u32)) {
+        self.visit_subtree(self.root, key, visit);
     }
 
     /// Removes all watchers, and calls `visit` for each.
@@ -118,14 +118,14 @@ impl Intervals {
         self.root = NONE;
     }
 
-    fn holding_below(&self, at: At, key: &[u8], visit: &mut impl FnMut(u32)) {
+    fn visit_subtree(&self, at: NodeId, key: &[u8], visit: &mut impl FnMut(u32)) {
         let mut at = at;
         // The recursion is bounded by the treap's depth, which is logarithmic.
         while let Some(node) = self.nodes.get(at as usize) {
-            if node.far.as_ref().is_some_and(|far| **far <= *key) {
+            if node.max_end.as_ref().is_some_and(|max_end| **max_end <= *key) {
                 return;
             }
-            self.holding_below(node.left, key, visit);
+            self.visit_subtree(node.left, key, visit);
             if *node.start > *key {
                 return;
             }
@@ -136,20 +136,20 @@ impl Intervals {
         }
     }
 
-    fn node(&self, at: At) -> &Node {
+    fn node(&self, at: NodeId) -> &Node {
         &self.nodes[at as usize]
     }
 
-    fn node_mut(&mut self, at: At) -> &mut Node {
+    fn node_mut(&mut self, at: NodeId) -> &mut Node {
         &mut self.nodes[at as usize]
     }
 
-    fn order(&self, start: &[u8], end: &Before, at: At) -> Ordering {
+    fn order(&self, start: &[u8], end: &UpperBound, at: NodeId) -> Ordering {
         let node = self.node(at);
-        start.cmp(&node.start).then_with(|| by_end(end, &node.end))
+        start.cmp(&node.start).then_with(|| compare_ends(end, &node.end))
     }
 
-    fn find(&self, start: &[u8], end: &Before) -> Option<At> {
+    fn find(&self, start: &[u8], end: &UpperBound) -> Option<NodeId> {
         let mut at = self.root;
         while at != NONE {
             at = match self.order(start, end, at) {
@@ -162,20 +162,20 @@ impl Intervals {
     }
 
     /// Recomputes a node's `max_end` from its own end and its children.
-    fn measure(&mut self, at: At) {
+    fn update_max_end(&mut self, at: NodeId) {
         let node = self.node(at);
-        let mut far = &node.end;
+        let mut max_end = &node.end;
         for child in [node.left, node.right] {
-            if child != NONE && by_end(&self.node(child).far, far).is_gt() {
-                far = &self.node(child).far;
+            if child != NONE && compare_ends(&self.node(child).max_end, max_end).is_gt() {
+                max_end = &self.node(child).max_end;
             }
         }
-        let far = far.clone();
-        self.node_mut(at).far = far;
+        let max_end = max_end.clone();
+        self.node_mut(at).max_end = max_end;
     }
 
     /// Inserts `new` into the subtree `at`, and returns the subtree's new root.
-    fn hang(&mut self, at: At, new: At) -> At {
+    fn insert_node(&mut self, at: NodeId, new: NodeId) -> NodeId {
         if at == NONE {
             return new;
         }
@@ -183,72 +183,72 @@ impl Intervals {
             let (left, right) = self.split(at, new);
             let node = self.node_mut(new);
             (node.left, node.right) = (left, right);
-            self.measure(new);
+            self.update_max_end(new);
             return new;
         }
         let (start, end) = (Rc::clone(&self.node(new).start), self.node(new).end.clone());
         if self.order(&start, &end, at).is_lt() {
-            let left = self.hang(self.node(at).left, new);
+            let left = self.insert_node(self.node(at).left, new);
             self.node_mut(at).left = left;
         } else {
-            let right = self.hang(self.node(at).right, new);
+            let right = self.insert_node(self.node(at).right, new);
             self.node_mut(at).right = right;
         }
-        self.measure(at);
+        self.update_max_end(at);
         at
     }
 
     /// Splits the subtree `at` into the nodes that sort before `by` and those that sort after it.
-    fn split(&mut self, at: At, by: At) -> (At, At) {
+    fn split(&mut self, at: NodeId, by: NodeId) -> (NodeId, NodeId) {
         if at == NONE {
             return (NONE, NONE);
         }
         let (start, end) = (Rc::clone(&self.node(by).start), self.node(by).end.clone());
         if self.order(&start, &end, at).is_lt() {
-            let (before, behind) = self.split(self.node(at).left, by);
-            self.node_mut(at).left = behind;
-            self.measure(at);
+            let (before, after) = self.split(self.node(at).left, by);
+            self.node_mut(at).left = after;
+            self.update_max_end(at);
             (before, at)
         } else {
-            let (before, behind) = self.split(self.node(at).right, by);
+            let (before, after) = self.split(self.node(at).right, by);
             self.node_mut(at).right = before;
-            self.measure(at);
-            (at, behind)
+            self.update_max_end(at);
+            (at, after)
         }
     }
 
     /// Removes `target` from the subtree `at`, which must contain it. Returns the new root.
-    fn unhang(&mut self, at: At, gone: At) -> At {
-        if at == gone {
+    fn remove_node(&mut self, at: NodeId, target: NodeId) -> NodeId {
+        if at == target {
             let (left, right) = (self.node(at).left, self.node(at).right);
             return self.join(left, right);
         }
-        let (start, end) = (Rc::clone(&self.node(gone).start), self.node(gone).end.clone());
+        let (start, end) = (Rc::clone(&self.node(target).start), self.node(target).end.clone());
         if self.order(&start, &end, at).is_lt() {
-            let left = self.unhang(self.node(at).left, gone);
+            let left = self.remove_node(self.node(at).left, target);
             self.node_mut(at).left = left;
         } else {
-            let right = self.unhang(self.node(at).right, gone);
+            let right = self.remove_node(self.node(at).right, target);
             self.node_mut(at).right = right;
         }
-        self.measure(at);
+        self.update_max_end(at);
         at
     }
 
     /// Joins two subtrees. Every node in `left` must sort before every node in `right`.
-    fn join(&mut self, left: At, right: At) -> At {
+    fn join(&mut self, left: NodeId, right: NodeId) -> NodeId {
         if left == NONE || right == NONE {
             return if left == NONE { right } else { left };
         }
         if self.node(left).priority > self.node(right).priority {
             let below = self.join(self.node(left).right, right);
             self.node_mut(left).right = below;
-            self.measure(left);
+            self.update_max_end(left);
             left
         } else {
             let below = self.join(left, self.node(right).left);
             self.node_mut(right).left = below;
-            self.measure(right);
+            self.update_max_end(right);
             right
         }
     }
@@ -268,29 +268,29 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_tree_holds_what_a_list_holds(
+        fn tree_matches_a_list_model(
             steps in prop::collection::vec((0u8..4, 0u8..12, 0u8..13), 1..200),
         ) {
             let mut tree = Intervals::default();
             // The model maps each watcher to its range and index.
-            let mut list: BTreeMap<u32, (Rc<[u8]>, Before, u32)> = BTreeMap::new();
-            for (name, (what, a, b)) in steps.into_iter().enumerate() {
-                let name = name as u32;
-                if what < 3 {
+            let mut list: BTreeMap<u32, (Rc<[u8]>, UpperBound, u32)> = BTreeMap::new();
+            for (id, (action, a, b)) in steps.into_iter().enumerate() {
+                let id = id as u32;
+                if action < 3 {
                     let end = (b < 12).then(|| bytes(b));
-                    let place = tree.insert(&bytes(a), &end, name);
-                    list.insert(name, (bytes(a), end, place));
-                } else if let Some(gone) = list.keys().nth(usize::from(a)).copied() {
-                    let (start, end, place) = list.remove(&gone).unwrap();
-                    if let Some(moved) = tree.remove(&start, &end, place) {
-                        list.get_mut(&moved).unwrap().2 = place;
+                    let index = tree.insert(&bytes(a), &end, id);
+                    list.insert(id, (bytes(a), end, index));
+                } else if let Some(target) = list.keys().nth(usize::from(a)).copied() {
+                    let (start, end, index) = list.remove(&target).unwrap();
+                    if let Some(moved) = tree.remove(&start, &end, index) {
+                        list.get_mut(&moved).unwrap().2 = index;
                     }
                 }
                 for key in 0..13 {
                     let mut found = Vec::new();
-                    tree.holding(&[key], &mut |watcher| found.push(watcher));
+                    tree.containing(&[key], &mut |watcher| found.push(watcher));
                     found.sort_unstable();
-                    let holds = |(start, end, _): &(Rc<[u8]>, Before, u32)| {
+                    let holds = |(start, end, _): &(Rc<[u8]>, UpperBound, u32)| {
                         *start <= bytes(key) && end.as_ref().is_none_or(|end| bytes(key) < *end)
                     };
                     let expected: Vec<_> =
@@ -302,34 +302,34 @@ mod tests {
             tree.drain(|watcher| all.push(watcher));
             all.sort_unstable();
             prop_assert!(all.iter().eq(list.keys()));
-            tree.holding(b"a", &mut |_| panic!("nobody is left"));
+            tree.containing(b"a", &mut |_| panic!("the tree should be empty"));
         }
     }
 
     #[test]
-    fn ranges_in_order_do_not_make_it_deep() {
+    fn sorted_insertions_keep_the_tree_shallow() {
         let mut tree = Intervals::default();
         let key = |n: u32| -> Rc<[u8]> { Rc::from(n.to_be_bytes()) };
         for n in 0..20_000 {
             tree.insert(&key(n), &Some(key(n + 2)), n);
         }
         let depth = |tree: &Intervals| {
-            let (mut most, mut rest) = (0, vec![(tree.root, 1)]);
+            let (mut max, mut rest) = (0, vec![(tree.root, 1)]);
             while let Some((at, depth)) = rest.pop() {
                 if at != NONE {
-                    most = most.max(depth);
+                    max = max.max(depth);
                     rest.extend([
                         (tree.node(at).left, depth + 1),
                         (tree.node(at).right, depth + 1),
                     ]);
                 }
             }
-            most
+            max
         };
         // A random treap of 20,000 nodes is about 35 deep, so 80 is practically impossible.
         assert!(depth(&tree) < 80);
         let mut found = Vec::new();
-        tree.holding(&key(777), &mut |n| found.push(n));
+        tree.containing(&key(777), &mut |n| found.push(n));
         assert_eq!(found, [776, 777]);
     }
 }

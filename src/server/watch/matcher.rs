@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::rc::Rc;
 
-use super::interval::{Before, Intervals};
+use super::interval::{Intervals, UpperBound};
 
 /// The key or range that a watcher watches.
 #[derive(Debug, Clone)]
@@ -16,7 +16,7 @@ pub(super) struct Keys {
 pub(super) enum End {
     /// Only the key `start`.
     One,
-    To(Before),
+    To(UpperBound),
 }
 
 /// A set of watchers, indexed by their keys.
@@ -46,29 +46,29 @@ impl Matcher {
     }
 
     /// Removes the watcher at `index`. Returns the watcher that moved to that index, if any.
-    pub(super) fn remove(&mut self, keys: &Keys, place: u32) -> Option<u32> {
+    pub(super) fn remove(&mut self, keys: &Keys, index: u32) -> Option<u32> {
         self.length -= 1;
         let end = match &keys.end {
             End::To(end) => end,
             End::One => {
                 let members = self.single.get_mut(&keys.start)?;
-                members.swap_remove(place as usize);
-                let moved = members.get(place as usize).copied();
+                members.swap_remove(index as usize);
+                let moved = members.get(index as usize).copied();
                 if members.is_empty() {
                     self.single.remove(&keys.start);
                 }
                 return moved;
             }
         };
-        self.ranges.remove(&keys.start, end, place)
+        self.ranges.remove(&keys.start, end, index)
     }
 
     /// Appends the watchers of `key` to `found`.
-    pub(super) fn watching(&self, key: &[u8], found: &mut Vec<u32>) {
+    pub(super) fn find(&self, key: &[u8], found: &mut Vec<u32>) {
         if let Some(members) = self.single.get(key) {
             found.extend_from_slice(members);
         }
-        self.ranges.holding(key, &mut |watcher| found.push(watcher));
+        self.ranges.containing(key, &mut |watcher| found.push(watcher));
     }
 
     /// Removes and returns all watchers.

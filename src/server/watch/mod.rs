@@ -18,7 +18,7 @@ mod event;
 mod hub;
 mod interval;
 mod matcher;
-mod outlet;
+mod queue;
 mod response;
 
 pub use hub::{Counts, Hub, StreamId};

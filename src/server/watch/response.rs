@@ -25,23 +25,23 @@ pub struct Response {
     pub(super) watch_id: i64,
     /// The revision in the header.
     pub(super) revision: i64,
-    pub(super) says: Says,
+    pub(super) payload: Payload,
 }
 
 #[derive(Debug, Clone)]
-pub(super) enum Says {
+pub(super) enum Payload {
     Created,
     Refused(Cow<'static, str>),
     Canceled,
     /// The watcher is canceled because history was compacted up to this revision.
     Compacted(i64),
     Progress,
-    Events(Told),
+    Events(EventList),
 }
 
 /// The events of one response.
 #[derive(Debug, Clone)]
-pub(super) struct Told {
+pub(super) struct EventList {
     pub(super) events: Events,
     pub(super) previous: bool,
     /// Whether the watcher allows fragments.
@@ -52,22 +52,26 @@ pub(super) struct Told {
     pub(super) more: bool,
 }
 
-impl Told {
+impl EventList {
     pub(super) fn new(events: Events, previous: bool, fragments: bool) -> Self {
         let part = (0, events.as_slice().len() as u32);
         Self { events, previous, fragments, part, more: false }
     }
 
     fn bytes(&self) -> usize {
-        let list = &self.events.as_slice()[self.part.0 as usize..self.part.1 as usize];
-        list.iter().map(|event| event.body(self.previous).len()).sum()
+        let events = &self.events.as_slice()[self.part.0 as usize..self.part.1 as usize];
+        events.iter().map(|event| event.body(self.previous).len()).sum()
     }
 }
 
 impl Response {
     /// Returns the number of events.
     pub(super) fn events(&self) -> u64 {
-        if let Says::Events(told) = &self.says { (told.part.1 - told.part.0).into() } else { 0 }
+        if let Payload::Events(list) = &self.payload {
+            (list.part.1 - list.part.0).into()
+        } else {
+            0
+        }
     }
 
     /// Returns the encoded size without the events.
@@ -78,14 +82,14 @@ impl Response {
             length += 1 + write::varint_length(self.watch_id.cast_unsigned());
         }
         length
-            + match &self.says {
-                Says::Created | Says::Canceled => 2,
-                Says::Refused(reason) => {
+            + match &self.payload {
+                Payload::Created | Payload::Canceled => 2,
+                Payload::Refused(reason) => {
                     4 + 1 + write::varint_length(reason.len() as u64) + reason.len()
                 }
-                Says::Compacted(at) => 2 + 1 + write::varint_length(at.cast_unsigned()),
-                Says::Progress => 0,
-                Says::Events(told) => usize::from(told.more) * 2,
+                Payload::Compacted(at) => 2 + 1 + write::varint_length(at.cast_unsigned()),
+                Payload::Progress => 0,
+                Payload::Events(list) => usize::from(list.more) * 2,
             }
     }
 
@@ -98,7 +102,7 @@ impl Response {
 
     /// Returns the size of the encoded message.
     pub fn encoded_len(&self) -> usize {
-        let events = if let Says::Events(told) = &self.says { told.bytes() } else { 0 };
+        let events = if let Payload::Events(list) = &self.payload { list.bytes() } else { 0 };
         self.head_length() + events
     }
 
@@ -112,24 +116,24 @@ impl Response {
             head.number(field, number);
         }
         head.number(2, self.watch_id.cast_unsigned());
-        match &self.says {
-            Says::Created => head.number(3, 1),
-            Says::Canceled => head.number(4, 1),
-            Says::Refused(reason) => {
+        match &self.payload {
+            Payload::Created => head.number(3, 1),
+            Payload::Canceled => head.number(4, 1),
+            Payload::Refused(reason) => {
                 head.number(3, 1);
                 head.number(4, 1);
                 head.bytes_head(6, reason.len());
                 head.0.extend_from_slice(reason.as_bytes());
             }
-            Says::Compacted(at) => {
+            Payload::Compacted(at) => {
                 head.number(4, 1);
                 head.number(5, at.cast_unsigned());
             }
-            Says::Progress => {}
-            Says::Events(told) => {
-                head.number(7, u64::from(told.more));
-                for event in &told.events.as_slice()[told.part.0 as usize..told.part.1 as usize] {
-                    head.0.extend_from_slice(event.body(told.previous));
+            Payload::Progress => {}
+            Payload::Events(list) => {
+                head.number(7, u64::from(list.more));
+                for event in &list.events.as_slice()[list.part.0 as usize..list.part.1 as usize] {
+                    head.0.extend_from_slice(event.body(list.previous));
                 }
             }
         }
@@ -139,33 +143,33 @@ impl Response {
     ///
     /// As in etcd, a fragment ends before the event that would bring it to `limit` bytes, but it
     /// has at least one event.
-    pub(super) fn cut(&mut self, limit: usize) -> Option<Self> {
+    pub(super) fn split_fragment(&mut self, limit: usize) -> Option<Self> {
         let whole = self.encoded_len();
-        let Says::Events(told) = &mut self.says else { return None };
-        let (from, to) = told.part;
+        let Payload::Events(list) = &mut self.payload else { return None };
+        let (from, to) = list.part;
         // A remainder is measured with the two bytes of the `fragment` flag.
         let whole = if from == 0 { whole } else { whole + 2 };
-        if !told.fragments || whole < limit || to - from < 2 {
+        if !list.fragments || whole < limit || to - from < 2 {
             return None;
         }
         let mut first = self.clone();
-        let Says::Events(told) = &mut first.says else { return None };
-        (told.part.1, told.more) = (from, true);
+        let Payload::Events(list) = &mut first.payload else { return None };
+        (list.part.1, list.more) = (from, true);
         let mut length = first.head_length();
-        let Says::Events(told) = &mut first.says else { return None };
-        for event in &told.events.as_slice()[from as usize..to as usize] {
-            length += event.body(told.previous).len();
-            if length >= limit && told.part.1 > from {
+        let Payload::Events(list) = &mut first.payload else { return None };
+        for event in &list.events.as_slice()[from as usize..to as usize] {
+            length += event.body(list.previous).len();
+            if length >= limit && list.part.1 > from {
                 break;
             }
-            told.part.1 += 1;
+            list.part.1 += 1;
         }
-        let cut = told.part.1;
-        if cut == to {
+        let end = list.part.1;
+        if end == to {
             return None;
         }
-        let Says::Events(rest) = &mut self.says else { return None };
-        rest.part.0 = cut;
+        let Payload::Events(rest) = &mut self.payload else { return None };
+        rest.part.0 = end;
         Some(first)
     }
 }

@@ -10,7 +10,7 @@ use bytes::{Bytes, BytesMut};
 use proptest::prelude::*;
 use prost::Message;
 
-use super::event::Meter;
+use super::event::MemoryBudget;
 use super::*;
 use crate::bolt::{Db, Options};
 use crate::disk::InMemory;
@@ -21,24 +21,24 @@ const LIMIT: usize = 4000;
 const IDS: Ids = Ids { cluster: 7, member: 8, term: 2 };
 
 /// An expected event: its main revision, its key, and its value unless it is a deletion.
-type Told = (i64, Vec<u8>, Option<Vec<u8>>);
+type ModelEvent = (i64, Vec<u8>, Option<Vec<u8>>);
 
-struct World {
+struct Fixture {
     loaded: Loaded,
     hub: Hub,
-    events: Vec<Told>,
+    events: Vec<ModelEvent>,
     /// The views that were published but not yet fed to the hub.
     views: Vec<Arc<View>>,
 }
 
-impl World {
+impl Fixture {
     fn new(memory: usize) -> Self {
         let storage = InMemory::new();
         let options = Options { create: Some(0o600), reserve: 1 << 16, ..Options::default() };
         let db = Db::open(&storage, Path::new("db"), &options).unwrap();
         let loaded = store::load(db, options).unwrap();
         let mut hub = Hub::new(IDS, LIMIT, &loaded.writer.shared().view());
-        hub.meter = Meter::of(memory);
+        hub.budget = MemoryBudget::with_limit(memory);
         Self { loaded, hub, events: Vec::new(), views: Vec::new() }
     }
 
@@ -88,11 +88,11 @@ impl World {
         self.loaded.writer.compact(at).unwrap();
         self.publish();
         self.feed();
-        self.settle();
+        self.commit();
     }
 
     /// Commits the buffered rows and finishes any compaction.
-    fn settle(&mut self) {
+    fn commit(&mut self) {
         if let Some(job) = self.loaded.writer.freeze() {
             self.loaded.committer.commit(job).unwrap();
         }
@@ -127,24 +127,24 @@ impl World {
         response.encode(&mut bytes);
         assert_eq!(bytes.len(), response.encoded_len());
         let decoded = WatchResponse::decode(&*bytes).unwrap();
-        assert_eq!(decoded.encode_to_vec(), bytes, "as prost writes it");
+        assert_eq!(decoded.encode_to_vec(), bytes, "the encoding must match prost");
         let header = decoded.header.as_ref().unwrap();
         assert_eq!((header.cluster_id, header.member_id, header.raft_term), (7, 8, 2));
         Some(decoded)
     }
 
     /// Runs catch-up and returns a summary of every queued response.
-    fn said(&mut self, stream: StreamId) -> Vec<String> {
+    fn responses(&mut self, stream: StreamId) -> Vec<String> {
         let mut all = Vec::new();
         loop {
             self.catch_up();
             let Some(response) = self.next(stream) else { return all };
-            all.push(short(&response));
+            all.push(summarize(&response));
         }
     }
 }
 
-fn short(response: &WatchResponse) -> String {
+fn summarize(response: &WatchResponse) -> String {
     let mut text = format!("{}@{}", response.watch_id, revision(response));
     for (is, word) in [
         (response.created, "created"),
@@ -189,18 +189,18 @@ fn watch(key: &[u8], end: &[u8], start: i64) -> WatchCreateRequest {
 }
 
 #[test]
-fn a_watcher_is_told_of_its_keys_from_its_start_on() {
-    let mut world = World::new(1 << 20);
-    let stream = world.hub.open();
-    world.put(b"a", b"1");
-    world.put(b"b", b"2");
-    world.delete(b"a");
-    world.create(stream, &watch(b"a", b"", 0));
-    world.create(stream, &watch(b"a", b"c", 1));
-    world.create(stream, &watch(b"", b"\0", 3));
-    world.create(stream, &watch(b"", b"", 2));
+fn watcher_receives_its_keys_from_its_start_revision() {
+    let mut fixture = Fixture::new(1 << 20);
+    let stream = fixture.hub.open();
+    fixture.put(b"a", b"1");
+    fixture.put(b"b", b"2");
+    fixture.delete(b"a");
+    fixture.create(stream, &watch(b"a", b"", 0));
+    fixture.create(stream, &watch(b"a", b"c", 1));
+    fixture.create(stream, &watch(b"", b"\0", 3));
+    fixture.create(stream, &watch(b"", b"", 2));
     assert_eq!(
-        world.said(stream),
+        fixture.responses(stream),
         [
             "0@4 created",
             "1@4 created",
@@ -210,38 +210,38 @@ fn a_watcher_is_told_of_its_keys_from_its_start_on() {
             "2@4 b=2:3 -a:4"
         ]
     );
-    world.txn(&[(b"c", Some(b"3")), (b"a", Some(b"4"))]);
-    world.publish();
-    world.feed();
-    let mut said = world.said(stream);
-    said.sort();
-    assert_eq!(said, ["0@5 a=4:5", "1@5 a=4:5", "2@5 c=3:5 a=4:5"]);
-    world.cancel(stream, 2);
-    world.cancel(stream, 2);
-    world.cancel(stream, 99);
-    world.put(b"\0", b"0");
-    assert_eq!(world.said(stream), ["2@5 canceled", "3@6 \\x00=0:6"]);
+    fixture.txn(&[(b"c", Some(b"3")), (b"a", Some(b"4"))]);
+    fixture.publish();
+    fixture.feed();
+    let mut responses = fixture.responses(stream);
+    responses.sort();
+    assert_eq!(responses, ["0@5 a=4:5", "1@5 a=4:5", "2@5 c=3:5 a=4:5"]);
+    fixture.cancel(stream, 2);
+    fixture.cancel(stream, 2);
+    fixture.cancel(stream, 99);
+    fixture.put(b"\0", b"0");
+    assert_eq!(fixture.responses(stream), ["2@5 canceled", "3@6 \\x00=0:6"]);
 }
 
 #[test]
-fn creation_is_refused_in_etcds_words_and_ids_are_given_as_etcd_gives_them() {
-    let mut world = World::new(1 << 20);
-    let stream = world.hub.open();
+fn create_errors_and_watch_ids_match_etcd() {
+    let mut fixture = Fixture::new(1 << 20);
+    let stream = fixture.hub.open();
     let with_id = |id: i64| WatchCreateRequest { watch_id: id, ..watch(b"a", b"", 0) };
-    world.create(stream, &with_id(1));
-    world.create(stream, &with_id(0));
-    world.create(stream, &with_id(0));
-    world.create(stream, &with_id(2));
-    world.create(stream, &with_id(-7));
-    world.create(stream, &watch(b"b", b"a", 0));
-    world.create(stream, &watch(b"b", b"b", 0));
-    world.create(stream, &WatchCreateRequest { watch_id: 60, ..watch(b"b", b"b", -1) });
-    world.cancel(stream, 0);
-    world.create(stream, &with_id(0));
+    fixture.create(stream, &with_id(1));
+    fixture.create(stream, &with_id(0));
+    fixture.create(stream, &with_id(0));
+    fixture.create(stream, &with_id(2));
+    fixture.create(stream, &with_id(-7));
+    fixture.create(stream, &watch(b"b", b"a", 0));
+    fixture.create(stream, &watch(b"b", b"b", 0));
+    fixture.create(stream, &WatchCreateRequest { watch_id: 60, ..watch(b"b", b"b", -1) });
+    fixture.cancel(stream, 0);
+    fixture.create(stream, &with_id(0));
     let duplicate = "(mvcc: duplicate watch ID provided on the WatchStream)";
     let empty = "-1@1 created canceled (mvcc: watcher range is empty)";
     assert_eq!(
-        world.said(stream),
+        fixture.responses(stream),
         [
             "1@1 created",
             "0@1 created",
@@ -255,127 +255,130 @@ fn creation_is_refused_in_etcds_words_and_ids_are_given_as_etcd_gives_them() {
             "3@1 created",
         ]
     );
-    assert_eq!(world.hub.counts().watchers, 4);
+    assert_eq!(fixture.hub.counts().watchers, 4);
 }
 
 #[test]
-fn filters_previous_values_and_deletions() {
-    let mut world = World::new(1 << 20);
-    let stream = world.hub.open();
+fn filters_and_prev_kv_are_honored() {
+    let mut fixture = Fixture::new(1 << 20);
+    let stream = fixture.hub.open();
     let filtered =
         |filters: &[i32]| WatchCreateRequest { filters: filters.to_vec(), ..watch(b"a", b"", 0) };
     let previous = |start| WatchCreateRequest { prev_kv: true, ..watch(b"a", b"", start) };
     for request in [filtered(&[0]), filtered(&[1]), filtered(&[0, 1]), filtered(&[5]), previous(0)]
     {
-        world.create(stream, &request);
+        fixture.create(stream, &request);
     }
-    world.said(stream);
-    world.put(b"a", b"1");
-    assert_eq!(world.said(stream), ["1@2 a=1:2", "3@2 a=1:2", "4@2 a=1:2"]);
-    world.put(b"a", b"2");
-    assert_eq!(world.said(stream), ["1@3 a=2:3", "3@3 a=2:3", "4@3 a=2:3<1"]);
-    world.delete(b"a");
-    assert_eq!(world.said(stream), ["0@4 -a:4", "3@4 -a:4", "4@4 -a:4<2"]);
-    world.put(b"a", b"3");
-    world.said(stream);
-    world.put(b"a", b"4");
-    world.said(stream);
-    world.create(stream, &previous(1));
-    assert_eq!(world.said(stream), ["5@6 created", "5@6 a=1:2 a=2:3<1 -a:4<2 a=3:5 a=4:6<3"]);
+    fixture.responses(stream);
+    fixture.put(b"a", b"1");
+    assert_eq!(fixture.responses(stream), ["1@2 a=1:2", "3@2 a=1:2", "4@2 a=1:2"]);
+    fixture.put(b"a", b"2");
+    assert_eq!(fixture.responses(stream), ["1@3 a=2:3", "3@3 a=2:3", "4@3 a=2:3<1"]);
+    fixture.delete(b"a");
+    assert_eq!(fixture.responses(stream), ["0@4 -a:4", "3@4 -a:4", "4@4 -a:4<2"]);
+    fixture.put(b"a", b"3");
+    fixture.responses(stream);
+    fixture.put(b"a", b"4");
+    fixture.responses(stream);
+    fixture.create(stream, &previous(1));
+    assert_eq!(
+        fixture.responses(stream),
+        ["5@6 created", "5@6 a=1:2 a=2:3<1 -a:4<2 a=3:5 a=4:6<3"]
+    );
     // A compacted previous value is omitted.
-    world.compact(4);
-    world.create(stream, &previous(4));
-    assert_eq!(world.said(stream), ["6@6 created", "6@6 -a:4 a=3:5 a=4:6<3"]);
+    fixture.compact(4);
+    fixture.create(stream, &previous(4));
+    assert_eq!(fixture.responses(stream), ["6@6 created", "6@6 -a:4 a=3:5 a=4:6<3"]);
 }
 
 #[test]
-fn at_the_compacted_revision_a_watch_begins_and_below_it_ends() {
-    let mut world = World::new(1 << 20);
-    let stream = world.hub.open();
-    world.put(b"a", b"1");
-    world.put(b"b", b"1");
-    world.delete(b"a");
-    world.compact(4);
-    world.create(stream, &watch(b"a", b"c", 4));
-    world.create(stream, &watch(b"a", b"c", 3));
+fn watch_below_the_compacted_revision_is_canceled() {
+    let mut fixture = Fixture::new(1 << 20);
+    let stream = fixture.hub.open();
+    fixture.put(b"a", b"1");
+    fixture.put(b"b", b"1");
+    fixture.delete(b"a");
+    fixture.compact(4);
+    fixture.create(stream, &watch(b"a", b"c", 4));
+    fixture.create(stream, &watch(b"a", b"c", 3));
     assert_eq!(
-        world.said(stream),
+        fixture.responses(stream),
         ["0@4 created", "1@4 created", "1@0 canceled compacted=4", "0@4 -a:4"]
     );
     // As in etcd, the canceled watcher blocks progress responses and keeps its ID.
-    world.progress(stream);
-    assert_eq!(world.said(stream), [""; 0]);
-    world.create(stream, &WatchCreateRequest { watch_id: 1, ..watch(b"a", b"", 0) });
-    world.cancel(stream, 1);
-    world.progress(stream);
+    fixture.progress(stream);
+    assert_eq!(fixture.responses(stream), [""; 0]);
+    fixture.create(stream, &WatchCreateRequest { watch_id: 1, ..watch(b"a", b"", 0) });
+    fixture.cancel(stream, 1);
+    fixture.progress(stream);
     assert_eq!(
-        world.said(stream),
+        fixture.responses(stream),
         [
             "-1@4 created canceled (mvcc: duplicate watch ID provided on the WatchStream)",
             "1@4 canceled",
             "-1@4"
         ]
     );
-    world.put(b"a", b"2");
-    assert_eq!(world.said(stream), ["0@5 a=2:5"]);
+    fixture.put(b"a", b"2");
+    assert_eq!(fixture.responses(stream), ["0@5 a=2:5"]);
 }
 
 #[test]
-fn a_future_start_is_waited_for() {
-    let mut world = World::new(1 << 20);
-    let stream = world.hub.open();
-    world.create(stream, &watch(b"a", b"", 4));
-    world.progress(stream);
-    world.put(b"a", b"1");
-    world.put(b"a", b"2");
-    assert_eq!(world.said(stream), ["0@1 created"]);
-    world.progress(stream);
-    assert_eq!(world.said(stream), [""; 0]);
-    world.put(b"a", b"3");
-    world.progress(stream);
-    assert_eq!(world.said(stream), ["0@4 a=3:4", "-1@4"]);
+fn watcher_waits_for_a_future_start_revision() {
+    let mut fixture = Fixture::new(1 << 20);
+    let stream = fixture.hub.open();
+    fixture.create(stream, &watch(b"a", b"", 4));
+    fixture.progress(stream);
+    fixture.put(b"a", b"1");
+    fixture.put(b"a", b"2");
+    assert_eq!(fixture.responses(stream), ["0@1 created"]);
+    fixture.progress(stream);
+    assert_eq!(fixture.responses(stream), [""; 0]);
+    fixture.put(b"a", b"3");
+    fixture.progress(stream);
+    assert_eq!(fixture.responses(stream), ["0@4 a=3:4", "-1@4"]);
 }
 
 #[test]
 fn progress_is_never_ahead_of_what_was_fed() {
-    let mut world = World::new(1 << 20);
-    let stream = world.hub.open();
-    world.progress(stream);
-    assert_eq!(world.said(stream), [""; 0], "no watcher, no progress");
-    world.create(stream, &WatchCreateRequest { progress_notify: true, ..watch(b"a", b"", 0) });
-    world.said(stream);
-    world.txn(&[(b"a", Some(b"1"))]);
-    world.publish();
+    let mut fixture = Fixture::new(1 << 20);
+    let stream = fixture.hub.open();
+    fixture.progress(stream);
+    assert_eq!(fixture.responses(stream), [""; 0], "no watcher, no progress");
+    fixture.create(stream, &WatchCreateRequest { progress_notify: true, ..watch(b"a", b"", 0) });
+    fixture.responses(stream);
+    fixture.txn(&[(b"a", Some(b"1"))]);
+    fixture.publish();
     // The put is visible to readers, but the hub has not been fed.
-    world.progress(stream);
-    world.hub.notify(stream);
-    assert_eq!(world.said(stream), ["0@1"]);
-    world.create(stream, &watch(b"b", b"", 0));
-    world.hub.notify(stream);
-    world.feed();
-    assert_eq!(world.said(stream), ["1@2 created", "0@1", "0@2 a=1:2", "-1@2"]);
+    fixture.progress(stream);
+    fixture.hub.notify(stream);
+    assert_eq!(fixture.responses(stream), ["0@1"]);
+    fixture.create(stream, &watch(b"b", b"", 0));
+    fixture.hub.notify(stream);
+    fixture.feed();
+    assert_eq!(fixture.responses(stream), ["1@2 created", "0@1", "0@2 a=1:2", "-1@2"]);
     // An event suppresses only the next notification.
-    world.hub.notify(stream);
-    assert_eq!(world.said(stream), [""; 0]);
-    world.hub.notify(stream);
-    assert_eq!(world.said(stream), ["0@2"]);
+    fixture.hub.notify(stream);
+    assert_eq!(fixture.responses(stream), [""; 0]);
+    fixture.hub.notify(stream);
+    assert_eq!(fixture.responses(stream), ["0@2"]);
 }
 
 #[test]
-fn large_responses_are_cut_for_those_who_take_pieces() {
-    let mut world = World::new(1 << 20);
-    let stream = world.hub.open();
+fn large_responses_are_fragmented_on_request() {
+    let mut fixture = Fixture::new(1 << 20);
+    let stream = fixture.hub.open();
     let value = [b'x'; 1500];
     for key in [b"a", b"b", b"c", b"d", b"e"] {
-        world.put(key, &value);
+        fixture.put(key, &value);
     }
-    world.create(stream, &WatchCreateRequest { fragment: true, ..watch(b"a", b"z", 2) });
-    world.create(stream, &watch(b"a", b"z", 2));
+    fixture.create(stream, &WatchCreateRequest { fragment: true, ..watch(b"a", b"z", 2) });
+    fixture.create(stream, &watch(b"a", b"z", 2));
     let mut sizes = Vec::new();
     let mut pending = Vec::new();
-    world.catch_up();
-    while let Some(response) = world.next(stream) {
-        pending.push(world.hub.counts().pending);
+    fixture.catch_up();
+    while let Some(response) = fixture.next(stream) {
+        pending.push(fixture.hub.counts().pending);
         let size = response.encoded_len();
         assert!(size < LIMIT || response.watch_id == 1);
         sizes.push((response.watch_id, response.fragment, response.events.len()));
@@ -386,66 +389,66 @@ fn large_responses_are_cut_for_those_who_take_pieces() {
     );
     assert_eq!(pending, [10, 10, 8, 6, 5, 0]);
     // A single event is never fragmented.
-    world.put(b"f", &[b'x'; 9000]);
-    let said = [world.next(stream).unwrap(), world.next(stream).unwrap()];
-    assert!(said.iter().all(|response| !response.fragment && response.events.len() == 1));
+    fixture.put(b"f", &[b'x'; 9000]);
+    let responses = [fixture.next(stream).unwrap(), fixture.next(stream).unwrap()];
+    assert!(responses.iter().all(|response| !response.fragment && response.events.len() == 1));
 }
 
 #[test]
-fn catching_up_comes_in_a_thousand_revisions_at_most() {
-    let mut world = World::new(1 << 24);
-    let stream = world.hub.open();
+fn catch_up_responses_have_at_most_1000_revisions() {
+    let mut fixture = Fixture::new(1 << 24);
+    let stream = fixture.hub.open();
     for at in 0..2500 {
-        world.txn(&[(b"a", Some(b"1")), (b"b", Some(if at % 2 == 0 { b"x" } else { b"y" }))]);
+        fixture.txn(&[(b"a", Some(b"1")), (b"b", Some(if at % 2 == 0 { b"x" } else { b"y" }))]);
     }
-    world.publish();
-    world.feed();
-    world.create(stream, &watch(b"a", b"z", 2));
-    world.catch_up();
+    fixture.publish();
+    fixture.feed();
+    fixture.create(stream, &watch(b"a", b"z", 2));
+    fixture.catch_up();
     let counts: Vec<_> =
-        std::iter::from_fn(|| world.next(stream)).map(|r| r.events.len()).collect();
+        std::iter::from_fn(|| fixture.next(stream)).map(|r| r.events.len()).collect();
     assert_eq!(counts, [0, 2000, 2000, 1000]);
-    world.put(b"c", b"");
-    assert_eq!(world.said(stream), ["0@2502 c=:2502"]);
+    fixture.put(b"c", b"");
+    assert_eq!(fixture.responses(stream), ["0@2502 c=:2502"]);
 }
 
 #[test]
-fn watchers_that_nobody_reads_for_cost_a_bounded_number_of_bytes() {
-    let mut world = World::new(1 << 20);
-    let streams: Vec<_> = (0..100).map(|_| world.hub.open()).collect();
+fn stalled_clients_use_bounded_memory() {
+    let mut fixture = Fixture::new(1 << 20);
+    let streams: Vec<_> = (0..100).map(|_| fixture.hub.open()).collect();
     for stream in &streams {
-        world.create(*stream, &watch(b"a", b"z", 0));
+        fixture.create(*stream, &watch(b"a", b"z", 0));
     }
-    let reader = world.hub.open();
-    world.create(reader, &watch(b"a", b"z", 0));
-    world.said(reader);
-    let mut most = 0;
+    let reader = fixture.hub.open();
+    fixture.create(reader, &watch(b"a", b"z", 0));
+    fixture.responses(reader);
+    let mut peak = 0;
     for at in 0..1000 {
-        world.put(b"k", &[at as u8; 4000]);
-        world.catch_up();
-        most = most.max(world.hub.counts().bytes);
-        assert_eq!(world.said(reader).len(), 1, "others are told at once");
+        fixture.put(b"k", &[at as u8; 4000]);
+        fixture.catch_up();
+        peak = peak.max(fixture.hub.counts().bytes);
+        assert_eq!(fixture.responses(reader).len(), 1, "stalled clients must not delay others");
     }
-    assert!(most < 2 << 20, "{most} bytes");
-    assert_eq!(world.hub.counts().slow, 100);
+    assert!(peak < 2 << 20, "{peak} bytes");
+    assert_eq!(fixture.hub.counts().slow, 100);
     // One of the stalled clients resumes reading.
     let mut next = 2;
-    while let Some(response) = world.next(streams[7]) {
+    while let Some(response) = fixture.next(streams[7]) {
         for event in &response.events {
             assert_eq!(event.kv.as_ref().unwrap().mod_revision, next);
             next += 1;
         }
-        world.catch_up();
+        fixture.catch_up();
     }
     assert_eq!(next, 1002);
-    assert_eq!(world.hub.counts().slow, 99);
+    assert_eq!(fixture.hub.counts().slow, 99);
     for stream in streams {
-        world.hub.close(stream);
+        fixture.hub.close(stream);
     }
-    world.hub.close(reader);
+    fixture.hub.close(reader);
     assert_eq!(
-        world.hub.counts(),
-        Counts { events: world.hub.counts().events, ..Counts::default() }
+        fixture.hub.counts(),
+        Counts { events: fixture.hub.counts().events, ..Counts::default() }
     );
 }
 
@@ -455,7 +458,7 @@ enum Step {
     Publish,
     Feed,
     CatchUp,
-    Settle,
+    Commit,
     Compact(u8),
     Open,
     Close(u8),
@@ -473,7 +476,7 @@ fn step() -> impl Strategy<Value = Step> {
         6 => Just(Step::Publish),
         6 => Just(Step::Feed),
         6 => Just(Step::CatchUp),
-        2 => Just(Step::Settle),
+        2 => Just(Step::Commit),
         1 => any::<u8>().prop_map(Step::Compact),
         2 => Just(Step::Open),
         1 => any::<u8>().prop_map(Step::Close),
@@ -488,13 +491,13 @@ fn step() -> impl Strategy<Value = Step> {
 
 /// The client's record of one watcher.
 #[derive(Debug)]
-struct Seen {
+struct ClientWatcher {
     request: WatchCreateRequest,
     /// The first revision that the watcher should receive.
     start: i64,
-    told: Vec<Told>,
+    received: Vec<ModelEvent>,
     /// Whether the last response was a fragment with more to follow.
-    open: bool,
+    in_fragment: bool,
     canceled: bool,
     compacted: Option<i64>,
 }
@@ -502,29 +505,29 @@ struct Seen {
 #[derive(Debug, Default)]
 struct Client {
     /// The create requests that are not yet confirmed, each with the revision when it was sent.
-    asked: Vec<(WatchCreateRequest, i64)>,
-    seen: BTreeMap<i64, Seen>,
+    unconfirmed: Vec<(WatchCreateRequest, i64)>,
+    seen: BTreeMap<i64, ClientWatcher>,
 }
 
-fn wanted(seen: &Seen, told: &Told) -> bool {
-    let (main, key, value) = told;
+fn wanted(seen: &ClientWatcher, entry: &ModelEvent) -> bool {
+    let (main, key, value) = entry;
     let request = &seen.request;
     let filtered = request.filters.contains(&if value.is_some() { 0 } else { 1 });
     *main >= seen.start && KeyRange::new(&request.key, &request.range_end).holds(key) && !filtered
 }
 
 /// Checks a response against the model, and records it in `client`.
-fn read(client: &mut Client, response: &WatchResponse, all: &[Told], compacted: i64) {
+fn read(client: &mut Client, response: &WatchResponse, all: &[ModelEvent], compacted: i64) {
     let (id, at) = (response.watch_id, revision(response));
     if response.created {
-        let (request, visible) = client.asked.remove(0);
+        let (request, visible) = client.unconfirmed.remove(0);
         assert_eq!(at, visible);
         let start = if request.start_revision == 0 { at + 1 } else { request.start_revision };
-        let seen = Seen {
+        let seen = ClientWatcher {
             request,
             start,
-            told: Vec::new(),
-            open: false,
+            received: Vec::new(),
+            in_fragment: false,
             canceled: false,
             compacted: None,
         };
@@ -533,8 +536,8 @@ fn read(client: &mut Client, response: &WatchResponse, all: &[Told], compacted: 
     }
     if id == NO_WATCHER {
         for seen in client.seen.values().filter(|seen| !seen.canceled) {
-            let expected = all.iter().filter(|told| told.0 <= at && wanted(seen, told));
-            assert_eq!(expected.count(), seen.told.len(), "progress is where its events are");
+            let expected = all.iter().filter(|entry| entry.0 <= at && wanted(seen, entry));
+            assert_eq!(expected.count(), seen.received.len(), "progress must not pass an event");
         }
         return;
     }
@@ -551,31 +554,31 @@ fn read(client: &mut Client, response: &WatchResponse, all: &[Told], compacted: 
         return;
     }
     if response.events.is_empty() {
-        let expected = all.iter().filter(|told| told.0 <= at && wanted(seen, told));
-        assert_eq!(expected.count(), seen.told.len(), "a notification is where its events are");
+        let expected = all.iter().filter(|entry| entry.0 <= at && wanted(seen, entry));
+        assert_eq!(expected.count(), seen.received.len(), "a notification must not pass an event");
     }
-    for (place, event) in response.events.iter().enumerate() {
+    for (index, event) in response.events.iter().enumerate() {
         let kv = event.kv.as_ref().unwrap();
         let value = (event.r#type == 0).then(|| kv.value.to_vec());
         assert!(kv.mod_revision <= at);
-        if place == 0 && !seen.open {
-            let last = seen.told.last();
+        if index == 0 && !seen.in_fragment {
+            let last = seen.received.last();
             assert!(last.is_none_or(|last| last.0 < kv.mod_revision), "a revision is not split");
         }
-        let told = (kv.mod_revision, kv.key.to_vec(), value);
-        let before = all.iter().rev().find(|e| e.0 < told.0 && e.1 == told.1);
+        let entry = (kv.mod_revision, kv.key.to_vec(), value);
+        let before = all.iter().rev().find(|e| e.0 < entry.0 && e.1 == entry.1);
         let before = before.and_then(|before| before.2.clone());
         match &event.prev_kv {
             Some(previous) => {
                 assert!(seen.request.prev_kv);
                 assert_eq!(Some(previous.value.to_vec()), before);
             }
-            None if seen.request.prev_kv && told.0 > compacted => assert_eq!(before, None),
+            None if seen.request.prev_kv && entry.0 > compacted => assert_eq!(before, None),
             None => {}
         }
-        seen.told.push(told);
+        seen.received.push(entry);
     }
-    seen.open = response.fragment;
+    seen.in_fragment = response.fragment;
     assert!(seen.request.fragment || !response.fragment);
 }
 
@@ -593,9 +596,9 @@ proptest! {
     /// Each watcher receives its events once, in order and in whole revisions, however slowly its
     /// client reads. Progress never passes an undelivered event.
     #[test]
-    fn every_watcher_is_told_of_every_event_once(steps in prop::collection::vec(step(), 1..250)) {
+    fn every_watcher_receives_every_event_once(steps in prop::collection::vec(step(), 1..250)) {
         // A budget of zero leaves each queue its minimum size.
-        let mut world = World::new(0);
+        let mut fixture = Fixture::new(0);
         let mut streams: Vec<StreamId> = Vec::new();
         let mut clients: BTreeMap<StreamId, Client> = BTreeMap::new();
         for step in steps {
@@ -609,30 +612,30 @@ proptest! {
                         .collect();
                     let changes: Vec<_> =
                         owned.iter().map(|(k, v)| (&**k, v.as_deref())).collect();
-                    world.txn(&changes);
+                    fixture.txn(&changes);
                 }
-                Step::Publish => world.publish(),
-                Step::Feed => world.feed(),
+                Step::Publish => fixture.publish(),
+                Step::Feed => fixture.feed(),
                 Step::CatchUp => {
-                    let view = world.view();
-                    world.hub.catch_up(&view).unwrap();
+                    let view = fixture.view();
+                    fixture.hub.catch_up(&view).unwrap();
                 }
-                Step::Settle => world.settle(),
+                Step::Commit => fixture.commit(),
                 Step::Compact(part) => {
-                    let newest = world.loaded.writer.revision();
+                    let newest = fixture.loaded.writer.revision();
                     let at = 1 + (newest - 1) * i64::from(part) / 255;
-                    if world.loaded.writer.compact(at).is_ok() {
-                        world.publish();
+                    if fixture.loaded.writer.compact(at).is_ok() {
+                        fixture.publish();
                     }
                 }
                 Step::Open => {
-                    let stream = world.hub.open();
+                    let stream = fixture.hub.open();
                     streams.push(stream);
                     clients.insert(stream, Client::default());
                 }
                 Step::Close(stream) => {
                     if let Some(stream) = pick(&streams, stream) {
-                        world.hub.close(stream);
+                        fixture.hub.close(stream);
                         streams.retain(|other| *other != stream);
                         clients.remove(&stream);
                     }
@@ -644,7 +647,7 @@ proptest! {
                         end if end <= from => Vec::new(),
                         end => key(end),
                     };
-                    let current = world.view().revision();
+                    let current = fixture.view().revision();
                     let request = WatchCreateRequest {
                         start_revision: match flags % 3 {
                             0 => 0,
@@ -656,83 +659,83 @@ proptest! {
                         filters: match flags >> 6 { 0 => vec![0], 1 => vec![1], _ => vec![] },
                         ..watch(&key(from), &end, 0)
                     };
-                    world.create(stream, &request);
+                    fixture.create(stream, &request);
                     let client = clients.get_mut(&stream).unwrap();
-                    client.asked.push((request, current));
+                    client.unconfirmed.push((request, current));
                 }
                 Step::Cancel(stream, id) => {
                     if let Some(stream) = pick(&streams, stream) {
-                        world.cancel(stream, i64::from(id % 8));
+                        fixture.cancel(stream, i64::from(id % 8));
                     }
                 }
                 Step::Progress(stream) => {
                     if let Some(stream) = pick(&streams, stream) {
-                        world.progress(stream);
+                        fixture.progress(stream);
                     }
                 }
                 Step::Notify(stream) => {
                     if let Some(stream) = pick(&streams, stream) {
-                        world.hub.notify(stream);
+                        fixture.hub.notify(stream);
                     }
                 }
                 Step::Read(stream, count) => {
                     let Some(stream) = pick(&streams, stream) else { continue };
                     for _ in 0..count {
-                        let Some(response) = world.next(stream) else { break };
-                        let compacted = world.view().compacted();
+                        let Some(response) = fixture.next(stream) else { break };
+                        let compacted = fixture.view().compacted();
                         let client = clients.get_mut(&stream).unwrap();
-                        read(client, &response, &world.events, compacted);
+                        read(client, &response, &fixture.events, compacted);
                     }
                 }
             }
         }
-        world.publish();
-        world.feed();
-        let compacted = world.view().compacted();
+        fixture.publish();
+        fixture.feed();
+        let compacted = fixture.view().compacted();
         loop {
-            world.catch_up();
-            let mut silent = true;
+            fixture.catch_up();
+            let mut idle = true;
             for stream in &streams {
-                while let Some(response) = world.next(*stream) {
-                    silent = false;
-                    read(clients.get_mut(stream).unwrap(), &response, &world.events, compacted);
+                while let Some(response) = fixture.next(*stream) {
+                    idle = false;
+                    read(clients.get_mut(stream).unwrap(), &response, &fixture.events, compacted);
                 }
             }
-            if silent {
+            if idle {
                 break;
             }
         }
         for seen in clients.values().flat_map(|client| client.seen.values()) {
             let mut expected: Vec<_> =
-                world.events.iter().filter(|told| wanted(seen, told)).cloned().collect();
+                fixture.events.iter().filter(|entry| wanted(seen, entry)).cloned().collect();
             if seen.canceled {
-                let missing = expected.get(seen.told.len()).map_or(i64::MAX, |next| next.0);
-                expected.truncate(seen.told.len());
+                let missing = expected.get(seen.received.len()).map_or(i64::MAX, |next| next.0);
+                expected.truncate(seen.received.len());
                 if let Some(compacted) = seen.compacted {
                     prop_assert!(missing < compacted || seen.start < compacted);
                 }
             }
-            prop_assert_eq!(&seen.told, &expected);
-            prop_assert!(!seen.open || seen.canceled);
+            prop_assert_eq!(&seen.received, &expected);
+            prop_assert!(!seen.in_fragment || seen.canceled);
         }
-        prop_assert_eq!((world.hub.counts().slow, world.hub.counts().pending), (0, 0));
-        prop_assert_eq!(world.hub.counts().bytes, 0, "nothing is kept for nobody");
+        prop_assert_eq!((fixture.hub.counts().slow, fixture.hub.counts().pending), (0, 0));
+        prop_assert_eq!(fixture.hub.counts().bytes, 0, "empty queues must hold no memory");
     }
 }
 
 #[test]
 fn changes_are_visited_once_each() {
     // Confirms that the model used above matches the store.
-    let mut world = World::new(0);
-    world.put(b"a", b"1");
-    world.delete(b"a");
+    let mut fixture = Fixture::new(0);
+    fixture.put(b"a", b"1");
+    fixture.delete(b"a");
     let mut count = 0;
-    world
+    fixture
         .view()
         .changes(0, |_| {
             count += 1;
             Ok(ControlFlow::Continue(()))
         })
         .unwrap();
-    assert_eq!(count, world.events.len());
+    assert_eq!(count, fixture.events.len());
 }

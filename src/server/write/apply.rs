@@ -17,7 +17,7 @@ use super::persist::Durable;
 use super::propose::{
     Checked, ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter,
 };
-use crate::server::cluster::members::{Cluster, Rows};
+use crate::server::cluster::members::{Cluster, ClusterRows};
 use crate::server::metrics::Tally;
 use crate::server::state::State;
 
@@ -58,7 +58,7 @@ pub type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
 
 /// The results of a batch, before they are delivered to clients.
 #[derive(Debug)]
-pub struct Stepped {
+pub struct BatchResult {
     pub changes: Arc<Changes>,
     pub outcomes: Vec<(Waiter, Result<Outcome, Unanswered>)>,
     pub leases: Vec<LeaseChange>,
@@ -72,7 +72,7 @@ pub struct Stepped {
 
 /// The settings of an [`Applier`].
 #[derive(Debug, Clone, Copy)]
-pub struct Applying {
+pub struct ApplyOptions {
     /// The etcd release whose format the data directory uses.
     pub release: Release,
     pub member: u64,
@@ -91,27 +91,32 @@ pub struct Applier {
     pub(crate) auth: Arc<AuthState>,
     /// `auth` differs from the published state.
     auth_changed: bool,
-    how: Applying,
+    options: ApplyOptions,
     leases: Vec<LeaseChange>,
     proposals: Vec<Checked>,
     compacted_before: Option<i64>,
     /// `cluster` or `alarms` differs from the published state.
-    changed: bool,
+    cluster_changed: bool,
 }
 
 impl Applier {
-    pub(crate) fn new(writer: Writer, alarms: Alarms, cluster: Cluster, how: Applying) -> Self {
+    pub(crate) fn new(
+        writer: Writer,
+        alarms: Alarms,
+        cluster: Cluster,
+        options: ApplyOptions,
+    ) -> Self {
         Self {
             writer,
             alarms,
             cluster,
             auth: Arc::default(),
             auth_changed: false,
-            how,
+            options,
             leases: Vec::new(),
             proposals: Vec::new(),
             compacted_before: None,
-            changed: true,
+            cluster_changed: true,
         }
     }
 
@@ -138,13 +143,13 @@ impl Applier {
         batch: Durable,
         state: &State,
         now: Instant,
-    ) -> Result<Stepped, store::Error> {
+    ) -> Result<BatchResult, store::Error> {
         let Durable { first, term, proposals } = batch;
         let mut outcomes = Vec::with_capacity(proposals.len());
         let mut tally = Tally::default();
         let mut denied = Vec::new();
         for (index, Proposal { command, identity, waiter, .. }) in (first..).zip(proposals) {
-            let on_lease = match &command {
+            let lease_keys = match &command {
                 Command::Request(Checked::LeaseRevoke(revoke)) => {
                     self.writer.leases().get(revoke.id).map_or(0, |lease| lease.keys.len())
                 }
@@ -155,7 +160,7 @@ impl Applier {
                 Command::Request(request) => {
                     tally.count(request, outcome.is_ok());
                     if let Ok(outcome) = &outcome {
-                        state.counters.operations.applied(request, &outcome.applied, on_lease);
+                        state.counters.operations.applied(request, &outcome.applied, lease_keys);
                     }
                     if self.auth.enabled() {
                         state.auth.renewals.invalidate(request.op());
@@ -189,7 +194,7 @@ impl Applier {
             }
         }
         let compacted_before = self.compacted_before.take();
-        Ok(Stepped { changes, outcomes, leases, proposals, tally, compacted_before })
+        Ok(BatchResult { changes, outcomes, leases, proposals, tally, compacted_before })
     }
 
     /// Makes everything applied so far visible.
@@ -199,7 +204,7 @@ impl Applier {
             state.auth.publish(&self.auth);
         }
         let rows = self.writer.publish();
-        if std::mem::take(&mut self.changed) {
+        if std::mem::take(&mut self.cluster_changed) {
             state.publish(self.cluster.clone(), self.alarms.iter().collect());
         }
         state.set_applied(self.writer.applied().0);
@@ -212,9 +217,9 @@ impl Applier {
         index: u64,
         term: u64,
         request: &Checked,
-        answers: bool,
+        respond: bool,
     ) -> Result<Result<Outcome, Unanswered>, store::Error> {
-        let outcome = self.apply(index, term, None, &request.clone().into(), answers)?;
+        let outcome = self.apply(index, term, None, &request.clone().into(), respond)?;
         Ok(outcome.map_err(ProposalError::into_unanswered))
     }
 
@@ -225,19 +230,19 @@ impl Applier {
         term: u64,
         who: Option<&Identity>,
         command: &Command,
-        answers: bool,
+        respond: bool,
     ) -> Result<Result<Outcome, ProposalError>, store::Error> {
         let outcome = match command {
             Command::Request(Checked::Cluster(change)) => self.cluster_change(change),
-            Command::Request(request) => self.request(who, request, answers),
+            Command::Request(request) => self.request(who, request, respond),
             Command::Auth(change) => self.auth_change(who, change),
         };
         self.writer.set_applied(index, term);
         match outcome {
             Ok(applied) => Ok(Ok(Outcome { revision: self.writer.revision(), applied })),
-            Err(Stop::Refused(refused)) => Ok(Err(refused.into())),
-            Err(Stop::Denied(error)) => Ok(Err(ProposalError::Auth(error))),
-            Err(Stop::Broken(error)) => Err(error),
+            Err(ApplyError::Refused(refused)) => Ok(Err(refused.into())),
+            Err(ApplyError::Denied(error)) => Ok(Err(ProposalError::Auth(error))),
+            Err(ApplyError::Store(error)) => Err(error),
         }
     }
 
@@ -245,8 +250,10 @@ impl Applier {
         &mut self,
         who: Option<&Identity>,
         change: &AuthChange,
-    ) -> Result<Applied, Stop> {
-        Arc::make_mut(&mut self.auth).apply(who, change, &mut self.writer).map_err(Stop::Denied)?;
+    ) -> Result<Applied, ApplyError> {
+        Arc::make_mut(&mut self.auth)
+            .apply(who, change, &mut self.writer)
+            .map_err(ApplyError::Denied)?;
         self.auth_changed = true;
         Ok(Applied::Elsewhere)
     }
@@ -255,41 +262,43 @@ impl Applier {
         &mut self,
         who: Option<&Identity>,
         request: &Checked,
-        answers: bool,
-    ) -> Result<Applied, Stop> {
-        self.auth.check_op(who, request.op(), Some(self.writer.leases())).map_err(Stop::Denied)?;
-        let spent = answers && self.spent(request.cost());
-        let ranges = self.how.ranges;
+        respond: bool,
+    ) -> Result<Applied, ApplyError> {
+        self.auth
+            .check_op(who, request.op(), Some(self.writer.leases()))
+            .map_err(ApplyError::Denied)?;
+        let exceeds_quota = respond && self.exceeds_quota(request.cost());
+        let ranges = self.options.ranges;
         let mut answer = move |view: &View, range: &RangeRequest| ranges(view, range);
-        let ranges: store::Ranges<'_> = if answers { Some(&mut answer) } else { None };
+        let ranges: store::Ranges<'_> = if respond { Some(&mut answer) } else { None };
         // etcd persists lease checkpoints from 3.6 on.
-        let checkpoints = self.how.release >= Release::V3_6;
+        let checkpoints = self.options.release >= Release::V3_6;
         let (op, compacted) = (request.op(), self.writer.compacted());
         let applied = store::apply(&mut self.writer, &mut self.alarms, op, ranges, checkpoints)?;
         if matches!(request, Checked::Compact(_)) {
             self.compacted_before = Some(compacted);
         }
-        self.note(request);
-        if spent {
+        self.record_changes(request);
+        if exceeds_quota {
             // As in etcd, the write is applied, but the client gets NOSPACE.
             if !self.alarms.raised(AlarmType::Nospace) {
-                self.proposals.push(crate::server::node::no_space(self.how.member));
+                self.proposals.push(crate::server::node::no_space_alarm(self.options.member));
             }
             return Err(Refusal::NoSpace.into());
         }
         Ok(applied)
     }
 
-    fn spent(&self, cost: u64) -> bool {
+    fn exceeds_quota(&self, cost: u64) -> bool {
         cost > 0
             && self
-                .how
+                .options
                 .quota
                 .is_some_and(|quota| self.writer.shared().sizes().0.saturating_add(cost) >= quota)
     }
 
     /// Records the lease and alarm changes that an applied request made.
-    fn note(&mut self, request: &Checked) {
+    fn record_changes(&mut self, request: &Checked) {
         match request {
             Checked::LeaseGrant(grant) => {
                 if let Some(lease) = self.writer.leases().get(grant.id) {
@@ -308,17 +317,18 @@ impl Applier {
                     }
                 }
             }
-            Checked::Alarm(_) => self.changed = true,
+            Checked::Alarm(_) => self.cluster_changed = true,
             _ => {}
         }
     }
 
-    fn cluster_change(&mut self, change: &ClusterChange) -> Result<Applied, Stop> {
-        let rows = &mut Rows { writer: Some(&mut self.writer), release: self.how.release };
+    fn cluster_change(&mut self, change: &ClusterChange) -> Result<Applied, ApplyError> {
+        let rows =
+            &mut ClusterRows { writer: Some(&mut self.writer), release: self.options.release };
         self.cluster
-            .apply(change, self.how.max_learners, rows)
-            .map_err(|refused| Stop::Refused(refused.into()))?;
-        self.changed |= *change != ClusterChange::Nothing;
+            .apply(change, self.options.max_learners, rows)
+            .map_err(|refused| ApplyError::Refused(refused.into()))?;
+        self.cluster_changed |= *change != ClusterChange::Nothing;
         Ok(Applied::Elsewhere)
     }
 }
@@ -329,23 +339,23 @@ fn log_auth_change(who: Option<&Identity>, change: &AuthChange) {
 }
 
 /// Why an entry failed.
-enum Stop {
+enum ApplyError {
     Denied(AuthError),
     Refused(Unanswered),
-    Broken(store::Error),
+    Store(store::Error),
 }
 
-impl From<Refusal> for Stop {
+impl From<Refusal> for ApplyError {
     fn from(refusal: Refusal) -> Self {
         Self::Refused(refusal.into())
     }
 }
 
-impl From<Failure> for Stop {
+impl From<Failure> for ApplyError {
     fn from(failure: Failure) -> Self {
         match failure {
             Failure::Refused(refusal) => refusal.into(),
-            Failure::Broken(error) => Self::Broken(error),
+            Failure::Broken(error) => Self::Store(error),
         }
     }
 }

@@ -8,29 +8,29 @@ use std::time::{Duration, Instant};
 use crate::schema::Version;
 use crate::store::{self, Background};
 
-use super::apply::{Applier, Stepped};
+use super::apply::{Applier, BatchResult};
 use super::propose::{Checked, ClusterChange, Proposal};
 use crate::server::bootstrap::start::Error;
 use crate::server::cluster::downgrade;
 use crate::server::maintenance::snapshot::{Pending, Snapshots};
-use crate::server::node::{Node, Order, Work};
+use crate::server::node::{ApplyMessage, Node, PersistMessage};
 
 /// The state of the apply thread.
 pub(crate) struct ApplyThread {
     pub(crate) node: Node,
     pub(crate) applier: Applier,
-    pub(crate) worked: Receiver<Work>,
-    pub(crate) done: Receiver<()>,
+    pub(crate) apply_rx: Receiver<ApplyMessage>,
+    pub(crate) in_flight_rx: Receiver<()>,
     pub(crate) background: Background,
     /// `None` while the snapshot thread owns it, and during shutdown.
     pub(crate) snapshots: Option<Snapshots>,
-    pub(crate) snapshot: Snapshot,
+    pub(crate) snapshot: SnapshotStage,
     /// When to propose the next cluster version, and that version.
-    pub(crate) version: Option<(Instant, Version)>,
+    pub(crate) next_version: Option<(Instant, Version)>,
 }
 
 /// The progress of a disk snapshot.
-pub(crate) enum Snapshot {
+pub(crate) enum SnapshotStage {
     None,
     /// Waiting for the database to commit the snapshot's index.
     Committing(Box<Pending>),
@@ -44,10 +44,10 @@ const VERSION_CHECK_INTERVAL: Duration = Duration::from_secs(4);
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 /// The number of uncommitted rows above which applying waits for the commit thread.
-const ROWS_AHEAD: usize = 80_000;
+const MAX_PENDING_ROWS: usize = 80_000;
 
 /// The same limit in bytes.
-const BYTES_AHEAD: usize = 4 * store::BATCH_BYTES;
+const MAX_PENDING_BYTES: usize = 4 * store::BATCH_BYTES;
 
 impl ApplyThread {
     pub(crate) fn run(mut self) {
@@ -63,56 +63,56 @@ impl ApplyThread {
     fn timeout(&self, now: Instant) -> Option<Duration> {
         let due = self.applier.writer.due(now).map(|due| due.max(POLL_INTERVAL));
         let snapshot = match &self.snapshot {
-            Snapshot::None => None,
-            Snapshot::Committing(_) => Some(POLL_INTERVAL),
-            Snapshot::Writing(_) => Some(10 * POLL_INTERVAL),
+            SnapshotStage::None => None,
+            SnapshotStage::Committing(_) => Some(POLL_INTERVAL),
+            SnapshotStage::Writing(_) => Some(10 * POLL_INTERVAL),
         };
-        let version = self.version.as_ref().map(|(at, _)| at.saturating_duration_since(now));
+        let version = self.next_version.as_ref().map(|(at, _)| at.saturating_duration_since(now));
         [due, snapshot, version, self.applier.writer.untidy()].into_iter().flatten().min()
     }
 
     fn serve(&mut self) -> Result<(), Error> {
         loop {
-            let work = match self.timeout(Instant::now()) {
-                None => self.worked.recv().map_err(|_| RecvTimeoutError::Disconnected),
-                Some(timeout) => self.worked.recv_timeout(timeout),
+            let message = match self.timeout(Instant::now()) {
+                None => self.apply_rx.recv().map_err(|_| RecvTimeoutError::Disconnected),
+                Some(timeout) => self.apply_rx.recv_timeout(timeout),
             };
-            match work {
-                Ok(Work::Batch(batch)) => {
-                    let begun = Instant::now();
-                    let mut stepped = self.applier.step(batch, &self.node.state, begun)?;
-                    self.took(begun.elapsed(), &stepped);
+            match message {
+                Ok(ApplyMessage::Batch(batch)) => {
+                    let started = Instant::now();
+                    let mut stepped = self.applier.step(batch, &self.node.state, started)?;
+                    self.record_latency(started.elapsed(), &stepped);
                     let wanted = std::mem::take(&mut stepped.proposals);
                     if let Some(before) = stepped.compacted_before {
-                        self.node.state.hashes.take(before, Arc::clone(&stepped.changes.view));
+                        self.node.state.hashes.start(before, Arc::clone(&stepped.changes.view));
                     }
                     self.node.state.deliver(stepped);
-                    let _ = self.done.recv();
+                    let _ = self.in_flight_rx.recv();
                     wanted.into_iter().for_each(|request| self.propose(request));
                 }
-                Ok(Work::Ask(ask)) => ask(&mut self.applier),
-                Ok(Work::Commit(reply)) => {
+                Ok(ApplyMessage::Query(query)) => query(&mut self.applier),
+                Ok(ApplyMessage::Commit(reply)) => {
                     self.commit_all()?;
                     let _ = reply.send(());
                 }
-                Ok(Work::Settle(reply)) => {
-                    while !matches!(self.snapshot, Snapshot::None) {
+                Ok(ApplyMessage::FinishSnapshots(reply)) => {
+                    while !matches!(self.snapshot, SnapshotStage::None) {
                         self.step_snapshot()?;
                         std::thread::sleep(POLL_INTERVAL);
                     }
                     self.snapshots = None;
                     let _ = reply.send(());
                 }
-                Ok(Work::Stop) | Err(RecvTimeoutError::Disconnected) => {
+                Ok(ApplyMessage::Stop) | Err(RecvTimeoutError::Disconnected) => {
                     return Ok(self.commit_all()?);
                 }
                 Err(RecvTimeoutError::Timeout) => self.applier.writer.tidy(),
             }
-            self.follow_downgrade();
+            self.update_cluster_version();
             self.step_snapshot()?;
             if self.applier.writer.due(Instant::now()).is_some_and(|due| due.is_zero()) {
                 self.freeze()?;
-                while self.is_far_ahead() {
+                while self.is_backlogged() {
                     std::thread::sleep(POLL_INTERVAL);
                     self.freeze()?;
                 }
@@ -121,7 +121,7 @@ impl ApplyThread {
     }
 
     /// Records how long a batch took to apply, and logs a warning if it was slow.
-    fn took(&self, took: Duration, stepped: &Stepped) {
+    fn record_latency(&self, took: Duration, stepped: &BatchResult) {
         let state = &self.node.state;
         let slow = took > state.warn_apply;
         state.counters.applies.record(took, &stepped.tally, slow);
@@ -132,9 +132,9 @@ impl ApplyThread {
     }
 
     /// Returns whether the uncommitted rows exceed their memory limit.
-    fn is_far_ahead(&self) -> bool {
+    fn is_backlogged(&self) -> bool {
         let writer = &self.applier.writer;
-        writer.pending() > ROWS_AHEAD || writer.pending_bytes() > BYTES_AHEAD
+        writer.pending() > MAX_PENDING_ROWS || writer.pending_bytes() > MAX_PENDING_BYTES
     }
 
     /// Proposes a request on the server's own behalf, without waiting for its result.
@@ -142,16 +142,16 @@ impl ApplyThread {
         let state = &self.node.state;
         let proposal = Proposal::new(request, state.next_id(), state.release, None);
         // Sending fails only if the persist thread has stopped.
-        let _ = self.node.orders.send(Order::Propose(proposal));
+        let _ = self.node.persist_tx.send(PersistMessage::Propose(proposal));
     }
 
     /// Moves the cluster version toward its target after a downgrade is enabled or canceled.
     ///
     /// As in etcd, the change is proposed after a delay, and the storage version follows it. A disk
     /// snapshot is forced once the new version is applied.
-    fn follow_downgrade(&mut self) {
+    fn update_cluster_version(&mut self) {
         let cluster = self.applier.cluster();
-        match (downgrade::wanted(cluster, self.node.state.release), &self.version) {
+        match (downgrade::target_version(cluster, self.node.state.release), &self.next_version) {
             (None, Some((_, target))) => {
                 if cluster.version() == Some(target) {
                     let text = match cluster.downgrade() {
@@ -160,7 +160,7 @@ impl ApplyThread {
                     };
                     tracing::info!(cluster_version = target.to_string(), "{text}");
                 }
-                self.version = None;
+                self.next_version = None;
                 if let Some(snapshots) = &mut self.snapshots {
                     snapshots.force();
                 }
@@ -169,20 +169,20 @@ impl ApplyThread {
             (Some(target), Some((at, last))) if *last == target => {
                 if *at <= Instant::now() {
                     let change = ClusterChange::Version(target.clone());
-                    self.version = Some((Instant::now() + VERSION_CHECK_INTERVAL, target));
+                    self.next_version = Some((Instant::now() + VERSION_CHECK_INTERVAL, target));
                     self.propose(Checked::Cluster(Box::new(change)));
                 }
             }
             (Some(target), _) => {
-                self.version = Some((Instant::now() + VERSION_CHECK_INTERVAL, target))
+                self.next_version = Some((Instant::now() + VERSION_CHECK_INTERVAL, target))
             }
         }
     }
 
     /// Starts a disk snapshot if one is due, or advances the one in progress. Never blocks.
     fn step_snapshot(&mut self) -> Result<(), Error> {
-        match std::mem::replace(&mut self.snapshot, Snapshot::None) {
-            Snapshot::None => {
+        match std::mem::replace(&mut self.snapshot, SnapshotStage::None) {
+            SnapshotStage::None => {
                 let applied = self.applier.writer.applied();
                 let Some(snapshots) = &mut self.snapshots else { return Ok(()) };
                 if snapshots.due(applied.0) && self.freeze()? {
@@ -197,16 +197,17 @@ impl ApplyThread {
                         "triggering snapshot"
                     );
                     let pending = snapshots.begin(applied, self.applier.cluster());
-                    self.snapshot = Snapshot::Committing(Box::new(pending));
+                    self.snapshot = SnapshotStage::Committing(Box::new(pending));
                 }
             }
-            Snapshot::Committing(pending) if self.applier.writer.commits() => {
+            SnapshotStage::Committing(pending) if self.applier.writer.commits() => {
                 self.background.check()?;
-                self.snapshot = Snapshot::Committing(pending);
+                self.snapshot = SnapshotStage::Committing(pending);
             }
-            Snapshot::Committing(pending) => {
+            SnapshotStage::Committing(pending) => {
                 let Some(mut snapshots) = self.snapshots.take() else { return Ok(()) };
-                let (storage, orders) = (Arc::clone(&self.node.storage), self.node.orders.clone());
+                let (storage, persist_tx) =
+                    (Arc::clone(&self.node.storage), self.node.persist_tx.clone());
                 let state = Arc::clone(&self.node.state);
                 let write = move || {
                     let written = snapshots.write(&*storage, &pending)?;
@@ -217,24 +218,27 @@ impl ApplyThread {
                     tracing::info!(snapshot_index = index, "saved snapshot to disk");
                     // If the persist thread has stopped, the file gets no WAL record and is
                     // ignored.
-                    let _ = orders.send(Order::Mark(written.record, written.purge));
+                    let _ = persist_tx
+                        .send(PersistMessage::RecordSnapshot(written.record, written.purge));
                     Ok(snapshots)
                 };
                 let thread = std::thread::Builder::new().name("snapshot".to_owned()).spawn(write);
                 let thread = thread.map_err(|source| Error::Thread { name: "snapshot", source })?;
-                self.snapshot = Snapshot::Writing(thread);
+                self.snapshot = SnapshotStage::Writing(thread);
             }
-            Snapshot::Writing(thread) if thread.is_finished() => {
-                self.snapshots = Some(joined(thread)?);
+            SnapshotStage::Writing(thread) if thread.is_finished() => {
+                self.snapshots = Some(join_snapshot_thread(thread)?);
             }
-            Snapshot::Writing(thread) => self.snapshot = Snapshot::Writing(thread),
+            SnapshotStage::Writing(thread) => self.snapshot = SnapshotStage::Writing(thread),
         }
         Ok(())
     }
 
     fn finish_snapshot(&mut self) -> Result<(), Error> {
-        if let Snapshot::Writing(thread) = std::mem::replace(&mut self.snapshot, Snapshot::None) {
-            self.snapshots = Some(joined(thread)?);
+        if let SnapshotStage::Writing(thread) =
+            std::mem::replace(&mut self.snapshot, SnapshotStage::None)
+        {
+            self.snapshots = Some(join_snapshot_thread(thread)?);
         }
         Ok(())
     }
@@ -260,7 +264,7 @@ impl ApplyThread {
     }
 }
 
-fn joined(thread: JoinHandle<Result<Snapshots, Error>>) -> Result<Snapshots, Error> {
+fn join_snapshot_thread(thread: JoinHandle<Result<Snapshots, Error>>) -> Result<Snapshots, Error> {
     let panicked = || Error::Failed { reason: "the snapshot thread panicked".to_owned() };
     thread.join().unwrap_or_else(|_| Err(panicked()))
 }

@@ -14,7 +14,7 @@ use super::propose::{Checked, ClusterChange, Command, Conf};
 
 /// Why the server cannot apply a WAL entry.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Unserved {
+pub enum UnsupportedEntry {
     #[error("it cannot be decoded: {0}")]
     Undecodable(String),
     /// Never returned: the server applies every auth entry.
@@ -32,12 +32,12 @@ fn cluster(change: ClusterChange) -> Checked {
     Checked::Cluster(Box::new(change))
 }
 
-fn undecodable(error: impl ToString) -> Unserved {
-    Unserved::Undecodable(error.to_string())
+fn undecodable(error: impl ToString) -> UnsupportedEntry {
+    UnsupportedEntry::Undecodable(error.to_string())
 }
 
 /// Returns the entry's membership change, if it has one.
-pub(crate) fn conf(entry: &Entry<'_>) -> Result<Option<Conf>, Unserved> {
+pub(crate) fn conf(entry: &Entry<'_>) -> Result<Option<Conf>, UnsupportedEntry> {
     if entry.kind != EntryKind::ConfChange {
         return Ok(None);
     }
@@ -52,7 +52,7 @@ pub(crate) fn conf(entry: &Entry<'_>) -> Result<Option<Conf>, Unserved> {
 }
 
 /// Returns the entry's user and command.
-pub(crate) fn decode(entry: &Entry<'_>) -> Result<(Option<Identity>, Command), Unserved> {
+pub(crate) fn decode(entry: &Entry<'_>) -> Result<(Option<Identity>, Command), UnsupportedEntry> {
     let request = match Payload::decode(entry) {
         Ok(Payload::V3(request)) => return decode_request(request),
         Ok(Payload::V2(request)) => v2(&request)?,
@@ -61,16 +61,18 @@ pub(crate) fn decode(entry: &Entry<'_>) -> Result<(Option<Identity>, Command), U
         }
         Err(PayloadError::Decode(error)) => return Err(undecodable(error)),
         Err(PayloadError::Kind(EntryKind::Unknown(kind))) => {
-            return Err(Unserved::Kind(format!("an entry of kind {kind}")));
+            return Err(UnsupportedEntry::Kind(format!("an entry of kind {kind}")));
         }
-        Err(PayloadError::Kind(kind)) => return Err(Unserved::Kind(format!("a {kind:?} entry"))),
+        Err(PayloadError::Kind(kind)) => {
+            return Err(UnsupportedEntry::Kind(format!("a {kind:?} entry")));
+        }
     };
     Ok((None, request.into()))
 }
 
 pub(crate) fn decode_request(
     mut request: InternalRaftRequest,
-) -> Result<(Option<Identity>, Command), Unserved> {
+) -> Result<(Option<Identity>, Command), UnsupportedEntry> {
     let identity = Identity::from_header(request.header.as_ref());
     let command = match AuthChange::take_from(&mut request) {
         Some(change) => Command::Auth(Box::new(change)),
@@ -80,14 +82,14 @@ pub(crate) fn decode_request(
 }
 
 /// Returns the entry's change to the cluster, if it makes one.
-pub(crate) fn cluster_change(entry: &Entry<'_>) -> Result<Option<ClusterChange>, Unserved> {
+pub(crate) fn cluster_change(entry: &Entry<'_>) -> Result<Option<ClusterChange>, UnsupportedEntry> {
     Ok(match decode(entry)? {
         (_, Command::Request(Checked::Cluster(change))) => Some(*change),
         _ => None,
     })
 }
 
-fn v3(request: InternalRaftRequest) -> Result<Checked, Unserved> {
+fn v3(request: InternalRaftRequest) -> Result<Checked, UnsupportedEntry> {
     let read_only = request.range.is_some()
         || request.auth_status.is_some()
         || request.authenticate.is_some()
@@ -116,8 +118,8 @@ fn v3(request: InternalRaftRequest) -> Result<Checked, Unserved> {
         let version = Version::parse(&set.ver).ok_or_else(|| undecodable(&set.ver))?;
         Ok(cluster(ClusterChange::Version(version)))
     } else if let Some(set) = request.cluster_member_attr_set {
-        let own = set.member_attributes.unwrap_or_default();
-        let (member, name, client_urls) = (set.member_id, own.name, own.client_urls);
+        let attributes = set.member_attributes.unwrap_or_default();
+        let (member, name, client_urls) = (set.member_id, attributes.name, attributes.client_urls);
         Ok(cluster(ClusterChange::Attributes { member, name, client_urls }))
     } else if let Some(set) = request.downgrade_info_set {
         let target = match set.enabled {
@@ -128,11 +130,11 @@ fn v3(request: InternalRaftRequest) -> Result<Checked, Unserved> {
     } else if read_only {
         Ok(cluster(ClusterChange::Nothing))
     } else {
-        Err(Unserved::Unknown)
+        Err(UnsupportedEntry::Unknown)
     }
 }
 
-fn v2(request: &Request) -> Result<Checked, Unserved> {
+fn v2(request: &Request) -> Result<Checked, UnsupportedEntry> {
     let (method, path, value) = (request.method(), request.path(), request.val());
     match method {
         "QGET" | "SYNC" => return Ok(cluster(ClusterChange::Nothing)),
@@ -149,7 +151,7 @@ fn v2(request: &Request) -> Result<Checked, Unserved> {
         }
         _ => {}
     }
-    Err(Unserved::V2 { method: method.to_owned(), path: path.to_owned() })
+    Err(UnsupportedEntry::V2 { method: method.to_owned(), path: path.to_owned() })
 }
 
 /// Returns the cluster version that the entry sets, if it sets one.
@@ -167,7 +169,7 @@ mod tests {
     use crate::schema::Member;
     use crate::wal::ConfChangeType;
 
-    fn read(kind: EntryKind, data: &[u8]) -> Result<Checked, Unserved> {
+    fn read(kind: EntryKind, data: &[u8]) -> Result<Checked, UnsupportedEntry> {
         let data = Some(data).filter(|data| !data.is_empty());
         match decode(&Entry { kind, term: 2, index: 3, data })? {
             (None, Command::Request(request)) => Ok(request),
@@ -176,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read() {
+    fn encoded_entries_round_trip() {
         let put = PutRequest { key: "k".into(), value: "v".into(), ..PutRequest::default() };
         let member = Member { id: 7, peer_urls: vec!["http://p".into()], ..Member::default() };
         let changes = [
@@ -213,18 +215,18 @@ mod tests {
         for release in Release::ALL {
             for change in &changes {
                 let request = cluster(change.clone());
-                let again = read(request.kind(), &request.encode(77, release)).unwrap();
-                let Checked::Cluster(again) = again else { panic!("{again:?}") };
-                assert_eq!(*again, *change, "{release:?}");
+                let decoded = read(request.kind(), &request.encode(77, release)).unwrap();
+                let Checked::Cluster(decoded) = decoded else { panic!("{decoded:?}") };
+                assert_eq!(*decoded, *change, "{release:?}");
             }
             let bytes = Checked::Put(put.clone()).encode(1, release);
-            let again = read(EntryKind::Normal, &bytes).unwrap();
-            assert!(matches!(again, Checked::Put(again) if again == put));
+            let decoded = read(EntryKind::Normal, &bytes).unwrap();
+            assert!(matches!(decoded, Checked::Put(decoded) if decoded == put));
         }
     }
 
     #[test]
-    fn what_is_not_served_is_named() {
+    fn errors_name_the_unsupported_entry() {
         let request = Request {
             method: Some("PUT".into()),
             path: Some("/1/key".into()),

@@ -9,22 +9,22 @@ use super::apply::Applier;
 use super::persist::Persister;
 use super::propose::{Proposal, Waiter};
 use crate::server::maintenance::snapshot::Purge;
-use crate::server::node::{Node, Order, Work};
+use crate::server::node::{ApplyMessage, Node, PersistMessage};
 
 /// A batch is closed when it reaches either of these limits.
-const BATCH_ENTRIES: usize = 8192;
-const BATCH_BYTES: usize = 16 << 20;
+const MAX_BATCH_ENTRIES: usize = 8192;
+const MAX_BATCH_BYTES: usize = 16 << 20;
 
 /// The state of the persist thread.
 pub(crate) struct PersistThread {
     pub(crate) node: Node,
     pub(crate) persister: Persister,
-    pub(crate) ordered: Receiver<Order>,
-    pub(crate) work: Sender<Work>,
+    pub(crate) persist_rx: Receiver<PersistMessage>,
+    pub(crate) apply_tx: Sender<ApplyMessage>,
     /// Holds one token per unapplied batch, which bounds how far this thread runs ahead.
-    pub(crate) begun: SyncSender<()>,
+    pub(crate) in_flight_tx: SyncSender<()>,
     /// Callers whose proposals were queued when the leader was lost. They wait until they time out.
-    pub(crate) unanswered: Vec<Waiter>,
+    pub(crate) abandoned: Vec<Waiter>,
 }
 
 impl PersistThread {
@@ -34,48 +34,48 @@ impl PersistThread {
         } else if let Err(error) = self.persister.finish() {
             self.node.state.fail(&error.to_string());
         }
-        let _ = self.work.send(Work::Stop);
+        let _ = self.apply_tx.send(ApplyMessage::Stop);
     }
 
     fn serve(&mut self) -> Result<(), WriteError> {
-        let mut held = None;
+        let mut deferred = None;
         let mut previous_len = 0;
         loop {
             let mut batch = Vec::with_capacity(previous_len);
-            let (mut bytes, mut alone, mut mark) = (0, false, None);
-            let stops = loop {
-                let order = match held.take() {
-                    Some(proposal) => Some(Order::Propose(proposal)),
-                    None if batch.is_empty() => self.ordered.recv().ok(),
-                    None => match self.ordered.try_recv() {
-                        Ok(order) => Some(order),
+            let (mut bytes, mut has_conf_change, mut mark) = (0, false, None);
+            let stop = loop {
+                let message = match deferred.take() {
+                    Some(proposal) => Some(PersistMessage::Propose(proposal)),
+                    None if batch.is_empty() => self.persist_rx.recv().ok(),
+                    None => match self.persist_rx.try_recv() {
+                        Ok(message) => Some(message),
                         Err(_) => break false,
                     },
                 };
-                match order {
-                    Some(Order::Propose(proposal)) => {
+                match message {
+                    Some(PersistMessage::Propose(proposal)) => {
                         // A membership change gets its own batch. If it adds a voter, later entries
                         // must not be committed.
-                        let conf = proposal.command.kind() != EntryKind::Normal;
-                        if conf && !batch.is_empty() {
-                            held = Some(proposal);
+                        let is_conf_change = proposal.command.kind() != EntryKind::Normal;
+                        if is_conf_change && !batch.is_empty() {
+                            deferred = Some(proposal);
                             break false;
                         }
                         bytes += proposal.data.len();
                         batch.push(proposal);
-                        if conf {
-                            alone = true;
+                        if is_conf_change {
+                            has_conf_change = true;
                             break false;
                         }
-                        if batch.len() >= BATCH_ENTRIES || bytes >= BATCH_BYTES {
+                        if batch.len() >= MAX_BATCH_ENTRIES || bytes >= MAX_BATCH_BYTES {
                             break false;
                         }
                     }
-                    Some(Order::Mark(record, purge)) => {
+                    Some(PersistMessage::RecordSnapshot(record, purge)) => {
                         mark = Some((record, purge));
                         break false;
                     }
-                    Some(Order::Stop) | None => break true,
+                    Some(PersistMessage::Stop) | None => break true,
                 }
             };
             previous_len = batch.len();
@@ -85,7 +85,7 @@ impl PersistThread {
                     return Ok(());
                 }
                 if self.node.state.leaderless() {
-                    self.hold(batch);
+                    self.abandon(batch);
                 } else {
                     let durable = self.persister.step(batch)?;
                     let counters = &self.node.state.counters;
@@ -96,11 +96,12 @@ impl PersistThread {
                     self.node.state.set_durable(self.persister.last_index());
                     // This blocks while the apply thread is too far behind. If that thread has
                     // stopped, it has already reported the reason.
-                    if self.begun.send(()).is_err() || self.work.send(Work::Batch(durable)).is_err()
+                    if self.in_flight_tx.send(()).is_err()
+                        || self.apply_tx.send(ApplyMessage::Batch(durable)).is_err()
                     {
                         return Ok(());
                     }
-                    if alone {
+                    if has_conf_change {
                         self.await_applied();
                     }
                 }
@@ -108,7 +109,7 @@ impl PersistThread {
             if let Some((record, purge)) = mark {
                 self.mark(&record, &purge)?;
             }
-            if stops {
+            if stop {
                 return Ok(());
             }
         }
@@ -133,19 +134,19 @@ impl PersistThread {
     /// Waits until every durable entry is applied.
     fn await_applied(&self) {
         let (reply, answer) = mpsc::sync_channel(1);
-        let ask = Box::new(move |_: &mut Applier| reply.send(()).unwrap_or_default());
-        if self.work.send(Work::Ask(ask)).is_ok() {
+        let query = Box::new(move |_: &mut Applier| reply.send(()).unwrap_or_default());
+        if self.apply_tx.send(ApplyMessage::Query(query)).is_ok() {
             // If the apply thread stops first, sending the next batch detects it.
             let _ = answer.recv();
         }
     }
 
     /// Drops a batch that cannot commit without a leader. As in etcd, its callers time out.
-    fn hold(&mut self, batch: Vec<Proposal>) {
-        self.node.state.waiting.fetch_sub(
+    fn abandon(&mut self, batch: Vec<Proposal>) {
+        self.node.state.pending_proposals.fetch_sub(
             batch.iter().filter(|proposal| proposal.waiter.is_some()).count(),
             Ordering::Relaxed,
         );
-        self.unanswered.extend(batch.into_iter().filter_map(|proposal| proposal.waiter));
+        self.abandoned.extend(batch.into_iter().filter_map(|proposal| proposal.waiter));
     }
 }

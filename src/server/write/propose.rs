@@ -6,7 +6,7 @@
 use prost::Message;
 use tokio::sync::oneshot;
 
-use super::entry::{self, Unserved};
+use super::entry::{self, UnsupportedEntry};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
@@ -141,14 +141,14 @@ impl Checked {
 
     fn encode_as(&self, identity: Option<&Identity>, id: u64, release: Release) -> Vec<u8> {
         match self {
-            Self::Put(put) => tagged(4, put, id, identity),
-            Self::DeleteRange(delete) => tagged(5, delete, id, identity),
-            Self::Txn(txn) => tagged(6, &**txn, id, identity),
-            Self::Compact(compact) => tagged(7, compact, id, identity),
-            Self::LeaseGrant(grant) => tagged(8, grant, id, identity),
-            Self::LeaseRevoke(revoke) => tagged(9, revoke, id, identity),
-            Self::Alarm(alarm) => tagged(10, alarm, id, identity),
-            Self::LeaseCheckpoint(checkpoint) => tagged(11, checkpoint, id, identity),
+            Self::Put(put) => encode_request(4, put, id, identity),
+            Self::DeleteRange(delete) => encode_request(5, delete, id, identity),
+            Self::Txn(txn) => encode_request(6, &**txn, id, identity),
+            Self::Compact(compact) => encode_request(7, compact, id, identity),
+            Self::LeaseGrant(grant) => encode_request(8, grant, id, identity),
+            Self::LeaseRevoke(revoke) => encode_request(9, revoke, id, identity),
+            Self::Alarm(alarm) => encode_request(10, alarm, id, identity),
+            Self::LeaseCheckpoint(checkpoint) => encode_request(11, checkpoint, id, identity),
             Self::Cluster(change) => change.encode(id, release),
         }
     }
@@ -182,7 +182,7 @@ impl Command {
                 // Auth fields have higher numbers than the header.
                 let mut out = Vec::new();
                 write_header(&mut out, id, identity);
-                change.to_request().encode(&mut out).expect("a vector grows");
+                change.to_request().encode(&mut out).expect("encoding into a Vec cannot fail");
                 out
             }
         }
@@ -197,7 +197,7 @@ pub(crate) fn txn_cost(txn: &TxnRequest) -> u64 {
     let branch = |ops: &[RequestOp]| -> u64 {
         let cost = |op: &RequestOp| match &op.request {
             Some(Request::RequestPut(put)) => put_cost(put),
-            Some(Request::RequestTxn(inside)) => txn_cost(inside),
+            Some(Request::RequestTxn(nested)) => txn_cost(nested),
             _ => 0,
         };
         ops.iter().map(cost).sum()
@@ -206,12 +206,17 @@ pub(crate) fn txn_cost(txn: &TxnRequest) -> u64 {
 }
 
 /// Encodes an `InternalRaftRequest` with `request` as field `number`, followed by the header.
-fn tagged(number: u32, request: &impl Message, id: u64, identity: Option<&Identity>) -> Vec<u8> {
+fn encode_request(
+    number: u32,
+    request: &impl Message,
+    id: u64,
+    identity: Option<&Identity>,
+) -> Vec<u8> {
     let length = request.encoded_len();
     let user_length = identity.map_or(0, |identity| identity.user.len());
     let mut out = Vec::with_capacity(length + user_length + 4 * write::MAX_VARINT);
     write::bytes_head(&mut out, number, length);
-    request.encode(&mut out).expect("a vector grows");
+    request.encode(&mut out).expect("encoding into a Vec cannot fail");
     write_header(&mut out, id, identity);
     out
 }
@@ -221,7 +226,7 @@ fn write_header(out: &mut Vec<u8>, id: u64, identity: Option<&Identity>) {
         identity.map(|who| (String::from(&*who.user), who.revision)).unwrap_or_default();
     let header = RequestHeader { id, username, auth_revision };
     write::bytes_head(out, 100, header.encoded_len());
-    header.encode(out).expect("a vector grows");
+    header.encode(out).expect("encoding into a Vec cannot fail");
 }
 
 impl ClusterChange {
@@ -234,8 +239,12 @@ impl ClusterChange {
             Self::Nothing => Vec::new(),
             Self::Conf(conf) => conf.encode(release),
             Self::Attributes { member, name, client_urls } if v2 => {
-                let own = Member { client_urls: client_urls.clone(), ..Member::default() };
-                v2_put(id, &format!("/0/members/{member:x}/attributes"), &v2_attributes(name, &own))
+                let urls = Member { client_urls: client_urls.clone(), ..Member::default() };
+                v2_put(
+                    id,
+                    &format!("/0/members/{member:x}/attributes"),
+                    &v2_attributes(name, &urls),
+                )
             }
             Self::Version(version) if v2 => v2_put(id, "/0/version", &version.to_string()),
             Self::Attributes { member, name, client_urls } => {
@@ -268,8 +277,8 @@ fn v2_attributes(name: &str, urls: &Member) -> String {
     }
     if !urls.client_urls.is_empty() {
         let mut text = String::from("\"clientURLs\":[");
-        for (place, url) in urls.client_urls.iter().enumerate() {
-            if place > 0 {
+        for (index, url) in urls.client_urls.iter().enumerate() {
+            if index > 0 {
                 text.push(',');
             }
             write::json_string(&mut text, url);
@@ -405,7 +414,10 @@ impl Proposal {
 
     /// Builds a proposal from a raw request and its header, for crash simulations.
     #[doc(hidden)]
-    pub fn from_raw(request: InternalRaftRequest, release: Release) -> Result<Self, Unserved> {
+    pub fn from_raw(
+        request: InternalRaftRequest,
+        release: Release,
+    ) -> Result<Self, UnsupportedEntry> {
         let id = request.header.as_ref().map_or(0, |header| header.id);
         let (identity, command) = entry::decode_request(request)?;
         Ok(Self::new_as(identity, command, id, release, None))
@@ -417,7 +429,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_is_encoded_as_prost_would() {
+    fn request_encoding_matches_prost() {
         let put = PutRequest { key: "k".into(), value: "v".into(), lease: 7, ..Default::default() };
         let header = Some(RequestHeader { id: 1 << 60, ..RequestHeader::default() });
         let whole = InternalRaftRequest {
@@ -432,7 +444,7 @@ mod tests {
 
     /// The expected bytes come from the cluster version entry of etcd 3.4.23.
     #[test]
-    fn a_v2_request_is_what_3_4_writes() {
+    fn v2_request_matches_etcd_3_4() {
         let version = ClusterChange::Version(Version::new(3, 4, 0));
         let id = 0x7afa_2287_0860_4d04_u64;
         let bytes = version.encode(id, Release::V3_4);
@@ -441,7 +453,7 @@ mod tests {
     }
 
     #[test]
-    fn a_promotion_says_so() {
+    fn promotion_context_has_the_promote_flag() {
         let member = Some(Member { id: 9, ..Member::default() });
         let conf = Conf { id: 1, kind: ConfChangeType::AddNode, node: 9, member, promote: true };
         assert_eq!(conf.context(), r#"{"id":9,"peerURLs":null,"isPromote":true}"#);

@@ -8,14 +8,14 @@ use std::thread::JoinHandle;
 use crate::disk::Storage;
 use crate::store::{self, Background};
 
-use super::apply_worker::{ApplyThread, Snapshot};
+use super::apply_worker::{ApplyThread, SnapshotStage};
 use super::persist_worker::PersistThread;
 use crate::server::bootstrap::start::{Error, Parts};
-use crate::server::node::{Node, Order, Work};
-use crate::server::state::{Life, lock};
+use crate::server::node::{ApplyMessage, Node, PersistMessage};
+use crate::server::state::{RunState, lock};
 
 /// The maximum number of batches that are queued for the apply thread.
-const BATCHES_AHEAD: usize = 4;
+const MAX_QUEUED_BATCHES: usize = 4;
 
 /// The running threads of the write path.
 #[derive(Debug)]
@@ -30,40 +30,46 @@ impl Parts {
     pub fn run(self, storage: Arc<dyn Storage>) -> Result<(Node, Running), Error> {
         let Self { state, persister, applier, committer, snapshots } = self;
         let thread = |name| move |source| Error::Thread { name, source };
-        let own = Arc::clone(&state);
-        let failed = move |error: &store::Error| own.fail(&error.to_string());
+        let shared = Arc::clone(&state);
+        let failed = move |error: &store::Error| shared.fail(&error.to_string());
         let background = Background::start(committer, failed).map_err(thread("commit"))?;
-        let (orders, ordered) = mpsc::channel();
-        let (work, worked) = mpsc::channel();
-        let (begun, done) = mpsc::sync_channel(BATCHES_AHEAD);
+        let (persist_tx, persist_rx) = mpsc::channel();
+        let (apply_tx, apply_rx) = mpsc::channel();
+        let (in_flight_tx, in_flight_rx) = mpsc::sync_channel(MAX_QUEUED_BATCHES);
         let node = Node {
             state,
-            orders,
-            work: work.clone(),
+            persist_tx,
+            apply_tx: apply_tx.clone(),
             commits: background.commits(),
             storage,
             runtime: None,
         };
-        let unanswered = Vec::new();
-        let persist =
-            PersistThread { node: node.clone(), persister, ordered, work, begun, unanswered };
+        let abandoned = Vec::new();
+        let persist = PersistThread {
+            node: node.clone(),
+            persister,
+            persist_rx,
+            apply_tx,
+            in_flight_tx,
+            abandoned,
+        };
         let apply = ApplyThread {
             node: node.clone(),
             applier,
-            worked,
-            done,
+            apply_rx,
+            in_flight_rx,
             background,
             snapshots: Some(snapshots),
-            snapshot: Snapshot::None,
-            version: None,
+            snapshot: SnapshotStage::None,
+            next_version: None,
         };
         let spawn = |name: &'static str, run: Box<dyn FnOnce() + Send>| {
-            let (state, work) = (Arc::clone(&node.state), node.work.clone());
+            let (state, apply_tx) = (Arc::clone(&node.state), node.apply_tx.clone());
             let run = move || {
                 if catch_unwind(AssertUnwindSafe(run)).is_err() {
                     state.fail(&format!("the {name} thread panicked"));
                     // The persist thread normally stops the apply thread, but it may have panicked.
-                    let _ = work.send(Work::Stop);
+                    let _ = apply_tx.send(ApplyMessage::Stop);
                 }
             };
             std::thread::Builder::new().name(name.to_owned()).spawn(run).map_err(thread(name))
@@ -82,19 +88,19 @@ impl Running {
     pub fn stop(self) -> Result<(), Error> {
         let Self { node, persist, apply } = self;
         node.state.life.send_if_modified(|life| {
-            let serving = *life == Life::Serving;
+            let serving = *life == RunState::Serving;
             if serving {
-                *life = Life::Stopping;
+                *life = RunState::Stopping;
             }
             serving
         });
         // A snapshot in progress must send its record before the persist thread stops.
-        let (reply, settled) = mpsc::sync_channel(1);
-        if node.work.send(Work::Settle(reply)).is_ok() {
-            let _ = settled.recv();
+        let (reply, finished) = mpsc::sync_channel(1);
+        if node.apply_tx.send(ApplyMessage::FinishSnapshots(reply)).is_ok() {
+            let _ = finished.recv();
         }
         // If the thread has already stopped, it has reported the reason.
-        let _ = node.orders.send(Order::Stop);
+        let _ = node.persist_tx.send(PersistMessage::Stop);
         for thread in [persist, apply] {
             if thread.join().is_err() {
                 node.state.fail("a thread of the server panicked");
@@ -102,7 +108,7 @@ impl Running {
         }
         lock(&node.state.runtimes).clear();
         match node.life() {
-            Life::Failed(reason) => Err(Error::Failed { reason: reason.to_string() }),
+            RunState::Failed(reason) => Err(Error::Failed { reason: reason.to_string() }),
             _ => Ok(()),
         }
     }

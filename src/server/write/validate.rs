@@ -62,16 +62,16 @@ pub(crate) fn delete_range(request: &DeleteRangeRequest) -> Result<(), Refused> 
 
 /// Checks a transaction's size, each of its operations, and that no key is written twice.
 pub(crate) fn txn(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
-    operations(request, max_ops)?;
-    written(&request.success)?;
-    written(&request.failure)?;
+    check_operations(request, max_ops)?;
+    collect_writes(&request.success)?;
+    collect_writes(&request.failure)?;
     Ok(())
 }
 
-fn operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
-    let most = request.compare.len().max(request.success.len()).max(request.failure.len());
+fn check_operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
+    let count = request.compare.len().max(request.success.len()).max(request.failure.len());
     // As in etcd, each nested transaction gets the whole remainder. Siblings are not added up.
-    let Some(left) = max_ops.checked_sub(most) else { return Err(texts::TOO_MANY_OPS) };
+    let Some(remaining) = max_ops.checked_sub(count) else { return Err(texts::TOO_MANY_OPS) };
     if request.compare.iter().any(|compare| compare.key.is_empty()) {
         return Err(texts::EMPTY_KEY);
     }
@@ -80,7 +80,7 @@ fn operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
             Some(Request::RequestRange(request)) => range(request)?,
             Some(Request::RequestPut(request)) => put(request)?,
             Some(Request::RequestDeleteRange(request)) => delete_range(request)?,
-            Some(Request::RequestTxn(request)) => operations(request, left)?,
+            Some(Request::RequestTxn(request)) => check_operations(request, remaining)?,
             // etcd returns this error for an empty operation.
             None => return Err(texts::KEY_NOT_FOUND),
         }
@@ -112,13 +112,13 @@ struct Writes<'r> {
 
 /// A set of disjoint ranges, as a map from start to end.
 #[derive(Debug, Default)]
-struct Deletes<'r>(BTreeMap<&'r [u8], Edge<'r>>);
+struct Deletes<'r>(BTreeMap<&'r [u8], RangeEnd<'r>>);
 
 /// The end of a range. Ends are ordered by the first key after the range.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Edge<'r> {
+struct RangeEnd<'r> {
     key: &'r [u8],
-    holds: bool,
+    inclusive: bool,
 }
 
 impl<'r> Deletes<'r> {
@@ -126,48 +126,48 @@ impl<'r> Deletes<'r> {
         // etcd's duplicate check does not treat `\0` as an open end, so such a range is empty here.
         let (start, end) = (&request.key[..], &request.range_end[..]);
         let end = match end {
-            [] => Edge { key: start, holds: true },
+            [] => RangeEnd { key: start, inclusive: true },
             end if end <= start => return,
-            end => Edge { key: end, holds: false },
+            end => RangeEnd { key: end, inclusive: false },
         };
         self.insert(start, end);
     }
 
-    fn insert(&mut self, mut start: &'r [u8], mut end: Edge<'r>) {
-        if let Some((&before, &edge)) =
+    fn insert(&mut self, mut start: &'r [u8], mut end: RangeEnd<'r>) {
+        if let Some((&before, &bound)) =
             self.0.range::<[u8], _>((Bound::Unbounded, Bound::Included(start))).next_back()
-            && edge.reaches(start)
+            && bound.covers(start)
         {
-            (start, end) = (before, end.max(edge));
+            (start, end) = (before, end.max(bound));
         }
         let next = |deletes: &Self| {
             let next =
                 deletes.0.range::<[u8], _>((Bound::Included(start), Bound::Unbounded)).next();
-            next.map(|(&key, &edge)| (key, edge))
+            next.map(|(&key, &bound)| (key, bound))
         };
-        while let Some((key, edge)) = next(self)
-            && end.reaches(key)
+        while let Some((key, bound)) = next(self)
+            && end.covers(key)
         {
             self.0.remove(key);
-            end = end.max(edge);
+            end = end.max(bound);
         }
         self.0.insert(start, end);
     }
 
-    fn hold(&self, key: &[u8]) -> bool {
+    fn contains(&self, key: &[u8]) -> bool {
         let before = self.0.range::<[u8], _>((Bound::Unbounded, Bound::Included(key))).next_back();
-        before.is_some_and(|(_, edge)| edge.reaches(key))
+        before.is_some_and(|(_, bound)| bound.covers(key))
     }
 }
 
-impl Edge<'_> {
-    fn reaches(&self, key: &[u8]) -> bool {
-        key < self.key || (self.holds && key == self.key)
+impl RangeEnd<'_> {
+    fn covers(&self, key: &[u8]) -> bool {
+        key < self.key || (self.inclusive && key == self.key)
     }
 }
 
 /// Collects the writes of `ops`. Fails if they overlap in a way that etcd rejects.
-fn written(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
+fn collect_writes(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
     let mut all = Writes::default();
     for op in ops {
         if let Some(Request::RequestDeleteRange(delete)) = &op.request {
@@ -176,16 +176,17 @@ fn written(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
     }
     for op in ops {
         let Some(Request::RequestTxn(nested)) = &op.request else { continue };
-        let (success, failure) = (written(&nested.success)?, written(&nested.failure)?);
+        let (success, failure) =
+            (collect_writes(&nested.success)?, collect_writes(&nested.failure)?);
         for key in &success.puts {
-            if all.puts.contains(key) || all.deletes.hold(key) {
+            if all.puts.contains(key) || all.deletes.contains(key) {
                 return Err(texts::DUPLICATE_KEY);
             }
         }
         for key in &failure.puts {
             // Only one branch runs, so both may put the same key.
             let twice = all.puts.contains(key) && !success.puts.contains(key);
-            if twice || all.deletes.hold(key) {
+            if twice || all.deletes.contains(key) {
                 return Err(texts::DUPLICATE_KEY);
             }
         }
@@ -198,7 +199,7 @@ fn written(ops: &[RequestOp]) -> Result<Writes<'_>, Refused> {
     }
     for op in ops {
         if let Some(Request::RequestPut(put)) = &op.request
-            && (all.deletes.hold(&put.key) || !all.puts.insert(&put.key))
+            && (all.deletes.contains(&put.key) || !all.puts.insert(&put.key))
         {
             return Err(texts::DUPLICATE_KEY);
         }
@@ -238,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_fault_of_a_put_is_told() {
+    fn put_reports_its_first_error() {
         let base = PutRequest { key: "k".into(), ..PutRequest::default() };
         assert_eq!(put(&base), Ok(()));
         let both = PutRequest {
@@ -254,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn sorts_are_those_of_the_protocol() {
+    fn unsupported_sort_options_are_rejected() {
         let of = |sort_order, sort_target| RangeRequest {
             key: "k".into(),
             sort_order,
@@ -306,7 +307,7 @@ mod tests {
 
     /// The expected results come from real etcd.
     #[test]
-    fn writing_a_key_twice_is_refused_where_etcd_refuses_it() {
+    fn duplicate_key_check_matches_etcd() {
         let duplicate = Err(texts::DUPLICATE_KEY);
         for (success, failure, want) in [
             (vec![put_of("a"), put_of("b")], vec![put_of("a")], Ok(())),
@@ -351,7 +352,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn ranges_put_together_hold_what_each_holds(
+        fn merged_ranges_contain_the_same_keys(
             ranges in proptest::collection::vec((0u8..20, 0u8..22), 0..12),
             key in 0u8..22,
         ) {
@@ -368,7 +369,7 @@ mod tests {
             let want = ranges.iter().any(|&(start, end)| {
                 if end == 21 { key == start } else { start <= key && key < end }
             });
-            prop_assert_eq!(deletes.hold(&[b'a' + key]), want);
+            prop_assert_eq!(deletes.contains(&[b'a' + key]), want);
         }
     }
 }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use crate::schema::{Member, Version};
 use crate::server::cluster::members;
-use crate::server::write::entry::Unserved;
+use crate::server::write::entry::UnsupportedEntry;
 
 /// Why the server cannot start on a data directory.
 #[derive(Debug, thiserror::Error)]
@@ -17,7 +17,7 @@ pub enum Refused {
     )]
     AuthOn { db: PathBuf },
     #[error("{}: entry {index} cannot be applied: {reason}. Start and stop the etcd that wrote this directory, so that it applies the entry", wal.display())]
-    Entry { wal: PathBuf, index: u64, reason: Unserved },
+    Entry { wal: PathBuf, index: u64, reason: UnsupportedEntry },
     #[error(
         "{}: the cluster has {} voters, but ekd runs a single member:{}\nUse etcd, or pass --force-new-cluster to remove the other members. They must never rejoin",
         dir.display(), voters.len(), voter_lines(voters)
@@ -35,7 +35,7 @@ pub enum Refused {
         "{}: entry {index} is newer than every .snap file in {} and cannot be applied: {reason}. Start the etcd that wrote this directory with --snapshot-count=1, write a key, and stop it",
         wal.display(), snap.display()
     )]
-    V2 { wal: PathBuf, index: u64, reason: Unserved, snap: PathBuf },
+    V2 { wal: PathBuf, index: u64, reason: UnsupportedEntry, snap: PathBuf },
     #[error("{}: version {:?} is not supported: ekd supports 3.4 to 3.7", db.display(), version.to_string())]
     Newer { db: PathBuf, version: Version },
     #[error(

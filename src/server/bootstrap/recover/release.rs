@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::{Database, Places, Refused};
+use super::{Database, Paths, Refused};
 use crate::pb::write::Release;
 use crate::schema::{StorageVersion, Version};
 use crate::server::bootstrap::start::Options;
@@ -12,7 +12,7 @@ use crate::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
 /// Uses the stored storage version, then the cluster version, then the snapshot record format.
 pub(super) fn detect_release(
     options: &Options,
-    places: &Places,
+    paths: &Paths,
     db: &Path,
     database: &Database,
     wal: &Wal,
@@ -54,7 +54,7 @@ pub(super) fn detect_release(
     let first = snapshots.iter().find(|snapshot| snapshot.index > 0);
     Ok(match (cluster_version, first) {
         (Some(version), _) => Release::of_minor(minor(&version)).ok_or_else(|| {
-            Refused::NewerCluster { place: places.wal.clone(), found: version.clone() }
+            Refused::NewerCluster { place: paths.wal.clone(), found: version.clone() }
         })?,
         (None, Some(record)) if record.conf_state.is_none() => Release::V3_4,
         (None, Some(_)) => Release::V3_5,

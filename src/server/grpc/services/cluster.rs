@@ -51,9 +51,9 @@ async fn add(
         return Err(invalid.into());
     }
     local.node.caller(&call)?.check_admin()?;
-    let (own, members) = local.node.change_members(change).await?;
+    let (id, members) = local.node.change_members(change).await?;
     let members = messages(members);
-    let member = members.iter().find(|member| member.id == own).cloned();
+    let member = members.iter().find(|member| member.id == id).cloned();
     Ok(MemberAddResponse { header: Some(local.node.header(0)), member, members })
 }
 

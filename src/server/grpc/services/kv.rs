@@ -18,7 +18,7 @@ use crate::server::grpc::{Call, Encoded, Outgoing, Table};
 use crate::server::net::context::Local;
 use crate::server::node::{Enqueued, Node};
 use crate::server::read;
-use crate::server::state::Life;
+use crate::server::state::RunState;
 use crate::server::write::propose::{Checked, Outcome, put_cost, txn_cost};
 use crate::server::write::validate;
 use crate::store::{Applied, Error, Op, View};
@@ -47,7 +47,7 @@ pub(crate) async fn range(
     let view = local.node.view_for(&call, may_read)?;
     let began = Instant::now();
     let answer = answer(&local, view, request).await;
-    local.calls.ranged(began.elapsed(), answer.is_ok());
+    local.calls.record_range(began.elapsed(), answer.is_ok());
     Ok(answer?)
 }
 
@@ -74,19 +74,20 @@ async fn range_stream(
     let generation = local.node.auth().generation();
     let view = local.node.view_for(&call, may_read)?;
     let header = local.node.header(view.revision());
-    let mut pieces = read::Pieces::begin(&view, request, header, local.rules.max_request_bytes)?;
+    let mut chunks =
+        read::RangeChunks::begin(&view, request, header, local.rules.max_request_bytes)?;
     drop(view);
     // Each chunk takes a new view, so that a stalled client pins no database pages.
     loop {
         let began = Instant::now();
-        let piece = pieces.next(&local.node.view()).await;
-        let Some(piece) = piece.transpose() else { return Ok(()) };
-        local.calls.ranged(began.elapsed(), piece.is_ok());
+        let chunk = chunks.next(&local.node.view()).await;
+        let Some(chunk) = chunk.transpose() else { return Ok(()) };
+        local.calls.record_range(began.elapsed(), chunk.is_ok());
         // The stream may outlive its token, but not its permission.
         if local.node.auth().generation() != generation {
             may_read(&local.node.caller(&call)?)?;
         }
-        if out.send(piece?).await.is_err() {
+        if out.send(chunk?).await.is_err() {
             return Ok(());
         }
     }
@@ -167,10 +168,10 @@ async fn compact(
     let (physical, revision) = (request.physical, request.revision);
     let outcome = local.node.write_for(&call, Checked::Compact(request)).await;
     // As in etcd, a repeated request waits for the earlier compaction too.
-    let under_way = matches!(&outcome, Err(refused) if *refused == texts::COMPACTED);
-    if physical && (outcome.is_ok() || under_way) {
+    let already_compacted = matches!(&outcome, Err(refused) if *refused == texts::COMPACTED);
+    if physical && (outcome.is_ok() || already_compacted) {
         while local.node.finished_compaction() < revision.min(local.node.view().compacted()) {
-            if local.node.life() != Life::Serving {
+            if local.node.life() != RunState::Serving {
                 return Err(texts::STOPPED);
             }
             tokio::time::sleep(POLL_INTERVAL).await;

@@ -16,7 +16,7 @@ use crate::server::error::{Refused, texts};
 use crate::server::grpc::{Call, Incoming, Outgoing, Table};
 use crate::server::lessor::Renewal;
 use crate::server::net::context::Local;
-use crate::server::node::PATIENCE;
+use crate::server::node::REQUEST_TIMEOUT;
 use crate::server::write::propose::Checked;
 use crate::store::auth::Access;
 
@@ -69,7 +69,7 @@ async fn time_to_live(
     let LeaseTimeToLiveRequest { id, keys: with_keys } = request;
     if !local.node.has_leader() {
         // etcd waits one request timeout for a leader.
-        tokio::time::sleep(PATIENCE).await;
+        tokio::time::sleep(REQUEST_TIMEOUT).await;
         return Err(texts::NO_LEADER);
     }
     let keys = if with_keys { Some(keys(&local, &call, id).await?) } else { None };

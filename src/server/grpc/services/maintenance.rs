@@ -21,7 +21,7 @@ use crate::server::grpc::{Call, Outgoing, Table};
 use crate::server::maintenance::backup;
 use crate::server::net::context::Local;
 use crate::server::net::http::VERSION;
-use crate::server::node::{Defragment, Facts};
+use crate::server::node::{DefragmentError, NodeStatus};
 use crate::server::write::propose::{Checked, Outcome};
 use crate::store::{Applied, View};
 
@@ -95,7 +95,7 @@ async fn status(local: Rc<Local>, _: Call, _: StatusRequest) -> Result<StatusRes
     })
 }
 
-fn storage_version(facts: &Facts) -> String {
+fn storage_version(facts: &NodeStatus) -> String {
     facts.storage_version.as_ref().map(ToString::to_string).unwrap_or_default()
 }
 
@@ -121,8 +121,8 @@ async fn defragment(
     let begun = Instant::now();
     tracing::info!("starting defragmentation");
     local.node.defragment().await.map_err(|error| match error {
-        Defragment::Unanswered(unanswered) => unanswered.into(),
-        failed @ Defragment::Failed(_) => Refused::unknown(failed),
+        DefragmentError::Unanswered(unanswered) => unanswered.into(),
+        failed @ DefragmentError::Failed(_) => Refused::unknown(failed),
     })?;
     local.node.counters().defragmentations.record(begun.elapsed());
     let facts = local.node.facts();
@@ -132,16 +132,16 @@ async fn defragment(
 }
 
 /// Runs a scan of the whole database on a blocking thread, one at a time.
-async fn heavy<T: Send + 'static>(
+async fn run_scan<T: Send + 'static>(
     local: &Local,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Refused> {
-    let place = Arc::clone(&local.heavy).acquire_owned().await;
-    let place = place.map_err(|_| texts::STOPPED)?;
+    let permit = Arc::clone(&local.heavy).acquire_owned().await;
+    let permit = permit.map_err(|_| texts::STOPPED)?;
     // Canceling the call does not stop the scan, so the thread must own the permit.
     let run = move || {
         let outcome = work();
-        drop(place);
+        drop(permit);
         outcome
     };
     tokio::task::spawn_blocking(run).await.map_err(Refused::unknown)
@@ -151,7 +151,7 @@ async fn hash(local: Rc<Local>, _: Call, _: HashRequest) -> Result<HashResponse,
     let view = local.node.committed().await?;
     let header = Some(local.node.header(view.revision()));
     let begun = Instant::now();
-    let hash = heavy(&local, move || database_hash(&view.base().tx())).await?;
+    let hash = run_scan(&local, move || database_hash(&view.base().tx())).await?;
     local.node.counters().hashes.record(begun.elapsed());
     Ok(HashResponse { header, hash: hash.map_err(Refused::unknown)? })
 }
@@ -161,19 +161,19 @@ async fn hash_kv(
     _: Call,
     request: HashKvRequest,
 ) -> Result<HashKvResponse, Refused> {
-    if let Some(kept) = local.node.compaction_hash(request.revision).await {
+    if let Some(stored) = local.node.compaction_hash(request.revision).await {
         return Ok(HashKvResponse {
             header: Some(local.node.header_now()),
-            hash: kept.hash,
-            compact_revision: kept.before,
-            hash_revision: kept.revision,
+            hash: stored.hash,
+            compact_revision: stored.before,
+            hash_revision: stored.revision,
         });
     }
     let view = local.node.view();
     let (header, compact_revision) = (Some(local.node.header(view.revision())), view.compacted());
     let work = move |view: &View| view.hash_kv(request.revision);
     let begun = Instant::now();
-    let (hash, hash_revision) = heavy(&local, move || work(&view)).await??;
+    let (hash, hash_revision) = run_scan(&local, move || work(&view)).await??;
     local.node.counters().revision_hashes.record(begun.elapsed());
     Ok(HashKvResponse { header, hash, compact_revision, hash_revision })
 }
@@ -213,13 +213,13 @@ async fn downgrade(
     _: Call,
     request: DowngradeRequest,
 ) -> Result<DowngradeResponse, Refused> {
-    let asked = match request.action {
+    let action = match request.action {
         0 => Downgrade::Validate(request.version),
         1 => Downgrade::Enable(request.version),
         2 => Downgrade::Cancel,
         _ => return Err(texts::UNKNOWN_METHOD),
     };
-    let version = local.node.downgrade(asked).await?;
+    let version = local.node.downgrade(action).await?;
     Ok(DowngradeResponse { header: Some(local.node.header_now()), version })
 }
 
@@ -228,7 +228,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_alarm_reads_as_etcd_writes_it() {
+    fn alarm_text_matches_etcd() {
         let text = |member_id, alarm| alarm_text(&AlarmMember { member_id, alarm });
         assert_eq!(text(77, 2), "memberID:77 alarm:CORRUPT");
         assert_eq!(text(0, 1), "alarm:NOSPACE");

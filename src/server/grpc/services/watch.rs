@@ -26,7 +26,7 @@ impl Reply for Response {
         let length = self.encoded_len();
         out.reserve(HEAD + length);
         out.put_u8(0);
-        out.put_u32(u32::try_from(length).expect("events of one response are below 4 GiB"));
+        out.put_u32(u32::try_from(length).expect("a watch response is smaller than 4 GiB"));
         self.encode(out);
     }
 }
@@ -39,12 +39,12 @@ const MAX_SEND_BYTES: usize = 16 << 10;
 const MAX_REQUESTS_PER_POLL: usize = 256;
 
 /// Closes the hub's stream when the call ends.
-struct Open {
+struct StreamGuard {
     local: Rc<Local>,
     stream: StreamId,
 }
 
-impl Drop for Open {
+impl Drop for StreamGuard {
     fn drop(&mut self) {
         self.local.watching.close(self.stream);
     }
@@ -56,16 +56,16 @@ async fn watch(
     requests: Incoming<WatchRequest>,
     out: Outgoing<Response>,
 ) -> Result<(), Refused> {
-    let open = Open { stream: local.watching.open(), local: Rc::clone(&local) };
+    let guard = StreamGuard { stream: local.watching.open(), local: Rc::clone(&local) };
     let interval = local.watching.interval();
     let next = Instant::now() + interval;
-    let work = Work {
+    let work = WatchStream {
         call: &call,
         requests,
-        more: true,
-        held: false,
+        requests_open: true,
+        paused: false,
         out,
-        open,
+        guard,
         interval,
         notify: Box::pin(sleep_until(next)),
     };
@@ -78,43 +78,43 @@ fn authorize(local: &Local, call: &Call, create: &WatchCreateRequest) -> Result<
     local.node.caller(call)?.check_read(key, &create.range_end)
 }
 
-struct Work<'c> {
+struct WatchStream<'c> {
     call: &'c Call,
     requests: Incoming<WatchRequest>,
     /// False once the client has closed its sending side. Events continue after that.
-    more: bool,
+    requests_open: bool,
     /// Whether reading is paused until the client reads the queued replies.
-    held: bool,
+    paused: bool,
     out: Outgoing<Response>,
-    open: Open,
+    guard: StreamGuard,
     interval: Duration,
     notify: Pin<Box<Sleep>>,
 }
 
-impl Future for Work<'_> {
+impl Future for WatchStream<'_> {
     type Output = Result<(), Refused>;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
         let this = self.get_mut();
-        if let Err(refused) = this.take_requests(cx) {
+        if let Err(refused) = this.read_requests(cx) {
             return Poll::Ready(Err(refused));
         }
         while this.notify.as_mut().poll(cx).is_ready() {
-            let (stream, next) = (this.open.stream, Instant::now() + this.interval);
-            this.open.local.watching.hub().notify(stream);
+            let (stream, next) = (this.guard.stream, Instant::now() + this.interval);
+            this.guard.local.watching.hub().notify(stream);
             this.notify.as_mut().reset(next);
         }
         this.send_responses(cx)
     }
 }
 
-impl Work<'_> {
-    fn take_requests(&mut self, cx: &mut Context<'_>) -> Result<(), Refused> {
-        let (local, stream) = (&self.open.local, self.open.stream);
+impl WatchStream<'_> {
+    fn read_requests(&mut self, cx: &mut Context<'_>) -> Result<(), Refused> {
+        let (local, stream) = (&self.guard.local, self.guard.stream);
         for _ in 0..MAX_REQUESTS_PER_POLL {
             // Backpressure keeps a client that never reads from queuing unlimited replies.
-            self.held = !local.watching.hub().takes_requests(stream);
-            if !self.more || self.held {
+            self.paused = !local.watching.hub().takes_requests(stream);
+            if !self.requests_open || self.paused {
                 return Ok(());
             }
             let request = match self.requests.poll_next(cx) {
@@ -122,7 +122,7 @@ impl Work<'_> {
                 Poll::Ready(request) => request?,
             };
             let Some(request) = request else {
-                self.more = false;
+                self.requests_open = false;
                 return Ok(());
             };
             let view = local.node.view();
@@ -155,7 +155,7 @@ impl Work<'_> {
 
     /// Moves responses from the hub to the client while the send buffer has room.
     fn send_responses(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Refused>> {
-        let (local, stream) = (&self.open.local, self.open.stream);
+        let (local, stream) = (&self.guard.local, self.guard.stream);
         let mut hub = local.watching.hub();
         let mut bytes = 0;
         while self.out.has_room() && bytes < MAX_SEND_BYTES {
@@ -165,7 +165,7 @@ impl Work<'_> {
                 return Poll::Ready(Ok(()));
             }
         }
-        if self.held && hub.takes_requests(stream) {
+        if self.paused && hub.takes_requests(stream) {
             cx.waker().wake_by_ref();
         }
         drop(hub);

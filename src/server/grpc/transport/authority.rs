@@ -42,7 +42,7 @@ const HUFFMAN: u8 = 0x80;
 pub(crate) struct AuthorityRewriter {
     held: BytesMut,
     /// The number of bytes to forward before the next frame header.
-    passing: usize,
+    forward_bytes: usize,
     rewritten: bool,
 }
 
@@ -50,13 +50,13 @@ impl AuthorityRewriter {
     /// Consumes `input`, and appends the bytes that are ready to `out`.
     ///
     /// Returns `false` when nothing is buffered and the rest of the stream needs no filtering.
-    pub(crate) fn pass(&mut self, came: &[u8], out: &mut BytesMut) -> bool {
-        self.held.extend_from_slice(came);
+    pub(crate) fn pass(&mut self, input: &[u8], out: &mut BytesMut) -> bool {
+        self.held.extend_from_slice(input);
         loop {
-            let count = self.passing.min(self.held.len());
+            let count = self.forward_bytes.min(self.held.len());
             out.extend_from_slice(&self.held[..count]);
             self.held.advance(count);
-            self.passing -= count;
+            self.forward_bytes -= count;
             let Some(&[a, b, c, kind, flags, ..]) = self.held.first_chunk::<HEAD>() else {
                 return true;
             };
@@ -70,7 +70,7 @@ impl AuthorityRewriter {
                 out.extend_from_slice(&self.held);
                 return false;
             }
-            self.passing = end;
+            self.forward_bytes = end;
         }
     }
 }
@@ -91,12 +91,12 @@ fn fields(payload: &mut [u8], flags: u8) -> Option<&mut [u8]> {
 
 /// Overwrites an invalid authority. Returns whether there was one.
 fn rewrite(block: &mut [u8]) -> bool {
-    let Some(Text { head, value, huffman }) = (Fields { block, at: 0 }).authority() else {
+    let Some(Literal { head, value, huffman }) = (Fields { block, at: 0 }).authority() else {
         return false;
     };
     let text = &block[value.clone()];
     let valid = if huffman {
-        decoded(text).is_some_and(|text| Authority::try_from(&*text).is_ok())
+        decode_huffman(text).is_some_and(|text| Authority::try_from(&*text).is_ok())
     } else {
         Authority::try_from(text).is_ok()
     };
@@ -109,7 +109,7 @@ fn rewrite(block: &mut [u8]) -> bool {
 }
 
 /// The location of an HPACK string literal. `head` is the offset of its length.
-struct Text {
+struct Literal {
     head: usize,
     value: Range<usize>,
     huffman: bool,
@@ -123,7 +123,7 @@ struct Fields<'b> {
 
 impl Fields<'_> {
     /// Finds the first literal `:authority` value. h2 rejects a request that has two.
-    fn authority(&mut self) -> Option<Text> {
+    fn authority(&mut self) -> Option<Literal> {
         loop {
             let (bits, literal) = match self.block.get(self.at)?.leading_zeros() {
                 0 => (7, false),
@@ -145,20 +145,20 @@ impl Fields<'_> {
         }
     }
 
-    fn text(&mut self) -> Option<Text> {
+    fn text(&mut self) -> Option<Literal> {
         let head = self.at;
         let length = self.integer(7)?;
         let value = self.at..self.at + length;
         self.block.get(value.clone())?;
         self.at = value.end;
-        Some(Text { head, value, huffman: self.block[head] & HUFFMAN != 0 })
+        Some(Literal { head, value, huffman: self.block[head] & HUFFMAN != 0 })
     }
 
     /// Reads an integer with a prefix of `bits` bits, up to the size that h2 accepts.
     fn integer(&mut self, bits: u32) -> Option<usize> {
-        let most = (1 << bits) - 1;
-        let mut value = usize::from(self.byte()?) & most;
-        if value < most {
+        let max = (1 << bits) - 1;
+        let mut value = usize::from(self.byte()?) & max;
+        if value < max {
             return Some(value);
         }
         for shift in [0, 7, 14, 21] {
@@ -192,7 +192,7 @@ const CODES: [(u32, u16, &[u8]); 8] = [
 ];
 
 /// Decodes Huffman-coded text. Returns `None` if it has a character outside [`CODES`].
-fn decoded(text: &[u8]) -> Option<Vec<u8>> {
+fn decode_huffman(text: &[u8]) -> Option<Vec<u8>> {
     let mut out = Vec::with_capacity(text.len() * 8 / 5);
     let (mut code, mut length) = (0u16, 0);
     for bit in text.iter().flat_map(|byte| (0..8).rev().map(move |at| byte >> at & 1)) {
@@ -232,21 +232,21 @@ mod tests {
     }
 
     /// Filters `bytes` in chunks. Returns all output, and whether the rewriter is still active.
-    fn passed(bytes: &[u8], piece: usize) -> (Vec<u8>, bool) {
-        let (mut frames, mut out, mut looks) =
+    fn filter(bytes: &[u8], chunk_size: usize) -> (Vec<u8>, bool) {
+        let (mut frames, mut out, mut active) =
             (AuthorityRewriter::default(), BytesMut::new(), true);
-        for piece in bytes.chunks(piece) {
-            if looks {
-                looks = frames.pass(piece, &mut out);
+        for chunk in bytes.chunks(chunk_size) {
+            if active {
+                active = frames.pass(chunk, &mut out);
                 assert!(frames.held.len() < HEAD + MAX_FRAME_BYTES);
             } else {
-                out.extend_from_slice(piece);
+                out.extend_from_slice(chunk);
             }
         }
-        if looks {
+        if active {
             out.extend_from_slice(&frames.held);
         }
-        (out.into(), looks)
+        (out.into(), active)
     }
 
     fn frame(kind: u8, flags: u8, payload: &[u8]) -> Vec<u8> {
@@ -256,12 +256,12 @@ mod tests {
 
     /// Encodes an HPACK integer whose first byte has the high bits `first`.
     fn integer(first: u8, bits: u32, value: usize) -> Vec<u8> {
-        let most = (1 << bits) - 1;
+        let max = (1 << bits) - 1;
         let byte = |value| u8::try_from(value).unwrap();
-        if value < most {
+        if value < max {
             return vec![first | byte(value)];
         }
-        let (mut out, mut rest) = (vec![first | byte(most)], value - most);
+        let (mut out, mut rest) = (vec![first | byte(max)], value - max);
         while rest >= 0x80 {
             out.push(byte(rest & 0x7f) | 0x80);
             rest >>= 7;
@@ -279,32 +279,32 @@ mod tests {
     }
 
     #[test]
-    fn a_url_is_written_over_where_it_stands() {
+    fn url_authority_is_overwritten_in_place() {
         let bytes = unhex(CLUSTER);
         let at = bytes.windows(2).position(|two| two == [0x41, 0x90]).unwrap();
-        assert_eq!(decoded(&bytes[at + 2..at + 18]).unwrap(), b"http://127.0.0.1:32011");
+        assert_eq!(decode_huffman(&bytes[at + 2..at + 18]).unwrap(), b"http://127.0.0.1:32011");
         let mut wanted = bytes.clone();
         wanted[at + 1] = 0x10;
         wanted[at + 2..at + 18].fill(b'x');
-        for piece in 1..=bytes.len() {
-            assert_eq!(passed(&bytes, piece), (wanted.clone(), true), "{piece}");
+        for chunk_size in 1..=bytes.len() {
+            assert_eq!(filter(&bytes, chunk_size), (wanted.clone(), true), "{chunk_size}");
         }
     }
 
     #[test]
-    fn another_authority_stays_and_ends_the_looking() {
+    fn valid_authority_is_kept_and_stops_the_rewriter() {
         for value in ["127.0.0.1:2379", "[::1]:2379", "etcd.test", "u@h:1", ""] {
             let first = frame(HEADERS, 4, &authority(value));
             // A real client never sends an invalid authority after a valid one.
             let bytes = [first, frame(HEADERS, 4, &authority("/run/a.sock"))].concat();
-            for piece in 1..=bytes.len() {
-                assert_eq!(passed(&bytes, piece), (bytes.clone(), false), "{value}");
+            for chunk_size in 1..=bytes.len() {
+                assert_eq!(filter(&bytes, chunk_size), (bytes.clone(), false), "{value}");
             }
         }
     }
 
     #[test]
-    fn what_the_library_refuses_is_written_over() {
+    fn invalid_authorities_are_overwritten() {
         let hosts = ["/run/a.sock", "dir/a.sock", "unix:///a", "a b", "a:1:2", "[::1", "a%2f", "é"];
         let long = format!("/{}", "long/".repeat(500));
         for value in hosts.into_iter().chain([long.as_str()]) {
@@ -317,32 +317,32 @@ mod tests {
 
     /// Covers padding, priority fields and later requests.
     #[test]
-    fn fields_are_found_in_their_frame() {
+    fn authority_is_found_in_every_headers_layout() {
         let block = |value: &str| [&[0x83, 0x3f, 0xe1, 0x1f][..], &authority(value)].concat();
         let frames = |value: &str| {
             let padded = [&[3][..], &block(value), b"/\0\0"].concat();
-            let urgent = [&[2, 0, 0, 0, 0, 9][..], &block(value), &[0x41, 0]].concat();
+            let prioritized = [&[2, 0, 0, 0, 0, 9][..], &block(value), &[0x41, 0]].concat();
             let all = [
                 frame(4, 0, &[0; 6]),
                 frame(HEADERS, PADDED, &padded),
                 frame(0, 1, &authority("/data")),
-                frame(HEADERS, PADDED | PRIORITY, &urgent),
+                frame(HEADERS, PADDED | PRIORITY, &prioritized),
                 frame(HEADERS, 0, &authority("h")),
-                frame(HEADERS, PRIORITY, &urgent[1..]),
+                frame(HEADERS, PRIORITY, &prioritized[1..]),
                 frame(9, 4, &authority("/continued")),
             ];
             all.concat()
         };
         let (bytes, wanted) = (frames("/a/b"), frames("xxxx"));
-        for piece in 1..=bytes.len() {
-            assert_eq!(passed(&bytes, piece), (wanted.clone(), true));
+        for chunk_size in 1..=bytes.len() {
+            assert_eq!(filter(&bytes, chunk_size), (wanted.clone(), true));
         }
     }
 
     #[test]
-    fn the_code_is_the_one_of_the_standard() {
+    fn huffman_table_matches_rfc_7541() {
         // RFC 7541, C.4.1.
-        assert_eq!(decoded(&unhex("f1e3c2e5f23a6ba0ab90f4ff")).unwrap(), b"www.example.com");
+        assert_eq!(decode_huffman(&unhex("f1e3c2e5f23a6ba0ab90f4ff")).unwrap(), b"www.example.com");
         // The code is canonical: each length continues where the previous one ended.
         let mut next = (5, 0);
         for (bits, first, characters) in CODES {
@@ -355,11 +355,11 @@ mod tests {
         for byte in (0..=255).filter(|byte| Authority::try_from(&[b'a', *byte][..]).is_ok()) {
             assert!(known.contains(&byte), "{}", char::from(byte));
         }
-        assert_eq!(decoded(&unhex("fffe0f")), None);
+        assert_eq!(decode_huffman(&unhex("fffe0f")), None);
     }
 
     #[test]
-    fn what_is_cut_off_or_too_large_is_left_as_it_is() {
+    fn truncated_and_oversized_frames_are_unchanged() {
         let whole = [vec![0x83], authority("/run/a.sock")].concat();
         for end in 0..whole.len() {
             assert!(!rewrite(&mut whole[..end].to_vec()));
@@ -373,10 +373,10 @@ mod tests {
         assert!(fields(&mut [0; 4], PRIORITY).is_none() && fields(&mut [], PADDED).is_none());
         let mut large = authority("/run/a.sock");
         large.resize(MAX_FRAME_BYTES, 0);
-        assert_ne!(passed(&frame(HEADERS, 4, &large), 1000).0, frame(HEADERS, 4, &large));
+        assert_ne!(filter(&frame(HEADERS, 4, &large), 1000).0, frame(HEADERS, 4, &large));
         large.push(0);
         let refused = frame(HEADERS, 4, &large);
-        assert_eq!(passed(&refused, 1000), (refused.clone(), false));
+        assert_eq!(filter(&refused, 1000), (refused.clone(), false));
     }
 
     /// Generates a header field of any representation other than `:authority`.
@@ -412,16 +412,16 @@ mod tests {
         }
 
         #[test]
-        fn any_bytes_go_on(
+        fn only_headers_payloads_can_change(
             frames in vec((0..10u8, any::<u8>(), vec(any::<u8>(), 0..40)), 0..8),
-            noise in vec(any::<u8>(), 0..40), piece in 1..60usize,
+            noise in vec(any::<u8>(), 0..40), chunk_size in 1..60usize,
         ) {
             let mut bytes: Vec<u8> = Vec::new();
             for (kind, flags, payload) in &frames {
                 bytes.extend(frame(*kind, *flags, payload));
             }
             bytes.extend(&noise);
-            let (out, _) = passed(&bytes, piece);
+            let (out, _) = filter(&bytes, chunk_size);
             prop_assert_eq!(out.len(), bytes.len());
             let mut at = 0;
             for (kind, _, payload) in &frames {
@@ -430,7 +430,7 @@ mod tests {
                 at = head + payload.len();
                 prop_assert!(*kind == HEADERS || out[head..at] == bytes[head..at]);
             }
-            prop_assert_eq!(passed(&bytes, bytes.len().max(1)).0, out);
+            prop_assert_eq!(filter(&bytes, bytes.len().max(1)).0, out);
         }
     }
 }

@@ -84,7 +84,7 @@ pub(crate) fn content_type(headers: &HeaderMap) -> Result<HeaderValue, Refused> 
         Some([b'+', subtype @ ..]) => {
             let echoed = [b"application/grpc+", subtype].concat();
             let value = HeaderValue::from_maybe_shared(Bytes::from(echoed));
-            Ok(value.expect("part of a header value is one"))
+            Ok(value.expect("the bytes come from a valid header value"))
         }
         Some([b';', ..]) => Ok(HeaderValue::from_static("application/grpc")),
         _ => {
@@ -133,10 +133,10 @@ pub(crate) fn timeout(value: &[u8]) -> Result<Duration, Refused> {
 }
 
 /// Checks that every `-bin` header is base64. grpc-go does so even for headers that go unused.
-pub(crate) fn binary_metadata(headers: &HeaderMap) -> Result<(), Refused> {
+pub(crate) fn check_binary_metadata(headers: &HeaderMap) -> Result<(), Refused> {
     let binary = headers.iter().filter(|(name, _)| name.as_str().ends_with("-bin"));
     for (name, value) in binary {
-        if let Some(at) = not_base64(value.as_bytes()) {
+        if let Some(at) = base64_error_offset(value.as_bytes()) {
             let (name, value) = (quoted(name.as_str().as_bytes()), quoted(value.as_bytes()));
             let text = format!(
                 "malformed binary metadata {value} in header {name}: illegal base64 data at input byte {at}"
@@ -150,7 +150,7 @@ pub(crate) fn binary_metadata(headers: &HeaderMap) -> Result<(), Refused> {
 /// Returns the offset at which Go rejects `text` as base64, or `None` if it is valid.
 ///
 /// Padding is optional, and unused trailing bits may have any value.
-fn not_base64(text: &[u8]) -> Option<usize> {
+fn base64_error_offset(text: &[u8]) -> Option<usize> {
     let digits = text.iter().take_while(|b| b.is_ascii_alphanumeric() || b"+/".contains(b)).count();
     match (digits == text.len(), text.len() % 4, &text[digits..]) {
         // A final group of one digit cannot encode a byte.
@@ -185,7 +185,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn timeouts_are_read_as_grpc_go_reads_them() {
+    fn timeout_parsing_matches_grpc_go() {
         let read = |text: &str| timeout(text.as_bytes()).map_err(|refused| refused.text);
         assert_eq!(read("5S"), Ok(Duration::from_secs(5)));
         assert_eq!(read("0n"), Ok(Duration::ZERO));
@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn base64_is_told_apart_as_go_tells_it() {
+    fn base64_error_offsets_match_go() {
         for (text, at) in [
             ("", None),
             ("YQ", None),
@@ -229,12 +229,12 @@ mod tests {
             ("YWJj=AAA", Some(4)),
             ("YWJjAA!!!", Some(6)),
         ] {
-            assert_eq!(not_base64(text.as_bytes()), at, "{text}");
+            assert_eq!(base64_error_offset(text.as_bytes()), at, "{text}");
         }
     }
 
     #[test]
-    fn content_types_of_grpc_are_taken_and_echoed() {
+    fn grpc_content_types_are_accepted_and_echoed() {
         let answer = |value: &'static str| {
             let value = HeaderValue::from_static(value);
             content_type(&HeaderMap::from_iter([(hyper::header::CONTENT_TYPE, value)]))

@@ -41,14 +41,14 @@ pub(crate) struct Coalescing<T> {
     urgent: bool,
     /// The delay that the first flush started.
     wait: Option<Rc<Wait>>,
-    answers: Answers,
+    ping_acks: PingAcks,
 }
 
 /// The delayed PING acknowledgements of one runtime's connections, which share one timer.
 #[derive(Debug, Clone, Default)]
-pub struct Answers(Rc<RefCell<Vec<Rc<Wait>>>>);
+pub struct PingAcks(Rc<RefCell<Vec<Rc<Wait>>>>);
 
-impl Answers {
+impl PingAcks {
     fn wait(&self) -> Rc<Wait> {
         let wait = Rc::<Wait>::default();
         let mut all = self.0.borrow_mut();
@@ -89,20 +89,20 @@ impl Wait {
 }
 
 impl<T: AsyncWrite + Unpin> Coalescing<T> {
-    pub(crate) fn new(stream: T, answers: Answers) -> Self {
-        Self { stream, held: BytesMut::new(), urgent: false, wait: None, answers }
+    pub(crate) fn new(stream: T, ping_acks: PingAcks) -> Self {
+        Self { stream, held: BytesMut::new(), urgent: false, wait: None, ping_acks }
     }
 
     fn hold(&mut self, bufs: &[io::IoSlice<'_>]) {
-        let begun = self.held.len();
-        if begun > MAX_HELD_BYTES {
+        let start = self.held.len();
+        if start > MAX_HELD_BYTES {
             // Several frames are being collected, so grow only once.
-            self.held.reserve(MAX_COLLECTED_BYTES - begun);
+            self.held.reserve(MAX_COLLECTED_BYTES - start);
         }
         bufs.iter().for_each(|buf| self.held.extend_from_slice(buf));
-        let added = &self.held[begun..];
-        let answers = added.len() == PING_ACK_BYTES && added.starts_with(&PING_ACK_HEADER);
-        if !answers && !self.urgent {
+        let added = &self.held[start..];
+        let is_ping_ack = added.len() == PING_ACK_BYTES && added.starts_with(&PING_ACK_HEADER);
+        if !is_ping_ack && !self.urgent {
             self.urgent = true;
             self.cancel_wait();
         }
@@ -128,8 +128,8 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
         if count == 0 {
             return Err(io::ErrorKind::WriteZero.into());
         }
-        let own = count.min(self.held.len());
-        self.held.advance(own);
+        let held = count.min(self.held.len());
+        self.held.advance(held);
         if self.held.is_empty() {
             self.urgent = false;
             if self.held.try_reclaim(16 * MAX_HELD_BYTES) {
@@ -138,7 +138,7 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
             }
             self.cancel_wait();
         }
-        Ok(count - own)
+        Ok(count - held)
     }
 }
 
@@ -194,7 +194,7 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Coalescing<T> {
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         if !self.held.is_empty() {
             let this = &mut *self;
-            let begin = || if this.urgent { Wait::turn() } else { this.answers.wait() };
+            let begin = || if this.urgent { Wait::turn() } else { this.ping_acks.wait() };
             let wait = this.wait.get_or_insert_with(begin);
             if !wait.over.get() {
                 wait.waker.replace(Some(cx.waker().clone()));
@@ -271,9 +271,9 @@ mod tests {
     }
 
     #[test]
-    fn few_bytes_go_with_those_that_follow_in_the_same_turn() {
+    fn small_write_is_merged_with_the_next_one() {
         let writes = Rc::default();
-        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), Answers::default());
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), PingAcks::default());
         run(async {
             held.write_all(&[1; 17]).await.unwrap();
             for _ in 0..3 {
@@ -292,32 +292,32 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_to_a_ping_waits_a_moment_for_something_to_go_with() {
-        let answer = [&PING_ACK_HEADER[..], &[9; 12]].concat();
-        let answers = Answers::default();
+    fn ping_ack_waits_briefly_for_other_data() {
+        let ack = [&PING_ACK_HEADER[..], &[9; 12]].concat();
+        let ping_acks = PingAcks::default();
         let writes = Rc::default();
         let mut held = [usize::MAX; 2]
-            .map(|most| Coalescing::new(Writes(Rc::clone(&writes), most), answers.clone()));
+            .map(|max| Coalescing::new(Writes(Rc::clone(&writes), max), ping_acks.clone()));
         run(async {
             for held in &mut held {
-                held.write_all(&answer).await.unwrap();
+                held.write_all(&ack).await.unwrap();
                 for _ in 0..3 {
                     assert!(!flushed(held).await && writes.borrow().is_empty());
                     tokio::task::yield_now().await;
                 }
             }
-            assert_eq!(answers.0.borrow().len(), 2);
+            assert_eq!(ping_acks.0.borrow().len(), 2);
             let begun = tokio::time::Instant::now();
             for held in &mut held {
                 held.flush().await.unwrap();
             }
             assert!(begun.elapsed() >= PING_ACK_DELAY && begun.elapsed() < PING_ACK_DELAY * 3);
-            assert_eq!(*writes.borrow(), [&*answer, &*answer]);
+            assert_eq!(*writes.borrow(), [&*ack, &*ack]);
 
             // Any other frame, large or small, releases the acknowledgement without a delay.
             let held = &mut held[0];
             for (reply, size) in [([7; 65].to_vec(), 65 + 17), ([7; 9].to_vec(), 9 + 17)] {
-                held.write_all(&answer).await.unwrap();
+                held.write_all(&ack).await.unwrap();
                 assert!(!flushed(held).await);
                 let begun = tokio::time::Instant::now();
                 held.write_all(&reply).await.unwrap();
@@ -331,7 +331,7 @@ mod tests {
     #[test]
     fn data_frames_share_writes_and_leave_after_one_turn() {
         let writes = Rc::default();
-        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), Answers::default());
+        let mut held = Coalescing::new(Writes(Rc::clone(&writes), usize::MAX), PingAcks::default());
         let mut wanted = Vec::new();
         run(async {
             for number in 0..100 {
@@ -351,9 +351,9 @@ mod tests {
 
     #[test]
     fn partial_writes_lose_nothing() {
-        for most in 1..40 {
+        for max in 1..40 {
             let writes = Rc::default();
-            let mut held = Coalescing::new(Writes(Rc::clone(&writes), most), Answers::default());
+            let mut held = Coalescing::new(Writes(Rc::clone(&writes), max), PingAcks::default());
             let mut wanted = Vec::new();
             run(async {
                 for (at, size) in [17, 30, 100, 3, 64, 65, 1, 200].into_iter().enumerate() {
@@ -367,7 +367,7 @@ mod tests {
                 }
                 held.flush().await.unwrap();
             });
-            assert_eq!(writes.borrow().concat(), wanted, "{most}");
+            assert_eq!(writes.borrow().concat(), wanted, "{max}");
         }
     }
 }

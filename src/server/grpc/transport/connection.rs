@@ -22,7 +22,7 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite};
 
 use super::call::{Peer, is_grpc};
-use super::coalesce::{Answers, Coalescing};
+use super::coalesce::{Coalescing, PingAcks};
 use super::half_close::HalfClose;
 use super::hooks::Admit;
 use super::rewind::Rewind;
@@ -116,7 +116,7 @@ pub struct Served<S> {
     pub state: Rc<S>,
     pub limits: Limits,
     pub stop: Stop,
-    pub answers: Answers,
+    pub answers: PingAcks,
 }
 
 /// Runs hyper's tasks on the current thread.

@@ -56,7 +56,7 @@ fn put_length(out: &mut BytesMut, length: usize) {
 const MAX_REPLY_BYTES: usize = i32::MAX as usize;
 
 /// Checks the length of a reply, excluding its prefix.
-pub(crate) fn may_be_sent(length: usize) -> Result<(), Refused> {
+pub(crate) fn check_reply_size(length: usize) -> Result<(), Refused> {
     if length <= MAX_REPLY_BYTES {
         return Ok(());
     }
@@ -145,7 +145,7 @@ pub(crate) fn zip(frame: &[u8], out: &mut BytesMut) {
     }
     let mut writer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
     let zipped = writer.write_all(message).and_then(|()| writer.finish());
-    let zipped = zipped.expect("a vector takes all that is written to it");
+    let zipped = zipped.expect("writing to a Vec cannot fail");
     out.reserve(HEAD + zipped.len());
     out.put_u8(1);
     put_length(out, zipped.len());
@@ -153,7 +153,7 @@ pub(crate) fn zip(frame: &[u8], out: &mut BytesMut) {
 }
 
 /// Returns Go's message for a gzip error, except that Go also reports the offset of corrupt data.
-fn go_gzip(error: &std::io::Error, in_header: bool) -> String {
+fn go_gzip_message(error: &std::io::Error, in_header: bool) -> String {
     let text = error.to_string();
     if error.kind() == std::io::ErrorKind::UnexpectedEof {
         "unexpected EOF".to_owned()
@@ -175,7 +175,8 @@ fn unzip(bytes: &[u8], limit: usize) -> Result<Bytes, Refused> {
     };
     let mut out = Vec::new();
     reader.take(limit as u64 + 1).read_to_end(&mut out).map_err(|error| {
-        let reason = if bytes.is_empty() { "EOF".to_owned() } else { go_gzip(&error, in_header) };
+        let reason =
+            if bytes.is_empty() { "EOF".to_owned() } else { go_gzip_message(&error, in_header) };
         Refused::with(Code::Internal, format!("grpc: failed to {step}: {reason}"))
     })?;
     if out.len() > limit {
@@ -195,7 +196,7 @@ pub(crate) enum Undecodable {
 /// Decodes a request.
 pub(crate) fn decode<Q: Message + Default>(bytes: Bytes, kind: Undecodable) -> Result<Q, Refused> {
     Q::decode(bytes).map_err(|error| {
-        let begins = match kind {
+        let prefix = match kind {
             Undecodable::Unary => "grpc: error unmarshalling request: ",
             Undecodable::Stream => "grpc: failed to unmarshal the received message: ",
         };
@@ -205,7 +206,7 @@ pub(crate) fn decode<Q: Message + Default>(bytes: Bytes, kind: Undecodable) -> R
         } else {
             "proto: cannot parse invalid wire-format data"
         };
-        Refused::with(Code::Internal, format!("{begins}{reason}"))
+        Refused::with(Code::Internal, format!("{prefix}{reason}"))
     })
 }
 
@@ -244,7 +245,7 @@ pub(crate) struct Messages {
     frames: Frames,
     limits: Bounds,
     /// The request's `grpc-encoding`.
-    zipped: Encoding,
+    encoding: Encoding,
     unfinished: Unfinished,
 }
 
@@ -309,10 +310,10 @@ impl Messages {
     pub(crate) fn new(
         body: Source,
         limits: Bounds,
-        zipped: Encoding,
+        encoding: Encoding,
         unfinished: Unfinished,
     ) -> Self {
-        Self { body, frames: Frames::default(), limits, zipped, unfinished }
+        Self { body, frames: Frames::default(), limits, encoding, unfinished }
     }
 
     /// Buffers a chunk. Bytes that are copied to reassemble a message count toward the limit.
@@ -341,7 +342,7 @@ impl Messages {
         cx: &mut Context<'_>,
     ) -> Poll<Result<Option<Bytes>, Refused>> {
         loop {
-            if let Some(message) = self.whole()? {
+            if let Some(message) = self.take_message()? {
                 return Poll::Ready(Ok(Some(message)));
             }
             let part = match ready!(self.body.poll_chunk(cx)) {
@@ -360,7 +361,7 @@ impl Messages {
     }
 
     /// Removes and returns the first buffered message, if it is complete.
-    fn whole(&mut self) -> Result<Option<Bytes>, Refused> {
+    fn take_message(&mut self) -> Result<Option<Bytes>, Refused> {
         let Some((flag, size)) = self.frames.head() else { return Ok(None) };
         let limit = self.limits.message;
         if size > limit {
@@ -371,7 +372,7 @@ impl Messages {
         let Some(message) = self.frames.take() else { return Ok(None) };
         let held = &self.unfinished.0;
         held.set(held.get() - (copied - self.frames.copied()));
-        match (flag, self.zipped) {
+        match (flag, self.encoding) {
             (0, _) => Ok(Some(message)),
             (1, Encoding::Gzip) => unzip(&message, limit).map(Some),
             (1, Encoding::Identity) => Err(Refused::new(
@@ -399,7 +400,7 @@ mod tests {
     use crate::pb::etcdserverpb::{AuthUserAddRequest, PutRequest};
 
     #[test]
-    fn a_reply_by_hand_is_framed_as_a_message_is() {
+    fn encoded_reply_is_framed_like_a_message() {
         let message = PutRequest { key: "k".into(), value: "v".into(), ..PutRequest::default() };
         let mut encoded = Encoded::with_capacity(1);
         message.encode_raw(encoded.fields());
@@ -412,7 +413,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_zipped_unzips_within_its_limit() {
+    fn gzip_round_trips_and_errors_match_grpc_go() {
         let message = PutRequest { value: vec![b'x'; 10_000].into(), ..PutRequest::default() };
         let (plain, mut zipped) = (message.frame(), BytesMut::new());
         zip(&plain, &mut zipped);
@@ -428,21 +429,21 @@ mod tests {
             bytes[at] = byte;
             bytes
         };
-        let (begins, goes_on) = ("decompress the message", "read decompressed data");
+        let (in_header, in_body) = ("decompress the message", "read decompressed data");
         for (bytes, step, reason) in [
-            (Vec::new(), begins, "EOF"),
-            (good[..5].to_vec(), begins, "unexpected EOF"),
-            (b"no gzip at all".to_vec(), begins, "gzip: invalid header"),
-            (with(2, 7), begins, "gzip: invalid header"),
+            (Vec::new(), in_header, "EOF"),
+            (good[..5].to_vec(), in_header, "unexpected EOF"),
+            (b"no gzip at all".to_vec(), in_header, "gzip: invalid header"),
+            (with(2, 7), in_header, "gzip: invalid header"),
             // This flag announces a header checksum, which is missing.
-            (with(3, 2), begins, "gzip: invalid header"),
-            (good[..10].to_vec(), goes_on, "unexpected EOF"),
-            (good[..good.len() / 2].to_vec(), goes_on, "unexpected EOF"),
-            (good[..good.len() - 1].to_vec(), goes_on, "unexpected EOF"),
-            (with(good.len() - 8, !good[good.len() - 8]), goes_on, "gzip: invalid checksum"),
-            (with(good.len() - 1, 9), goes_on, "gzip: invalid checksum"),
-            ([good, b"something else"].concat(), goes_on, "gzip: invalid header"),
-            ([good, b"x"].concat(), goes_on, "unexpected EOF"),
+            (with(3, 2), in_header, "gzip: invalid header"),
+            (good[..10].to_vec(), in_body, "unexpected EOF"),
+            (good[..good.len() / 2].to_vec(), in_body, "unexpected EOF"),
+            (good[..good.len() - 1].to_vec(), in_body, "unexpected EOF"),
+            (with(good.len() - 8, !good[good.len() - 8]), in_body, "gzip: invalid checksum"),
+            (with(good.len() - 1, 9), in_body, "gzip: invalid checksum"),
+            ([good, b"something else"].concat(), in_body, "gzip: invalid header"),
+            ([good, b"x"].concat(), in_body, "unexpected EOF"),
         ] {
             let refused = unzip(&bytes, 20_000).unwrap_err();
             assert_eq!(refused.code, Code::Internal);
@@ -455,7 +456,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_decode_is_refused_as_etcd_refuses_it() {
+    fn decoding_errors_match_etcd() {
         let put = |bytes: &'static [u8]| {
             decode::<PutRequest>(Bytes::from_static(bytes), Undecodable::Unary).map_err(|r| r.text)
         };

@@ -258,11 +258,12 @@ impl<S: Admit> Table<S> {
         let (parts, body) = request.into_parts();
         let answer_type = content_type(&parts.headers).map_err(|refused| {
             let plain = HeaderValue::from_static("application/grpc");
-            early(StatusCode::UNSUPPORTED_MEDIA_TYPE, plain, &refused)
+            rejection(StatusCode::UNSUPPORTED_MEDIA_TYPE, plain, &refused)
         })?;
-        let refuse = |status, refused: &Refused| Err(early(status, answer_type.clone(), refused));
-        let understood = call::binary_metadata(&parts.headers);
-        let timeout = match understood.and_then(|()| timeout(&parts.headers)) {
+        let refuse =
+            |status, refused: &Refused| Err(rejection(status, answer_type.clone(), refused));
+        let metadata = call::check_binary_metadata(&parts.headers);
+        let timeout = match metadata.and_then(|()| timeout(&parts.headers)) {
             Ok(timeout) => timeout,
             Err(refused) => return refuse(StatusCode::BAD_REQUEST, &refused),
         };
@@ -329,7 +330,11 @@ impl<S: Admit> Table<S> {
 }
 
 /// Builds the response for a call that is rejected before its handler starts.
-fn early(status: StatusCode, answer_type: HeaderValue, refused: &Refused) -> Box<Response<Body>> {
+fn rejection(
+    status: StatusCode,
+    answer_type: HeaderValue,
+    refused: &Refused,
+) -> Box<Response<Body>> {
     let mut response = body::refused(answer_type, Some(refused));
     *response.status_mut() = status;
     Box::new(response)
@@ -385,7 +390,7 @@ where
             running = Some(begun);
             return Poll::Pending;
         }
-        Poll::Ready(match begun.silent_end() {
+        Poll::Ready(match begun.status_without_replies() {
             Some(end) => {
                 host.answered(method, end.as_ref().map_or(Code::Ok, |refused| refused.code));
                 body::refused(content_type.clone(), end.as_ref())

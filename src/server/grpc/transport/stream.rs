@@ -25,7 +25,7 @@ use crate::server::error::{Refused, texts};
 /// The error for sending on a stream whose call has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the stream is closed")]
-pub struct Gone;
+pub struct StreamClosed;
 
 /// The requests of a stream.
 #[derive(Debug)]
@@ -86,7 +86,7 @@ struct Shared {
     gzip: bool,
     closed: Cell<bool>,
     /// The encoded frames that are not yet sent.
-    waiting: RefCell<BytesMut>,
+    buffer: RefCell<BytesMut>,
     /// The number of replies so far, and their total size.
     sent: Rc<Cell<(u64, u64)>>,
     /// The task that waits for replies to send.
@@ -97,7 +97,7 @@ struct Shared {
 
 impl fmt::Debug for Shared {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Outgoing({} bytes wait)", self.waiting.borrow().len())
+        write!(f, "Outgoing({} bytes buffered)", self.buffer.borrow().len())
     }
 }
 
@@ -109,7 +109,7 @@ impl<R: Reply> Outgoing<R> {
         let shared = Shared {
             gzip,
             closed: Cell::new(false),
-            waiting: RefCell::default(),
+            buffer: RefCell::default(),
             sent: Rc::default(),
             reader: Cell::default(),
             writers: RefCell::default(),
@@ -123,20 +123,20 @@ impl<R: Reply> Outgoing<R> {
     }
 
     /// Waits for buffer space and sends a reply. Fails if the stream has ended.
-    pub async fn send(&self, reply: R) -> Result<(), Gone> {
+    pub async fn send(&self, reply: R) -> Result<(), StreamClosed> {
         self.ready().await?;
         self.push(&reply)
     }
 
     /// Waits for buffer space. Fails if the stream has ended.
-    pub async fn ready(&self) -> Result<(), Gone> {
+    pub async fn ready(&self) -> Result<(), StreamClosed> {
         poll_fn(|cx| self.poll_ready(cx)).await
     }
 
     /// The polling form of [`Outgoing::ready`].
-    pub fn poll_ready(&self, cx: &mut Context<'_>) -> Poll<Result<(), Gone>> {
+    pub fn poll_ready(&self, cx: &mut Context<'_>) -> Poll<Result<(), StreamClosed>> {
         if self.shared.closed.get() {
-            return Poll::Ready(Err(Gone));
+            return Poll::Ready(Err(StreamClosed));
         }
         if self.has_room() {
             return Poll::Ready(Ok(()));
@@ -149,29 +149,29 @@ impl<R: Reply> Outgoing<R> {
     }
 
     pub fn has_room(&self) -> bool {
-        self.shared.waiting.borrow().len() < Self::ROOM
+        self.shared.buffer.borrow().len() < Self::ROOM
     }
 
     /// Sends a reply without waiting. Fails if the stream has ended.
     ///
     /// The caller must bound the buffer by checking [`Outgoing::has_room`].
-    pub fn push(&self, reply: &R) -> Result<(), Gone> {
+    pub fn push(&self, reply: &R) -> Result<(), StreamClosed> {
         if self.shared.closed.get() {
-            return Err(Gone);
+            return Err(StreamClosed);
         }
-        let mut waiting = self.shared.waiting.borrow_mut();
-        let before = waiting.len();
+        let mut buffer = self.shared.buffer.borrow_mut();
+        let before = buffer.len();
         if self.shared.gzip {
             let mut plain = BytesMut::new();
             reply.append(&mut plain);
-            frame::zip(&plain, &mut waiting);
+            frame::zip(&plain, &mut buffer);
         } else {
-            reply.append(&mut waiting);
+            reply.append(&mut buffer);
         }
         let (replies, bytes) = self.shared.sent.get();
-        let more = (waiting.len() - before).saturating_sub(HEAD);
+        let more = (buffer.len() - before).saturating_sub(HEAD);
         self.shared.sent.set((replies + 1, bytes + more as u64));
-        drop(waiting);
+        drop(buffer);
         self.shared.wake();
         Ok(())
     }
@@ -190,7 +190,7 @@ impl Shared {
 
     /// Takes the buffered frames, if any, and wakes the writers.
     fn take(&self) -> Option<Bytes> {
-        let bytes = std::mem::take(&mut *self.waiting.borrow_mut());
+        let bytes = std::mem::take(&mut *self.buffer.borrow_mut());
         if bytes.is_empty() {
             return None;
         }
@@ -250,7 +250,7 @@ pub(crate) struct Running {
     shared: Rc<Shared>,
     handler: Option<Handler>,
     streams: Rc<Streams>,
-    number: u64,
+    id: u64,
     end: Option<Refused>,
 }
 
@@ -267,10 +267,10 @@ impl Running {
         handler: Handler,
     ) -> Self {
         let (shared, streams) = (Rc::clone(&outgoing.shared), Rc::clone(streams));
-        let number = streams.opened.get();
-        streams.opened.set(number + 1);
-        streams.open.borrow_mut().insert(number, Rc::downgrade(&shared));
-        Self { shared, handler: Some(handler), streams, number, end: None }
+        let id = streams.opened.get();
+        streams.opened.set(id + 1);
+        streams.open.borrow_mut().insert(id, Rc::downgrade(&shared));
+        Self { shared, handler: Some(handler), streams, id, end: None }
     }
 
     /// Polls the handler. Returns `Ready` when there are replies to send or the handler has ended.
@@ -288,7 +288,7 @@ impl Running {
                 self.handler = None;
             }
         }
-        if self.handler.is_none() || !self.shared.waiting.borrow().is_empty() {
+        if self.handler.is_none() || !self.shared.buffer.borrow().is_empty() {
             return Poll::Ready(());
         }
         self.shared.reader.set(Some(cx.waker().clone()));
@@ -296,8 +296,8 @@ impl Running {
     }
 
     /// Returns the final status if the handler has ended with no replies to send.
-    pub(crate) fn silent_end(&mut self) -> Option<Option<Refused>> {
-        let over = self.handler.is_none() && self.shared.waiting.borrow().is_empty();
+    pub(crate) fn status_without_replies(&mut self) -> Option<Option<Refused>> {
+        let over = self.handler.is_none() && self.shared.buffer.borrow().is_empty();
         over.then(|| self.end.take())
     }
 
@@ -318,7 +318,7 @@ impl Running {
 
 impl Drop for Running {
     fn drop(&mut self) {
-        self.streams.open.borrow_mut().remove(&self.number);
+        self.streams.open.borrow_mut().remove(&self.id);
         self.shared.closed.set(true);
         for writer in self.shared.writers.borrow_mut().drain(..) {
             writer.wake();

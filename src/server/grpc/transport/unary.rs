@@ -100,7 +100,8 @@ impl<S: Admit> Responder<S> {
 
     fn finish(self, reply: Result<BytesMut, Refused>) -> Response<Body> {
         let Self { mut tracker, content_type, gzip } = self;
-        let reply = reply.and_then(|frame| frame::may_be_sent(frame.len() - HEAD).map(|()| frame));
+        let reply =
+            reply.and_then(|frame| frame::check_reply_size(frame.len() - HEAD).map(|()| frame));
         tracker.done(&reply);
         tracker.state.answered(tracker.method, tracker.code);
         match reply {

@@ -1,0 +1,103 @@
+//! The bounded send queue of one watch stream.
+//!
+//! All queues of a hub share one byte budget. A full queue accepts no events, so its watchers catch
+//! up from history later. It always accepts replies to requests, and the stream stops reading
+//! requests while many replies are queued.
+
+use std::collections::VecDeque;
+use std::task::Waker;
+
+use super::event::{Events, MemoryBudget};
+use super::response::{Payload, Response};
+
+/// The bounds on one queue's share of the budget.
+const MIN_BYTES: usize = 16 << 10;
+const MAX_BYTES: usize = 8 << 20;
+/// The number of queued replies at which a stream stops reading requests.
+const MAX_REPLIES: usize = 128;
+
+const ENTRY_BYTES: usize = size_of::<Response>();
+
+/// Returns how many bytes one queue may hold now.
+fn allowance(budget: &MemoryBudget) -> usize {
+    budget.share(MIN_BYTES, MAX_BYTES)
+}
+
+#[derive(Debug, Default)]
+pub(super) struct SendQueue {
+    queue: VecDeque<Response>,
+    /// The size of the entries and their events. Adjacent entries that share a list count it once.
+    bytes: usize,
+    replies: usize,
+    pub(super) waker: Option<Waker>,
+}
+
+impl SendQueue {
+    /// Returns whether the queue accepts events.
+    pub(super) fn has_room(&self, budget: &MemoryBudget) -> bool {
+        self.bytes < allowance(budget)
+    }
+
+    /// Returns whether parked watchers may resume. Waiting for half the allowance avoids thrashing.
+    pub(super) fn is_drained(&self, budget: &MemoryBudget) -> bool {
+        self.bytes < allowance(budget) / 2
+    }
+
+    pub(super) fn takes_requests(&self) -> bool {
+        self.replies < MAX_REPLIES
+    }
+
+    pub(super) fn push(&mut self, response: Response, budget: &MemoryBudget) {
+        let new = match (&response.payload, self.queue.back().map(|last| &last.payload)) {
+            (Payload::Events(list), Some(Payload::Events(last)))
+                if list.events.ptr_eq(&last.events) =>
+            {
+                0
+            }
+            (Payload::Events(list), _) => list.events.bytes(list.previous),
+            _ => {
+                self.replies += 1;
+                0
+            }
+        };
+        self.bytes += ENTRY_BYTES + new;
+        budget.add(ENTRY_BYTES);
+        self.queue.push_back(response);
+    }
+
+    /// Returns the next response, or its next fragment if it has `limit` bytes or more.
+    pub(super) fn next(&mut self, limit: usize, budget: &MemoryBudget) -> Option<Response> {
+        let first = self.queue.front_mut()?;
+        if let Some(fragment) = first.split_fragment(limit) {
+            return Some(fragment);
+        }
+        let response = self.queue.pop_front()?;
+        budget.release(ENTRY_BYTES);
+        let last_of_list = |events: &Events| match self.queue.front().map(|next| &next.payload) {
+            Some(Payload::Events(next)) => !next.events.ptr_eq(events),
+            _ => true,
+        };
+        let freed = match &response.payload {
+            Payload::Events(list) if last_of_list(&list.events) => list.events.bytes(list.previous),
+            Payload::Events(_) => 0,
+            _ => {
+                self.replies -= 1;
+                0
+            }
+        };
+        // A shared list has a different size with and without `prev_kv`, so the count can drift.
+        self.bytes =
+            if self.queue.is_empty() { 0 } else { self.bytes.saturating_sub(ENTRY_BYTES + freed) };
+        if self.queue.is_empty() && self.queue.capacity() > 1024 {
+            self.queue = VecDeque::new();
+        }
+        Some(response)
+    }
+
+    /// Empties the queue, and returns the number of events that it held.
+    pub(super) fn clear(&mut self, budget: &MemoryBudget) -> u64 {
+        budget.release(self.queue.len() * ENTRY_BYTES);
+        (self.bytes, self.replies) = (0, 0);
+        self.queue.drain(..).map(|response| response.events()).sum()
+    }
+}
