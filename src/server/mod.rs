@@ -74,7 +74,7 @@ pub use self::{
     write::apply::{Applier, ApplyOptions, BatchResult, Changes, LeaseChange, LeaseHook, RangeFn},
     write::entry::UnsupportedEntry,
     write::persist::{Durable, Persister},
-    write::propose::{Checked, ClusterChange, Conf, Outcome, Proposal, Unanswered, Waiter},
+    write::propose::{ClusterChange, Conf, Outcome, Proposal, Unanswered, Waiter, WriteRequest},
     write::threads::Running,
 };
 // Former names, kept for compatibility.
@@ -83,7 +83,7 @@ pub use self::{
     AppliedBatch as Done, ApplyOptions as Applying, BatchResult as Stepped, ClusterState as Known,
     CompactionHash as Kept, DefragmentError as Defragment, ListenerKind as Door,
     NodeStatus as Facts, REQUEST_TIMEOUT as PATIENCE, RESERVED_FILES as OWN_FILES,
-    RunState as Life, TimeToLive as Left, UnsupportedEntry as Unserved,
+    RunState as Life, TimeToLive as Left, UnsupportedEntry as Unserved, WriteRequest as Checked,
     is_write_error as of_writing,
 };
 

@@ -38,7 +38,7 @@ use super::state::{ClusterState, Inbox, Interest, RunState, Runtime, State, lock
 use super::write::apply::Applier;
 use super::write::persist::Durable;
 use super::write::propose::{
-    Checked, ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter,
+    ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter, WriteRequest,
 };
 
 /// The timeout of a proposal or a linearizable read: etcd's 5 seconds plus two election timeouts.
@@ -170,11 +170,11 @@ impl Node {
         !self.state.leaderless()
     }
 
-    /// Logs and applies a request with root's permissions.
+    /// Logs and applies a request with root's permissions, without validating it.
     ///
     /// Returns once the request is durable and visible, or after [`REQUEST_TIMEOUT`]. Dropping the future
     /// does not withdraw the request.
-    pub async fn propose(&self, request: Checked) -> Result<Outcome, Unanswered> {
+    pub async fn propose(&self, request: WriteRequest) -> Result<Outcome, Unanswered> {
         let outcome = self.propose_as(self.root_identity(), request.into()).await;
         outcome.map_err(ProposalError::into_unanswered)
     }
@@ -238,7 +238,7 @@ impl Node {
         Ok(answer)
     }
 
-    /// Checks that the quota has room for `cost` bytes, as computed by [`Checked::cost`].
+    /// Checks that the quota has room for `cost` bytes, as computed by [`WriteRequest::cost`].
     ///
     /// # Errors
     /// Returns [`store::Refusal::NoSpace`] and raises the NOSPACE alarm if the quota is exhausted.
@@ -278,7 +278,7 @@ impl Node {
         if self.state.leaderless() {
             return std::future::pending().await;
         }
-        let request = Checked::Cluster(Box::new(ClusterChange::Conf(conf)));
+        let request = WriteRequest::Cluster(Box::new(ClusterChange::Conf(conf)));
         match self.submit(None, request.into())?.await {
             Ok(Ok(_)) => Ok((member_id, self.members())),
             Ok(Err(error)) => Err(error.into_unanswered()),
@@ -288,7 +288,7 @@ impl Node {
 
     /// Proposes a change to a member's attributes, the cluster version or the downgrade state.
     pub async fn change_cluster(&self, change: ClusterChange) -> Result<Outcome, Unanswered> {
-        self.propose(Checked::Cluster(Box::new(change))).await
+        self.propose(WriteRequest::Cluster(Box::new(change))).await
     }
 
     /// Returns the members, ordered by ID.
@@ -313,7 +313,7 @@ impl Node {
 
     /// Revokes a lease and counts it as expired.
     pub(super) async fn revoke_expired(&self, id: i64) -> Result<(), Unanswered> {
-        self.propose(Checked::LeaseRevoke(LeaseRevokeRequest { id })).await?;
+        self.propose(WriteRequest::LeaseRevoke(LeaseRevokeRequest { id })).await?;
         self.counters().expired.fetch_add(1, Ordering::Relaxed);
         Ok(())
     }
@@ -462,7 +462,7 @@ pub enum DefragmentError {
 }
 
 /// Builds the request with which a member raises its own NOSPACE alarm.
-pub(super) fn no_space_alarm(member: u64) -> Checked {
+pub(super) fn no_space_alarm(member: u64) -> WriteRequest {
     let alarm = AlarmType::Nospace as i32;
-    Checked::Alarm(AlarmRequest { action: 1, member_id: member, alarm })
+    WriteRequest::Alarm(AlarmRequest { action: 1, member_id: member, alarm })
 }

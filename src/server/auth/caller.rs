@@ -6,6 +6,7 @@ use crate::server::error::{Refused, texts};
 use crate::server::grpc::Call;
 use crate::server::node::{Enqueued, Node};
 use crate::server::write::propose::{Command, Outcome};
+use crate::server::write::validate::Validated;
 use crate::store::auth::{Access, AuthError, AuthState, Identity, ROOT};
 use crate::store::{KeyRange, Op, View};
 
@@ -116,21 +117,21 @@ impl Node {
         }
     }
 
-    /// Logs and applies `command` on behalf of the caller.
+    /// Logs and applies `request` on behalf of the caller.
     pub(crate) async fn write_for(
         &self,
         call: &Call,
-        command: impl Into<Command>,
+        request: Validated,
     ) -> Result<Outcome, Refused> {
-        Ok(self.outcome(self.enqueue_for(call, command.into())?).await?)
+        Ok(self.outcome(self.enqueue_for(call, request)?).await?)
     }
 
-    /// Queues `command` for the WAL if the caller may run it.
+    /// Queues `request` for the WAL if the caller may run it.
     ///
     /// The check at apply time is the binding one. Checking here too keeps denied writes out of
     /// the WAL, where they would cost an fsync and an old etcd with fewer checks could apply them.
-    pub(crate) fn enqueue_for(&self, call: &Call, command: Command) -> Result<Enqueued, Refused> {
-        let caller = self.caller(call)?;
+    pub(crate) fn enqueue_for(&self, call: &Call, request: Validated) -> Result<Enqueued, Refused> {
+        let (caller, command) = (self.caller(call)?, request.into_command());
         if let Command::Request(request) = &command {
             caller.check_op(request.op())?;
         }

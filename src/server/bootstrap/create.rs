@@ -24,7 +24,7 @@ use super::recover::Paths;
 use super::start::{Error, NewMember, OpenedDir, Options};
 use crate::server::cluster::members::Cluster;
 use crate::server::write::apply::{Applier, ApplyOptions};
-use crate::server::write::propose::{Checked, ClusterChange, Conf};
+use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
 
 /// The permission bits of the database file and of the directories.
 const DB_MODE: u32 = 0o600;
@@ -177,7 +177,7 @@ pub(crate) fn write_first_entry(
 ) -> Result<(), Error> {
     let (kind, node) = (ConfChangeType::AddNode, member.id);
     let conf = Conf { id: 0, kind, node, member: Some(member), promote: false };
-    let request = Checked::Cluster(Box::new(ClusterChange::Conf(conf)));
+    let request = WriteRequest::Cluster(Box::new(ClusterChange::Conf(conf)));
     let data = request.encode(0, release);
     let entry = Entry { kind: EntryKind::ConfChange, term: 1, index: 1, data: Some(&data) };
     let state = HardState { term: Some(1), vote: Some(0), commit: Some(1) };

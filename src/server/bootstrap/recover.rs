@@ -33,7 +33,7 @@ use super::start::{Error, OpenedDir, Options};
 use crate::server::cluster::members::{Cluster, ClusterRows};
 use crate::server::write::apply::{Applier, ApplyOptions};
 use crate::server::write::entry::{self, UnsupportedEntry};
-use crate::server::write::propose::{Checked, ClusterChange, Conf};
+use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
 
 /// The paths inside a data directory.
 #[derive(Debug, Clone)]
@@ -477,9 +477,9 @@ fn apply_forced(
     release: Release,
 ) -> Result<(), Error> {
     let term = state.term();
-    let requests: Vec<Checked> = forced
+    let requests: Vec<WriteRequest> = forced
         .iter()
-        .map(|conf| Checked::Cluster(Box::new(ClusterChange::Conf(conf.clone()))))
+        .map(|conf| WriteRequest::Cluster(Box::new(ClusterChange::Conf(conf.clone()))))
         .collect();
     let data: Vec<Vec<u8>> = requests.iter().map(|request| request.encode(0, release)).collect();
     let entries = (to + 1..).zip(&data).map(|(index, data)| {

@@ -20,7 +20,8 @@ use crate::server::auth::{AuthOptions, random_secret};
 use crate::server::blocking::block_on;
 use crate::server::error::{Refused, texts};
 use crate::server::node::Node;
-use crate::server::write::propose::{Checked, Command};
+use crate::server::write::propose::WriteRequest;
+use crate::server::write::validate;
 use crate::store::auth::{AuthChange, ROOT};
 use crate::wal;
 
@@ -163,7 +164,7 @@ async fn apply(node: &Node, seed: &Seed) -> Result<(), seed::Error> {
     let leases: Vec<_> =
         seed.leases.iter().map(|(&id, &ttl)| pb::LeaseGrantRequest { id, ttl }).collect();
     for batch in leases.chunks(BATCH) {
-        let grants = batch.iter().map(|grant| write(node, Checked::LeaseGrant(*grant)));
+        let grants = batch.iter().map(|grant| write(node, WriteRequest::LeaseGrant(*grant)));
         try_join_all(grants).await.map_err(rejected(None, "a lease"))?;
     }
     for batch in seed.keys.chunks(BATCH) {
@@ -183,20 +184,19 @@ async fn put_key(
     line: Option<usize>,
     put: &pb::PutRequest,
 ) -> Result<(), seed::Error> {
-    write(node, Checked::Put(put.clone())).await.map_err(|error| {
+    write(node, WriteRequest::Put(put.clone())).await.map_err(|error| {
         rejected(line, &format!("key {:?}", String::from_utf8_lossy(&put.key)))(error)
     })
 }
 
-async fn write(node: &Node, request: Checked) -> Result<(), Refused> {
+async fn write(node: &Node, request: WriteRequest) -> Result<(), Refused> {
     node.afford(request.cost())?;
     node.propose(request).await?;
     Ok(())
 }
 
 async fn change(node: &Node, change: AuthChange) -> Result<(), Refused> {
-    change.check_names()?;
-    node.propose_as(None, Command::Auth(Box::new(change))).await?;
+    node.propose_as(None, validate::auth_change(change)?.into_command()).await?;
     Ok(())
 }
 

@@ -31,7 +31,7 @@ use crate::server::maintenance::snapshot::Snapshots;
 use crate::server::state::State;
 use crate::server::write::apply::{Applier, BatchResult, LeaseChange, LeaseHook, RangeFn};
 use crate::server::write::persist::Persister;
-use crate::server::write::propose::{Checked, ClusterChange, Proposal};
+use crate::server::write::propose::{ClusterChange, Proposal, WriteRequest};
 
 /// The settings of a server. [`Options::new`] returns etcd's defaults.
 #[derive(Clone)]
@@ -314,7 +314,7 @@ impl Parts {
             changes.push(ClusterChange::Downgrade(None));
         }
         let propose = |change| {
-            let request = Checked::Cluster(Box::new(change));
+            let request = WriteRequest::Cluster(Box::new(change));
             Proposal::new(request, state.next_id(), state.release(), None)
         };
         let stepped = self.step(changes.into_iter().map(propose).collect(), Instant::now())?;

@@ -16,7 +16,7 @@ use crate::server::error::{Refused, texts};
 use crate::server::grpc::transport::router::Interrupt;
 use crate::server::net::context::Local;
 use crate::server::read;
-use crate::server::write::propose::Checked;
+use crate::server::write::propose::WriteRequest;
 
 /// How long an interrupted call delays its reply so that its key is deleted first.
 const CLEANUP_TIMEOUT: Duration = Duration::from_secs(2);
@@ -147,7 +147,7 @@ impl Contender {
 impl Ticket {
     async fn leave(&self, local: &Local) {
         let txn = delete_if_created_at(&self.key, self.create_revision);
-        if let Err(error) = local.node.propose(Checked::Txn(Box::new(txn))).await {
+        if let Err(error) = local.node.propose(WriteRequest::Txn(Box::new(txn))).await {
             let key = self.key.escape_ascii();
             tracing::warn!(%key, %error, "failed to delete a waiter's key; it expires with its lease");
         }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use crate::mvcc::OutOfRange;
 use crate::pb::etcdserverpb::CompactionRequest;
 use crate::server::node::Node;
-use crate::server::write::propose::{Checked, Unanswered};
+use crate::server::write::propose::{Unanswered, WriteRequest};
 use crate::store::Refusal;
 
 /// `--auto-compaction-mode` and `--auto-compaction-retention`.
@@ -135,7 +135,7 @@ pub(crate) async fn compact(node: Node, retention: Retention) {
         let (mode, begun) = (compactor.mode(), Instant::now());
         tracing::info!(revision = at, mode, "starting auto {mode} compaction");
         let request = CompactionRequest { revision: at, physical: false };
-        let outcome = match node.propose(Checked::Compact(request)).await {
+        let outcome = match node.propose(WriteRequest::Compact(request)).await {
             Err(Unanswered::Refused(Refusal::OutOfRange(OutOfRange::Compacted))) => Ok(()),
             other => other.map(drop),
         };

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use super::Count;
-use crate::server::write::propose::{Checked, ClusterChange};
+use crate::server::write::propose::{ClusterChange, WriteRequest};
 use crate::store::Durations;
 use crate::store::auth::AuthChange;
 
@@ -36,17 +36,17 @@ pub(super) const OPERATIONS: [&str; 22] = [
 ];
 
 /// Returns a request's index in `OPERATIONS`.
-fn operation_index(request: &Checked) -> Option<usize> {
+fn operation_index(request: &WriteRequest) -> Option<usize> {
     Some(match request {
-        Checked::Put(_) => 0,
-        Checked::DeleteRange(_) => 1,
-        Checked::Txn(_) => 2,
-        Checked::Compact(_) => 3,
-        Checked::LeaseGrant(_) => 4,
-        Checked::LeaseRevoke(_) => 5,
-        Checked::LeaseCheckpoint(_) => 6,
-        Checked::Alarm(_) => 7,
-        Checked::Cluster(change) => match **change {
+        WriteRequest::Put(_) => 0,
+        WriteRequest::DeleteRange(_) => 1,
+        WriteRequest::Txn(_) => 2,
+        WriteRequest::Compact(_) => 3,
+        WriteRequest::LeaseGrant(_) => 4,
+        WriteRequest::LeaseRevoke(_) => 5,
+        WriteRequest::LeaseCheckpoint(_) => 6,
+        WriteRequest::Alarm(_) => 7,
+        WriteRequest::Cluster(change) => match **change {
             ClusterChange::Version(_) => 8,
             ClusterChange::Attributes { .. } => 9,
             ClusterChange::Downgrade(_) => 10,
@@ -60,7 +60,7 @@ fn operation_index(request: &Checked) -> Option<usize> {
 pub struct Tally([[u32; 2]; OPERATIONS.len()]);
 
 impl Tally {
-    pub(in super::super) fn count(&mut self, request: &Checked, succeeded: bool) {
+    pub(in super::super) fn count(&mut self, request: &WriteRequest, succeeded: bool) {
         if let Some(index) = operation_index(request) {
             self.0[index][usize::from(succeeded)] += 1;
         }
@@ -116,12 +116,12 @@ mod tests {
     #[test]
     fn each_entry_is_charged_its_batch_duration() {
         let (applies, mut tally) = (Applies::default(), Tally::default());
-        let put = Checked::Put(PutRequest::default());
+        let put = WriteRequest::Put(PutRequest::default());
         tally.count(&put, true);
         tally.count(&put, true);
         tally.count(&put, false);
-        tally.count(&Checked::Compact(CompactionRequest::default()), true);
-        tally.count(&Checked::Cluster(Box::new(ClusterChange::Nothing)), true);
+        tally.count(&WriteRequest::Compact(CompactionRequest::default()), true);
+        tally.count(&WriteRequest::Cluster(Box::new(ClusterChange::Nothing)), true);
         applies.record(Duration::from_millis(3), &tally, true);
         let of = |name, succeeded: bool| {
             let index = OPERATIONS.iter().position(|own| *own == name).unwrap();

@@ -8,7 +8,7 @@ use super::{Applies, Calls};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest, TxnResponse};
-use crate::server::write::propose::Checked;
+use crate::server::write::propose::WriteRequest;
 use crate::store::{Applied, Durations};
 
 /// A counter with one writer and any number of readers.
@@ -115,20 +115,20 @@ impl Operations {
     /// Counts an applied request. `lease_keys` is the number of keys that a revocation deleted.
     pub(in crate::server) fn applied(
         &self,
-        request: &Checked,
+        request: &WriteRequest,
         applied: &Applied,
         lease_keys: usize,
     ) {
         match (request, applied) {
-            (Checked::Put(put), _) => self.put(put),
-            (Checked::DeleteRange(delete), _) => self.delete(delete),
+            (WriteRequest::Put(put), _) => self.put(put),
+            (WriteRequest::DeleteRange(delete), _) => self.delete(delete),
             // etcd reads an arbitrary key to get the revision for the response.
-            (Checked::Compact(_), _) => self.ranges.add(1),
-            (Checked::Txn(request), Applied::Txn(answer)) => {
+            (WriteRequest::Compact(_), _) => self.ranges.add(1),
+            (WriteRequest::Txn(request), Applied::Txn(answer)) => {
                 self.txns.add(u64::from(self.branch(request, answer) > 1));
             }
-            (Checked::LeaseGrant(_), _) => self.granted.add(1),
-            (Checked::LeaseRevoke(_), _) => {
+            (WriteRequest::LeaseGrant(_), _) => self.granted.add(1),
+            (WriteRequest::LeaseRevoke(_), _) => {
                 self.revoked.add(1);
                 self.deletes.add(lease_keys as u64);
                 self.txns.add(u64::from(lease_keys > 1));
@@ -204,19 +204,19 @@ mod tests {
         let responses = answers.map(|response| ResponseOp { response }).to_vec();
         let answer = TxnResponse { succeeded: true, responses, ..TxnResponse::default() };
         let counted = Operations::default();
-        counted.applied(&Checked::Txn(Box::new(request)), &Applied::Txn(answer), 0);
+        counted.applied(&WriteRequest::Txn(Box::new(request)), &Applied::Txn(answer), 0);
         let seen = [&counted.puts, &counted.put_bytes, &counted.ranges, &counted.txns];
         assert_eq!(seen.map(Count::get), [2, 5, 1, 1]);
-        counted.applied(&Checked::Put(put("a", "")), &Applied::Done, 0);
+        counted.applied(&WriteRequest::Put(put("a", "")), &Applied::Done, 0);
         assert_eq!([counted.puts.get(), counted.txns.get()], [3, 1]);
         // `prev_kv` counts as a read.
         let put = PutRequest { prev_kv: true, ..put("a", "") };
-        counted.applied(&Checked::Put(put), &Applied::Done, 0);
+        counted.applied(&WriteRequest::Put(put), &Applied::Done, 0);
         let delete = DeleteRangeRequest { prev_kv: true, ..DeleteRangeRequest::default() };
-        counted.applied(&Checked::DeleteRange(delete), &Applied::Done, 0);
+        counted.applied(&WriteRequest::DeleteRange(delete), &Applied::Done, 0);
         assert_eq!([&counted.puts, &counted.deletes, &counted.ranges].map(Count::get), [4, 1, 3]);
         for lease_keys in [1, 2] {
-            let revoke = Checked::LeaseRevoke(LeaseRevokeRequest { id: 1 });
+            let revoke = WriteRequest::LeaseRevoke(LeaseRevokeRequest { id: 1 });
             counted.applied(&revoke, &Applied::Done, lease_keys);
         }
         assert_eq!([counted.deletes.get(), counted.txns.get()], [4, 2], "a transaction of two");

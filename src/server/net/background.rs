@@ -10,7 +10,7 @@ use super::context::Local;
 use crate::pb::etcdserverpb::LeaseCheckpointRequest;
 use crate::server::lessor;
 use crate::server::state::Inbox;
-use crate::server::write::propose::Checked;
+use crate::server::write::propose::WriteRequest;
 
 /// Queues each applied batch's watch events, then completes its calls.
 pub(super) async fn deliver_batches(local: Rc<Local>, mut inbox: Inbox) {
@@ -60,7 +60,7 @@ pub(super) async fn expire_leases(local: Rc<Local>) {
         }
         let checkpoints = lessor.due_checkpoints(Instant::now());
         if !checkpoints.is_empty() {
-            let request = Checked::LeaseCheckpoint(LeaseCheckpointRequest { checkpoints });
+            let request = WriteRequest::LeaseCheckpoint(LeaseCheckpointRequest { checkpoints });
             if let Err(error) = node.propose(request).await {
                 tracing::debug!(%error, "failed to checkpoint leases");
             }

@@ -133,7 +133,7 @@ mod tests {
     use crate::pb::etcdserverpb::{CompactionRequest, PutRequest};
     use crate::server::bootstrap::start::{Options, start};
     use crate::server::read;
-    use crate::server::write::propose::Checked;
+    use crate::server::write::propose::WriteRequest;
 
     fn prefetched(prefetcher: &Prefetcher) -> Vec<bool> {
         prefetcher.expected.borrow().iter().map(|expected| expected.page.is_some()).collect()
@@ -142,7 +142,7 @@ mod tests {
     async fn put(node: &Node, key: usize, value: &str) {
         let (key, value) = (format!("k{key:03}").into(), value.to_owned().into());
         let request = PutRequest { key, value, ..PutRequest::default() };
-        node.propose(Checked::Put(request)).await.unwrap();
+        node.propose(WriteRequest::Put(request)).await.unwrap();
     }
 
     #[test]
@@ -190,7 +190,7 @@ mod tests {
             assert_eq!(prefetched(&prefetcher), [true, false]);
             // A compaction invalidates a page that was already prefetched.
             let compact = CompactionRequest { revision: 62, physical: true };
-            node.propose(Checked::Compact(compact)).await.unwrap();
+            node.propose(WriteRequest::Compact(compact)).await.unwrap();
             let late = prefetcher.page(&node, &node.view(), fourth).await;
             assert!(matches!(late, Err(Error::OutOfRange(_))));
             // Small pages are not prefetched.

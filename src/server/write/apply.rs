@@ -15,7 +15,7 @@ use crate::store::{self, Alarms, Applied, Failure, Fresh, Refusal, View, Writer}
 
 use super::persist::Durable;
 use super::propose::{
-    Checked, ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter,
+    ClusterChange, Command, Outcome, Proposal, ProposalError, Unanswered, Waiter, WriteRequest,
 };
 use crate::server::cluster::members::{Cluster, ClusterRows};
 use crate::server::metrics::Tally;
@@ -63,7 +63,7 @@ pub struct BatchResult {
     pub outcomes: Vec<(Waiter, Result<Outcome, Unanswered>)>,
     pub leases: Vec<LeaseChange>,
     /// Requests for the server to propose next, namely NOSPACE alarms.
-    pub proposals: Vec<Checked>,
+    pub proposals: Vec<WriteRequest>,
     /// The number of entries by request type and success.
     pub tally: Tally,
     /// Set if the batch had a compaction: the compacted revision before its last one, or -1.
@@ -93,7 +93,7 @@ pub struct Applier {
     auth_changed: bool,
     options: ApplyOptions,
     leases: Vec<LeaseChange>,
-    proposals: Vec<Checked>,
+    proposals: Vec<WriteRequest>,
     compacted_before: Option<i64>,
     /// `cluster` or `alarms` differs from the published state.
     cluster_changed: bool,
@@ -150,7 +150,7 @@ impl Applier {
         let mut denied = Vec::new();
         for (index, Proposal { command, identity, waiter, .. }) in (first..).zip(proposals) {
             let lease_keys = match &command {
-                Command::Request(Checked::LeaseRevoke(revoke)) => {
+                Command::Request(WriteRequest::LeaseRevoke(revoke)) => {
                     self.writer.leases().get(revoke.id).map_or(0, |lease| lease.keys.len())
                 }
                 _ => 0,
@@ -216,7 +216,7 @@ impl Applier {
         &mut self,
         index: u64,
         term: u64,
-        request: &Checked,
+        request: &WriteRequest,
         respond: bool,
     ) -> Result<Result<Outcome, Unanswered>, store::Error> {
         let outcome = self.apply(index, term, None, &request.clone().into(), respond)?;
@@ -233,7 +233,7 @@ impl Applier {
         respond: bool,
     ) -> Result<Result<Outcome, ProposalError>, store::Error> {
         let outcome = match command {
-            Command::Request(Checked::Cluster(change)) => self.cluster_change(change),
+            Command::Request(WriteRequest::Cluster(change)) => self.cluster_change(change),
             Command::Request(request) => self.request(who, request, respond),
             Command::Auth(change) => self.auth_change(who, change),
         };
@@ -261,7 +261,7 @@ impl Applier {
     fn request(
         &mut self,
         who: Option<&Identity>,
-        request: &Checked,
+        request: &WriteRequest,
         respond: bool,
     ) -> Result<Applied, ApplyError> {
         self.auth
@@ -275,7 +275,7 @@ impl Applier {
         let checkpoints = self.options.release >= Release::V3_6;
         let (op, compacted) = (request.op(), self.writer.compacted());
         let applied = store::apply(&mut self.writer, &mut self.alarms, op, ranges, checkpoints)?;
-        if matches!(request, Checked::Compact(_)) {
+        if matches!(request, WriteRequest::Compact(_)) {
             self.compacted_before = Some(compacted);
         }
         self.record_changes(request);
@@ -298,18 +298,18 @@ impl Applier {
     }
 
     /// Records the lease and alarm changes that an applied request made.
-    fn record_changes(&mut self, request: &Checked) {
+    fn record_changes(&mut self, request: &WriteRequest) {
         match request {
-            Checked::LeaseGrant(grant) => {
+            WriteRequest::LeaseGrant(grant) => {
                 if let Some(lease) = self.writer.leases().get(grant.id) {
                     let (id, ttl) = (lease.id, lease.ttl);
                     self.leases.push(LeaseChange::Granted { id, ttl, remaining: 0 });
                 }
             }
-            Checked::LeaseRevoke(revoke) => {
+            WriteRequest::LeaseRevoke(revoke) => {
                 self.leases.push(LeaseChange::Revoked { id: revoke.id });
             }
-            Checked::LeaseCheckpoint(checkpoint) => {
+            WriteRequest::LeaseCheckpoint(checkpoint) => {
                 for each in &checkpoint.checkpoints {
                     let (id, remaining) = (each.id, each.remaining_ttl);
                     if self.writer.leases().get(id).is_some() {
@@ -317,7 +317,7 @@ impl Applier {
                     }
                 }
             }
-            Checked::Alarm(_) => self.cluster_changed = true,
+            WriteRequest::Alarm(_) => self.cluster_changed = true,
             _ => {}
         }
     }

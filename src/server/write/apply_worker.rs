@@ -9,7 +9,7 @@ use crate::schema::Version;
 use crate::store::{self, Background};
 
 use super::apply::{Applier, BatchResult};
-use super::propose::{Checked, ClusterChange, Proposal};
+use super::propose::{ClusterChange, Proposal, WriteRequest};
 use crate::server::bootstrap::start::Error;
 use crate::server::cluster::downgrade;
 use crate::server::maintenance::snapshot::{Pending, Snapshots};
@@ -138,7 +138,7 @@ impl ApplyThread {
     }
 
     /// Proposes a request on the server's own behalf, without waiting for its result.
-    fn propose(&self, request: Checked) {
+    fn propose(&self, request: WriteRequest) {
         let state = &self.node.state;
         let proposal = Proposal::new(request, state.next_id(), state.release, None);
         // Sending fails only if the persist thread has stopped.
@@ -170,7 +170,7 @@ impl ApplyThread {
                 if *at <= Instant::now() {
                     let change = ClusterChange::Version(target.clone());
                     self.next_version = Some((Instant::now() + VERSION_CHECK_INTERVAL, target));
-                    self.propose(Checked::Cluster(Box::new(change)));
+                    self.propose(WriteRequest::Cluster(Box::new(change)));
                 }
             }
             (Some(target), _) => {

@@ -10,7 +10,7 @@ use crate::snap::Attributes;
 use crate::store::auth::{AuthChange, Identity};
 use crate::wal::{ConfChange, Entry, EntryKind, Payload, PayloadError};
 
-use super::propose::{Checked, ClusterChange, Command, Conf};
+use super::propose::{ClusterChange, Command, Conf, WriteRequest};
 
 /// Why the server cannot apply a WAL entry.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -28,8 +28,8 @@ pub enum UnsupportedEntry {
     Kind(String),
 }
 
-fn cluster(change: ClusterChange) -> Checked {
-    Checked::Cluster(Box::new(change))
+fn cluster(change: ClusterChange) -> WriteRequest {
+    WriteRequest::Cluster(Box::new(change))
 }
 
 fn undecodable(error: impl ToString) -> UnsupportedEntry {
@@ -84,12 +84,12 @@ pub(crate) fn decode_request(
 /// Returns the entry's change to the cluster, if it makes one.
 pub(crate) fn cluster_change(entry: &Entry<'_>) -> Result<Option<ClusterChange>, UnsupportedEntry> {
     Ok(match decode(entry)? {
-        (_, Command::Request(Checked::Cluster(change))) => Some(*change),
+        (_, Command::Request(WriteRequest::Cluster(change))) => Some(*change),
         _ => None,
     })
 }
 
-fn v3(request: InternalRaftRequest) -> Result<Checked, UnsupportedEntry> {
+fn v3(request: InternalRaftRequest) -> Result<WriteRequest, UnsupportedEntry> {
     let read_only = request.range.is_some()
         || request.auth_status.is_some()
         || request.authenticate.is_some()
@@ -99,21 +99,21 @@ fn v3(request: InternalRaftRequest) -> Result<Checked, UnsupportedEntry> {
         || request.auth_role_list.is_some()
         || request.downgrade_version_test.is_some();
     if let Some(put) = request.put {
-        Ok(Checked::Put(put))
+        Ok(WriteRequest::Put(put))
     } else if let Some(delete) = request.delete_range {
-        Ok(Checked::DeleteRange(delete))
+        Ok(WriteRequest::DeleteRange(delete))
     } else if let Some(txn) = request.txn {
-        Ok(Checked::Txn(Box::new(txn)))
+        Ok(WriteRequest::Txn(Box::new(txn)))
     } else if let Some(compaction) = request.compaction {
-        Ok(Checked::Compact(compaction))
+        Ok(WriteRequest::Compact(compaction))
     } else if let Some(grant) = request.lease_grant {
-        Ok(Checked::LeaseGrant(grant))
+        Ok(WriteRequest::LeaseGrant(grant))
     } else if let Some(revoke) = request.lease_revoke {
-        Ok(Checked::LeaseRevoke(revoke))
+        Ok(WriteRequest::LeaseRevoke(revoke))
     } else if let Some(alarm) = request.alarm {
-        Ok(Checked::Alarm(alarm))
+        Ok(WriteRequest::Alarm(alarm))
     } else if let Some(checkpoint) = request.lease_checkpoint {
-        Ok(Checked::LeaseCheckpoint(checkpoint))
+        Ok(WriteRequest::LeaseCheckpoint(checkpoint))
     } else if let Some(set) = request.cluster_version_set {
         let version = Version::parse(&set.ver).ok_or_else(|| undecodable(&set.ver))?;
         Ok(cluster(ClusterChange::Version(version)))
@@ -134,7 +134,7 @@ fn v3(request: InternalRaftRequest) -> Result<Checked, UnsupportedEntry> {
     }
 }
 
-fn v2(request: &Request) -> Result<Checked, UnsupportedEntry> {
+fn v2(request: &Request) -> Result<WriteRequest, UnsupportedEntry> {
     let (method, path, value) = (request.method(), request.path(), request.val());
     match method {
         "QGET" | "SYNC" => return Ok(cluster(ClusterChange::Nothing)),
@@ -169,7 +169,7 @@ mod tests {
     use crate::schema::Member;
     use crate::wal::ConfChangeType;
 
-    fn read(kind: EntryKind, data: &[u8]) -> Result<Checked, UnsupportedEntry> {
+    fn read(kind: EntryKind, data: &[u8]) -> Result<WriteRequest, UnsupportedEntry> {
         let data = Some(data).filter(|data| !data.is_empty());
         match decode(&Entry { kind, term: 2, index: 3, data })? {
             (None, Command::Request(request)) => Ok(request),
@@ -216,12 +216,12 @@ mod tests {
             for change in &changes {
                 let request = cluster(change.clone());
                 let decoded = read(request.kind(), &request.encode(77, release)).unwrap();
-                let Checked::Cluster(decoded) = decoded else { panic!("{decoded:?}") };
+                let WriteRequest::Cluster(decoded) = decoded else { panic!("{decoded:?}") };
                 assert_eq!(*decoded, *change, "{release:?}");
             }
-            let bytes = Checked::Put(put.clone()).encode(1, release);
+            let bytes = WriteRequest::Put(put.clone()).encode(1, release);
             let decoded = read(EntryKind::Normal, &bytes).unwrap();
-            assert!(matches!(decoded, Checked::Put(decoded) if decoded == put));
+            assert!(matches!(decoded, WriteRequest::Put(decoded) if decoded == put));
         }
     }
 

@@ -28,7 +28,7 @@ use crate::wal::{ConfChange, ConfChangeType, EntryKind};
 /// A `Bytes` field may point into a network buffer. `apply` copies the data that it keeps, so the
 /// buffer is freed with the request.
 #[derive(Debug, Clone)]
-pub enum Checked {
+pub enum WriteRequest {
     Put(PutRequest),
     DeleteRange(DeleteRangeRequest),
     /// A transaction that may write. Read-only transactions run on a view instead.
@@ -94,7 +94,7 @@ impl Conf {
     }
 }
 
-impl Checked {
+impl WriteRequest {
     pub fn kind(&self) -> EntryKind {
         match self {
             Self::Cluster(change) if matches!(**change, ClusterChange::Conf(_)) => {
@@ -157,12 +157,12 @@ impl Checked {
 /// A request or an auth change: everything that a WAL entry can contain.
 #[derive(Debug)]
 pub(crate) enum Command {
-    Request(Checked),
+    Request(WriteRequest),
     Auth(Box<AuthChange>),
 }
 
-impl From<Checked> for Command {
-    fn from(request: Checked) -> Self {
+impl From<WriteRequest> for Command {
+    fn from(request: WriteRequest) -> Self {
         Self::Request(request)
     }
 }
@@ -397,7 +397,7 @@ pub struct Proposal {
 }
 
 impl Proposal {
-    pub fn new(request: Checked, id: u64, release: Release, waiter: Option<Waiter>) -> Self {
+    pub fn new(request: WriteRequest, id: u64, release: Release, waiter: Option<Waiter>) -> Self {
         Self::new_as(None, request.into(), id, release, waiter)
     }
 
@@ -437,8 +437,8 @@ mod tests {
             put: Some(put.clone()),
             ..InternalRaftRequest::default()
         };
-        assert_eq!(Checked::Put(put).encode(1 << 60, Release::V3_7), whole.encode_to_vec());
-        let leader = Checked::Cluster(Box::new(ClusterChange::Nothing));
+        assert_eq!(WriteRequest::Put(put).encode(1 << 60, Release::V3_7), whole.encode_to_vec());
+        let leader = WriteRequest::Cluster(Box::new(ClusterChange::Nothing));
         assert!(leader.encode(5, Release::V3_7).is_empty());
     }
 

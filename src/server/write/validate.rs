@@ -1,16 +1,49 @@
 //! Validates a request without reading the key space.
 //!
 //! The checks run in etcd's order, because the client sees only the first failure.
+//!
+//! Only this module constructs [`Validated`], and a client's write cannot be proposed without one.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Bound;
+use std::ops::{Bound, Deref};
 
+use super::propose::{Command, WriteRequest};
+use crate::client::Code;
+use crate::pb::etcdserverpb::alarm_request::AlarmAction;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{
-    DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
+    AlarmRequest, AlarmType, CompactionRequest, DeleteRangeRequest, LeaseGrantRequest,
+    LeaseRevokeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
+use crate::pb::write::Release;
 use crate::server::error::{Refused, texts};
+use crate::store::auth::AuthChange;
+
+/// A request that has passed every check that does not depend on the store or the caller.
+#[derive(Debug)]
+pub(crate) struct Validated<T = Command>(T);
+
+impl<T> Deref for Validated<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+impl Validated {
+    pub(crate) fn into_command(self) -> Command {
+        self.0
+    }
+}
+
+impl Validated<TxnRequest> {
+    /// Prepares the transaction for the WAL.
+    pub(crate) fn into_write(self) -> Validated {
+        Validated(WriteRequest::Txn(Box::new(self.0)).into())
+    }
+}
 
 pub(crate) fn range(request: &RangeRequest) -> Result<(), Refused> {
     if request.key.is_empty() {
@@ -43,7 +76,12 @@ pub(crate) fn range_stream(request: &RangeRequest) -> Result<(), Refused> {
     if bounds.iter().any(|bound| *bound != 0) { Err(texts::STREAM_FILTERS) } else { Ok(()) }
 }
 
-pub(crate) fn put(request: &PutRequest) -> Result<(), Refused> {
+pub(crate) fn put(request: PutRequest) -> Result<Validated, Refused> {
+    check_put(&request)?;
+    Ok(Validated(WriteRequest::Put(request).into()))
+}
+
+fn check_put(request: &PutRequest) -> Result<(), Refused> {
     if request.key.is_empty() {
         return Err(texts::EMPTY_KEY);
     }
@@ -56,12 +94,63 @@ pub(crate) fn put(request: &PutRequest) -> Result<(), Refused> {
     Ok(())
 }
 
-pub(crate) fn delete_range(request: &DeleteRangeRequest) -> Result<(), Refused> {
+pub(crate) fn delete_range(request: DeleteRangeRequest) -> Result<Validated, Refused> {
+    check_delete_range(&request)?;
+    Ok(Validated(WriteRequest::DeleteRange(request).into()))
+}
+
+fn check_delete_range(request: &DeleteRangeRequest) -> Result<(), Refused> {
     if request.key.is_empty() { Err(texts::EMPTY_KEY) } else { Ok(()) }
 }
 
+/// Accepts any compaction. Only the store can check the revision.
+pub(crate) fn compaction(request: CompactionRequest) -> Validated {
+    Validated(WriteRequest::Compact(request).into())
+}
+
+/// Accepts any grant. The store checks the ID and the TTL.
+pub(crate) fn lease_grant(request: LeaseGrantRequest) -> Validated {
+    Validated(WriteRequest::LeaseGrant(request).into())
+}
+
+/// Accepts any revocation. Only the store can check the ID.
+pub(crate) fn lease_revoke(request: LeaseRevokeRequest) -> Validated {
+    Validated(WriteRequest::LeaseRevoke(request).into())
+}
+
+/// Rejects the alarm requests on which etcd `release` would crash, at once and at every replay.
+///
+/// Returns `None` for a request that succeeds without a WAL entry.
+pub(crate) fn alarm(request: AlarmRequest, release: Release) -> Result<Option<Validated>, Refused> {
+    let Ok(action) = AlarmAction::try_from(request.action) else {
+        let text = "etcdserver: alarm action must be GET, ACTIVATE or DEACTIVATE";
+        return Err(Refused::new(Code::InvalidArgument, text));
+    };
+    let known = [AlarmType::Nospace, AlarmType::Corrupt].map(|kind| kind as i32);
+    if action == AlarmAction::Activate && release < Release::V3_6 && !known.contains(&request.alarm)
+    {
+        if request.alarm == AlarmType::None as i32 {
+            return Ok(None);
+        }
+        let text = "etcdserver: alarm type must be NOSPACE or CORRUPT before storage version 3.6";
+        return Err(Refused::new(Code::InvalidArgument, text));
+    }
+    Ok(Some(Validated(WriteRequest::Alarm(request).into())))
+}
+
+/// Rejects a user or role name that is too long to store. etcd would crash on replaying it.
+pub(crate) fn auth_change(change: AuthChange) -> Result<Validated, Refused> {
+    change.check_names()?;
+    Ok(Validated(Command::Auth(Box::new(change))))
+}
+
+pub(crate) fn txn(request: TxnRequest, max_ops: usize) -> Result<Validated<TxnRequest>, Refused> {
+    check_txn(&request, max_ops)?;
+    Ok(Validated(request))
+}
+
 /// Checks a transaction's size, each of its operations, and that no key is written twice.
-pub(crate) fn txn(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
+fn check_txn(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
     check_operations(request, max_ops)?;
     collect_writes(&request.success)?;
     collect_writes(&request.failure)?;
@@ -78,8 +167,8 @@ fn check_operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused>
     for op in request.success.iter().chain(&request.failure) {
         match &op.request {
             Some(Request::RequestRange(request)) => range(request)?,
-            Some(Request::RequestPut(request)) => put(request)?,
-            Some(Request::RequestDeleteRange(request)) => delete_range(request)?,
+            Some(Request::RequestPut(request)) => check_put(request)?,
+            Some(Request::RequestDeleteRange(request)) => check_delete_range(request)?,
             Some(Request::RequestTxn(request)) => check_operations(request, remaining)?,
             // etcd returns this error for an empty operation.
             None => return Err(texts::KEY_NOT_FOUND),
@@ -241,7 +330,7 @@ mod tests {
     #[test]
     fn put_reports_its_first_error() {
         let base = PutRequest { key: "k".into(), ..PutRequest::default() };
-        assert_eq!(put(&base), Ok(()));
+        assert_eq!(check_put(&base), Ok(()));
         let both = PutRequest {
             value: "v".into(),
             lease: 1,
@@ -249,9 +338,12 @@ mod tests {
             ignore_lease: true,
             ..base.clone()
         };
-        assert_eq!(put(&PutRequest { key: "".into(), ..both.clone() }), Err(texts::EMPTY_KEY));
-        assert_eq!(put(&both), Err(texts::VALUE_PROVIDED));
-        assert_eq!(put(&PutRequest { value: "".into(), ..both }), Err(texts::LEASE_PROVIDED));
+        assert_eq!(
+            check_put(&PutRequest { key: "".into(), ..both.clone() }),
+            Err(texts::EMPTY_KEY)
+        );
+        assert_eq!(check_put(&both), Err(texts::VALUE_PROVIDED));
+        assert_eq!(check_put(&PutRequest { value: "".into(), ..both }), Err(texts::LEASE_PROVIDED));
     }
 
     #[test]
@@ -282,27 +374,27 @@ mod tests {
     #[test]
     fn operations_are_counted_by_level() {
         let many = |count: usize| (0..count).map(|_| get_of("k")).collect::<Vec<_>>();
-        assert_eq!(txn(&txn_of(many(128), many(128)), 128), Ok(()));
-        assert_eq!(txn(&txn_of(many(129), vec![]), 128), Err(texts::TOO_MANY_OPS));
-        assert_eq!(txn(&txn_of(vec![], many(129)), 128), Err(texts::TOO_MANY_OPS));
+        assert_eq!(check_txn(&txn_of(many(128), many(128)), 128), Ok(()));
+        assert_eq!(check_txn(&txn_of(many(129), vec![]), 128), Err(texts::TOO_MANY_OPS));
+        assert_eq!(check_txn(&txn_of(vec![], many(129)), 128), Err(texts::TOO_MANY_OPS));
         let compares =
             TxnRequest { compare: vec![Compare::default(); 129], ..txn_of(vec![], vec![]) };
-        assert_eq!(txn(&compares, 128), Err(texts::TOO_MANY_OPS));
+        assert_eq!(check_txn(&compares, 128), Err(texts::TOO_MANY_OPS));
         assert_eq!(
-            txn(&TxnRequest { compare: vec![Compare::default()], ..compares }, 128),
+            check_txn(&TxnRequest { compare: vec![Compare::default()], ..compares }, 128),
             Err(texts::EMPTY_KEY)
         );
         // A level of 100 leaves 28 for each of two siblings.
         for (inside, want) in [(28, Ok(())), (29, Err(texts::TOO_MANY_OPS))] {
             let mut ops = many(98);
             ops.extend([nested(many(inside), vec![]), nested(many(inside), vec![])]);
-            assert_eq!(txn(&txn_of(ops, vec![]), 128), want);
+            assert_eq!(check_txn(&txn_of(ops, vec![]), 128), want);
         }
         let mut ops = many(127);
         ops.push(nested(vec![], vec![]));
-        assert_eq!(txn(&txn_of(ops, vec![]), 128), Ok(()));
+        assert_eq!(check_txn(&txn_of(ops, vec![]), 128), Ok(()));
         let none = RequestOp { request: None };
-        assert_eq!(txn(&txn_of(vec![none], vec![]), 128), Err(texts::KEY_NOT_FOUND));
+        assert_eq!(check_txn(&txn_of(vec![none], vec![]), 128), Err(texts::KEY_NOT_FOUND));
     }
 
     /// The expected results come from real etcd.
@@ -338,7 +430,7 @@ mod tests {
             (vec![], vec![put_of("a"), put_of("a")], duplicate),
         ] {
             let request = txn_of(success, failure);
-            assert_eq!(txn(&request, 128).map(drop), want, "{request:?}");
+            assert_eq!(check_txn(&request, 128).map(drop), want, "{request:?}");
         }
     }
 

@@ -14,7 +14,7 @@ use crate::server::auth::random_secret;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::{Call, Table};
 use crate::server::net::context::Local;
-use crate::server::write::propose::Command;
+use crate::server::write::validate;
 use crate::store::auth::{AuthChange, ROOT};
 
 /// Builds a handler that logs its request unchanged.
@@ -70,9 +70,8 @@ async fn change(
     if matches!(change, AuthChange::Enable(_)) {
         local.node.auth().check_token_keys()?;
     }
-    // etcd would crash on replaying a name that it cannot store.
-    change.check_names()?;
-    let outcome = local.node.write_for(call, Command::Auth(Box::new(change))).await?;
+    let request = validate::auth_change(change)?;
+    let outcome = local.node.write_for(call, request).await?;
     Ok(Some(local.node.header(outcome.revision)))
 }
 

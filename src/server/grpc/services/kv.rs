@@ -19,8 +19,8 @@ use crate::server::net::context::Local;
 use crate::server::node::{Enqueued, Node};
 use crate::server::read;
 use crate::server::state::RunState;
-use crate::server::write::propose::{Checked, Outcome, put_cost, txn_cost};
-use crate::server::write::validate;
+use crate::server::write::propose::{Outcome, put_cost, txn_cost};
+use crate::server::write::validate::{self, Validated};
 use crate::store::{Applied, Error, Op, View};
 
 /// Adds the service's methods.
@@ -113,8 +113,7 @@ fn put(
 
 fn enqueue_put(node: &Node, call: &Call, request: PutRequest) -> Result<Enqueued, Refused> {
     node.afford(put_cost(&request))?;
-    validate::put(&request)?;
-    node.enqueue_for(call, Checked::Put(request).into())
+    node.enqueue_for(call, validate::put(request)?)
 }
 
 pub(crate) async fn delete_range(
@@ -122,8 +121,8 @@ pub(crate) async fn delete_range(
     call: Call,
     request: DeleteRangeRequest,
 ) -> Result<DeleteRangeResponse, Refused> {
-    validate::delete_range(&request)?;
-    match local.node.write_for(&call, Checked::DeleteRange(request)).await? {
+    let request = validate::delete_range(request)?;
+    match local.node.write_for(&call, request).await? {
         Outcome { revision, applied: Applied::DeleteRange(mut reply) } => {
             reply.header = Some(local.node.header(revision));
             Ok(reply)
@@ -137,8 +136,7 @@ pub(crate) async fn txn(
     call: Call,
     Deep(request): Deep<TxnRequest>,
 ) -> Result<TxnResponse, Refused> {
-    local.node.afford(txn_cost(&request))?;
-    validate::txn(&request, local.rules.max_txn_ops)?;
+    let request = check_txn(&local, request)?;
     if validate::reads_only(&request) {
         if !validate::serializable(&request) {
             local.node.linearizable().await?;
@@ -148,13 +146,19 @@ pub(crate) async fn txn(
         reply.header = Some(local.node.header(view.revision()));
         return Ok(reply);
     }
-    match local.node.write_for(&call, Checked::Txn(Box::new(request))).await? {
+    match local.node.write_for(&call, request.into_write()).await? {
         Outcome { revision, applied: Applied::Txn(mut reply) } => {
             reply.header = Some(local.node.header(revision));
             Ok(reply)
         }
         other => Err(unexpected(&other)),
     }
+}
+
+/// This is a separate function so that the future of [`txn`] stores the request only once.
+fn check_txn(local: &Local, request: TxnRequest) -> Result<Validated<TxnRequest>, Refused> {
+    local.node.afford(txn_cost(&request))?;
+    validate::txn(request, local.rules.max_txn_ops)
 }
 
 /// How often a physical compaction checks whether the rows have been deleted.
@@ -166,7 +170,7 @@ async fn compact(
     request: CompactionRequest,
 ) -> Result<CompactionResponse, Refused> {
     let (physical, revision) = (request.physical, request.revision);
-    let outcome = local.node.write_for(&call, Checked::Compact(request)).await;
+    let outcome = local.node.write_for(&call, validate::compaction(request)).await;
     // As in etcd, a repeated request waits for the earlier compaction too.
     let already_compacted = matches!(&outcome, Err(refused) if *refused == texts::COMPACTED);
     if physical && (outcome.is_ok() || already_compacted) {

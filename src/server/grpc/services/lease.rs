@@ -17,7 +17,8 @@ use crate::server::grpc::{Call, Incoming, Outgoing, Table};
 use crate::server::lessor::Renewal;
 use crate::server::net::context::Local;
 use crate::server::node::REQUEST_TIMEOUT;
-use crate::server::write::propose::Checked;
+use crate::server::write::propose::WriteRequest;
+use crate::server::write::validate;
 use crate::store::auth::Access;
 
 /// Adds the service's methods.
@@ -41,9 +42,8 @@ pub(crate) async fn grant(
         request.id = local.node.lease_id();
     }
     let LeaseGrantRequest { id, ttl } = request;
-    let checked = Checked::LeaseGrant(request);
-    local.node.afford(checked.cost())?;
-    let outcome = local.node.write_for(&call, checked).await?;
+    local.node.afford(WriteRequest::LeaseGrant(request).cost())?;
+    let outcome = local.node.write_for(&call, validate::lease_grant(request)).await?;
     Ok(LeaseGrantResponse {
         header: Some(local.node.header(outcome.revision)),
         id,
@@ -57,7 +57,7 @@ async fn revoke(
     call: Call,
     request: LeaseRevokeRequest,
 ) -> Result<LeaseRevokeResponse, Refused> {
-    let outcome = local.node.write_for(&call, Checked::LeaseRevoke(request)).await?;
+    let outcome = local.node.write_for(&call, validate::lease_revoke(request)).await?;
     Ok(LeaseRevokeResponse { header: Some(local.node.header(outcome.revision)) })
 }
 
@@ -164,7 +164,7 @@ async fn renew(local: &Local, id: i64) -> Result<i64, Refused> {
             }
             Renewal::Checkpointed => {
                 let checkpoints = vec![LeaseCheckpoint { id, remaining_ttl: 0 }];
-                let clear = Checked::LeaseCheckpoint(LeaseCheckpointRequest { checkpoints });
+                let clear = WriteRequest::LeaseCheckpoint(LeaseCheckpointRequest { checkpoints });
                 local.node.propose(clear).await?;
                 return Ok(local.node.lessor().renew_cleared(id, Instant::now()).unwrap_or(0));
             }

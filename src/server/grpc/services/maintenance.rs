@@ -6,7 +6,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Instant;
 
-use crate::client::Code;
 use crate::inspect::db::database_hash;
 use crate::pb::etcdserverpb::{
     AlarmMember, AlarmRequest, AlarmResponse, AlarmType, DefragmentRequest, DefragmentResponse,
@@ -14,7 +13,6 @@ use crate::pb::etcdserverpb::{
     HashResponse, MoveLeaderRequest, MoveLeaderResponse, SnapshotRequest, SnapshotResponse,
     StatusRequest, StatusResponse, alarm_request::AlarmAction,
 };
-use crate::pb::write::Release;
 use crate::server::cluster::downgrade::Downgrade;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::{Call, Outgoing, Table};
@@ -22,7 +20,8 @@ use crate::server::maintenance::backup;
 use crate::server::net::context::Local;
 use crate::server::net::http::VERSION;
 use crate::server::node::{DefragmentError, NodeStatus};
-use crate::server::write::propose::{Checked, Outcome};
+use crate::server::write::propose::Outcome;
+use crate::server::write::validate;
 use crate::store::{Applied, View};
 
 /// Adds the service's methods.
@@ -46,23 +45,10 @@ async fn alarm(
     if request.action != AlarmAction::Get as i32 {
         local.node.caller(&call)?.check_admin()?;
     }
-    if !(0..=2).contains(&request.action) {
-        // etcd crashes on an unknown action.
-        let text = "etcdserver: alarm action must be GET, ACTIVATE or DEACTIVATE";
-        return Err(Refused::new(Code::InvalidArgument, text));
-    }
-    let known = [AlarmType::Nospace, AlarmType::Corrupt].map(|kind| kind as i32);
-    let activates = request.action == AlarmAction::Activate as i32;
-    if activates && local.node.release() < Release::V3_6 && !known.contains(&request.alarm) {
-        // etcd before 3.6 crashes on such an entry, and again at every start.
-        if request.alarm == AlarmType::None as i32 {
-            let header = Some(local.node.header_now());
-            return Ok(AlarmResponse { header, alarms: Vec::new() });
-        }
-        let text = "etcdserver: alarm type must be NOSPACE or CORRUPT before storage version 3.6";
-        return Err(Refused::new(Code::InvalidArgument, text));
-    }
-    match local.node.write_for(&call, Checked::Alarm(request)).await? {
+    let Some(request) = validate::alarm(request, local.node.release())? else {
+        return Ok(AlarmResponse { header: Some(local.node.header_now()), alarms: Vec::new() });
+    };
+    match local.node.write_for(&call, request).await? {
         Outcome { revision, applied: Applied::Alarm(alarms) } => {
             Ok(AlarmResponse { header: Some(local.node.header(revision)), alarms })
         }
