@@ -2,13 +2,17 @@
 
 use std::borrow::Cow;
 
-use bytes::BytesMut;
+use bytes::{Bytes, BytesMut};
+use prost::encoding::{WireType, encode_key, encode_varint};
 
 use super::event::Events;
 use crate::pb::write;
 
 /// The watch ID of a rejected create request, or of a progress response for a whole stream.
 pub const NO_WATCHER: i64 = -1;
+
+/// A response has at most nine tagged varints before its events or its cancel reason.
+const MAX_HEAD_BYTES: usize = 9 * (1 + write::MAX_VARINT);
 
 /// The fields of a response header that never change.
 #[derive(Debug, Clone, Copy, Default)]
@@ -58,9 +62,14 @@ impl EventList {
         Self { events, previous, fragments, part, more: false }
     }
 
-    fn bytes(&self) -> usize {
+    /// Returns the encoded events that are selected by `part`.
+    fn bodies(&self) -> impl Iterator<Item = &Bytes> {
         let events = &self.events.as_slice()[self.part.0 as usize..self.part.1 as usize];
-        events.iter().map(|event| event.body(self.previous).len()).sum()
+        events.iter().map(|event| event.body(self.previous))
+    }
+
+    fn bytes(&self) -> usize {
+        self.bodies().map(Bytes::len).sum()
     }
 }
 
@@ -108,34 +117,37 @@ impl Response {
 
     /// Appends the encoded message.
     pub fn encode(&self, out: &mut BytesMut) {
-        let mut head = Head(out);
-        head.bytes_head(1, self.header_length());
+        // The small fields go through a stack buffer, which avoids growing `out` byte by byte.
+        let mut buffer = [0; MAX_HEAD_BYTES];
+        let mut head = &mut buffer[..];
+        put_length(&mut head, 1, self.header_length());
         let Ids { cluster, member, term } = self.ids;
         let numbers = [cluster, member, self.revision.cast_unsigned(), term];
         for (field, number) in (1..).zip(numbers) {
-            head.number(field, number);
+            put_number(&mut head, field, number);
         }
-        head.number(2, self.watch_id.cast_unsigned());
+        put_number(&mut head, 2, self.watch_id.cast_unsigned());
         match &self.payload {
-            Payload::Created => head.number(3, 1),
-            Payload::Canceled => head.number(4, 1),
+            Payload::Created => put_number(&mut head, 3, 1),
+            Payload::Canceled => put_number(&mut head, 4, 1),
             Payload::Refused(reason) => {
-                head.number(3, 1);
-                head.number(4, 1);
-                head.bytes_head(6, reason.len());
-                head.0.extend_from_slice(reason.as_bytes());
+                put_number(&mut head, 3, 1);
+                put_number(&mut head, 4, 1);
+                put_length(&mut head, 6, reason.len());
             }
             Payload::Compacted(at) => {
-                head.number(4, 1);
-                head.number(5, at.cast_unsigned());
+                put_number(&mut head, 4, 1);
+                put_number(&mut head, 5, at.cast_unsigned());
             }
             Payload::Progress => {}
-            Payload::Events(list) => {
-                head.number(7, u64::from(list.more));
-                for event in &list.events.as_slice()[list.part.0 as usize..list.part.1 as usize] {
-                    head.0.extend_from_slice(event.body(list.previous));
-                }
-            }
+            Payload::Events(list) => put_number(&mut head, 7, u64::from(list.more)),
+        }
+        let length = MAX_HEAD_BYTES - head.len();
+        out.extend_from_slice(&buffer[..length]);
+        match &self.payload {
+            Payload::Refused(reason) => out.extend_from_slice(reason.as_bytes()),
+            Payload::Events(list) => list.bodies().for_each(|body| out.extend_from_slice(body)),
+            _ => {}
         }
     }
 
@@ -174,30 +186,16 @@ impl Response {
     }
 }
 
-/// Writes fields; a number of 0 is left out.
-struct Head<'o>(&'o mut BytesMut);
-
-impl Head<'_> {
-    fn varint(&mut self, mut value: u64) {
-        let mut bytes = [0; write::MAX_VARINT];
-        let mut length = 0;
-        while value >= 0x80 {
-            bytes[length] = value.to_le_bytes()[0] | 0x80;
-            (value, length) = (value >> 7, length + 1);
-        }
-        bytes[length] = value.to_le_bytes()[0];
-        self.0.extend_from_slice(&bytes[..=length]);
+/// Writes a varint field. As in proto3, zero is omitted.
+fn put_number(out: &mut &mut [u8], field: u32, value: u64) {
+    if value != 0 {
+        encode_key(field, WireType::Varint, out);
+        encode_varint(value, out);
     }
+}
 
-    fn number(&mut self, field: u32, value: u64) {
-        if value != 0 {
-            self.varint(u64::from(field) << 3);
-            self.varint(value);
-        }
-    }
-
-    fn bytes_head(&mut self, field: u32, length: usize) {
-        self.varint(u64::from(field) << 3 | 2);
-        self.varint(length as u64);
-    }
+/// Writes the tag and the length of a length-delimited field.
+fn put_length(out: &mut &mut [u8], field: u32, length: usize) {
+    encode_key(field, WireType::LengthDelimited, out);
+    encode_varint(length as u64, out);
 }
