@@ -174,23 +174,33 @@ impl Options {
 }
 
 /// Why a server failed to start or stopped.
+///
+/// Further variants wrap errors about the data directory, the database and the WAL. Their types
+/// are internal, so use a wildcard pattern and the `Display` message.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
+    #[doc(hidden)]
     #[error(transparent)]
     Disk(#[from] disk::Error),
+    #[doc(hidden)]
     #[error(transparent)]
     Database(#[from] bolt::WriteError),
+    #[doc(hidden)]
     #[error(transparent)]
     Store(#[from] store::Error),
+    #[doc(hidden)]
     #[error(transparent)]
     Log(#[from] wal::WriteError),
+    /// The system did not create a thread.
     #[error("cannot start a thread for {name}: {source}; check the process limit (ulimit -u)")]
     Thread { name: &'static str, source: std::io::Error },
+    #[doc(hidden)]
     #[error(transparent)]
     Open(#[from] wal::OpenError),
+    #[doc(hidden)]
     #[error(transparent)]
     Snap(#[from] snap::Error),
-    /// The data directory cannot be served.
+    #[doc(hidden)]
     #[error(transparent)]
     Refused(#[from] recover::Refused),
     /// The data directory has no member, and the options forbid creating one.

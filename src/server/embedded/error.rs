@@ -37,5 +37,5 @@ pub enum Error {
     Control(String),
     /// The data cannot be opened, or a write to it failed.
     #[error(transparent)]
-    Server(#[from] crate::server::Error),
+    Server(#[from] super::ServerError),
 }

@@ -30,6 +30,7 @@ mod controls;
 mod error;
 mod handle;
 
+pub use super::bootstrap::start::Error as ServerError;
 pub use super::controls::Fault;
 pub use builder::Builder;
 pub use error::Error;
