@@ -4,6 +4,7 @@ use std::io::Write as _;
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
+use etcdkit::client::Code;
 use etcdkit::pb::etcdserverpb::{self as pb, watch_request::RequestUnion};
 use etcdkit::server::embedded::{Error, Fault, Server};
 
@@ -147,4 +148,19 @@ async fn default_fault_covers_streamed_ranges() {
         assert_eq!(reply, Err((14, "etcdserver: no leader".to_owned())));
     }
     wire::ask::<()>(&sender, "KV/RangeStream", &range).await.unwrap();
+}
+
+#[tokio::test]
+async fn deadline_ends_the_wait_for_a_request_body() {
+    let server = start();
+    server.fail_next(Fault::new("no-leader").method("Put")).unwrap();
+    let sender = wire::connect(address(server.endpoint())).await;
+    // A call with an injected fault, a blocking method and an ordinary method.
+    for path in ["/etcdserverpb.KV/Put", "/v3lockpb.Lock/Lock", "/etcdserverpb.KV/Range"] {
+        let request = wire::request(path, "POST", &[wire::GRPC, ("grpc-timeout", "50m")]);
+        let mut sender = sender.clone().ready().await.unwrap();
+        let (answer, _unsent_body) = sender.send_request(request, false).unwrap();
+        let answer = tokio::time::timeout(Duration::from_secs(30), wire::finish(answer)).await;
+        answer.expect(path).refused(Code::DeadlineExceeded, "context deadline exceeded");
+    }
 }

@@ -19,7 +19,7 @@ use super::connection::Limits;
 use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Undecodable};
 use super::hooks::{Admit, CallTracker};
 use super::stream::{Incoming, Outgoing, Running, Streams};
-use super::unary;
+use super::unary::{self, OnDeadline};
 use crate::client::Code;
 use crate::server::error::{Refused, texts};
 
@@ -117,7 +117,9 @@ impl<S: Admit> Table<S> {
         F: Fn(Rc<S>, Call, Q) -> A + Clone + 'static,
         A: Future<Output = Result<R, Refused>> + 'static,
     {
-        self.add(path, false, move |started| unary::start(handler.clone(), started))
+        self.add(path, false, move |started| {
+            unary::start(handler.clone(), started, OnDeadline::DropHandler)
+        })
     }
 
     /// Adds a unary method that can wait indefinitely.
@@ -130,11 +132,11 @@ impl<S: Admit> Table<S> {
         F: Fn(Rc<S>, Call, Q, Interrupt) -> A + Copy + 'static,
         A: Future<Output = Result<R, Refused>> + 'static,
     {
-        self.add(path, false, move |mut started| {
-            let deadline = started.call.deadline.take();
+        self.add(path, false, move |started| {
+            let deadline = started.call.deadline;
             let interrupt = Interrupt { deadline, streams: Rc::clone(&started.streams) };
             let handler = move |state, call, request| handler(state, call, request, interrupt);
-            unary::start(handler, started)
+            unary::start(handler, started, OnDeadline::KeepHandler)
         })
     }
 
@@ -197,11 +199,19 @@ impl<S: Admit> Table<S> {
                 if after_handler {
                     return Box::pin(run(started).map(|_| response));
                 }
-                let mut messages = started.messages;
+                let Started { mut messages, call, content_type, .. } = started;
+                let deadline = call.deadline;
                 Box::pin(async move {
                     // A client that is still sending could see a reset instead of the error.
                     if !streams {
-                        let _ = messages.next().await;
+                        match deadline {
+                            None => _ = messages.next().await,
+                            Some(at) => {
+                                if timeout_at(at, messages.next()).await.is_err() {
+                                    return body::refused(content_type, Some(&texts::DEADLINE));
+                                }
+                            }
+                        }
                     }
                     response
                 })

@@ -22,8 +22,20 @@ use super::router::{Answer, Started};
 use crate::framing::HEAD;
 use crate::server::error::{Refused, texts};
 
+/// What happens to a running handler when the deadline of its call passes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OnDeadline {
+    DropHandler,
+    /// The handler watches the deadline itself.
+    KeepHandler,
+}
+
 /// Reads the request and passes it to `handler`. As in grpc-go, later messages are ignored.
-pub(super) fn start<S, Q, R, F, A>(handler: F, started: Started<S>) -> Answer
+pub(super) fn start<S, Q, R, F, A>(
+    handler: F,
+    started: Started<S>,
+    on_deadline: OnDeadline,
+) -> Answer
 where
     S: Admit,
     Q: Message + Default,
@@ -33,7 +45,8 @@ where
 {
     let gzip = started.gzip();
     let Started { state, call, content_type, mut messages, .. } = started;
-    let responder = Responder { tracker: CallTracker::new(&state, &call), content_type, gzip };
+    let responder =
+        Responder { tracker: CallTracker::new(&state, &call), content_type, gzip, on_deadline };
     // The request usually arrives together with its headers.
     if let Some(message) = messages.next().now_or_never() {
         return handle(handler, call, message, responder);
@@ -65,7 +78,7 @@ where
         Ok(request) => request,
         Err(error) => return Box::pin(ready(responder.finish(Err(error)))),
     };
-    let deadline = call.deadline;
+    let deadline = call.deadline.filter(|_| responder.on_deadline == OnDeadline::DropHandler);
     let work = handler(Rc::clone(&responder.tracker.state), call, request);
     let finish = move |reply: Result<R, Refused>| responder.finish(reply.map(Reply::frame));
     // An async block would store `work` twice: as a capture and as the awaited future.
@@ -82,6 +95,7 @@ struct Responder<S: Admit> {
     tracker: CallTracker<S>,
     content_type: HeaderValue,
     gzip: bool,
+    on_deadline: OnDeadline,
 }
 
 impl<S: Admit> Responder<S> {
@@ -99,7 +113,7 @@ impl<S: Admit> Responder<S> {
     }
 
     fn finish(self, reply: Result<BytesMut, Refused>) -> Response<Body> {
-        let Self { mut tracker, content_type, gzip } = self;
+        let Self { mut tracker, content_type, gzip, .. } = self;
         let reply =
             reply.and_then(|frame| frame::check_reply_size(frame.len() - HEAD).map(|()| frame));
         tracker.done(&reply);
