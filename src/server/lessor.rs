@@ -3,8 +3,8 @@
 //! The apply thread reports grants, revocations and checkpoints. Keepalives bypass the WAL. Twice a
 //! second, the server collects expired leases and due checkpoints and proposes them.
 //!
-//! A heap orders leases by deadline. A keepalive updates only the lease, and the stale heap entry is
-//! corrected when it reaches the top. Deadlines use a monotonic clock that the caller supplies.
+//! A heap orders leases by deadline. A keepalive updates only the lease, and the stale heap entry
+//! is corrected when it reaches the top. Deadlines use a monotonic clock that the caller supplies.
 //! After a restart, a lease starts from its full TTL or its last checkpoint.
 
 use std::cmp::Reverse;

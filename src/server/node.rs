@@ -2,8 +2,8 @@
 //!
 //! ```text
 //!   runtime 0..n   Node::propose ---> one channel ---> persist thread ---> apply thread
-//!                 Inbox <------- one AppliedBatch { changes, replies } per batch --------+
-//!  Node::view, header, facts: read shared state without waiting for a thread
+//!                  Inbox <------- one AppliedBatch { changes, replies } per batch --------+
+//!   Node::view, header, facts: read shared state without waiting for a thread
 //! ```
 //! Each runtime calls [`Node::join`] once and drains its [`Inbox`]. It passes the changes of each
 //! batch to its watchers and then calls `complete`. For a node that has joined no runtime, the
@@ -52,7 +52,6 @@ const MAX_PENDING_PROPOSALS: usize = 200_000;
 #[must_use]
 pub(crate) struct Enqueued(Option<oneshot::Receiver<Result<Outcome, ProposalError>>>);
 
-/// A message to the persist thread.
 pub(super) enum PersistMessage {
     Propose(Proposal),
     /// Appends the record of a durable `.snap` file to the WAL, then purges old files.
@@ -60,7 +59,6 @@ pub(super) enum PersistMessage {
     Stop,
 }
 
-/// A message to the apply thread.
 pub(super) enum ApplyMessage {
     Batch(Durable),
     Query(Box<dyn FnOnce(&mut Applier) + Send>),
@@ -172,8 +170,8 @@ impl Node {
 
     /// Logs and applies a request with root's permissions, without validating it.
     ///
-    /// Returns once the request is durable and visible, or after [`REQUEST_TIMEOUT`]. Dropping the future
-    /// does not withdraw the request.
+    /// Returns once the request is durable and visible, or after [`REQUEST_TIMEOUT`]. Dropping the
+    /// future does not withdraw the request.
     pub async fn propose(&self, request: WriteRequest) -> Result<Outcome, Unanswered> {
         let outcome = self.propose_as(self.root_identity(), request.into()).await;
         outcome.map_err(ProposalError::into_unanswered)
@@ -239,8 +237,6 @@ impl Node {
     }
 
     /// Checks that the quota has room for `cost` bytes, as computed by [`WriteRequest::cost`].
-    ///
-    /// # Errors
     /// Returns [`store::Refusal::NoSpace`] and raises the NOSPACE alarm if the quota is exhausted.
     /// A cost of 0 always succeeds.
     pub fn afford(&self, cost: u64) -> Result<(), store::Refusal> {
@@ -434,7 +430,6 @@ impl Node {
         }
     }
 
-    /// Stops the server because of a fatal error.
     pub(super) fn fail(&self, reason: &str) {
         self.state.fail(reason);
     }

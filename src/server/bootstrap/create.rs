@@ -155,7 +155,6 @@ pub(crate) fn create(
     let mut applier = Applier::new(writer, alarms, Cluster::default(), apply_options);
     let member_id = member.id;
     write_first_entry(&mut log, &mut applier, member, release)?;
-    let (snapshot, v2_store) = (0, None);
     Ok(OpenedDir {
         applier,
         committer,
@@ -163,8 +162,8 @@ pub(crate) fn create(
         member: member_id,
         cluster_id,
         release,
-        snapshot,
-        v2_store,
+        snapshot: 0,
+        v2_store: None,
     })
 }
 

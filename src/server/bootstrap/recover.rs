@@ -35,7 +35,6 @@ use crate::server::write::apply::{Applier, ApplyOptions};
 use crate::server::write::entry::{self, UnsupportedEntry};
 use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
 
-/// The paths inside a data directory.
 #[derive(Debug, Clone)]
 pub(crate) struct Paths {
     pub(crate) snap: PathBuf,
@@ -252,7 +251,6 @@ struct Plan {
     forced: Vec<Conf>,
 }
 
-/// A recovery in progress.
 struct Recovery<'r> {
     options: &'r Options,
     paths: &'r Paths,

@@ -1,7 +1,7 @@
 //! Server options and the startup sequence.
 //!
 //! ```text
-//!  directory -> database, WAL, cluster          recover, or create if it is new
+//!   directory -> database, WAL, cluster          recover, or create if it is new
 //!             -> Parts { persister, applier, committer }
 //!             -> term + 1, empty entry, member attributes, [cluster version]    durable and applied
 //!             -> threads                         node
@@ -224,10 +224,8 @@ pub struct Parts {
 
 /// Opens or creates a data directory.
 ///
-/// On success, the member is the leader and every previously acknowledged write is visible.
-///
-/// # Errors
-/// Fails if the directory cannot be read, written or served.
+/// On success, the member is the leader and every previously acknowledged write is visible. Fails
+/// if the directory cannot be read, written or served.
 pub fn start(storage: &Arc<dyn Storage>, options: &Options) -> Result<Parts, Error> {
     start_with_auth(storage, options, AuthOptions::default())
 }
@@ -389,12 +387,10 @@ impl Parts {
     }
 }
 
-/// Returns the cluster version of a release.
 pub(crate) fn version_of(release: Release) -> Version {
     Version::new(3, release.minor(), 0)
 }
 
-/// Returns the Unix time in milliseconds.
 pub(crate) fn unix_millis() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)

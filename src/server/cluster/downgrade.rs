@@ -2,7 +2,8 @@
 //!
 //! The target must be one minor version below the cluster version. A few seconds after a downgrade
 //! is enabled, the server lowers the cluster and storage versions and writes a disk snapshot.
-//! Cancelling restores both versions. The downgrade ends when a server of the target version starts.
+//! Cancelling restores both versions. The downgrade ends when a server of the target version
+//! starts.
 
 use crate::pb::write::Release;
 use crate::schema::Version;

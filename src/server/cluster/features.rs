@@ -6,7 +6,6 @@ pub struct Feature {
     pub name: &'static str,
     /// `ALPHA` or `BETA`.
     pub stage: &'static str,
-    /// Whether the gate is enabled by default.
     default: bool,
 }
 

@@ -276,7 +276,6 @@ impl Cluster {
         Ok(())
     }
 
-    /// Applies any cluster entry.
     pub(crate) fn apply(
         &mut self,
         change: &ClusterChange,

@@ -23,7 +23,6 @@ pub enum Retention {
 /// The maximum interval between periodic compactions.
 const HOUR: Duration = Duration::from_secs(3600);
 
-/// The interval between compactions in revision mode.
 const REVISION_MODE_INTERVAL: Duration = Duration::from_secs(300);
 
 /// How often the revision is sampled per retention period, or per hour if that is shorter.

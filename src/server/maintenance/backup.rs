@@ -1,12 +1,12 @@
 //! Streams one committed state of the database to a client, in etcd's snapshot format.
 //!
 //! ```text
-//!  page 0, 1    generated: the pinned commit and its predecessor    SnapshotResponse
-//!  page 2 ...   from the file, up to the high-water mark            32 KiB each, the last shorter
-//!  SHA-256 of all pages                                             32 bytes, in its own message
+//!   page 0, 1    generated: the pinned commit and its predecessor    SnapshotResponse
+//!   page 2 ...   from the file, up to the high-water mark            32 KiB each, the last shorter
+//!   SHA-256 of all pages                                             32 bytes, in its own message
 //! ```
-//! At most two chunks are in memory. Unlike etcd, the server disconnects a client that reads nothing
-//! for [`STALL_TIMEOUT`], because an open snapshot prevents page reuse.
+//! At most two chunks are in memory. Unlike etcd, the server disconnects a client that reads
+//! nothing for [`STALL_TIMEOUT`], because an open snapshot prevents page reuse.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +24,6 @@ use crate::store::View;
 /// The size of the data in one message.
 const CHUNK_BYTES: usize = 32 << 10;
 
-/// The size of one read from the database.
 const BLOCK_BYTES: usize = 16 * CHUNK_BYTES;
 
 /// How long a client may go without reading a message.

@@ -1,10 +1,10 @@
 //! Writes `.snap` files and purges the files that they make obsolete.
 //!
 //! ```text
-//! applied - last > count     commit the database up to this index
-//!   then                     write, fsync and rename the .snap file     snapshot thread
-//!   then                     append the snapshot record to the WAL      persist thread
-//!   then                     purge old WAL segments, .snap and .snap.db files
+//!  applied - last > count     commit the database up to this index
+//!    then                     write, fsync and rename the .snap file     snapshot thread
+//!    then                     append the snapshot record to the WAL      persist thread
+//!    then                     purge old WAL segments, .snap and .snap.db files
 //! ```
 //! A `.snap` file holds the membership as a v2 store, and no v3 keys. For 3.6 and 3.7 the store is
 //! generated. For 3.4 and 3.5 the existing store is kept, including its v2 keys.

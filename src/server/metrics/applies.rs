@@ -1,6 +1,7 @@
 //! Apply latency by request type.
 //!
-//! Each entry is charged the time until its whole batch is visible, since its client waits that long.
+//! Each entry is charged the time until its whole batch is visible, since its client waits that
+//! long.
 
 use std::time::Duration;
 
@@ -35,7 +36,6 @@ pub(super) const OPERATIONS: [&str; 22] = [
     "AuthRoleRevokePermission",
 ];
 
-/// Returns a request's index in `OPERATIONS`.
 fn operation_index(request: &WriteRequest) -> Option<usize> {
     Some(match request {
         WriteRequest::Put(_) => 0,
@@ -83,7 +83,6 @@ impl Tally {
 pub(in super::super) struct Applies {
     /// The `[failed, succeeded]` latencies, indexed like `OPERATIONS`.
     pub(super) took: [[Durations; 2]; OPERATIONS.len()],
-    /// The number of slow batches.
     pub(super) slow: Count,
 }
 
@@ -97,7 +96,6 @@ impl Default for Applies {
 }
 
 impl Applies {
-    /// Records an applied batch.
     pub(in super::super) fn record(&self, took: Duration, tally: &Tally, slow: bool) {
         for (durations, counts) in self.took.iter().flatten().zip(tally.0.iter().flatten()) {
             if *counts > 0 {

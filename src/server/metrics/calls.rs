@@ -9,7 +9,6 @@ use super::Count;
 use crate::client::Code;
 use crate::store::Durations;
 
-/// The number of gRPC status codes.
 pub(super) const CODES: usize = 17;
 
 /// The messages that one call received and sent.
@@ -88,7 +87,6 @@ fn ranges() -> [Durations; 2] {
     [(); 2].map(|()| Durations::new(Duration::from_micros(100), 20))
 }
 
-/// Returns a method's index in [`METHODS`].
 pub(super) fn method_index(path: &str) -> Option<usize> {
     METHODS.iter().position(|(own, _)| *own == path)
 }
@@ -155,7 +153,6 @@ impl Calls {
         }
     }
 
-    /// Records the start of a call.
     pub(in super::super) fn started(&self, method: &str, streams: bool, version: Option<&str>) {
         if let Some(index) = method_index(method) {
             self.methods[index].started.add(1);
@@ -185,7 +182,6 @@ impl Calls {
         &self.unknown
     }
 
-    /// Records the end of a call.
     pub(in super::super) fn ended(&self, call: &Ended) {
         let traffic = call.traffic;
         self.received.add(traffic.received.1);

@@ -26,7 +26,6 @@ impl Count {
     }
 }
 
-/// The server-wide metrics.
 #[derive(Debug)]
 pub(in crate::server) struct Counters {
     /// The WAL metrics, which the persist thread writes.
@@ -36,7 +35,6 @@ pub(in crate::server) struct Counters {
     /// The metrics that the apply thread writes.
     pub(in crate::server) operations: Operations,
     pub(in crate::server) applies: Applies,
-    /// The TTLs of granted leases.
     pub(in crate::server) lease_ttls: Durations,
     /// The time to encode a `.snap` file, to fsync it, and in total.
     pub(in crate::server) snap_encodings: Durations,

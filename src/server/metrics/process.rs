@@ -4,7 +4,6 @@ use std::fs;
 
 use rustix::process::{Resource, getrlimit};
 
-/// The resource usage of this process.
 #[derive(Debug, Default, Clone, Copy, PartialEq)]
 pub(super) struct Process {
     pub(super) cpu_seconds: f64,

@@ -19,7 +19,6 @@ use crate::store::Durations;
 pub(in super::super) const CONTENT_TYPE: &str =
     "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
-/// Returns the `grpc_code` label of a status code.
 fn code_label(code: usize) -> &'static str {
     const LABELS: [&str; CODES] = [
         "OK",
@@ -44,7 +43,6 @@ fn code_label(code: usize) -> &'static str {
     LABELS[code]
 }
 
-/// Renders all metrics in the Prometheus text format.
 pub(in super::super) fn render(node: &Node) -> String {
     let mut text = Text(String::with_capacity(128 << 10));
     let calls = node.counters().lock().clone();

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use crate::store::Durations;
 
-/// A buffer of rendered metrics.
 pub(super) struct Text(pub(super) String);
 
 impl Text {
@@ -56,7 +55,6 @@ impl Text {
         self.buckets(name, &[], durations, SECOND);
     }
 
-    /// Writes a histogram whose unit is milliseconds.
     pub(super) fn in_milliseconds(&mut self, name: &str, help: &str, durations: &Durations) {
         self.head(name, "histogram", help);
         self.buckets(name, &[], durations, SECOND / 1000);

@@ -91,11 +91,8 @@ impl Local {
         Self { node, rules: Rc::new(rules), watching, ahead, heavy, calls, leaderless }
     }
 
-    /// Runs a stream handler.
-    ///
-    /// # Errors
-    /// Returns the handler's error. As in etcd, a call that requires a leader also fails after
-    /// three election timeouts without one.
+    /// Runs a stream handler. As in etcd, a call that requires a leader is ended with an error
+    /// after three election timeouts without one.
     pub async fn unless_leaderless(
         &self,
         call: &Call,

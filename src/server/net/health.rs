@@ -133,7 +133,6 @@ impl Probe {
         Some(Self { checks: std::slice::from_ref(one), all: false })
     }
 
-    /// Returns the checks to run.
     fn selected(&self, query: &Query) -> impl Iterator<Item = Check> {
         let excluded =
             |check: &Check| self.all && query.all("exclude").any(|name| name == check.name());

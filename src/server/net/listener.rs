@@ -74,10 +74,8 @@ impl ListenerKind {
     pub(super) const ALL: [Self; 4] = [Self::Client, Self::Grpc, Self::Http, Self::Metrics];
 }
 
-/// Starts serving on the plaintext sockets of `listen`.
-///
-/// # Errors
-/// Fails if a thread or a runtime cannot be created.
+/// Starts serving on the plaintext sockets of `listen`. Fails if a thread or a runtime cannot be
+/// created.
 pub fn serve(listen: Listen, node: Node, running: Running) -> Result<Serving, Error> {
     ServerBuilder::new(listen).serve(node, running)
 }
@@ -186,10 +184,8 @@ impl Serving {
     }
 
     /// Stops the server. Streams end at once and unary calls get [`GRACE`] to finish. The WAL and
-    /// the database close last.
-    ///
-    /// # Errors
-    /// Fails if the server had already failed or could not close its files.
+    /// the database close last. Fails if the server had already failed or could not close its
+    /// files.
     pub fn stop(self) -> Result<(), Error> {
         self.stop_within(GRACE)
     }

@@ -83,10 +83,8 @@ impl Drop for SocketFile {
 }
 
 impl Socket {
-    /// Binds and listens. `reuse_port` sets `SO_REUSEPORT`.
-    ///
-    /// # Errors
-    /// Fails if the address is in use or not permitted.
+    /// Binds and listens. `reuse_port` sets `SO_REUSEPORT`. Fails if the address is in use or not
+    /// permitted.
     pub fn bind(address: &Address, reuse_port: bool) -> io::Result<Self> {
         let socket = match address {
             Address::Tcp(address) => Self::Tcp(bind_tcp(*address, reuse_port)?),
@@ -206,7 +204,6 @@ pub(crate) enum Listener {
 }
 
 impl Listener {
-    /// Waits for a connection.
     pub(crate) async fn accept(&self) -> io::Result<Stream> {
         match self {
             Self::Tcp(listener) => {

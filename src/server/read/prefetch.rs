@@ -25,14 +25,12 @@ const MAX_LISTINGS: usize = 4;
 /// memory.
 const PAGE_SIZES: RangeInclusive<usize> = 32 << 10..=4 << 20;
 
-/// How long a prefetched page is kept.
 const PAGE_TTL: Duration = Duration::from_secs(1);
 
 /// Predicts and prefetches page requests.
 #[derive(Debug, Default)]
 pub struct Prefetcher {
     expected: RefCell<VecDeque<Prediction>>,
-    /// The ID of the next prediction.
     next_id: Cell<u64>,
 }
 
@@ -45,10 +43,8 @@ struct Prediction {
 }
 
 impl Prefetcher {
-    /// Returns a prefetched page, or reads the page from `view`.
-    ///
-    /// # Errors
-    /// Fails if the revision is compacted or in the future, or if the store cannot be read.
+    /// Returns a prefetched page, or reads the page from `view`. Fails if the revision is compacted
+    /// or in the future, or if the store cannot be read.
     pub async fn page(
         self: &Rc<Self>,
         node: &Node,

@@ -9,10 +9,8 @@ use crate::pb::mvccpb;
 use crate::server::grpc::Encoded;
 use crate::store::{Answer, Error, View};
 
-/// Evaluates a range without yielding, for use in a transaction. The response has no header.
-///
-/// # Errors
-/// Fails if the revision is compacted or in the future, or if the store cannot be read.
+/// Evaluates a range without yielding, for use in a transaction. The response has no header. Fails
+/// if the revision is compacted or in the future, or if the store cannot be read.
 pub fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, Error> {
     let mut scan = Scan::begin(view, request)?;
     let mut kvs = Vec::new();
@@ -73,10 +71,8 @@ pub struct Page {
 }
 
 impl Page {
-    /// Reads a page, with `size` bytes reserved for it. `request` must satisfy [`is_page`].
-    ///
-    /// # Errors
-    /// Fails in the same cases as [`range()`].
+    /// Reads a page, with `size` bytes reserved for it. `request` must satisfy [`is_page`]. Fails
+    /// in the same cases as [`range()`].
     pub async fn read(view: &View, request: &RangeRequest, size: usize) -> Result<Self, Error> {
         let mut scan = Scan::begin(view, request)?;
         scan.last = Some(Vec::new());

@@ -28,7 +28,6 @@ fn unreadable(row: Revision, error: &NotKeyValue) -> Error {
     Error::Row { row, reason: error.to_string() }
 }
 
-/// The value by which a key is sorted.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum SortKey {
     Key,
@@ -53,7 +52,6 @@ pub(super) struct Scan<'q> {
     pub(super) at: i64,
     /// `None` if the caller needs no count.
     count: Option<Counting>,
-    /// The maximum number of keys to emit.
     limit: u64,
     /// The maximum number of keys to visit. As in etcd, the request's limit applies to the walk
     /// only if there are no filters and the order is the default.

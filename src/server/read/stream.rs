@@ -75,8 +75,6 @@ impl Sink for Splitter {
 
 impl RangeChunks {
     /// Starts a stream. `header` has the revision of `view`, and `target` is `--max-request-bytes`.
-    ///
-    /// # Errors
     /// Fails if the revision is compacted or in the future.
     pub fn begin(
         view: &View,
@@ -87,7 +85,7 @@ impl RangeChunks {
         // Pin the revision, so that all chunks are consistent.
         request.revision = view.at(request.revision)?;
         let remaining = u64::try_from(request.limit).ok().filter(|limit| *limit > 0);
-        // etcd accepts only the default order here, so the field has no effect.
+        // Validation allows only orders that equal the default.
         request.sort_order = 0;
         let remaining = remaining.unwrap_or(u64::MAX);
         // As in etcd, a negative limit also disables chunking.
@@ -96,10 +94,8 @@ impl RangeChunks {
         Ok(Self { request, header, size, remaining, sent: 0, sorted: None, done: false })
     }
 
-    /// Returns the next encoded `RangeStreamResponse`, or `None` after the last.
-    ///
-    /// # Errors
-    /// Fails if the revision has been compacted, or if the store cannot be read.
+    /// Returns the next encoded `RangeStreamResponse`, or `None` after the last. Fails if the
+    /// revision has been compacted, or if the store cannot be read.
     pub async fn next(&mut self, view: &View) -> Result<Option<Encoded>, Error> {
         if self.done {
             return Ok(None);

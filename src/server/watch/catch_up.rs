@@ -3,7 +3,7 @@
 //! ```text
 //!  groups by revision:   12: {a b}      57: {c}             900: {d e f}       newest 1000
 //!                         |---- rows ---->|
-//!                        a step stops here at the latest, and the two groups merge
+//!                         a step stops here at the latest, and the two groups merge
 //! ```
 //! Watchers at the same revision form a group that reads history once. Groups take turns and merge
 //! when they meet. Each step reads a bounded number of rows and does not retain its view.
@@ -97,8 +97,6 @@ impl Groups {
 
 impl Hub {
     /// Advances one group by one step through the current `view`. Returns whether work remains.
-    ///
-    /// # Errors
     /// Fails if the store cannot be read.
     pub fn catch_up(&mut self, view: &View) -> Result<bool, Error> {
         let Some((group_id, mut group)) = self.groups.next() else { return Ok(false) };

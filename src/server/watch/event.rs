@@ -2,8 +2,8 @@
 //!
 //! ```text
 //!  WatchResponse   header 0a .. | watch_id 10 .. | fragment 38 01 | events 5a .. 5a .. 5a ..
-//!                 `-- encoded for each watcher -------------'       `- Event::body, shared -'
-//! an event        5a len ( 08 01 if a deletion | 12 len KeyValue | 1a len previous KeyValue )
+//!                  `-- encoded for each watcher -------------'       `- Event::body, shared -'
+//!  an event        5a len ( 08 01 if a deletion | 12 len KeyValue | 1a len previous KeyValue )
 //! ```
 //! A put's `KeyValue` is the stored row. A delete's holds only the key and the revision.
 
@@ -70,7 +70,6 @@ pub(super) struct Event {
     budget: MemoryBudget,
 }
 
-/// The field number of `WatchResponse.events`.
 const EVENTS: u32 = 11;
 
 impl Event {

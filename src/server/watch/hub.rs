@@ -4,9 +4,9 @@
 //!            create                       behind the newest revision
 //!              |--------------------------------.
 //!              v                                v
-//!  synced: served by `feed`          groups: served by `catch_up`, from history
+//!   synced: served by `feed`          groups: served by `catch_up`, from history
 //!              |        ^                  |          ^
-//!    queue full        `-- caught up -----|          | queue drained
+//!     queue full        `-- caught up -----|          | queue drained
 //!              `------> parked: waits at a revision --'
 //! ```
 //! A watcher that falls behind stores only the revision to resume from. It receives every event
@@ -351,7 +351,6 @@ impl Hub {
     /// While there are watchers, call this after batches that change keys. One call may cover
     /// several batches.
     ///
-    /// # Errors
     /// Fails if the store cannot be read. Delivery may then be partial, so all streams must end.
     pub fn feed(&mut self, view: &View) -> Result<(), Error> {
         if view.revision() > self.revision {
@@ -569,7 +568,6 @@ impl Hub {
         }
     }
 
-    /// Removes a watcher and frees its slot.
     fn remove(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
         let (stream, id, keys, index) =
@@ -617,7 +615,6 @@ impl Hub {
     }
 }
 
-/// Decodes the `KeyValue` of a change.
 pub(super) fn decode<'c>(change: &Change<'c>) -> Result<KeyValue<'c>, Error> {
     KeyValue::decode(change.record)
         .map_err(|source| Error::Row { row: change.revision, reason: source.to_string() })

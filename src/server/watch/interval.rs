@@ -1,11 +1,11 @@
 //! An interval tree that finds the key ranges containing a key.
 //!
 //! ```text
-//!             [c, k)  max_end open
+//!              [c, k)  max_end open
 //!             /             \
-//!    [a, d)  max_end m      [f, ..)  max_end open
+//!     [a, d)  max_end m      [f, ..)  max_end open
 //!        \
-//!    [b, m)  max_end m
+//!     [b, m)  max_end m
 //! ```
 //! Nodes are ordered by start, then by end. `max_end` is the largest end in a node's subtree. The
 //! tree is a treap with random priorities, so no insertion order makes it deep. Watchers of the
@@ -109,7 +109,6 @@ impl Intervals {
         self.visit_subtree(self.root, key, visit);
     }
 
-    /// Removes all watchers, and calls `visit` for each.
     pub(super) fn drain(&mut self, mut visit: impl FnMut(u32)) {
         for node in self.nodes.drain(..) {
             node.members.into_iter().for_each(&mut visit);

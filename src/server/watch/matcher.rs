@@ -71,7 +71,6 @@ impl Matcher {
         self.ranges.containing(key, &mut |watcher| found.push(watcher));
     }
 
-    /// Removes and returns all watchers.
     pub(super) fn drain(&mut self) -> Vec<u32> {
         let mut all = Vec::with_capacity(self.length);
         self.single.drain().for_each(|(_, members)| all.extend(members));

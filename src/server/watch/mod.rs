@@ -1,12 +1,12 @@
 //! Delivers applied changes to watchers.
 //!
 //! ```text
-//! batch applied -> view -> Hub::feed ------> matcher: finds the watchers of each key
+//!  batch applied -> view -> Hub::feed ------> matcher: finds the watchers of each key
 //!                              |                  |
 //!                              |                  v
-//!                             |         send queue of each stream  -> Hub::next -> the client
+//!                              |         send queue of each stream  -> Hub::next -> the client
 //!                              |                  ^
-//! current view --------> Hub::catch_up ----------'   history, for watchers that are behind
+//!  current view --------> Hub::catch_up ----------'   history, for watchers that are behind
 //! ```
 //! Each runtime owns one [`Hub`], which needs no locks. An event is encoded once and shared by its
 //! watchers. A stream is woken once per batch. A slow client uses bounded memory, because its

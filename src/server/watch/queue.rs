@@ -33,7 +33,6 @@ pub(super) struct SendQueue {
 }
 
 impl SendQueue {
-    /// Returns whether the queue accepts events.
     pub(super) fn has_room(&self, budget: &MemoryBudget) -> bool {
         self.bytes < allowance(budget)
     }

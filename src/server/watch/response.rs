@@ -74,7 +74,6 @@ impl EventList {
 }
 
 impl Response {
-    /// Returns the number of events.
     pub(super) fn events(&self) -> u64 {
         if let Payload::Events(list) = &self.payload {
             (list.part.1 - list.part.0).into()

@@ -135,9 +135,8 @@ impl Applier {
 
     /// Applies a batch and publishes it.
     ///
-    /// # Errors
-    /// Fails if the store fails, and the server must then stop. A rejected request is not an error
-    /// here; it is reported in the result.
+    /// An error means that the store failed and the server must stop. Rejected requests are
+    /// reported in the result instead.
     pub fn step(
         &mut self,
         batch: Durable,
@@ -338,7 +337,6 @@ fn log_auth_change(who: Option<&Identity>, change: &AuthChange) {
     tracing::info!(request = change.name(), user, role, by, "applied an auth change");
 }
 
-/// Why an entry failed.
 enum ApplyError {
     Denied(AuthError),
     Refused(Unanswered),

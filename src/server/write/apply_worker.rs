@@ -15,7 +15,6 @@ use crate::server::cluster::downgrade;
 use crate::server::maintenance::snapshot::{Pending, Snapshots};
 use crate::server::node::{ApplyMessage, Node, PersistMessage};
 
-/// The state of the apply thread.
 pub(crate) struct ApplyThread {
     pub(crate) node: Node,
     pub(crate) applier: Applier,
@@ -29,7 +28,6 @@ pub(crate) struct ApplyThread {
     pub(crate) next_version: Option<(Instant, Version)>,
 }
 
-/// The progress of a disk snapshot.
 pub(crate) enum SnapshotStage {
     None,
     /// Waiting for the database to commit the snapshot's index.

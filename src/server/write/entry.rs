@@ -36,7 +36,6 @@ fn undecodable(error: impl ToString) -> UnsupportedEntry {
     UnsupportedEntry::Undecodable(error.to_string())
 }
 
-/// Returns the entry's membership change, if it has one.
 pub(crate) fn conf(entry: &Entry<'_>) -> Result<Option<Conf>, UnsupportedEntry> {
     if entry.kind != EntryKind::ConfChange {
         return Ok(None);
@@ -51,7 +50,6 @@ pub(crate) fn conf(entry: &Entry<'_>) -> Result<Option<Conf>, UnsupportedEntry> 
     Ok(Some(Conf { id: change.id, kind: change.kind, node: change.node_id, member, promote }))
 }
 
-/// Returns the entry's user and command.
 pub(crate) fn decode(entry: &Entry<'_>) -> Result<(Option<Identity>, Command), UnsupportedEntry> {
     let request = match Payload::decode(entry) {
         Ok(Payload::V3(request)) => return decode_request(request),
@@ -81,7 +79,6 @@ pub(crate) fn decode_request(
     Ok((identity, command))
 }
 
-/// Returns the entry's change to the cluster, if it makes one.
 pub(crate) fn cluster_change(entry: &Entry<'_>) -> Result<Option<ClusterChange>, UnsupportedEntry> {
     Ok(match decode(entry)? {
         (_, Command::Request(WriteRequest::Cluster(change))) => Some(*change),
@@ -154,7 +151,6 @@ fn v2(request: &Request) -> Result<WriteRequest, UnsupportedEntry> {
     Err(UnsupportedEntry::V2 { method: method.to_owned(), path: path.to_owned() })
 }
 
-/// Returns the cluster version that the entry sets, if it sets one.
 pub(crate) fn version(entry: &Entry<'_>) -> Option<Version> {
     Version::parse(Payload::decode(entry).ok()?.cluster_version()?)
 }

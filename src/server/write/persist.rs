@@ -83,7 +83,7 @@ impl Persister {
         Ok(())
     }
 
-    /// Deletes released segments until at most `keep` segments remain. Returns their paths.
+    /// Deletes released segments down to a total of `keep` (0 keeps all). Returns their paths.
     pub fn purge(&mut self, keep: usize) -> Result<Vec<std::path::PathBuf>, WriteError> {
         self.appender.purge(keep)
     }

@@ -15,7 +15,6 @@ use crate::server::node::{ApplyMessage, Node, PersistMessage};
 const MAX_BATCH_ENTRIES: usize = 8192;
 const MAX_BATCH_BYTES: usize = 16 << 20;
 
-/// The state of the persist thread.
 pub(crate) struct PersistThread {
     pub(crate) node: Node,
     pub(crate) persister: Persister,

@@ -82,8 +82,6 @@ impl Parts {
 
 impl Running {
     /// Stops the threads after every queued proposal is written, applied, answered and committed.
-    ///
-    /// # Errors
     /// Fails if the server had already failed, or fails during shutdown.
     pub fn stop(self) -> Result<(), Error> {
         let Self { node, persist, apply } = self;

@@ -27,7 +27,6 @@ macro_rules! logged {
     };
 }
 
-/// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table
         .unary("/etcdserverpb.Auth/AuthEnable", logged!(Enable, AuthEnableResponse))

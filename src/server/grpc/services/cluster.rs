@@ -16,7 +16,6 @@ use crate::server::error::Refused;
 use crate::server::grpc::{Call, Table};
 use crate::server::net::context::Local;
 
-/// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table
         .unary("/etcdserverpb.Cluster/MemberList", list)

@@ -34,7 +34,6 @@ struct ListResponse {
     statuses: HashMap<String, CheckResponse>,
 }
 
-/// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table
         .unary("/grpc.health.v1.Health/Check", check)

@@ -23,7 +23,6 @@ use crate::server::write::propose::{Outcome, put_cost, txn_cost};
 use crate::server::write::validate::{self, Validated};
 use crate::store::{Applied, Error, Op, View};
 
-/// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table
         .unary("/etcdserverpb.KV/Range", range)

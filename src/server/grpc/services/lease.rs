@@ -21,7 +21,6 @@ use crate::server::write::propose::WriteRequest;
 use crate::server::write::validate;
 use crate::store::auth::Access;
 
-/// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table
         .unary("/etcdserverpb.Lease/LeaseGrant", grant)

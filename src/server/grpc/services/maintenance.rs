@@ -24,7 +24,6 @@ use crate::server::write::propose::Outcome;
 use crate::server::write::validate;
 use crate::store::{Applied, View};
 
-/// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table
         .unary("/etcdserverpb.Maintenance/Alarm", alarm)

@@ -16,7 +16,6 @@ use crate::server::grpc::{Call, Incoming, Outgoing, Reply, Table};
 use crate::server::net::context::Local;
 use crate::server::watch::{Response, StreamId};
 
-/// Adds the service's methods.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     table.bidi("/etcdserverpb.Watch/Watch", watch)
 }

@@ -144,7 +144,6 @@ fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<Body> {
     response
 }
 
-/// Builds a response with one reply.
 pub(crate) fn reply(content_type: HeaderValue, gzip: bool, frame: Bytes) -> Response<Body> {
     answer(content_type, gzip, Kind::Reply(frame))
 }

@@ -29,7 +29,7 @@ pub struct Call {
     pub method: &'static str,
     /// Whether the method streams requests or replies.
     pub streams: bool,
-    /// The client's deadline. The handler is dropped when it passes.
+    /// The client's deadline. When it passes, the handler is dropped or interrupted.
     pub deadline: Option<Instant>,
     /// The client's address, or `None` on a Unix socket.
     pub peer: Option<SocketAddr>,

@@ -24,7 +24,6 @@ const MAX_HELD_BYTES: usize = 64;
 /// The limit for collected DATA frames.
 const MAX_COLLECTED_BYTES: usize = 64 << 10;
 
-/// The first bytes of a PING acknowledgement frame.
 const PING_ACK_HEADER: [u8; 5] = [0, 0, 8, 6, 1];
 const PING_ACK_BYTES: usize = 17;
 

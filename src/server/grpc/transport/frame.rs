@@ -193,7 +193,6 @@ pub(crate) enum Undecodable {
     Stream,
 }
 
-/// Decodes a request.
 pub(crate) fn decode<Q: Message + Default>(bytes: Bytes, kind: Undecodable) -> Result<Q, Refused> {
     Q::decode(bytes).map_err(|error| {
         let prefix = match kind {
@@ -328,11 +327,8 @@ impl Messages {
         Ok(())
     }
 
-    /// Returns the next message, or `None` at the end of the body.
-    ///
-    /// # Errors
-    /// Fails if a message is too large, truncated or cannot be decompressed. The caller must then
-    /// stop reading.
+    /// Returns the next message, or `None` at the end of the body. Fails if a message is too large,
+    /// truncated or cannot be decompressed. The caller must then stop reading.
     pub(crate) async fn next(&mut self) -> Result<Option<Bytes>, Refused> {
         poll_fn(|cx| self.poll_next(cx)).await
     }

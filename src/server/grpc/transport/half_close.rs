@@ -1,8 +1,8 @@
 //! Answers HTTP/1 probes that close their sending side before they read, as netcat does.
 //!
 //! hyper cancels a request at the end of input. Its `half_close` option turns that off for all
-//! requests, which would leak abandoned watches and lock waiters. This stream hides the end of input
-//! only until the response to a probe is sent.
+//! requests, which would leak abandoned watches and lock waiters. This stream hides the end of
+//! input only until the response to a probe is sent.
 
 use std::cell::Cell;
 use std::io;

@@ -12,10 +12,7 @@ use crate::server::metrics::Traffic;
 
 /// The state that handlers share, with hooks that run around every call.
 pub trait Admit: 'static {
-    /// Runs before the handler.
-    ///
-    /// # Errors
-    /// Returns the status that rejects the call.
+    /// Runs before the handler. An error rejects the call with that status.
     fn admit(&self, call: &Call) -> Result<(), Refused>;
 
     /// Runs when the response headers are ready.

@@ -41,8 +41,6 @@ impl<Q: Message + Default> Incoming<Q> {
     }
 
     /// Returns the next request, or `None` once the client closes its side. This is cancel safe.
-    ///
-    /// # Errors
     /// Fails if the client sent an invalid message. End the call with that error.
     pub async fn next(&mut self) -> Result<Option<Q>, Refused> {
         poll_fn(|cx| self.poll_next(cx)).await
