@@ -11,6 +11,7 @@ mod stream;
 mod txn;
 
 pub use range::{Page, encoded, is_page, range};
+pub(crate) use scan::has_filters;
 pub use stream::RangeChunks;
 pub use txn::txn;
 

@@ -75,7 +75,7 @@ pub(super) struct Scan<'q> {
 }
 
 /// Returns whether the request filters by create or mod revision.
-pub(super) fn has_filters(request: &RangeRequest) -> bool {
+pub(crate) fn has_filters(request: &RangeRequest) -> bool {
     let bounds = [
         request.min_mod_revision,
         request.max_mod_revision,

@@ -18,6 +18,7 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::write::Release;
 use crate::server::error::{Refused, texts};
+use crate::server::read::has_filters;
 use crate::store::auth::AuthChange;
 
 /// A request that has passed every check that does not depend on the store or the caller.
@@ -67,13 +68,7 @@ pub(crate) fn range_stream(request: &RangeRequest) -> Result<(), Refused> {
     if !plain {
         return Err(texts::STREAM_SORTS);
     }
-    let bounds = [
-        request.min_mod_revision,
-        request.max_mod_revision,
-        request.min_create_revision,
-        request.max_create_revision,
-    ];
-    if bounds.iter().any(|bound| *bound != 0) { Err(texts::STREAM_FILTERS) } else { Ok(()) }
+    if has_filters(request) { Err(texts::STREAM_FILTERS) } else { Ok(()) }
 }
 
 pub(crate) fn put(request: PutRequest) -> Result<Validated, Refused> {
