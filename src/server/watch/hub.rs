@@ -22,7 +22,7 @@ use super::event::{Event, Events, MemoryBudget};
 use super::matcher::{End, Keys, Matcher};
 use super::queue::SendQueue;
 use super::response::{EventList, Ids, NO_WATCHER, Payload, Response};
-use crate::mvcc::KeyValue;
+use crate::mvcc::{self, KeyRange, KeyValue};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::WatchCreateRequest;
 use crate::store::{Change, Error, View};
@@ -232,11 +232,11 @@ impl Hub {
         }
         // As in etcd, an empty key means the smallest possible key.
         let start: &[u8] = if request.key.is_empty() { b"\0" } else { &request.key };
-        let end = match &*request.range_end {
-            [] => End::One,
-            [0] => End::To(None),
-            end if end <= start => return Err("mvcc: watcher range is empty"),
-            end => End::To(Some(Rc::from(end))),
+        let end = match KeyRange::new(start, &request.range_end).end {
+            mvcc::End::One => End::One,
+            mvcc::End::Open => End::To(None),
+            mvcc::End::Before(end) if end <= start => return Err("mvcc: watcher range is empty"),
+            mvcc::End::Before(end) => End::To(Some(Rc::from(end))),
         };
         let open = self.streams[stream as usize].as_mut().expect("the stream is open");
         let id = match request.watch_id {
