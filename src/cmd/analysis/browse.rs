@@ -17,6 +17,14 @@ pub(crate) struct BrowseFlags {
     pub(crate) args: Vec<OsString>,
 }
 
+#[cfg(feature = "browse")]
+impl BrowseFlags {
+    /// Returns whether an argument names a file or a data directory.
+    pub(crate) fn names_input(&self) -> bool {
+        self.args.iter().any(super::selector::is_input)
+    }
+}
+
 #[cfg(not(feature = "browse"))]
 impl BrowseFlags {
     pub(crate) const UNAVAILABLE: &str = "this build does not include the browser\n\

@@ -157,7 +157,7 @@ fn names(flag: &str, values: &[String]) -> Result<Vec<String>, String> {
 }
 
 /// Returns whether an argument names stdin, a URL, a file or a data directory.
-fn is_input(word: &OsString) -> bool {
+pub(super) fn is_input(word: &OsString) -> bool {
     let path = Path::new(word);
     let has_database =
         || ["member/snap/db", "snap/db"].iter().any(|name| path.join(name).is_file());

@@ -5,10 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use super::detail::{Subject, Tab};
-use super::document::Document;
+use super::document::{Document, show_key};
 use super::work::{Job, LANES, Query, Reply, Request, Summary};
 use crate::analysis::browse::{Listing, Row, RowKind, Tree, Update};
-use crate::cmd::analysis::escape;
 
 /// For how many ticks a changed row is marked.
 const MARK_TICKS: u64 = 3;
@@ -259,7 +258,7 @@ impl App {
             if keys.selected().is_none_or(|row| {
                 !row.path.starts_with(&target) && !matches!(row.kind, RowKind::Failed(_))
             }) {
-                self.notice = Some(format!("No key starts with {}", escape(&target)));
+                self.notice = Some(format!("No key starts with {}", show_key(&target)));
             }
         } else if let Some(row) = selected {
             keys.seek(&row.path, row.depth);

@@ -1,6 +1,5 @@
 //! Renders the value and the history of a key.
 
-use std::borrow::Cow;
 use std::sync::Arc;
 
 use super::document::{Document, Tone};
@@ -63,7 +62,7 @@ impl Renderer {
         selector: &Selector,
     ) -> Result<Matcher, SourceError> {
         let options = MatchOptions {
-            ignore_case: !pattern.contains(char::is_uppercase),
+            ignore_case: !has_capital(pattern),
             show_secrets: self.show_secrets,
             root: selector.root().clone(),
             ..MatchOptions::default()
@@ -136,12 +135,14 @@ impl Renderer {
             out.push(Tone::Heading, &describe(&pair));
             if subject.tab == Tab::History && index > 0 && pair.version > 1 {
                 let old = (history.event)(index - 1)?.kv.unwrap_or_default();
+                // Indenting only one side would hide a change of format, or invent one.
+                let indented = indent_json(&old.value).zip(indent_json(&pair.value));
+                let values = match &indented {
+                    Some((old, new)) => [old.as_bytes(), new.as_bytes()],
+                    None => [&old.value[..], &pair.value[..]],
+                };
                 let mut diff = Vec::new();
-                self.printer(subject).write_diff(
-                    &pair.key,
-                    [&indent_json(&old.value), &indent_json(&pair.value)],
-                    &mut diff,
-                )?;
+                self.printer(subject).write_diff(&pair.key, values, &mut diff)?;
                 for line in String::from_utf8_lossy(&diff).lines() {
                     let tone = match line.chars().next() {
                         Some('+') => Tone::Added,
@@ -190,9 +191,11 @@ impl Renderer {
                 let object = self.printer(subject).object(key, value, *mod_revision);
                 out.push(Tone::Plain, &yaml::to_string(&object.unwrap_or_default())?);
             }
-            Ok(None) => match str::from_utf8(&indent_json(value)) {
+            Ok(None) => match str::from_utf8(value) {
                 Ok("") => out.push(Tone::Note, "(empty value)"),
-                Ok(text) if !text.contains('\0') => out.push(Tone::Plain, text),
+                Ok(text) if !text.contains('\0') => {
+                    out.push(Tone::Plain, indent_json(value).as_deref().unwrap_or(text))
+                }
                 _ => hex_dump(value, out),
             },
         }
@@ -211,11 +214,22 @@ fn describe(pair: &KeyValue) -> String {
 }
 
 /// Indents compact JSON, unless parsing it would change a number, an escape or a repeated name.
-fn indent_json(value: &[u8]) -> Cow<'_, [u8]> {
-    match serde_json::from_slice::<serde_json::Value>(value) {
-        Ok(json) if json.to_string().as_bytes() == value => format!("{json:#}").into_bytes().into(),
-        _ => value.into(),
+fn indent_json(value: &[u8]) -> Option<String> {
+    let json: serde_json::Value = serde_json::from_slice(value).ok()?;
+    (json.to_string().as_bytes() == value).then(|| format!("{json:#}"))
+}
+
+/// Returns whether a pattern has a capital letter that is not part of an escape such as `\S`.
+fn has_capital(pattern: &str) -> bool {
+    let mut characters = pattern.chars();
+    while let Some(character) = characters.next() {
+        if character == '\\' {
+            characters.next();
+        } else if character.is_uppercase() {
+            return true;
+        }
     }
+    false
 }
 
 fn hex_dump(value: &[u8], out: &mut Document) {

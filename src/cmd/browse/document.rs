@@ -6,6 +6,8 @@ use ratatui::style::Style;
 use ratatui::text::Span;
 use unicode_width::UnicodeWidthStr;
 
+use crate::cmd::analysis::escape;
+use crate::cmd::ctl::parse::split::unquote;
 use crate::cmd::printable;
 
 const MAX_BYTES: usize = 4 << 20;
@@ -42,6 +44,17 @@ pub(super) fn sanitize(text: &str) -> String {
         }
     }
     safe
+}
+
+/// Escapes a key. A final space is escaped too, because it would be invisible.
+pub(super) fn show_key(key: &[u8]) -> String {
+    let text = escape(key);
+    text.strip_suffix(' ').map(|rest| format!("{rest}\\x20")).unwrap_or(text)
+}
+
+/// Reverses [`show_key`]. Text with an invalid escape is taken literally.
+pub(super) fn parse_key(text: String) -> Vec<u8> {
+    unquote(format!("\"{text}\"").as_bytes()).unwrap_or(text.into())
 }
 
 impl Document {

@@ -11,11 +11,11 @@ use ratatui::widgets::{Block, BorderType, Clear, Padding, Paragraph};
 
 use super::app::{App, Prompt, Status};
 use super::detail::Tab;
-use super::document::{Document, Tone, elide, sanitize};
+use super::document::{Document, Tone, elide, sanitize, show_key};
 use super::keys::HELP;
 use super::work::Query;
 use crate::analysis::browse::{Row, RowKind};
-use crate::cmd::analysis::{count, escape};
+use crate::cmd::analysis::count;
 
 /// A narrower terminal shows one pane at a time.
 const MIN_SPLIT_WIDTH: u16 = 70;
@@ -40,7 +40,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, app: &mut App) {
     }
     if let Some(row) = app.list().selected() {
         let is_entry = matches!(row.kind, RowKind::Key | RowKind::Directory);
-        let text = escape(if is_entry { &row.path } else { row.parent() });
+        let text = show_key(if is_entry { &row.path } else { row.parent() });
         frame.render_widget(fit(&text, path.width).bold(), path);
     }
     frame.render_widget(fit(&warning.unwrap_or_default(), banner.width).yellow(), banner);
@@ -103,7 +103,7 @@ fn draw_list(frame: &mut Frame<'_>, area: Rect, app: &mut App) {
         None => "Keys".to_owned(),
         Some(Query::Search(pattern)) => format!("Search: {pattern}"),
         Some(Query::Deleted(prefix)) if prefix.is_empty() => "Deleted keys".to_owned(),
-        Some(Query::Deleted(prefix)) => format!("Deleted: {}", escape(prefix)),
+        Some(Query::Deleted(prefix)) => format!("Deleted: {}", show_key(prefix)),
     };
     if let Some(results) = &app.results {
         let keys = count(list.rows.len() as u64, "key");
@@ -146,7 +146,7 @@ fn row_line(app: &App, row: &Row, index: usize, width: usize) -> Line<'static> {
 fn label(row: &Row) -> String {
     match &row.kind {
         RowKind::Key if row.name().is_empty() => "(this prefix)".into(),
-        RowKind::Key | RowKind::Directory => escape(row.name()),
+        RowKind::Key | RowKind::Directory => show_key(row.name()),
         RowKind::Earlier => "(earlier keys)".into(),
         RowKind::More => "(more keys)".into(),
         RowKind::Failed(error) => sanitize(&format!("Error: {error}")),
@@ -173,6 +173,9 @@ fn placeholder(app: &App) -> Document {
         }
         RowKind::Directory => {
             let rows = app.tree.children(&row.path, 0);
+            if let [Row { kind: RowKind::More, .. }] = rows[..] {
+                return Document::of(Tone::Note, "Reading…");
+            }
             let [directories, keys] = [RowKind::Directory, RowKind::Key]
                 .map(|kind| rows.iter().filter(|row| row.kind == kind).count());
             let partial = if directories + keys < rows.len() { " listed so far" } else { "" };

@@ -7,6 +7,7 @@ use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
 use super::app::{App, Prompt, Results};
 use super::detail::Tab;
+use super::document::parse_key;
 use super::work::Query;
 use crate::analysis::browse::RowKind;
 
@@ -128,7 +129,7 @@ impl App {
             Esc => return,
             Enter | Backspace if text.is_empty() => return,
             Enter if prompt == Prompt::Search => return self.find(Query::Search(text)),
-            Enter => return self.go_to(text.into()),
+            Enter => return self.go_to(parse_key(text)),
             Backspace => _ = text.pop(),
             Char(character) => text.push(character),
             _ => {}

@@ -203,3 +203,27 @@ fn search_and_deleted_keys_cover_closed_directories() {
     test.expect("/ne+dle\n", &[">b/y", "1 key at rev 5", "match: a Needle"]);
     test.expect("o", &["▾ b/", ">    y"]);
 }
+
+#[test]
+fn reformatting_json_is_a_change() {
+    let mut test = Fixture::new(&[("a", r#"{"n":1}"#), ("a", "{\n  \"n\": 1\n}")]);
+    test.expect("2", &[r#"-{"n":1}"#, r#"+  "n": 1"#, "!the same value"]);
+}
+
+#[test]
+fn keys_can_be_typed_as_they_are_shown() {
+    let mut test =
+        Fixture::new(&[("a", "plain"), ("a ", "space"), ("b\n", "newline"), (r"c\d", "backslash")]);
+    test.expect("", &[r" a\x20 ", r" b\n ", r" c\\d "]);
+    test.expect(":a\\x20\n", &["space"]);
+    test.expect(":b\\n\n", &["newline"]);
+    test.expect(":c\\\\d\n", &["backslash"]);
+    test.expect("g:c\\d\n", &["backslash"]);
+}
+
+#[test]
+fn only_a_literal_capital_makes_a_search_case_sensitive() {
+    let mut test = Fixture::new(&[("a", "Host=db"), ("b", "host=db")]);
+    test.expect("/host=\\S+\n", &["2 keys"]);
+    test.expect("/Host=\\S+\n", &["1 key at"]);
+}

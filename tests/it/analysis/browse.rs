@@ -210,6 +210,11 @@ fn kubernetes_snapshot_is_decoded_and_follows_a_resize() {
 }
 
 #[test]
+fn file_name_given_to_ekctl_points_to_ekutl() {
+    Browser::connect(&Sandbox::with_ekd(""), "k8s.db").expect("", &["use `ekutl browse`"]);
+}
+
+#[test]
 fn large_level_loads_in_pages() {
     let sandbox = Sandbox::with_ekd("");
     sandbox.fill((0..900).map(|n| (format!("/big/k{n:03}"), format!("value {n}"))));

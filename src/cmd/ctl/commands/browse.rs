@@ -5,6 +5,7 @@ use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 
 #[derive(Debug, clap::Args)]
+#[command(after_help = "The browser never writes. Press ? for its key bindings.")]
 pub struct BrowseArgs {
     #[command(flatten)]
     flags: BrowseFlags,
@@ -27,6 +28,9 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Resu
     let (mut selector, _) =
         flags.selector.parse(&flags.args, 0, Positional::Prefix).map_err(Failure::args)?;
     let mut browser = Browser::new(flags).map_err(Failure::args)?;
+    if flags.names_input() {
+        browser.notice = Some("This is the cluster. To read a file, use `ekutl browse`".into());
+    }
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
     // In compatibility mode, the session's own client logs its retries over the screen.
@@ -48,6 +52,11 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Resu
                     count(others, "other granted range")
                 ),
             });
+        }
+        Err(error) if error.code() == Code::PermissionDenied => {
+            return Err(Failure::error(format!(
+                "{error}\nhint: without a selection, `ekctl browse` shows the keys that you can read"
+            )));
         }
         Err(error) => return Err(session.failed("/etcdserverpb.KV/Txn", &error)),
     }
