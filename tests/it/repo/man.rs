@@ -217,6 +217,7 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
         ("TMPDIR", "The directory for unpacked inputs and other temporary files.");
     const S3: (&str, &str) =
         ("AWS_*", "The credentials, region and endpoint for `s3://` locations.");
+    const NO_COLOR: (&str, &str) = ("NO_COLOR", "Turns off color in `browse`.");
     match tool {
         "ekctl" => &[
             (
@@ -227,6 +228,9 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
             ),
             ("ETCDCTL_WATCH_KEY, ETCDCTL_WATCH_RANGE_END", "The range for `ekctl watch`."),
             S3,
+            ("VISUAL, EDITOR", "The editor for `ekctl edit`."),
+            NO_COLOR,
+            TMPDIR,
             ("HTTPS_PROXY, NO_PROXY", "The HTTP proxy, and the hosts that bypass it."),
             (
                 "XDG_CONFIG_HOME",
@@ -242,7 +246,7 @@ fn variables(tool: &str) -> &'static [(&'static str, &'static str)] {
             ("NOTIFY_SOCKET", "The socket on which ekd tells systemd that it is ready."),
             TMPDIR,
         ],
-        "ekutl" => &[S3, TMPDIR],
+        "ekutl" => &[S3, NO_COLOR, TMPDIR],
         _ => &[TMPDIR],
     }
 }
