@@ -30,7 +30,7 @@ pub(in crate::cmd) fn fixed_values(tool: &str, name: &str) -> &'static [&'static
         ("ekd", "--tls-min-version" | "--tls-max-version") => &["TLS1.2", "TLS1.3"],
         (_, "--as") => &["db", "snapshot"],
         (_, "--by") => &["prefix", "resource", "namespace"],
-        (_, "--compress") => &["gzip", "zstd"],
+        (_, "--compress") => &["auto", "gzip", "zstd"],
         (_, "--consistency") => &["l", "s"],
         (_, "--etcd-version") => &["3.4", "3.5", "3.6", "3.7"],
         (_, "--isolation") => &["c", "r", "s", "ss"],

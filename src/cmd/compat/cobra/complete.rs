@@ -16,17 +16,17 @@ use super::{Grammar, Here, Inherited, Said, Style};
 use crate::cmd::completion::fixed_values;
 use crate::cmd::{Exit, Voice, printable};
 
-/// What the shell does without candidates.
+/// Tells the shell what to offer if there are no candidates, and whether to append a space.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Then {
+enum Directive {
     Files = 0,
     Nothing = 4,
     NoSpace = 6,
-    Folders = 16,
+    Directories = 16,
 }
 
 /// Candidates with their descriptions, or the error that goes to stderr.
-type Found = Result<(Vec<(String, String)>, Then), String>;
+type Found = Result<(Vec<(String, String)>, Directive), String>;
 
 /// The flag value or argument that is being completed.
 #[derive(Debug)]
@@ -61,9 +61,9 @@ impl<'c> Grammar<'c> {
         let [request, before @ .., typed] = words else { return no_words(self) };
         let described = request == "__complete";
         let typed = typed.to_string_lossy();
-        let (candidates, then, mut stderr) = match self.candidates(&typed, before, lookup) {
-            Ok((candidates, then)) => (candidates, then, String::new()),
-            Err(error) => (Vec::new(), Then::Files, format!("[Debug] [Error] {error}\n")),
+        let (candidates, directive, mut stderr) = match self.candidates(&typed, before, lookup) {
+            Ok((candidates, directive)) => (candidates, directive, String::new()),
+            Err(error) => (Vec::new(), Directive::Files, format!("[Debug] [Error] {error}\n")),
         };
         let mut stdout = String::new();
         for (word, about) in candidates {
@@ -74,14 +74,14 @@ impl<'c> Grammar<'c> {
             }
             stdout.push('\n');
         }
-        stdout.push_str(&format!(":{}\n", then as u8));
+        stdout.push_str(&format!(":{}\n", directive as u8));
         stderr.push_str(&format!(
             "Completion ended with directive: {}\n",
-            match then {
-                Then::Files => "ShellCompDirectiveDefault",
-                Then::Nothing => "ShellCompDirectiveNoFileComp",
-                Then::NoSpace => "ShellCompDirectiveNoSpace, ShellCompDirectiveNoFileComp",
-                Then::Folders => "ShellCompDirectiveFilterDirs",
+            match directive {
+                Directive::Files => "ShellCompDirectiveDefault",
+                Directive::Nothing => "ShellCompDirectiveNoFileComp",
+                Directive::NoSpace => "ShellCompDirectiveNoSpace, ShellCompDirectiveNoFileComp",
+                Directive::Directories => "ShellCompDirectiveFilterDirs",
             }
         ));
         Said { stdout, stderr, exit: Exit::Success }
@@ -91,7 +91,11 @@ impl<'c> Grammar<'c> {
         let found = self
             .find(before)
             .map_err(|_| format!("unable to find a command for arguments: {}", go_list(before)))?;
-        let flags = self.all_flags(&found.path);
+        let mut flags = self.all_flags(&found.path);
+        if self.beyond() && found.path.len() == 1 {
+            // A lookup needs the connection flags even before a command is typed.
+            flags.0.iter_mut().for_each(|flag| flag.inherited = !flag.is_help);
+        }
         let command = found.command();
         let mut words = &found.words[..];
 
@@ -139,7 +143,7 @@ impl<'c> Grammar<'c> {
             return Err(error);
         }
         if parsed.help {
-            return Ok((Vec::new(), Then::Nothing));
+            return Ok((Vec::new(), Directive::Nothing));
         }
         let inherited = Inherited::new(self.our_path(&found.path), &flags, &parsed);
         let native = |name: &str| {
@@ -153,10 +157,13 @@ impl<'c> Grammar<'c> {
                 return native(&format!("--{}", flag.name))
                     .unwrap_or_else(|| declared_values(flag));
             }
-            return Ok((plain(values), if flag.is_folder() { Then::Folders } else { Then::Files }));
+            return Ok((
+                plain(values),
+                if flag.is_directory() { Directive::Directories } else { Directive::Files },
+            ));
         }
         if typed.starts_with('-') && !typed.contains('=') && !flags_end {
-            return Ok((flag_names(&flags.0, &parsed, typed), Then::Nothing));
+            return Ok((flag_names(&flags.0, &parsed, typed), Directive::Nothing));
         }
         if !self.beyond() || command.has_subcommands() || command.get_name() == "help" {
             return self.arguments(command, &found.path, &parsed, typed);
@@ -167,15 +174,15 @@ impl<'c> Grammar<'c> {
         let takes_directory = flags.find(b"data-dir").is_some_and(|flag| flag.required);
         match repeated.or(all.get(parsed.args.len())) {
             // What follows `--` is another program's command line.
-            _ if flags_end && usage.contains("-- ") => Ok((Vec::new(), Then::Files)),
-            None if takes_directory => Ok((Vec::new(), Then::Folders)),
-            None => Ok((Vec::new(), Then::Nothing)),
+            _ if flags_end && usage.contains("-- ") => Ok((Vec::new(), Directive::Files)),
+            None if takes_directory => Ok((Vec::new(), Directive::Directories)),
+            None => Ok((Vec::new(), Directive::Nothing)),
             Some(next) => native(&next.name).unwrap_or_else(|| {
                 if !next.is_choice() {
-                    return Ok((Vec::new(), Then::Files));
+                    return Ok((Vec::new(), Directive::Files));
                 }
                 let choices = next.name.split('|').filter(|choice| choice.starts_with(typed));
-                Ok((plain(&choices.collect::<Vec<_>>()), Then::Nothing))
+                Ok((plain(&choices.collect::<Vec<_>>()), Directive::Nothing))
             }),
         }
     }
@@ -200,10 +207,10 @@ impl<'c> Grammar<'c> {
         });
         let continues = values.iter().any(|value| value.ends_with('/'));
         let values = values.into_iter().map(|value| (value, String::new())).collect();
-        Some(Ok((values, if continues { Then::NoSpace } else { Then::Nothing })))
+        Some(Ok((values, if continues { Directive::NoSpace } else { Directive::Nothing })))
     }
 
-    /// Subcommands, or the words a command takes.
+    /// Completes a subcommand or a fixed argument.
     fn arguments(
         &self,
         command: &'c Command,
@@ -213,8 +220,8 @@ impl<'c> Grammar<'c> {
     ) -> Found {
         if command.get_name() == "help" && path.len() == 2 {
             return match self.find(&parsed.args) {
-                Ok(found) => Ok((self.named(found.command(), typed), Then::Nothing)),
-                Err(_) => Ok((Vec::new(), Then::Nothing)),
+                Ok(found) => Ok((self.named(found.command(), typed), Directive::Nothing)),
+                Err(_) => Ok((Vec::new(), Directive::Nothing)),
             };
         }
         let own_flag_given = parsed.given.iter().any(|given| {
@@ -224,14 +231,14 @@ impl<'c> Grammar<'c> {
                     .any(|arg| arg.get_long() == Some(&given.name) && !arg.is_global_set())
         });
         if command.has_subcommands() && parsed.args.is_empty() && !own_flag_given {
-            return Ok((self.named(command, typed), Then::Nothing));
+            return Ok((self.named(command, typed), Directive::Nothing));
         }
         let words = self.values(path, "");
         if words.is_empty() || !parsed.args.is_empty() {
-            return Ok((Vec::new(), Then::Files));
+            return Ok((Vec::new(), Directive::Files));
         }
         let fitting = words.iter().filter(|word| word.starts_with(typed));
-        Ok((fitting.map(|word| ((*word).to_owned(), String::new())).collect(), Then::Nothing))
+        Ok((fitting.map(|word| ((*word).to_owned(), String::new())).collect(), Directive::Nothing))
     }
 
     fn named(&self, command: &'c Command, typed: &str) -> Vec<(String, String)> {
@@ -267,14 +274,14 @@ impl<'c> Grammar<'c> {
 
 /// Returns the candidates and the fallback that a flag's definition implies.
 fn declared_values(flag: &Flag<'_>) -> Found {
-    let then = match flag.kind {
-        Kind::Bool => return Ok((plain(&["true", "false"]), Then::Nothing)),
-        Kind::Int | Kind::Uint | Kind::Duration => Then::Nothing,
-        _ if flag.is_folder() || flag.name.ends_with("dir") => Then::Folders,
-        _ => Then::Files,
+    let directive = match flag.kind {
+        Kind::Bool => return Ok((plain(&["true", "false"]), Directive::Nothing)),
+        Kind::Int | Kind::Uint | Kind::Duration => Directive::Nothing,
+        _ if flag.is_directory() || flag.name.ends_with("dir") => Directive::Directories,
+        _ => Directive::Files,
     };
     let values = flag.possible_values();
-    Ok((plain(&values.iter().map(|value| value.get_name()).collect::<Vec<_>>()), then))
+    Ok((plain(&values.iter().map(|value| value.get_name()).collect::<Vec<_>>()), directive))
 }
 
 fn plain(words: &[&str]) -> Vec<(String, String)> {
@@ -305,7 +312,7 @@ fn flag_names(flags: &[Flag<'_>], parsed: &Parsed, typed: &str) -> Vec<(String, 
     names
 }
 
-/// `-x`, `--xx` and longer.
+/// Returns whether `word` is a flag. `-` and `--` are not.
 fn is_flag(word: &str) -> bool {
     match word.as_bytes() {
         [b'-', b'-', _, ..] => true,

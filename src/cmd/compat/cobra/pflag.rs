@@ -12,10 +12,10 @@ use clap::{Arg, ArgAction, Command, ValueHint};
 
 use crate::cmd::compat::go_flags::{self, GoDuration, quoted};
 
-/// Heads the flags and commands that only we have: the original's voice does not know them.
+/// The help heading of the flags and commands that exist only in native mode.
 pub const BEYOND: &str = "Beyond etcd";
 
-/// What pflag says where nothing gives help.
+/// pflag's error for `-h` or `--help` if the command defines neither.
 const HELP: &str = "pflag: help requested";
 
 /// What a flag's value must look like.
@@ -44,7 +44,7 @@ impl Kind {
         }
     }
 
-    /// The word that pflag's usage puts behind the name.
+    /// Returns the type name that pflag prints after the flag's name.
     pub(super) fn word(self) -> &'static str {
         match self {
             Self::Bool => "",
@@ -88,12 +88,12 @@ pub(super) struct Flag<'c> {
     takes: Takes,
 }
 
-/// What a text has to be for clap to take it.
+/// The restriction that clap puts on a string value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Takes {
     Anything,
     Utf8,
-    /// And not empty.
+    /// Any bytes, but not empty.
     Path,
 }
 
@@ -178,7 +178,7 @@ impl<'c> Flag<'c> {
         }
     }
 
-    /// What it says of itself.
+    /// Returns the flag's description.
     pub(super) fn help(&self) -> String {
         match &self.help {
             Help::Of(arg) => arg.get_help().map(ToString::to_string).unwrap_or_default(),
@@ -207,8 +207,8 @@ impl<'c> Flag<'c> {
             && (self.name.ends_with("-bytes") || names.contains(&self.name))
     }
 
-    /// Whether its value names a folder.
-    pub(super) fn is_folder(&self) -> bool {
+    /// Returns whether the value names a directory.
+    pub(super) fn is_directory(&self) -> bool {
         matches!(&self.help, Help::Of(arg) if arg.get_value_hint() == ValueHint::DirPath)
     }
 
@@ -225,10 +225,13 @@ impl<'c> Flag<'c> {
     /// Checks a value and puts it in the form that clap's parser takes: numbers in decimal,
     /// booleans as `true` and `false`, one item a list entry.
     fn check(&self, value: &[u8]) -> Result<Vec<OsString>, String> {
+        // A hexadecimal number can also end in a letter.
         if self.is_size
-            && let Some(bytes) = str::from_utf8(value).ok().and_then(crate::size::parse_with_unit)
+            && value.last().is_some_and(u8::is_ascii_alphabetic)
+            && go_flags::int(value, 0).is_err()
         {
-            return self.check(bytes.to_string().as_bytes());
+            let bytes = str::from_utf8(value).ok().and_then(crate::size::parse);
+            return self.check(bytes.ok_or(crate::size::EXPECTED)?.to_string().as_bytes());
         }
         Ok(match self.kind {
             Kind::Bool => vec![go_flags::boolean(value)?.to_string().into()],
@@ -283,7 +286,7 @@ impl Given {
     }
 }
 
-/// A command line taken apart.
+/// A parsed command line.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Parsed {
     /// In order of first use; the last value of a flag wins, lists grow.
@@ -306,7 +309,7 @@ impl Parsed {
 
 impl<'c> Flags<'c> {
     /// The flags of the last command of `path`, with the global ones of those above it.
-    /// `beyond`: those too that only we have. `hide`: flags of the root are not shown in help.
+    /// `beyond` includes the native-only flags. `hide` leaves the root's flags out of the help.
     pub(super) fn of(path: &[&'c Command], beyond: bool, hide: bool) -> Self {
         let last = path.len() - 1;
         let mut flags: Vec<Flag<'c>> = Vec::new();
@@ -331,7 +334,7 @@ impl<'c> Flags<'c> {
         self.0.iter().find(|flag| flag.short == Some(char::from(byte)))
     }
 
-    /// Takes a command line apart. The error is pflag's text, of the first thing that is wrong.
+    /// Parses a command line. The error is pflag's message for the first problem.
     pub(super) fn parse(&self, words: &[OsString]) -> Result<Parsed, String> {
         let mut parsed = Parsed::default();
         let mut words = words.iter();
@@ -463,7 +466,7 @@ pub(super) fn left_by_error(kind: Kind, reason: &str, value: &[u8]) -> Option<&'
     }
 }
 
-/// `value` for `flag`, checked; the error is the cause alone.
+/// Validates `value` for `flag`. The error does not name the flag.
 pub(super) fn given(flag: &Flag<'_>, value: &[u8]) -> Result<Given, String> {
     Ok(Given {
         name: flag.name.to_owned(),

@@ -31,6 +31,8 @@ pub(super) fn placeholders(command: &Command) -> Vec<Placeholder> {
         let previous = rest[..start].split_whitespace().next_back().unwrap_or_default();
         let is_flag = previous.starts_with('-') || name.starts_with('-');
         if !is_flag && !name.eq_ignore_ascii_case("options") {
+            // `[prefix... --prefix]` is an argument that needs a flag.
+            let name = name.split_once(" --").map_or(name, |(name, _)| name);
             let repeats = name.ends_with("...") || after.starts_with("...");
             found.push(Placeholder { name: name.trim_end_matches('.').to_owned(), repeats });
         }

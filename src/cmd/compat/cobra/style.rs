@@ -73,8 +73,12 @@ impl Style {
 
     /// Returns a warning if `command` accepts the format `typed` but prints text regardless.
     pub(in crate::cmd) fn ignored_format(&self, command: &str, typed: &str) -> Option<String> {
-        (typed != "simple" && self.formats(command)? == ["simple"])
-            .then(|| format!("warning: -w has no effect on `{command}`"))
+        let advice = match self.here(command, "write-out")? {
+            Here::Says(text) if text.contains("--json") => "; for JSON, add --json",
+            Here::Says(_) | Here::Formats(["simple"]) => "",
+            Here::Formats(_) => return None,
+        };
+        (typed != "simple").then(|| format!("warning: -w has no effect on `{command}`{advice}"))
     }
 
     /// Finds the entry for a command such as `ekctl user get`: `user get`, else `user`, else `get`.

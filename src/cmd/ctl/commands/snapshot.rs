@@ -15,7 +15,7 @@ use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::ctl::session::{Context, Session, complain, runtime};
 use crate::cmd::input::environment;
-use crate::cmd::output::{Format, humanize};
+use crate::cmd::output::humanize;
 use crate::cmd::{Exit, Progress, Voice};
 
 pub(crate) const EXAMPLES: &str = "  ekctl snapshot save backup.db
@@ -108,9 +108,6 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
         return Err(Failure::args("--json cannot be used while the snapshot goes to stdout"));
     }
     let setup = context.configure()?;
-    if setup.look.format == Format::Json && setup.voice == Voice::Ours && !args.json && !to_stdout {
-        complain("warning: snapshot save ignores --write-out; add --json\n");
-    }
     setup.check()?;
     let endpoints = &setup.globals.endpoints;
     let runtime = runtime()?;

@@ -162,6 +162,17 @@ fn an_ignored_format_is_reported() {
 }
 
 #[test]
+fn an_ignored_format_points_to_the_json_flag_once() {
+    let home = Home::with_server(&[]);
+    for (command, argument) in [("snapshot save", "s.db"), ("defrag", "")] {
+        assert_eq!(
+            home.run(&format!("ekctl {command} {argument} -w json")).stderr,
+            format!("warning: -w has no effect on `ekctl {command}`; for JSON, add --json\n")
+        );
+    }
+}
+
+#[test]
 fn doctor_yaml_has_the_values_of_its_json() {
     let home = Home::new();
     home.ok("gzip < $REPO/tests/fixtures/db/auth-3.7.1.db > 'a: #b.gz'");

@@ -24,6 +24,7 @@ fn mistakes_name_the_right_spelling() {
         ("ekctl get k -prefix", 1, "hint: did you mean --prefix?"),
         ("ekctl defrag --data-dir d", 1, "hint: --data-dir is a flag of `ekutl defrag`"),
         ("ekutl get k f --keys_only", 1, "hint: did you mean --keys-only?"),
+        ("ekctl get k --max-recv-bytes 8XB", 1, "expected a size such as"),
         ("ekctl get k -w yml", 4, "hint: did you mean -w yaml? `ekctl get` supports fields, json,"),
         ("ekctl put k v -w table", 4, "supports fields, json, protobuf, simple, ndjson, yaml\n"),
         (
