@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::document::{Document, Tone};
 use crate::analysis::browse::Store;
-use crate::analysis::{MatchOptions, Matcher, NO_PROGRESS, Selector, SourceError};
+use crate::analysis::{MatchOptions, Matcher, NO_PROGRESS, SourceError, decode_under};
 use crate::cmd::analysis::tables::shorten;
 use crate::cmd::analysis::{KubernetesArgs, KubernetesPrinter, count, load_decoder};
 use crate::cmd::output::{humanize, yaml};
-use crate::kubernetes::Decoder;
+use crate::kubernetes::{Decoder, Root};
 use crate::pb::mvccpb::{KeyValue, event::EventType};
 
 const MAX_REVISIONS: usize = 200;
@@ -39,32 +39,30 @@ pub(super) struct Subject {
 
 pub(super) struct Renderer {
     pub(super) decoder: Arc<Decoder>,
+    root: Root,
     printer: KubernetesPrinter,
     unmasked: KubernetesPrinter,
     show_secrets: bool,
 }
 
 impl Renderer {
-    pub(super) fn new(args: &KubernetesArgs) -> Result<Self, String> {
+    pub(super) fn new(args: &KubernetesArgs, root: &Root) -> Result<Self, String> {
         let decoder = Arc::new(load_decoder(args.encryption_config.as_deref())?);
         Ok(Self {
-            printer: KubernetesPrinter::quiet(decoder.clone(), args.show_secrets),
-            unmasked: KubernetesPrinter::quiet(decoder.clone(), true),
+            printer: KubernetesPrinter::quiet(decoder.clone(), args.show_secrets).under(root),
+            unmasked: KubernetesPrinter::quiet(decoder.clone(), true).under(root),
+            root: root.clone(),
             decoder,
             show_secrets: args.show_secrets,
         })
     }
 
     /// A pattern without capital letters ignores case.
-    pub(super) fn matcher(
-        &self,
-        pattern: &str,
-        selector: &Selector,
-    ) -> Result<Matcher, SourceError> {
+    pub(super) fn matcher(&self, pattern: &str) -> Result<Matcher, SourceError> {
         let options = MatchOptions {
             ignore_case: !has_capital(pattern),
             show_secrets: self.show_secrets,
-            root: selector.root().clone(),
+            root: self.root.clone(),
             ..MatchOptions::default()
         };
         Matcher::new(&[pattern.to_owned()], options)
@@ -99,11 +97,7 @@ impl Renderer {
         };
         out.push(Tone::Note, &format!("{} · created {}", describe(&pair), pair.create_revision));
         if let Some(pattern) = &subject.pattern {
-            let found = self.matcher(pattern, store.selector())?.find(
-                &self.decoder,
-                &pair.key,
-                &pair.value,
-            );
+            let found = self.matcher(pattern)?.find(&self.decoder, &pair.key, &pair.value);
             for line in found.lines.iter().take(MAX_MATCHED_LINES) {
                 out.push(
                     Tone::Added,
@@ -181,7 +175,7 @@ impl Renderer {
         out: &mut Document,
     ) -> Result<(), SourceError> {
         let KeyValue { key, value, mod_revision, .. } = pair;
-        match self.decoder.decode(key, value, *mod_revision) {
+        match decode_under(&self.root, &self.decoder, key, value, *mod_revision) {
             // The stored bytes stay hidden, because they may be those of a Secret.
             Err(error) => out.push(Tone::Warning, &format!("Not decoded: {error}")),
             Ok(Some(decoded)) => {

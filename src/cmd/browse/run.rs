@@ -21,6 +21,7 @@ use super::work::{LANES, Reply, Request, Worker};
 use crate::analysis::browse::Store;
 use crate::cmd::analysis::{BrowseFlags, parse_delimiter};
 use crate::cmd::{Exit, config};
+use crate::kubernetes::Root;
 
 const QUEUE_LENGTH: usize = 64;
 /// How often the loop checks for signals, and how long live changes wait for a frame.
@@ -40,9 +41,9 @@ pub(crate) struct Browser {
 }
 
 impl Browser {
-    pub(crate) fn new(flags: &BrowseFlags) -> Result<Self, String> {
+    pub(crate) fn new(flags: &BrowseFlags, root: &Root) -> Result<Self, String> {
         let delimiter = parse_delimiter(&flags.delimiter)?;
-        let renderer = Renderer::new(&flags.kubernetes)?;
+        let renderer = Renderer::new(&flags.kubernetes, root)?;
         if !io::stdout().is_terminal()
             || config::variable("TERM").is_some_and(|name| name == "dumb")
         {

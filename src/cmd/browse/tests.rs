@@ -67,7 +67,8 @@ impl Fixture {
     /// Serves every request, and returns the last frame.
     fn frame(&mut self, width: u16, height: u16) -> Buffer {
         let store = ClusterStore::new(self.server.client(), &self.runtime, Selector::all());
-        let worker = Worker::new(&store, Renderer::new(&KubernetesArgs::default()).unwrap());
+        let renderer = Renderer::new(&KubernetesArgs::default(), &Default::default()).unwrap();
+        let worker = Worker::new(&store, renderer);
         let mut terminal = Terminal::new(TestBackend::new(width, height)).unwrap();
         loop {
             let requests = self.app.requests();

@@ -144,7 +144,7 @@ impl<'a> Worker<'a> {
         };
         match &job.query {
             Query::Search(pattern) => {
-                let matcher = self.renderer.matcher(pattern, selector)?;
+                let matcher = self.renderer.matcher(pattern)?;
                 let (skipped, stopped) = (AtomicU64::new(0), AtomicBool::new(false));
                 let test = |key: &[u8], value: &[u8], _| {
                     if job.canceled.load(Relaxed) {

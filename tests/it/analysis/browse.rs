@@ -201,6 +201,21 @@ fn secrets_are_masked_in_every_view_until_asked() {
 }
 
 #[test]
+fn damaged_secret_is_hidden_under_a_custom_root() {
+    let sandbox = Sandbox::with_ekd("");
+    for data in ["b2xk", "bmV3"] {
+        sandbox.script(&format!(r#"put /own/secrets/a/b {{"kind":"Secret","data":"{data}"#));
+    }
+    sandbox.script("snapshot save s.db");
+    let file = Browser::start(&sandbox, EKUTL, "--k8s-root=/own s.db");
+    for browser in [Browser::connect(&sandbox, "--k8s-root=/own"), file] {
+        browser.expect(":/own/secrets/a/b\r", &["Not decoded", "!bmV3"]);
+        browser.expect("2", &["CRC-32", "!bmV3", "!b2xk"]);
+        browser.expect("/bmV3\r", &["No keys found", "not searched"]);
+    }
+}
+
+#[test]
 fn kubernetes_snapshot_is_decoded_and_follows_a_resize() {
     let sandbox = Sandbox::new();
     let browser = Browser::start(&sandbox, EKUTL, "k8s.db");

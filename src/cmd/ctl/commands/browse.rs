@@ -27,7 +27,7 @@ pub(in crate::cmd::ctl) fn run(args: &BrowseArgs, context: &mut Context) -> Resu
     let flags = &args.flags;
     let (mut selector, _) =
         flags.selector.parse(&flags.args, 0, Positional::Prefix).map_err(Failure::args)?;
-    let mut browser = Browser::new(flags).map_err(Failure::args)?;
+    let mut browser = Browser::new(flags, selector.root()).map_err(Failure::args)?;
     if flags.names_input() {
         browser.notice = Some("This is the cluster. To read a file, use `ekutl browse`".into());
     }

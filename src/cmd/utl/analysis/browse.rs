@@ -29,7 +29,7 @@ pub(super) fn run(args: &BrowseArgs, context: &mut Context) -> Result<Exit, Fail
     let flags = &args.flags;
     let (selector, inputs) = flags.selector.with_inputs(&flags.args, 1).map_err(Failure::Args)?;
     let input = one_input("browse", &inputs)?;
-    let mut browser = Browser::new(flags).map_err(Failure::Args)?;
+    let mut browser = Browser::new(flags, selector.root()).map_err(Failure::Args)?;
     let path = context.database(input)?;
     let source = args.source.at(&path);
     source.read(args.source.replay.then_some(Purpose::Inspect), context, |database, _| {
