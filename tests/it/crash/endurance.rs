@@ -11,8 +11,6 @@
 //! each on a new directory, so that memory stays bounded.
 
 use std::collections::HashMap;
-use std::path::{Path, PathBuf};
-use std::process::{Child, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
@@ -28,8 +26,9 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::mvccpb;
 use etcdkit::pb::mvccpb::event::EventType;
+use rustix::process::Signal;
 
-use crate::cli::ekd::ekd;
+use crate::cli::ekd::start_ekd;
 use crate::support::linearizability::{
     Answer, Call, History, Kv, Op, Outcome, Step, Watched, Write,
 };
@@ -39,56 +38,6 @@ const KEYS: u64 = 10;
 /// After every other key, and the last to be written.
 const END: &str = "k~end";
 const AFTER_ALL: &str = "l";
-
-/// A server that is killed and started again.
-struct Server {
-    folder: PathBuf,
-    port: u16,
-    flags: Vec<String>,
-    child: Option<Child>,
-    starts: u32,
-}
-
-impl Server {
-    fn start(&mut self) {
-        self.starts += 1;
-        let ready = self.folder.join(format!("ready-{}", self.starts));
-        let mut command = ekd(&self.folder);
-        command.args(["--data-dir", "data"]);
-        command.arg(format!("--port={}", self.port)).arg("--ready-file").arg(&ready);
-        command.args(&self.flags).stdout(Stdio::null());
-        let log = std::fs::File::create(self.folder.join("log")).unwrap();
-        let mut child = command.stderr(log).spawn().unwrap();
-        let begun = Instant::now();
-        while !ready.exists() {
-            let said = || std::fs::read_to_string(self.folder.join("log")).unwrap_or_default();
-            let ended = child.try_wait().unwrap();
-            assert!(ended.is_none(), "start {}: {}", self.starts, said());
-            assert!(begun.elapsed() < Duration::from_secs(120), "never ready: {}", said());
-            std::thread::sleep(Duration::from_millis(2));
-        }
-        self.child = Some(child);
-    }
-
-    fn kill(&mut self) {
-        if let Some(mut child) = self.child.take() {
-            let ended = child.try_wait().unwrap();
-            assert!(ended.is_none(), "it ended by itself: {ended:?}");
-            child.kill().unwrap();
-            child.wait().unwrap();
-        }
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        if let Some(child) = &mut self.child {
-            // Where it has ended already there is nothing to kill.
-            let _ = child.kill();
-            let _ = child.wait();
-        }
-    }
-}
 
 /// What all tasks of a round share.
 #[derive(Debug)]
@@ -335,26 +284,24 @@ async fn log(round: &Arc<Round>) -> (Watched, Vec<Vec<(String, Option<String>)>>
     (watched, log)
 }
 
-fn serve(folder: &Path, seed: u64) -> Server {
-    // Now and then disk snapshots and new segments come often.
-    let flags: &[&str] = match seed % 3 {
+/// Returns the server's flags. Some seeds make it take snapshots and purge old files often.
+fn flags(seed: u64) -> &'static [&'static str] {
+    match seed % 3 {
         0 => &[],
         1 => &["--snapshot-count=500"],
         _ => &["--snapshot-count=50", "--max-wals=1", "--max-snapshots=1"],
-    };
-    let flags = flags.iter().map(ToString::to_string).collect();
-    let port = free_ports(1)[0];
-    Server { folder: folder.to_owned(), port, flags, child: None, starts: 0 }
+    }
 }
 
 #[expect(clippy::print_stderr, reason = "the figures of a run are worth a look")]
 async fn run(seed: u64, time: Duration) {
     let folder = tempfile::tempdir().unwrap();
-    let mut server = serve(folder.path(), seed);
-    server.start();
+    let port = format!("--port={}", free_ports(1)[0]);
+    let args = [&["--data-dir=data", &port], flags(seed)].concat();
+    let (mut server, mut kills) = (start_ekd(folder.path(), &args), 0);
     let round = Arc::new(Round {
         began: Instant::now(),
-        endpoint: format!("http://127.0.0.1:{}", server.port),
+        endpoint: server.endpoint.clone(),
         over: AtomicBool::new(false),
         known: AtomicI64::new(1),
         values: AtomicU64::new(0),
@@ -366,13 +313,15 @@ async fn run(seed: u64, time: Duration) {
     let follow = |from: &str, first| tokio::spawn(watch(Arc::clone(&round), from.into(), first));
     let mut watchers = vec![follow("k", 1), follow("k05", 1)];
     while round.began.elapsed() < time {
+        // This delay is the workload: the clients keep writing until the kill.
         let pause = 200 + random.draw() % 2000;
         tokio::time::sleep(Duration::from_millis(pause)).await;
-        server.kill();
+        server.stop_with(Signal::KILL);
+        kills += 1;
         if random.draw().is_multiple_of(4) {
             tokio::time::sleep(Duration::from_millis(300)).await;
         }
-        server.start();
+        server = start_ekd(folder.path(), &args);
         let known = round.known.load(Ordering::Relaxed);
         watchers.push(follow("k", known));
         watchers.push(follow("k03", 1 + (random.draw() % known as u64) as i64));
@@ -397,8 +346,9 @@ async fn run(seed: u64, time: Duration) {
         history.watches.push(watched);
         history.ops.extend(ops);
     }
-    server.kill();
-    server.start();
+    server.stop_with(Signal::KILL);
+    kills += 1;
+    let _server = start_ekd(folder.path(), &args);
     let (watched, log) = log(&round).await;
     history.watches.push(watched);
     history.log = log;
@@ -423,9 +373,8 @@ async fn run(seed: u64, time: Duration) {
     }
     let [done, refused, unknown, reads, told] = counts;
     eprintln!(
-        "seed {seed}: {} kills, {} revisions; writes: {done} acknowledged, {refused} not applied, \
+        "seed {seed}: {kills} kills, {} revisions; writes: {done} acknowledged, {refused} not applied, \
          {unknown} unknown; {reads} reads; {} watches told {told} times",
-        server.starts - 1,
         history.log.len(),
         history.watches.len(),
     );

@@ -10,19 +10,19 @@ use etcdkit::inspect::{OpenError, Opening, with_database, with_steady_database};
 use etcdkit::mvcc::Revision;
 
 /// Writes as etcd does, and holds the database lock.
-struct Server {
+struct Writer {
     db: Db,
     revision: i64,
 }
 
-impl Server {
+impl Writer {
     /// Creates a `key` bucket with three levels of pages.
-    fn start(path: &Path) -> Self {
+    fn create(path: &Path) -> Self {
         let options = Options { create: Some(0o600), ..Options::default() };
-        let mut server =
+        let mut writer =
             Self { db: Db::open(&OnDisk::default(), path, &options).unwrap(), revision: 0 };
-        server.append(2000);
-        server
+        writer.append(2000);
+        writer
     }
 
     /// Commits new rows, and rewrites a bucket that spans several pages.
@@ -62,11 +62,11 @@ impl Server {
 fn appends_do_not_disturb_a_read() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("db");
-    let mut server = Server::start(&path);
+    let mut writer = Writer::create(&path);
     for no_mmap in [false, true] {
-        let expected = server.hash();
+        let expected = writer.hash();
         let found = with_database(&path, &Opening { no_mmap, ..Opening::default() }, |database| {
-            (0..6).for_each(|_| server.append(150));
+            (0..6).for_each(|_| writer.append(150));
             assert!(check(database.reader().image())?.findings.is_empty());
             Ok::<_, OpenError>(database_hash(&database.tx())?)
         });
@@ -79,16 +79,16 @@ fn deleting_old_rows_restarts_the_read() {
     for record_compaction in [true, false] {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("db");
-        let (mut server, mut attempts) = (Server::start(&path), 0);
+        let (mut writer, mut attempts) = (Writer::create(&path), 0);
         let found = with_database(&path, &Opening::default(), |database| {
             attempts += 1;
             if attempts == 1 {
-                server.delete_old_rows(record_compaction);
-                (0..3).for_each(|_| server.append(150));
+                writer.delete_old_rows(record_compaction);
+                (0..3).for_each(|_| writer.append(150));
             }
             Ok::<_, OpenError>(database_hash(&database.tx())?)
         });
-        assert_eq!((found.unwrap(), attempts), (server.hash(), 2));
+        assert_eq!((found.unwrap(), attempts), (writer.hash(), 2));
     }
 }
 
@@ -96,22 +96,22 @@ fn deleting_old_rows_restarts_the_read() {
 fn copy_under_concurrent_appends_is_one_commit() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("db");
-    let mut server = Server::start(&path);
-    let writer = std::thread::spawn(move || {
-        let mut committed = vec![server.hash()];
+    let mut writer = Writer::create(&path);
+    let thread = std::thread::spawn(move || {
+        let mut committed = vec![writer.hash()];
         for _ in 0..40 {
-            server.append(20);
-            committed.push(server.hash());
+            writer.append(20);
+            committed.push(writer.hash());
         }
         committed
     });
     let mut seen = Vec::new();
-    while seen.is_empty() || !writer.is_finished() {
+    while seen.is_empty() || !thread.is_finished() {
         let hash = with_steady_database(&path, &Opening::default(), |database| {
             Ok::<_, OpenError>(database_hash(&database.tx())?)
         });
         seen.push(hash.unwrap());
     }
-    let committed = writer.join().unwrap();
+    let committed = thread.join().unwrap();
     assert!(seen.iter().all(|hash| committed.contains(hash)));
 }

@@ -8,7 +8,7 @@ use tokio::task::JoinHandle;
 use super::gateway::http_client::{
     base64, call, next_line, post, read_json, send, wait_for_watchers,
 };
-use super::kv::Server;
+use crate::support::in_memory::InMemoryServer;
 
 const LOCK: &str = "/v3/lock/lock";
 const CAMPAIGN: &str = "/v3/election/campaign";
@@ -41,7 +41,7 @@ async fn revoke(address: SocketAddr, lease: i64) {
 
 #[tokio::test]
 async fn lock_protects_a_read_modify_write() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let address = server.address;
     let counter = async || {
         let reply = call(address, "/v3/kv/range", json!({"key": "bg=="})).await;
@@ -62,7 +62,7 @@ async fn lock_protects_a_read_modify_write() {
 
 #[tokio::test]
 async fn waiters_acquire_in_arrival_order() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     acquire(server.address, LOCK, 1).await;
     let second = enqueue(server.address, LOCK, 255, 1).await;
     let third = enqueue(server.address, LOCK, -26, 2).await;
@@ -76,7 +76,7 @@ async fn waiters_acquire_in_arrival_order() {
 
 #[tokio::test]
 async fn canceled_and_timed_out_waiters_leave_the_queue() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     acquire(server.address, LOCK, 1).await;
     let create = json!({"key": base64("q/"), "range_end": base64("q0"), "filters": ["NOPUT"]});
     let mut deletions =
@@ -102,7 +102,7 @@ async fn canceled_and_timed_out_waiters_leave_the_queue() {
 async fn waiter_that_lost_its_lease_does_not_win() {
     for (path, message) in [(LOCK, "mutex: session is expired"), (CAMPAIGN, "election: not leader")]
     {
-        let server = Server::start();
+        let server = InMemoryServer::start();
         acquire(server.address, path, 1).await;
         let waiter = enqueue(server.address, path, 2, 1).await;
         revoke(server.address, 2).await;
@@ -113,7 +113,7 @@ async fn waiter_that_lost_its_lease_does_not_win() {
 
 #[tokio::test]
 async fn shutdown_answers_waiters() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     acquire(server.address, LOCK, 1).await;
     let waiter = enqueue(server.address, LOCK, 2, 1).await;
     server.stop();
@@ -123,7 +123,7 @@ async fn shutdown_answers_waiters() {
 
 #[tokio::test]
 async fn lock_without_a_lease_gets_one_for_sixty_seconds() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let held = call(server.address, LOCK, json!({"name": base64("q")})).await;
     let range = call(server.address, "/v3/kv/range", json!({"key": held["key"]})).await;
     let lease = json!({"ID": range["kvs"][0]["lease"]});
@@ -132,7 +132,7 @@ async fn lock_without_a_lease_gets_one_for_sixty_seconds() {
 
 #[tokio::test]
 async fn observer_follows_proclamations_and_successors() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let address = server.address;
     let observer =
         tokio::spawn(send(address, "/v3/election/observe", &[], json!({"name": base64("q")})));

@@ -8,7 +8,7 @@ use etcdkit::client::Code;
 use etcdkit::pb::etcdserverpb::{self as pb, watch_request::RequestUnion};
 use etcdkit::server::embedded::{Error, Fault, Server};
 
-use crate::cli::ekd;
+use crate::cli::ekd::start_ekd;
 use crate::support::wire;
 
 fn start() -> Server {
@@ -101,8 +101,8 @@ async fn dropped_streams_end_with_unavailable_and_clients_resume() {
 fn controls_are_absent_without_the_flag() {
     let dir = tempfile::tempdir().unwrap();
     let embedded = Server::start().unwrap();
-    let normal = ekd::Server::start(dir.path(), &["--ephemeral"]);
-    let enabled = ekd::Server::start(dir.path(), &["--ephemeral", "--test-controls"]);
+    let normal = start_ekd(dir.path(), &["--ephemeral"]);
+    let enabled = start_ekd(dir.path(), &["--ephemeral", "--test-controls"]);
     for control in
         ["advance-leases?seconds=1", "drop-streams", "fail-next?error=timeout", "clear-faults"]
     {

@@ -1,12 +1,7 @@
 //! The KV service over a socket, against a server in this process: right values, as real etcd 3.7
 //! gives them.
 
-use std::net::SocketAddr;
-use std::path::Path;
-use std::sync::Arc;
-
 use bytes::Bytes;
-use etcdkit::disk::{InMemory, Storage};
 use etcdkit::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::response_op::Response;
@@ -15,55 +10,13 @@ use etcdkit::pb::etcdserverpb::{
     PutRequest, PutResponse, RangeRequest, RangeResponse, RangeStreamResponse, RequestOp,
     TxnRequest, TxnResponse,
 };
-use etcdkit::server::{self, Address, Listen, Options, Serving, Socket, texts};
+use etcdkit::server::{self, texts};
 use proptest::prelude::*;
 use prost::Message;
 
+use crate::support::in_memory::InMemoryServer;
+pub(crate) use crate::support::in_memory::InMemoryServer as Server;
 use crate::support::wire::{Answer, Sender, ask, call, connect, framed};
-
-/// A server on a directory in memory.
-pub(crate) struct Server {
-    pub(crate) address: SocketAddr,
-    serving: Option<Serving>,
-}
-
-impl Server {
-    pub(crate) fn start() -> Self {
-        Self::start_with(|_, _| {})
-    }
-
-    pub(crate) fn start_with(change: impl FnOnce(&mut Options, &mut Listen)) -> Self {
-        let storage: Arc<dyn Storage> = Arc::new(InMemory::default());
-        let mut options = Options::new("data", server::read::range);
-        options.segment_bytes = 1 << 20;
-        let any = Address::Tcp("127.0.0.1:0".parse().unwrap());
-        let socket = Socket::bind(&any, false).unwrap();
-        let Address::Tcp(address) = socket.address().unwrap() else { unreachable!("a port") };
-        let mut listen =
-            Listen { runtimes: 2, ..Listen::new(vec![(server::Door::Client, socket)]) };
-        change(&mut options, &mut listen);
-        storage.create_dir_all(Path::new("data"), 0o700).unwrap();
-        let parts = server::start(&storage, &options).unwrap();
-        let (node, running) = parts.run(storage).unwrap();
-        let serving = Some(server::serve(listen, node, running).unwrap());
-        Self { address, serving }
-    }
-
-    pub(crate) fn stop(mut self) {
-        self.serving.take().unwrap().stop().unwrap();
-    }
-}
-
-/// A test that panics leaves its server to end with the process.
-impl Drop for Server {
-    fn drop(&mut self) {
-        if let Some(serving) = self.serving.take()
-            && !std::thread::panicking()
-        {
-            serving.stop().unwrap();
-        }
-    }
-}
 
 fn bytes(text: impl AsRef<[u8]>) -> Bytes {
     Bytes::copy_from_slice(text.as_ref())
@@ -91,7 +44,7 @@ struct Client(Sender);
 type Refused = (u32, String);
 
 impl Client {
-    async fn new(server: &Server) -> Self {
+    async fn new(server: &InMemoryServer) -> Self {
         Self(connect(server.address).await)
     }
 
@@ -137,7 +90,7 @@ fn list(keys: &[&str], count: i64, more: bool) -> Result<(Vec<String>, i64, bool
 
 #[tokio::test]
 async fn a_key_lives_as_in_etcd() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     let empty = client.get(get("a", "")).await.unwrap();
     assert_eq!((empty.header.unwrap().revision, empty.count, empty.kvs.len()), (1, 0, 0));
@@ -166,7 +119,7 @@ async fn a_key_lives_as_in_etcd() {
 
 #[tokio::test]
 async fn what_cannot_be_asked_is_refused_with_nothing_changed() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     for (got, want) in [
         (client.put(put("", "v")).await.map(drop), &texts::EMPTY_KEY),
@@ -208,7 +161,7 @@ async fn what_cannot_be_asked_is_refused_with_nothing_changed() {
 
 #[tokio::test]
 async fn ranges_are_cut_sorted_and_filtered_in_etcds_order() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     // Revisions 2 to 6; versions 1, 1, 1, 1 and 2.
     for (key, value) in [("b", "3"), ("a", "5"), ("d", "1"), ("c", "4"), ("b", "2")] {
@@ -268,7 +221,7 @@ async fn ranges_are_cut_sorted_and_filtered_in_etcds_order() {
 
 #[tokio::test]
 async fn a_transaction_is_all_or_nothing() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     client.put(put("a", "1")).await.unwrap();
     let is = |value: &str| Compare {
@@ -342,7 +295,7 @@ async fn a_transaction_is_all_or_nothing() {
 
 #[tokio::test]
 async fn a_compaction_takes_away_what_is_older() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     for at in 0..1200 {
         client.put(put("k", &at.to_string())).await.unwrap();
@@ -364,7 +317,7 @@ async fn a_compaction_takes_away_what_is_older() {
 /// Pages that are read before they are asked for, too.
 #[tokio::test]
 async fn a_listing_in_large_pages_is_of_one_revision() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     let large = "v".repeat(1 << 10);
     for at in 0..300 {
@@ -402,7 +355,7 @@ fn pieces(answer: &Answer) -> Vec<RangeResponse> {
 
 #[tokio::test]
 async fn a_range_comes_in_pieces() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     for at in 0..40 {
         client.put(put(&format!("k{at:02}"), "v")).await.unwrap();
@@ -458,7 +411,7 @@ async fn a_range_comes_in_pieces() {
 #[tokio::test]
 async fn a_range_of_large_values_ends_where_its_limit_is() {
     const KEYS: usize = 24;
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     let value = |at: usize| "v".repeat(if at % 5 == 4 { 270_000 } else { 40_000 + at });
     for at in 0..KEYS {
@@ -481,7 +434,7 @@ async fn a_range_of_large_values_ends_where_its_limit_is() {
 
 #[tokio::test]
 async fn calls_that_are_open_are_answered_at_the_end() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     let mut open = Vec::new();
     for at in 0..200 {
@@ -513,7 +466,7 @@ proptest! {
     ) {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         runtime.block_on(async {
-            let server = Server::start();
+            let server = InMemoryServer::start();
             let client = Client::new(&server).await;
             let name = |key: u8| char::from(b'a' + key).to_string();
             // (key, value, create, mod, version) at each revision.

@@ -8,8 +8,8 @@ use etcdkit::pb::etcdserverpb::{
     PutRequest, PutResponse, RangeRequest, RangeResponse,
 };
 
-use crate::server::kv::Server;
 use crate::server::watch::Stream;
+use crate::support::in_memory::InMemoryServer;
 use crate::support::wire::{Sender, ask, connect};
 
 type Refused = (u32, String);
@@ -55,7 +55,7 @@ fn not_found() -> Refused {
 
 #[tokio::test]
 async fn a_lease_is_granted_no_less_than_the_least() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     for ttl in [0, 1, -5, 2] {
         let granted = grant(&sender, 0, ttl).await.unwrap();
@@ -73,7 +73,7 @@ async fn a_lease_is_granted_no_less_than_the_least() {
 
 #[tokio::test]
 async fn keys_hang_on_a_lease_until_it_is_revoked_or_they_are_moved() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     grant(&sender, 1, 1000).await.unwrap();
     grant(&sender, 2, 100).await.unwrap();
@@ -103,7 +103,7 @@ async fn keys_hang_on_a_lease_until_it_is_revoked_or_they_are_moved() {
 
 #[tokio::test]
 async fn a_keepalive_answers_what_was_granted_and_0_right_after_a_revocation() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let (sender, other) = (connect(server.address).await, connect(server.address).await);
     grant(&sender, 1, 100).await.unwrap();
     let mut stream = Stream::open(&sender, "Lease/LeaseKeepAlive", &[("hasleader", "true")]).await;
@@ -123,7 +123,7 @@ async fn a_keepalive_answers_what_was_granted_and_0_right_after_a_revocation() {
 
 #[tokio::test]
 async fn a_lease_that_runs_out_takes_its_keys_along_in_one_revision() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     grant(&sender, 1, 2).await.unwrap();
     grant(&sender, 2, 1000).await.unwrap();

@@ -17,7 +17,7 @@ use etcdkit::pb::write::Release;
 use prost::Message;
 use sha2::{Digest as _, Sha256};
 
-use crate::server::kv::Server;
+use crate::support::in_memory::InMemoryServer;
 use crate::support::wire::{Sender, ask, call, connect, framed};
 
 const NOSPACE: i32 = 1;
@@ -55,7 +55,7 @@ async fn hash_kv(to: &Sender, revision: i64) -> Result<(u32, i64, i64), (u32, St
 
 #[tokio::test]
 async fn status_has_every_field() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let reply = status(&to).await;
     let header = reply.header.unwrap();
@@ -78,7 +78,7 @@ async fn status_has_every_field() {
 
 #[tokio::test]
 async fn alarms_are_raised_told_of_and_lowered_by_hand() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let raised = |member_id, alarm| vec![AlarmMember { member_id, alarm }];
     assert_eq!(alarm(&to, 0, 0, 0).await.unwrap(), []);
@@ -129,7 +129,7 @@ async fn alarms_are_raised_told_of_and_lowered_by_hand() {
 /// The numbers are real etcd 3.7.1's for the same writes.
 #[tokio::test]
 async fn hashes_of_the_keys_are_etcds() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let nothing = 1_084_519_789;
     assert_eq!(hash_kv(&to, 0).await.unwrap(), (nothing, -1, 1));
@@ -158,7 +158,7 @@ async fn hashes_of_the_keys_are_etcds() {
     server.stop();
 
     // A compaction that keeps a tombstone alone, which is the last thing that happened.
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let compact = async |revision| {
         let compact = CompactionRequest { revision, physical: true };
@@ -174,7 +174,7 @@ async fn hashes_of_the_keys_are_etcds() {
 
 #[tokio::test]
 async fn a_snapshot_is_a_database_in_chunks_with_its_sum() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     for _ in 0..40 {
         let value = "x".repeat(3000);
@@ -210,7 +210,7 @@ async fn a_snapshot_is_a_database_in_chunks_with_its_sum() {
 
 #[tokio::test]
 async fn members_change_by_etcds_rules() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let own = 0x8e9e_05c5_2164_694d;
     let list: MemberListResponse =
@@ -281,7 +281,7 @@ async fn members_change_by_etcds_rules() {
 #[tokio::test]
 async fn an_alarm_that_an_old_server_does_not_know_is_not_in_its_log() {
     for (release, logged) in [(Release::V3_5, false), (Release::V3_7, true)] {
-        let server = Server::start_with(|options, _| options.new.release = release);
+        let server = InMemoryServer::start_with(|options, _| options.new.release = release);
         let to = connect(server.address).await;
         let before = status(&to).await.raft_index;
         assert_eq!(alarm(&to, 1, 0, 0).await.unwrap(), []);
@@ -299,7 +299,7 @@ async fn an_alarm_that_an_old_server_does_not_know_is_not_in_its_log() {
 
 #[tokio::test]
 async fn a_guarded_membership_takes_no_second_voter() {
-    let server = Server::start_with(|options, _| options.rules.guard = true);
+    let server = InMemoryServer::start_with(|options, _| options.rules.guard = true);
     let to = connect(server.address).await;
     let peer_ur_ls = vec!["http://127.0.0.1:24391".to_owned()];
     let request = MemberAddRequest { peer_ur_ls, is_learner: false };
@@ -313,7 +313,7 @@ async fn a_guarded_membership_takes_no_second_voter() {
 
 #[tokio::test]
 async fn leaders_and_downgrades_are_answered_as_by_one_node() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let move_to = async |target_id| {
         let request = MoveLeaderRequest { target_id };
@@ -350,7 +350,7 @@ async fn leaders_and_downgrades_are_answered_as_by_one_node() {
 /// refused then.
 #[tokio::test]
 async fn a_cancelled_downgrade_is_undone() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let downgrade = async |action, version: &str| {
         let request = DowngradeRequest { action, version: version.to_owned() };
@@ -373,7 +373,7 @@ async fn a_cancelled_downgrade_is_undone() {
 
 #[tokio::test]
 async fn health_is_told_in_grpcs_way() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let serving = [8, 1];
     // A message by hand: one text of that number.
@@ -397,7 +397,7 @@ async fn health_is_told_in_grpcs_way() {
 
 #[tokio::test]
 async fn a_server_without_auth_says_so() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let to = connect(server.address).await;
     let told: AuthStatusResponse =
         ask(&to, "Auth/AuthStatus", &AuthStatusRequest {}).await.unwrap();

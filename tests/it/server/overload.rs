@@ -10,8 +10,6 @@
 
 use std::io::{Read as _, Write as _};
 use std::net::{Shutdown, SocketAddr, TcpStream};
-use std::path::Path;
-use std::process::{Child, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
@@ -26,8 +24,10 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::write::varint;
 
-use crate::cli::ekd::within;
-use crate::support::process::free_ports;
+use crate::server::node::block;
+use crate::support::in_memory::InMemoryServer;
+use crate::support::process::Server;
+use crate::support::sandbox::EKD;
 use crate::support::wire::{framed, raw};
 
 const DATA: u8 = 0;
@@ -129,55 +129,12 @@ impl Wire {
     }
 }
 
-/// The server under attack.
-struct Target {
-    child: Child,
-    address: SocketAddr,
-    _folder: tempfile::TempDir,
-}
-
-impl Target {
-    fn start(server: Option<&Path>) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let ports = free_ports(2);
-        let address = SocketAddr::from(([127, 0, 0, 1], ports[0]));
-        let own = Path::new(env!("CARGO_BIN_EXE_ekd"));
-        let mut command = within(folder.path(), server.unwrap_or(own));
-        let url = format!("http://{address}");
-        command.arg("--data-dir").arg(folder.path().join("data"));
-        command.args(["--listen-client-urls", &url, "--advertise-client-urls", &url]);
-        if server.is_some() {
-            let peer = format!("http://127.0.0.1:{}", ports[1]);
-            command.args(["--listen-peer-urls", &peer]);
-            command.args(["--initial-advertise-peer-urls", &peer]);
-            command.arg(format!("--initial-cluster=default={peer}"));
-        }
-        let log = std::fs::File::create(folder.path().join("log")).unwrap();
-        command.stdout(Stdio::null()).stderr(log);
-        let child = command.spawn().unwrap();
-        Self { child, address, _folder: folder }
-    }
-
-    fn client(&self) -> Client {
-        let endpoints = vec![format!("http://{}", self.address)];
-        Client::new(Config { endpoints, ..Config::default() }).unwrap()
-    }
-
-    /// A figure of `/proc/<pid>/status`, in KiB.
-    fn memory(&self, name: &str) -> u64 {
-        let path = format!("/proc/{}/status", self.child.id());
-        let status = std::fs::read_to_string(path).expect("the server lives");
-        let line = status.lines().find_map(|line| line.strip_prefix(name)).unwrap();
-        line.trim_matches(|c: char| !c.is_ascii_digit()).parse().unwrap()
-    }
-}
-
-impl Drop for Target {
-    fn drop(&mut self) {
-        // Where it has ended already there is nothing to kill.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
+/// Returns the server's peak resident memory in MiB. Linux only.
+fn peak_memory(server: &Server) -> u64 {
+    let path = format!("/proc/{}/status", server.child.id());
+    let status = std::fs::read_to_string(path).expect("the server is running");
+    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
+    line.trim_matches(|c: char| !c.is_ascii_digit()).parse::<u64>().unwrap() >> 10
 }
 
 /// Puts and reads until it is told to stop.
@@ -193,9 +150,7 @@ impl Bystander {
         let until = Arc::clone(&over);
         let (round_done, rounds) = std::sync::mpsc::channel();
         let run = std::thread::spawn(move || {
-            let runtime =
-                tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-            runtime.block_on(async move {
+            block(async move {
                 let mut took = Vec::new();
                 while !until.load(Ordering::Relaxed) {
                     let begun = Instant::now();
@@ -558,26 +513,21 @@ fn percent(times: &mut [Duration], of: usize) -> Duration {
 #[test]
 fn a_server_lives_and_a_bystander_sees_nothing() {
     let scale = Scale(std::env::var_os("ETCDKIT_HOSTILE").is_some());
-    let server = std::env::var_os("ETCDKIT_HOSTILE_SERVER");
-    let target = Target::start(server.as_deref().map(Path::new));
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-    runtime.block_on(async {
-        let first = PutRequest { key: "first".into(), ..PutRequest::default() };
-        let client = target.client().within(Duration::from_secs(60));
-        let begun = Instant::now();
-        while client.put(first.clone()).await.is_err() {
-            assert!(begun.elapsed() < Duration::from_secs(60), "never ready");
-        }
-    });
-    let bystander = Bystander::start(target.client());
+    let etcd = std::env::var_os("ETCDKIT_HOSTILE_SERVER");
+    let (dir, program) = (tempfile::tempdir().unwrap(), etcd.clone().unwrap_or(EKD.into()));
+    let mut server = Server::start(program.as_ref(), &dir.path().join("data"), &[]);
+    block(server.put("first", ""));
+    // Unlike `Server::client`, this client fails as soon as it cannot reach the server.
+    let config = Config { endpoints: vec![server.endpoint.clone()], ..Config::default() };
+    let bystander = Bystander::start(Client::new(config).unwrap());
     bystander.wait_for_progress();
     let mut held = Vec::new();
     let mut parts = Vec::new();
     for (name, attack) in ATTACKS {
         let begun = Instant::now();
-        held.push(attack(target.address, &scale));
+        held.push(attack(server.address(), &scale));
         bystander.wait_for_progress();
-        parts.push((name, begun, Instant::now(), target.memory("VmHWM:")));
+        parts.push((name, begun, Instant::now(), peak_memory(&server)));
     }
     let took = bystander.end();
     for (name, begun, end, memory) in parts {
@@ -588,7 +538,7 @@ fn a_server_lives_and_a_bystander_sees_nothing() {
             "{name}: {:?}, {} put and read, p50 {p50:?}, p99 {p99:?}, peak {} MiB",
             end - begun,
             within.len(),
-            memory >> 10
+            memory
         );
     }
     drop(held);
@@ -596,8 +546,8 @@ fn a_server_lives_and_a_bystander_sees_nothing() {
     let (count, p99) = (all.len(), percent(&mut all, 99));
     eprintln!("all of it: {count} put and read, p99 {p99:?}, at most {:?}", percent(&mut all, 100));
     // Of etcd 3.7.1 under all of it: 400 MiB.
-    let peak = target.memory("VmHWM:") >> 10;
-    assert!(server.is_some() || peak < 400, "{peak} MiB");
+    let peak = peak_memory(&server);
+    assert!(etcd.is_some() || peak < 400, "{peak} MiB");
     assert!(!took.is_empty());
 }
 
@@ -605,7 +555,7 @@ fn a_server_lives_and_a_bystander_sees_nothing() {
 fn burst_of_lease_renewals_is_answered() {
     const RENEWALS: usize = 60_000;
     const ACK: u8 = 1;
-    let server = crate::server::kv::Server::start();
+    let server = InMemoryServer::start();
     let mut wire = Wire::open(server.address);
     wire.0.set_write_timeout(Some(Duration::from_secs(60))).unwrap();
     while wire.read_frame().unwrap().0 != WINDOW_UPDATE {}

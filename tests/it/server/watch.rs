@@ -14,7 +14,7 @@ use etcdkit::pb::etcdserverpb::{
 };
 use prost::Message;
 
-use crate::server::kv::Server;
+use crate::support::in_memory::InMemoryServer;
 use crate::support::wire::{GRPC, Sender, ask, connect, framed, request};
 
 /// A call that stays open.
@@ -185,7 +185,7 @@ async fn compact(sender: &Sender, revision: i64) {
 
 #[tokio::test]
 async fn events_come_to_those_who_watch() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let (sender, other) = (connect(server.address).await, connect(server.address).await);
     let mut stream = Watch::open(&sender).await;
     stream.create(watch("a", "", 0));
@@ -211,7 +211,7 @@ async fn events_come_to_those_who_watch() {
 
 #[tokio::test]
 async fn a_stream_ends_with_the_server() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     let mut stream = Watch::open(&sender).await;
     stream.create(watch("a", "", 0));
@@ -225,7 +225,7 @@ async fn a_stream_ends_with_the_server() {
 
 #[tokio::test]
 async fn what_is_no_request_ends_the_stream() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     let mut stream = Stream::open(&sender, "Watch/Watch", &[]).await;
     // An empty one is passed over; a create request that is cut short is not.
@@ -237,7 +237,7 @@ async fn what_is_no_request_ends_the_stream() {
 
 #[tokio::test]
 async fn at_exactly_the_compacted_revision_the_tombstone_is_told() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     put(&sender, "a", "1").await;
     put(&sender, "b", "1").await;
@@ -258,7 +258,7 @@ async fn at_exactly_the_compacted_revision_the_tombstone_is_told() {
 /// Deleting from a key on and putting behind it in one transaction, and a compaction right there.
 #[tokio::test]
 async fn a_deletion_and_a_put_in_one_transaction_are_one_revision() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     let mut stream = Watch::open(&sender).await;
     stream.create(watch("\0", "\0", 0));
@@ -293,7 +293,7 @@ async fn a_deletion_and_a_put_in_one_transaction_are_one_revision() {
 
 #[tokio::test]
 async fn a_client_that_does_not_read_holds_up_nobody_and_misses_nothing() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let (slow, fast) = (connect(server.address).await, connect(server.address).await);
     let mut unread: Vec<Watch> = Vec::new();
     for _ in 0..20 {
@@ -326,7 +326,7 @@ async fn a_client_that_does_not_read_holds_up_nobody_and_misses_nothing() {
 
 #[tokio::test]
 async fn twenty_thousand_watchers_share_a_stream() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     let mut stream = Watch::open(&sender).await;
     const WATCHERS: i64 = 20_000;
@@ -360,7 +360,7 @@ type Told = (i64, String, Option<Vec<u8>>);
 #[tokio::test]
 async fn random_watchers_are_told_what_the_list_says() {
     for seed in 0..3 {
-        let server = Server::start();
+        let server = InMemoryServer::start();
         let mut random = Random::new(seed);
         let writers = [connect(server.address).await, connect(server.address).await];
         let mut list: Vec<Told> = Vec::new();

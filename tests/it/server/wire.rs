@@ -17,6 +17,8 @@ use etcdkit::server::{Refused, texts};
 use http::Response;
 use prost::Message;
 
+use crate::server::gateway::http_client::bounded;
+use crate::support::in_memory::InMemoryServer;
 use crate::support::wire::{GRPC, call, connect, finish, framed, raw, request, send};
 
 /// State of the handlers below.
@@ -103,12 +105,12 @@ fn table() -> Table<Echo> {
 }
 
 /// A server on a thread of its own; it ends with the process.
-struct Server {
+struct EchoServer {
     address: SocketAddr,
     stop: tokio::sync::mpsc::UnboundedSender<()>,
 }
 
-fn start(limits: Limits) -> Server {
+fn start(limits: Limits) -> EchoServer {
     let socket = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     socket.set_nonblocking(true).unwrap();
     let address = socket.local_addr().unwrap();
@@ -135,7 +137,7 @@ fn start(limits: Limits) -> Server {
             }
         });
     });
-    Server { address, stop }
+    EchoServer { address, stop }
 }
 
 fn put_of(key: &str, value: usize) -> PutRequest {
@@ -384,7 +386,7 @@ async fn a_client_that_does_not_read_holds_back_its_own_handler_only() {
 async fn messages_that_never_end_are_held_within_a_bound() {
     let server = start(Limits { unfinished: 1 << 20, ..Limits::default() });
     let sender = connect(server.address).await;
-    let mut held = Vec::new();
+    let (mut answers, mut bodies) = (Vec::new(), Vec::new());
     for _ in 0..40 {
         let mut sender = sender.clone().ready().await.unwrap();
         let (answer, mut body) =
@@ -395,21 +397,17 @@ async fn messages_that_never_end_are_held_within_a_bound() {
         body.send_data(first.into(), false).unwrap();
         // The server may have rejected the call after the first piece.
         let _ = body.send_data(vec![b'x'; 32 << 10].into(), false);
-        held.push((answer, body));
+        answers.push(Box::pin(finish(answer)));
+        bodies.push(body);
     }
-    // Which of them were too many is chance; those that are kept are not answered.
-    let mut refused = None;
-    while refused.is_none()
-        && let Some((answer, _body)) = held.pop()
-    {
-        refused = tokio::time::timeout(Duration::from_millis(500), finish(answer)).await.ok();
-    }
-    refused.expect("some are refused").refused(
+    // Which calls exceed the limit depends on timing. Only those calls get a response.
+    let (rejected, _, pending) = bounded(futures_util::future::select_all(answers)).await;
+    rejected.refused(
         Code::ResourceExhausted,
         "grpc: too many partly received requests; retry with fewer large requests at once",
     );
     // What is given up makes room.
-    drop(held);
+    drop((pending, bodies));
     let whole = framed(&put_of("k", 200_000));
     let answer = async {
         loop {
@@ -420,7 +418,7 @@ async fn messages_that_never_end_are_held_within_a_bound() {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
     };
-    let answer = tokio::time::timeout(Duration::from_secs(60), answer).await.unwrap();
+    let answer = bounded(answer).await;
     assert_eq!(answer.replies(), [200_000]);
 }
 
@@ -566,7 +564,7 @@ fn a_recorded_beginning_is_answered() {
         cac8b4c7602bb2f2e040027465864d833505b11f40899acac8b24d494f6a7f8669f7c2e34d5b408d25062d495875996ee5\
         b1063d5f03332e35 00000b000100000001 00000000060a0161120162";
     let recorded = hex::decode(recorded.replace(' ', "")).unwrap();
-    let server = crate::server::kv::Server::start();
+    let server = InMemoryServer::start();
     let mut client = OldClient::connect(server.address);
     // Send each piece in its own packet.
     client.stream.set_nodelay(true).unwrap();

@@ -1,14 +1,20 @@
 //! An etcd or `ekd` server in a child process.
 
-use std::net::TcpListener;
+use std::fs::{self, File};
+use std::io::{self, Write as _};
+use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU16, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use etcdkit::client::{Client, Config};
 use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
+use rustix::process::{Pid, Signal, kill_process};
+
+use super::sandbox::{self, EKCTL, Outcome};
 
 /// Returns unused ports below the ephemeral range, so that no outgoing connection takes one while
 /// its member is down. Each port is handed out once per process.
@@ -19,7 +25,32 @@ pub(crate) fn free_ports(count: usize) -> Vec<u16> {
     candidates.filter(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()).take(count).collect()
 }
 
-/// A one-member server on free ports. It is killed on drop.
+/// Polls until `check` returns a value. Panics after two minutes.
+pub(crate) fn wait_until<T>(condition: &str, mut check: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + Duration::from_secs(120);
+    loop {
+        if let Some(value) = check() {
+            return value;
+        }
+        assert!(Instant::now() < deadline, "timed out waiting until {condition}");
+        std::thread::sleep(Duration::from_millis(5));
+    }
+}
+
+/// Adds the flags for the single member `m0` on free ports, and returns its client address.
+pub(crate) fn add_member_flags(command: &mut Command, data_dir: &Path) -> String {
+    let ports = free_ports(2);
+    let [client, peer] = [ports[0], ports[1]].map(|port| format!("http://127.0.0.1:{port}"));
+    command
+        .args(["--name", "m0", "--data-dir"])
+        .arg(data_dir)
+        .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
+        .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
+        .args(["--initial-cluster", &format!("m0={peer}")]);
+    format!("127.0.0.1:{}", ports[0])
+}
+
+/// A server process. Dropping it kills the process.
 pub(crate) struct Server {
     pub(crate) child: Child,
     pub(crate) endpoint: String,
@@ -27,23 +58,47 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    pub(crate) fn start(binary: &Path, folder: &Path, extra: &[&str]) -> Self {
-        let ports = free_ports(2);
-        let client = format!("http://127.0.0.1:{}", ports[0]);
-        let peer = format!("http://127.0.0.1:{}", ports[1]);
-        let log = folder.with_extension("log");
-        let child = Command::new(binary)
-            .args(["--name", "m0", "--data-dir"])
-            .arg(folder)
-            .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
-            .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
-            .args(["--initial-cluster", &format!("m0={peer}")])
-            .args(extra)
-            .stdout(Stdio::null())
-            .stderr(std::fs::File::create(&log).unwrap())
-            .spawn()
-            .unwrap();
-        Self { child, endpoint: format!("127.0.0.1:{}", ports[0]), log }
+    /// Starts a one-member server on free ports, without waiting until it is ready.
+    pub(crate) fn start(binary: &Path, data_dir: &Path, flags: &[&str]) -> Self {
+        let mut command = Command::new(binary);
+        let endpoint = add_member_flags(&mut command, data_dir);
+        Self::spawn(command.args(flags), endpoint, data_dir.with_extension("log"))
+    }
+
+    /// Spawns `command`, without waiting until it is ready.
+    ///
+    /// Stderr goes to the file `log`. Stdout, which only carries the ready line, goes to a pipe.
+    pub(crate) fn spawn(command: &mut Command, endpoint: String, log: PathBuf) -> Self {
+        command.stdout(Stdio::piped()).stderr(File::create(&log).unwrap());
+        Self { child: command.spawn().unwrap(), endpoint, log }
+    }
+
+    /// Returns what the server has written to stderr so far.
+    pub(crate) fn read_log(&self) -> String {
+        String::from_utf8_lossy(&fs::read(&self.log).unwrap()).into_owned()
+    }
+
+    fn assert_running(&mut self) {
+        if let Some(status) = self.child.try_wait().unwrap() {
+            panic!("the server exited with {status}: {}", self.read_log());
+        }
+    }
+
+    /// Like [`wait_until`], but panics with the server's log if the server exits first.
+    pub(crate) fn wait_until<T>(
+        &mut self,
+        condition: &str,
+        mut check: impl FnMut(&Self) -> Option<T>,
+    ) -> T {
+        wait_until(condition, || {
+            self.assert_running();
+            check(self)
+        })
+    }
+
+    /// Returns the socket address of a TCP endpoint.
+    pub(crate) fn address(&self) -> SocketAddr {
+        self.endpoint.rsplit("://").next().unwrap().parse().unwrap()
     }
 
     pub(crate) fn client(&self) -> Client {
@@ -58,18 +113,15 @@ impl Server {
     pub(crate) async fn put(&mut self, key: &str, value: &str) {
         let client = self.client();
         for _ in 0..200 {
-            if let Some(status) = self.child.try_wait().unwrap() {
-                panic!("{status}: {}", std::fs::read_to_string(&self.log).unwrap());
-            }
+            self.assert_running();
             let (key, value) = (key.to_owned().into(), value.to_owned().into());
             let put = PutRequest { key, value, ..Default::default() };
-            let once = client.put(put);
-            if let Ok(Ok(_)) = tokio::time::timeout(Duration::from_secs(5), once).await {
+            if let Ok(Ok(_)) = tokio::time::timeout(Duration::from_secs(5), client.put(put)).await {
                 return;
             }
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
-        panic!("never ready: {}", std::fs::read_to_string(&self.log).unwrap());
+        panic!("the server never became ready: {}", self.read_log());
     }
 
     pub(crate) async fn get(&self, key: &str) -> Option<Vec<u8>> {
@@ -78,23 +130,66 @@ impl Server {
         reply.kvs.first().map(|row| row.value.to_vec())
     }
 
+    /// Runs `ekctl` against the server.
+    pub(crate) fn ctl(&self, args: &[&str]) -> Output {
+        let mut command = sandbox::command(self.log.parent().unwrap(), EKCTL);
+        command.args(["--endpoints", &self.endpoint]).args(args).output().unwrap()
+    }
+
+    /// Returns the stdout of an `ekctl` command that must succeed.
+    #[track_caller]
+    pub(crate) fn stdout(&self, args: &[&str]) -> String {
+        let outcome = Outcome::from(self.ctl(args));
+        assert_eq!(outcome.code, 0, "{args:?}: {}", outcome.stderr);
+        outcome.stdout
+    }
+
+    /// Sends a plaintext GET request, and returns the whole response with its headers.
+    pub(crate) fn try_http(&self, path: &str) -> io::Result<String> {
+        let mut stream = TcpStream::connect(self.address())?;
+        stream.set_read_timeout(Some(Duration::from_secs(30)))?;
+        write!(stream, "GET {path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")?;
+        io::read_to_string(stream)
+    }
+
+    /// Like [`Server::try_http`], but panics on an I/O error.
+    pub(crate) fn http(&self, path: &str) -> String {
+        self.try_http(path).unwrap()
+    }
+
     /// Returns the CPU seconds used so far. Linux only.
     pub(crate) fn cpu(&self) -> f64 {
-        let text = std::fs::read_to_string(format!("/proc/{}/stat", self.child.id())).unwrap();
+        let text = fs::read_to_string(format!("/proc/{}/stat", self.child.id())).unwrap();
         let fields: Vec<&str> = text.rsplit(") ").next().unwrap().split(' ').collect();
         let ticks = |at: usize| fields[at].parse::<f64>().unwrap();
         (ticks(11) + ticks(12)) / 100.0
     }
 
+    /// Sends `signal` and waits until the process exits.
+    pub(crate) fn signal_and_wait(&mut self, signal: Signal) -> ExitStatus {
+        kill_process(Pid::from_child(&self.child), signal).unwrap();
+        self.child.wait().unwrap()
+    }
+
     pub(crate) fn stop(mut self) {
-        let pid = rustix::process::Pid::from_child(&self.child);
-        rustix::process::kill_process(pid, rustix::process::Signal::TERM).unwrap();
-        self.child.wait().unwrap();
+        self.signal_and_wait(Signal::TERM);
+    }
+
+    /// Stops a running server with `signal`, and returns its log.
+    ///
+    /// Asserts that the process dies from that signal: like etcd, `ekd` raises the signal again
+    /// after it has shut down.
+    pub(crate) fn stop_with(mut self, signal: Signal) -> String {
+        self.assert_running();
+        let (status, log) = (self.signal_and_wait(signal), self.read_log());
+        assert_eq!(status.signal(), Some(signal.as_raw()), "{log}");
+        log
     }
 }
 
 impl Drop for Server {
     fn drop(&mut self) {
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }

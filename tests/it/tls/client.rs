@@ -4,12 +4,13 @@ use etcdkit::client::{Client, Config};
 use etcdkit::pb::etcdserverpb::PutRequest;
 
 use super::setup::{EKCTL, MUTUAL, Site, assert_rejected, put};
-use crate::cli::ekd::{Server, within};
+use crate::cli::ekd::{start_ekd, within};
+use crate::support::process::Server;
 
 #[test]
 fn first_tls_endpoint_rules_out_plaintext() {
     let site = Site::new();
-    let (plain, secure) = (Server::start(site.path(), &["--ephemeral"]), site.serve(&[]));
+    let (plain, secure) = (start_ekd(site.path(), &["--ephemeral"]), site.serve(&[]));
     for scheme in ["", "http://"] {
         let put_through = |server: &Server| {
             let address = server.endpoint.split_once("://").unwrap().1;
@@ -27,7 +28,7 @@ fn first_tls_endpoint_rules_out_plaintext() {
 #[tokio::test]
 async fn library_endpoint_without_a_scheme_follows_the_first() {
     let dir = tempfile::tempdir().unwrap();
-    let plain = Server::start(dir.path(), &["--ephemeral"]);
+    let plain = start_ekd(dir.path(), &["--ephemeral"]);
     let bare = plain.endpoint.trim_start_matches("http://");
     for (first, second, plaintext) in
         [("https", bare, false), ("https", &plain.endpoint, true), ("http", bare, true)]

@@ -14,7 +14,8 @@ use tokio_rustls::rustls::version::{TLS12, TLS13};
 use tokio_rustls::rustls::{self, CipherSuite, SupportedProtocolVersion};
 
 use super::setup::{EKCTL, IDENTITY, MUTUAL, Site, assert_rejected, fixture};
-use crate::cli::ekd::{Server, ekd, rejected};
+use crate::cli::ekd::{ekd, rejected};
+use crate::support::process::Server;
 
 /// Fetches /health over HTTP/1.1, presenting `leaf.crt` and signing with `key`.
 fn health(
@@ -34,7 +35,7 @@ fn health(
         .with_root_certificates(roots)
         .with_client_cert_resolver(Arc::new(SingleCertAndKey::from(identity)));
     let session = rustls::ClientConnection::new(config.into(), "127.0.0.1".try_into().unwrap());
-    let socket = TcpStream::connect(server.endpoint.trim_start_matches("https://")).unwrap();
+    let socket = TcpStream::connect(server.address()).unwrap();
     let mut stream = rustls::StreamOwned::new(session.unwrap(), socket);
     stream.write_all(b"GET /health HTTP/1.1\r\nHost: x\r\n\r\n")?;
     let mut status = [0; 12];
@@ -70,7 +71,7 @@ fn versions_and_cipher_suites_are_enforced() {
     health(&server, &TLS13, leaf_key()).unwrap_err();
     let suite = health(&server, &TLS12, leaf_key()).unwrap();
     assert_eq!(suite, CipherSuite::TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256);
-    let log = server.stop(Signal::TERM);
+    let log = server.stop_with(Signal::TERM);
     assert!(log.contains("ignoring the cipher suites TLS_RSA_WITH_RC4_128_SHA:"), "{log}");
 }
 
@@ -113,7 +114,7 @@ fn rotation_keeps_serving_until_the_new_files_are_valid() {
     fs::write(site.path().join("ca.crt"), format!("\u{feff}{bundle}")).unwrap();
     put("wrong-ca").unwrap();
     assert_rejected(put("leaf"), "certificate");
-    let log = server.stop(Signal::TERM);
+    let log = server.stop_with(Signal::TERM);
     assert_eq!(log.matches("server.key does not match the certificate").count(), 1, "{log}");
 }
 
@@ -127,7 +128,7 @@ fn tls_plaintext_and_unix_listeners_run_together() {
     {
         assert_eq!(site.put(endpoint, None), Ok(()), "{endpoint}");
     }
-    let log = server.stop(Signal::TERM);
+    let log = server.stop_with(Signal::TERM);
     assert_eq!(log.matches("serving client traffic securely").count(), 2, "{log}");
     assert!(log.contains("accepts plaintext clients without certificates"), "{log}");
 }

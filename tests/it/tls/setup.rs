@@ -2,16 +2,15 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::cli::ekd::{Server, wait_until, within};
+use crate::cli::ekd::{start_ekd, within};
 use crate::support::fixtures;
-use crate::support::process::free_ports;
+use crate::support::process::{Server, free_ports};
+pub(super) use crate::support::sandbox::{EKCTL, EKD};
 
-pub(super) const EKCTL: &str = env!("CARGO_BIN_EXE_ekctl");
-pub(super) const EKD: &str = env!("CARGO_BIN_EXE_ekd");
 pub(super) const IDENTITY: [&str; 2] = ["--cert-file=server.crt", "--key-file=server.key"];
 pub(super) const MUTUAL: &str = "--trusted-ca-file=ca.crt";
 
@@ -49,7 +48,7 @@ impl Site {
     }
 
     pub(super) fn serve(&self, flags: &[&str]) -> Server {
-        Server::start(self.path(), &[&["--ephemeral"], &IDENTITY[..], flags].concat())
+        start_ekd(self.path(), &[&["--ephemeral"], &IDENTITY[..], flags].concat())
     }
 
     /// Starts `ekd` or etcd with client certificates required.
@@ -67,13 +66,9 @@ impl Site {
         );
         fs::write(self.path().join("etcd.yml"), config).unwrap();
         let (mut command, log) = (within(self.path(), program), self.path().join("log"));
-        command.arg("--config-file=etcd.yml").stdout(Stdio::null());
-        let child = command.stderr(fs::File::create(&log).unwrap()).spawn().unwrap();
-        let mut server = Server { child, endpoint };
-        wait_until("the server is ready", || {
-            let log = fs::read_to_string(&log).unwrap();
-            assert!(server.child.try_wait().unwrap().is_none(), "{log}");
-            log.contains("ready to serve").then_some(())
+        let mut server = Server::spawn(command.arg("--config-file=etcd.yml"), endpoint, log);
+        server.wait_until("the server is ready", |server| {
+            server.read_log().contains("ready to serve").then_some(())
         });
         server
     }

@@ -3,58 +3,50 @@
 use std::io::Write;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
 
 use crate::support::fake_server::{Exchange, Fake};
+use crate::support::sandbox::{self, EKCTL, Outcome};
 
-/// What a call gave, as text.
-#[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Said {
-    pub(crate) stdout: String,
-    pub(crate) stderr: String,
-    pub(crate) code: i32,
-}
-
-/// Calls the tool under a name; its stderr without the client's log lines.
-pub(crate) async fn call(name: &str, fake: &Fake, args: &[&str], stdin: &str) -> Said {
+/// Runs `ekctl` under the program name `name`, and removes the JSON log lines from its stderr.
+pub(crate) async fn call(name: &str, fake: &Fake, args: &[&str], stdin: &str) -> Outcome {
     call_in(name, fake, args, stdin, None).await
 }
 
+/// Like [`call`]. With a configuration directory in `home`, it does not pass `--endpoints`.
 pub(crate) async fn call_in(
     name: &str,
     fake: &Fake,
     args: &[&str],
     stdin: &str,
     home: Option<&Path>,
-) -> Said {
-    let mut words: Vec<String> = args.iter().map(ToString::to_string).collect();
+) -> Outcome {
+    let mut args: Vec<String> = args.iter().map(ToString::to_string).collect();
     if home.is_none() {
-        words.push(format!("--endpoints={}", fake.address));
-        // Flags stand before what is a command's own.
-        let dashes = words.iter().position(|word| word == "--");
-        if let Some(at) = dashes {
-            let endpoints = words.pop().unwrap();
-            words.insert(at, endpoints);
-        }
+        // Arguments after `--` are not parsed as flags.
+        let end_of_flags = args.iter().position(|arg| arg == "--").unwrap_or(args.len());
+        args.insert(end_of_flags, format!("--endpoints={}", fake.address));
     }
     let (name, stdin) = (name.to_owned(), stdin.to_owned());
     let home = home.map(Path::to_owned);
-    let output = tokio::task::spawn_blocking(move || run(&name, &words, &stdin, home.as_deref()));
-    let Output { status, stdout, stderr } = output.await.unwrap();
-    let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
-    let stderr = text(stderr);
-    let stderr = stderr.lines().filter(|line| !line.starts_with("{\"level\":"));
-    let stderr = stderr.map(|line| format!("{line}\n")).collect();
-    Said { stdout: text(stdout), stderr, code: status.code().unwrap_or(-1) }
+    let output = tokio::task::spawn_blocking(move || run(&name, &args, &stdin, home.as_deref()));
+    let outcome = utf8_outcome(output.await.unwrap());
+    let stderr = outcome.stderr.lines().filter(|line| !line.starts_with("{\"level\":"));
+    Outcome { stderr: stderr.map(|line| format!("{line}\n")).collect(), ..outcome }
 }
 
-pub(crate) fn run(name: &str, words: &[String], stdin: &str, home: Option<&Path>) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
-    command.arg0(name).args(words).env_clear().stdin(Stdio::piped());
-    command.env("PATH", std::env::var_os("PATH").unwrap_or_default());
+fn utf8_outcome(output: Output) -> Outcome {
+    assert!(str::from_utf8(&output.stdout).and(str::from_utf8(&output.stderr)).is_ok());
+    output.into()
+}
+
+/// Runs `ekctl` in the current directory, with its configuration in `home`.
+pub(crate) fn run(name: &str, args: &[String], stdin: &str, home: Option<&Path>) -> Output {
+    let mut command = sandbox::command(Path::new("."), EKCTL);
+    command.arg0(name).args(args).env_remove("HOME").stdin(Stdio::piped());
     command.env("XDG_CONFIG_HOME", home.unwrap_or(Path::new("/nonexistent")));
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // A command that does not read its stdin closes it.
@@ -62,8 +54,8 @@ pub(crate) fn run(name: &str, words: &[String], stdin: &str, home: Option<&Path>
     child.wait_with_output().unwrap()
 }
 
-pub(crate) fn said(stdout: &str, stderr: &str, code: i32) -> Said {
-    Said { stdout: stdout.to_owned(), stderr: stderr.to_owned(), code }
+pub(crate) fn said(stdout: &str, stderr: &str, code: i32) -> Outcome {
+    Outcome { stdout: stdout.to_owned(), stderr: stderr.to_owned(), code }
 }
 
 pub(crate) fn header(revision: i64) -> Option<ResponseHeader> {
@@ -104,12 +96,7 @@ pub(crate) fn ranged(request: &RangeRequest, total: usize) -> RangeResponse {
 }
 
 /// Runs `ekctl` with the space-separated arguments of `line`, and its configuration in `home`.
-pub(crate) fn ekctl(line: &str, home: &Path) -> Said {
-    let words: Vec<_> = line.split_whitespace().map(str::to_owned).collect();
-    let output = run("ekctl", &words, "", Some(home));
-    said(
-        str::from_utf8(&output.stdout).unwrap(),
-        str::from_utf8(&output.stderr).unwrap(),
-        output.status.code().unwrap(),
-    )
+pub(crate) fn ekctl(line: &str, home: &Path) -> Outcome {
+    let args: Vec<_> = line.split_whitespace().map(str::to_owned).collect();
+    utf8_outcome(run("ekctl", &args, "", Some(home)))
 }

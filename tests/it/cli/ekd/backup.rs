@@ -2,15 +2,14 @@
 
 use std::fs;
 use std::os::unix::fs::FileExt as _;
-use std::os::unix::process::ExitStatusExt as _;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use sha2::{Digest as _, Sha256};
 
-use super::harness::{Server, rejected, signalable_ekd, wait_until};
+use super::harness::{rejected, signalable_ekd, start_ekd};
 use crate::support::bolt_builder::fnv1a;
+use crate::support::process::Server;
 
 fn digest(path: &Path) -> Vec<u8> {
     Sha256::digest(fs::read(path).unwrap()).to_vec()
@@ -32,14 +31,14 @@ fn digests(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
 #[test]
 fn snapshot_is_served_unmodified() {
     let dir = tempfile::tempdir().unwrap();
-    let server = Server::start(dir.path(), &["--ephemeral"]);
+    let server = start_ekd(dir.path(), &["--ephemeral"]);
     for number in 0..50 {
         server.stdout(&["put", &format!("key{number:02}"), "value"]);
     }
     let saved = dir.path().join("saved.db");
     server.stdout(&["snapshot", "save", saved.to_str().unwrap()]);
     let before = digest(&saved);
-    let copy = Server::start(dir.path(), &["--from", "saved.db"]);
+    let copy = start_ekd(dir.path(), &["--from", "saved.db"]);
     let keys = copy.stdout(&["get", "--prefix", "key", "--keys-only"]);
     assert_eq!(keys.lines().filter(|line| line.starts_with("key")).count(), 50);
     copy.stdout(&["put", "key00", "another"]);
@@ -48,9 +47,9 @@ fn snapshot_is_served_unmodified() {
     copy.stdout(&["defrag"]);
     assert_eq!(copy.stdout(&["get", "key00"]), "key00\nanother\n");
     assert_eq!(server.stdout(&["get", "key00"]), "key00\nvalue\n");
-    copy.stop(Signal::TERM);
+    copy.stop_with(Signal::TERM);
     assert_eq!(digest(&saved), before, "the snapshot is as it was");
-    server.stop(Signal::TERM);
+    server.stop_with(Signal::TERM);
     assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
     // A snapshot with one changed byte is rejected.
     let mut bytes = fs::read(&saved).unwrap();
@@ -64,24 +63,20 @@ fn snapshot_is_served_unmodified() {
 #[test]
 fn signal_interrupts_loading() {
     let dir = tempfile::tempdir().unwrap();
-    let server = Server::start(dir.path(), &["--ephemeral"]);
+    let server = start_ekd(dir.path(), &["--ephemeral"]);
     let saved = dir.path().join("saved.db");
     server.stdout(&["snapshot", "save", saved.to_str().unwrap()]);
-    server.stop(Signal::TERM);
+    server.stop_with(Signal::TERM);
     // A sparse file that would take hours to hash.
     let file = fs::OpenOptions::new().write(true).open(&saved).unwrap();
     file.set_len((1 << 40) + 32).unwrap();
     let tmp = || fs::read_dir(dir.path().join("tmp")).unwrap().count();
     for signal in [Signal::TERM, Signal::HUP] {
         let mut command = signalable_ekd(dir.path());
-        command.args(["--from=saved.db", "--port=0"]).stdout(Stdio::null()).stderr(Stdio::null());
-        let mut child = command.spawn().unwrap();
-        wait_until("the temporary directory exists", || {
-            assert_eq!(child.try_wait().unwrap(), None);
-            (tmp() > 0).then_some(())
-        });
-        kill_process(Pid::from_child(&child), signal).unwrap();
-        assert_eq!(child.wait().unwrap().signal(), Some(signal.as_raw()));
+        command.args(["--from=saved.db", "--port=0"]);
+        let mut server = Server::spawn(&mut command, String::new(), dir.path().join("log"));
+        server.wait_until("the temporary directory exists", |_| (tmp() > 0).then_some(()));
+        server.stop_with(signal);
         assert_eq!(tmp(), 0);
     }
 }
@@ -89,18 +84,18 @@ fn signal_interrupts_loading() {
 #[test]
 fn data_directory_is_served_unmodified() {
     let dir = tempfile::tempdir().unwrap();
-    let server = Server::start(dir.path(), &["--data-dir", "d"]);
+    let server = start_ekd(dir.path(), &["--data-dir", "d"]);
     server.stdout(&["put", "a", "1"]);
     // It is in use.
     let log = rejected(dir.path(), &["--from", "d", "--port=0"], 1);
     assert!(log.contains("is in use by a running server"), "{log}");
-    server.stop(Signal::KILL);
+    server.stop_with(Signal::KILL);
     let before = digests(&dir.path().join("d"));
-    let copy = Server::start(dir.path(), &["--from", "d"]);
+    let copy = start_ekd(dir.path(), &["--from", "d"]);
     assert_eq!(copy.stdout(&["get", "a"]), "a\n1\n", "also what only the log has");
     copy.stdout(&["put", "a", "2"]);
     assert_eq!(copy.stdout(&["get", "a"]), "a\n2\n");
-    copy.stop(Signal::TERM);
+    copy.stop_with(Signal::TERM);
     assert!(digests(&dir.path().join("d")) == before, "the directory is as it was");
 }
 
@@ -108,18 +103,18 @@ fn data_directory_is_served_unmodified() {
 fn compressed_snapshot_is_unpacked_and_cleaned_up() {
     let dir = tempfile::tempdir().unwrap();
     let dir = dir.path();
-    let server = Server::start(dir, &["--ephemeral"]);
+    let server = start_ekd(dir, &["--ephemeral"]);
     server.stdout(&["put", "a", "1"]);
     server.stdout(&["snapshot", "save", dir.join("saved.db").to_str().unwrap()]);
-    server.stop(Signal::TERM);
+    server.stop_with(Signal::TERM);
     let mut bytes = fs::read(dir.join("saved.db")).unwrap();
     fs::write(dir.join("good.zst"), zstd::encode_all(&bytes[..], 1).unwrap()).unwrap();
     bytes[9000] ^= 1;
     fs::write(dir.join("bad one.zst"), zstd::encode_all(&bytes[..], 1).unwrap()).unwrap();
 
-    let copy = Server::start(dir, &["--from=good.zst"]);
+    let copy = start_ekd(dir, &["--from=good.zst"]);
     assert_eq!(copy.stdout(&["get", "a"]), "a\n1\n");
-    copy.stop(Signal::TERM);
+    copy.stop_with(Signal::TERM);
     let log = rejected(dir, &["--port=0", "--from=good.zst", "--max-unpacked-size=1KiB"], 1);
     assert!(log.contains("--max-unpacked-size"), "{log}");
     let log = rejected(dir, &["--port=0", "--from=bad one.zst"], 1);
@@ -134,7 +129,7 @@ fn compressed_snapshot_is_unpacked_and_cleaned_up() {
 fn backup_above_the_default_quota_accepts_writes() {
     const SIZE: u64 = 2100 << 20;
     let dir = tempfile::tempdir().unwrap();
-    Server::start(dir.path(), &["--data-dir=data"]).stop(Signal::TERM);
+    start_ekd(dir.path(), &["--data-dir=data"]).stop_with(Signal::TERM);
     // Append free pages as a hole, by raising the page count in both meta pages.
     let path = dir.path().join("data/member/snap/db");
     let file = fs::File::options().read(true).write(true).open(path).unwrap();
@@ -145,9 +140,9 @@ fn backup_above_the_default_quota_accepts_writes() {
         file.write_all_at(&[&meta[..], &fnv1a(&meta).to_le_bytes()].concat(), offset).unwrap();
     }
     file.set_len(SIZE).unwrap();
-    assert_eq!(Server::start(dir.path(), &["--from=data"]).stdout(&["put", "k", "v"]), "OK\n");
+    assert_eq!(start_ekd(dir.path(), &["--from=data"]).stdout(&["put", "k", "v"]), "OK\n");
 
-    let limited = Server::start(dir.path(), &["--from=data", "--quota-backend-bytes=1000000"]);
+    let limited = start_ekd(dir.path(), &["--from=data", "--quota-backend-bytes=1000000"]);
     assert!(!limited.ctl(&["put", "k", "v"]).status.success());
-    assert!(limited.stop(Signal::TERM).contains("raise --quota-backend-bytes"));
+    assert!(limited.stop_with(Signal::TERM).contains("raise --quota-backend-bytes"));
 }

@@ -4,7 +4,7 @@ use std::fs;
 
 use rustix::process::Signal;
 
-use super::harness::{Server, ekd, rejected, text};
+use super::harness::{ekd, rejected, start_command, start_ekd, text};
 
 #[test]
 fn invalid_flags_have_the_messages_of_etcd() {
@@ -64,12 +64,12 @@ fn joining_a_cluster_creates_no_member() {
     assert!(log.contains("\"level\":\"fatal\"") && log.contains(error), "{log}");
     let log = rejected(dir.path(), &["--data-dir=d", "--port=0", "--name="], 1);
     assert!(log.contains("couldn't find local name"), "{log}");
-    let server = Server::start(dir.path(), &["--data-dir=d"]);
+    let server = start_ekd(dir.path(), &["--data-dir=d"]);
     assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
     drop(server);
     // As in etcd, the bootstrap flags do not apply to an existing directory.
     let again = [flags[0], flags[2], "--initial-cluster=other=http://x:1"];
-    let server = Server::start(dir.path(), &again);
+    let server = start_ekd(dir.path(), &again);
     assert_eq!(server.stdout(&["get", "a"]), "a\n1\n");
 }
 
@@ -79,8 +79,7 @@ fn config_file_replaces_flags() {
     let config = dir.path().join("etcd.yml");
     let data = dir.path().join("of the file");
     fs::write(&config, format!("name: filed\ndata-dir: {}\n", data.display())).unwrap();
-    let server =
-        Server::start(dir.path(), &["--config-file", "etcd.yml", "--name", "not this one"]);
+    let server = start_ekd(dir.path(), &["--config-file", "etcd.yml", "--name", "not this one"]);
     let list = server.stdout(&["member", "list"]);
     assert!(list.contains(", filed, "), "{list}");
     drop(server);
@@ -91,7 +90,7 @@ fn config_file_replaces_flags() {
 fn open_permissions_cause_a_warning() {
     use std::os::unix::fs::PermissionsExt as _;
     let dir = tempfile::tempdir().unwrap();
-    let start = || Server::start(dir.path(), &["--data-dir=d"]).stop(Signal::TERM);
+    let start = || start_ekd(dir.path(), &["--data-dir=d"]).stop_with(Signal::TERM);
     assert!(!start().contains("permission"));
     let open = std::fs::Permissions::from_mode(0o755);
     std::fs::set_permissions(dir.path().join("d"), open).unwrap();
@@ -105,7 +104,7 @@ fn deprecated_flags_have_the_warnings_of_etcd() {
     let dir = tempfile::tempdir().unwrap();
     let flags =
         ["--ephemeral", "--max-snapshots=10", "--bootstrap-defrag-threshold-megabytes=1000"];
-    let log = Server::start(dir.path(), &flags).stop(Signal::TERM);
+    let log = start_ekd(dir.path(), &flags).stop_with(Signal::TERM);
     let line = "--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8.";
     assert!(log.contains(line) && log.contains("\"msg\":\"Skipping defragmentation\""), "{log}");
     assert!(!log.contains("--v2-deprecation"), "{log}");
@@ -119,7 +118,7 @@ fn every_ignored_setting_is_reported() {
     let mut command = ekd(dir.path());
     command.env("ETCD_MAX_WALS", "9");
     let flags = ["--config-file=etcd.yml", "--name=a", "--name=b", "--enable-v2", "--ephemeral"];
-    let log = Server::spawn(command, dir.path(), &flags).stop(Signal::TERM);
+    let log = start_command(command, dir.path(), &flags).stop_with(Signal::TERM);
     for warning in [
         "etcd.yml:2: data_dir is not a known setting and is ignored; did you mean data-dir?",
         "ignoring --name, ETCD_MAX_WALS: the config file replaces",
@@ -144,11 +143,11 @@ fn literal_quotes_are_removed_unless_that_path_exists() {
             ("ETCD_WAL_DIR", "\"\""),
         ]);
         let server =
-            Server::spawn(command, dir.path(), &["--advertise-client-urls=\"http://a:1\""]);
+            start_command(command, dir.path(), &["--advertise-client-urls=\"http://a:1\""]);
         let members = server.stdout(&["member", "list"]);
         assert!(members.contains(", a, http://localhost:2380, http://a:1, "), "{members}");
         assert!(dir.path().join(expected).join("member/wal").exists());
-        assert!(server.stop(Signal::TERM).contains("removed literal quotes from ETCD_NAME"));
+        assert!(server.stop_with(Signal::TERM).contains("removed literal quotes from ETCD_NAME"));
     }
 }
 
@@ -156,7 +155,7 @@ fn literal_quotes_are_removed_unless_that_path_exists() {
 fn mistaken_data_dir_causes_a_warning() {
     let dir = tempfile::tempdir().unwrap();
     let log = |path| {
-        Server::start(dir.path(), &["--unsafe-no-fsync", "--data-dir", path]).stop(Signal::TERM)
+        start_ekd(dir.path(), &["--unsafe-no-fsync", "--data-dir", path]).stop_with(Signal::TERM)
     };
     for _ in 0..2 {
         assert!(!log("volume/etcd").contains("--data-dir"));
@@ -179,7 +178,7 @@ fn mistaken_data_dir_causes_a_warning() {
 fn wal_dir_may_be_the_root_of_a_volume() {
     let dir = tempfile::tempdir().unwrap();
     fs::create_dir_all(dir.path().join("disk/lost+found")).unwrap();
-    let start = || Server::start(dir.path(), &["--data-dir=d", "--wal-dir=disk"]);
+    let start = || start_ekd(dir.path(), &["--data-dir=d", "--wal-dir=disk"]);
     start().stdout(&["put", "a", "1"]);
     assert_eq!(start().stdout(&["get", "a"]), "a\n1\n");
     assert!(dir.path().join("disk/lost+found").exists());
@@ -188,9 +187,8 @@ fn wal_dir_may_be_the_root_of_a_volume() {
 #[test]
 fn gateway_and_host_flags_reach_the_server() {
     let dir = tempfile::tempdir().unwrap();
-    let status = |flag| {
-        Server::start(dir.path(), &["--ephemeral", flag]).http("/v3/kv/range")[9..12].to_owned()
-    };
+    let status =
+        |flag| start_ekd(dir.path(), &["--ephemeral", flag]).http("/v3/kv/range")[9..12].to_owned();
     assert_eq!(status("--enable-grpc-gateway"), "501", "the route exists, but not for GET");
     assert_eq!(status("--enable-grpc-gateway=false"), "404");
     assert_eq!(status("--host-whitelist=other"), "421");

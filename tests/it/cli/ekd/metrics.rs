@@ -6,15 +6,16 @@ use std::net::TcpListener;
 
 use rustix::process::Signal;
 
-use super::harness::{Server, wait_until};
+use super::harness::start_ekd;
 use crate::support::fixtures;
+use crate::support::process::wait_until;
 
 #[test]
 fn health_version_and_metrics_are_on_the_client_port_and_on_their_own() {
     let dir = tempfile::tempdir().unwrap();
     let free = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let metrics = format!("--listen-metrics-urls=http://{free}");
-    let mut server = Server::start(dir.path(), &["--ephemeral", &metrics]);
+    let mut server = start_ekd(dir.path(), &["--ephemeral", &metrics]);
     server.stdout(&["put", "a", "12345"]);
     server.stdout(&["get", "a"]);
     server.stdout(&["txn", "--help"]);
@@ -90,7 +91,7 @@ fn metrics_match_the_names_buckets_and_labels_of_etcd() {
     let dir = tempfile::tempdir().unwrap();
     let flags = ["--data-dir=d", "--snapshot-count=5", "--warning-apply-duration=0s"];
     let gates = "--feature-gates=PriorityRequest=true";
-    let server = Server::start(dir.path(), &[flags[0], flags[1], flags[2], gates]);
+    let server = start_ekd(dir.path(), &[flags[0], flags[1], flags[2], gates]);
     for value in 0..10 {
         server.stdout(&["put", "a", &value.to_string()]);
     }
@@ -174,7 +175,7 @@ fn metrics_match_the_names_buckets_and_labels_of_etcd() {
         let own_labels = own_labels.iter().cloned().collect::<Vec<_>>().join(",");
         assert_eq!(if own_labels.is_empty() { "-" } else { &own_labels }, labels, "{name}");
     }
-    let log = server.stop(Signal::TERM);
+    let log = server.stop_with(Signal::TERM);
     for line in [
         "\"msg\":\"triggering snapshot\"",
         "\"msg\":\"saved snapshot to disk\",\"snapshot-index\":",
@@ -190,7 +191,7 @@ fn metrics_match_the_names_buckets_and_labels_of_etcd() {
 fn extensive_metrics_and_slow_request_warnings() {
     let dir = tempfile::tempdir().unwrap();
     let flags = ["--ephemeral", "--metrics=extensive", "--warning-unary-request-duration=0s"];
-    let server = Server::start(dir.path(), &flags);
+    let server = start_ekd(dir.path(), &flags);
     server.stdout(&["put", "a", "12345"]);
     let text = server.http("/metrics");
     let of = |method: &str| {
@@ -205,7 +206,7 @@ fn extensive_metrics_and_slow_request_warnings() {
     ] {
         assert!(text.lines().any(|own| own == line), "{line} is not in {text}");
     }
-    let log = server.stop(Signal::TERM);
+    let log = server.stop_with(Signal::TERM);
     let told = log.lines().find(|line| line.contains("\"msg\":\"request stats\"")).unwrap();
     let told: serde_json::Value = serde_json::from_str(told).unwrap();
     assert_eq!(told["response type"], "/etcdserverpb.KV/Put");

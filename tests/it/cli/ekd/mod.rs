@@ -8,4 +8,4 @@ mod seed;
 mod signals;
 mod startup;
 
-pub(crate) use harness::{Server, ekd, rejected, wait_until, within};
+pub(crate) use harness::{ekd, rejected, start_ekd, within};

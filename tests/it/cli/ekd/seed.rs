@@ -3,9 +3,9 @@
 use std::fs;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
-use std::process::Stdio;
 
-use super::{Server, ekd, rejected, wait_until};
+use super::{ekd, rejected};
+use crate::support::process::Server;
 use crate::support::shell::bash;
 
 const ACCOUNTS: &str = "\
@@ -120,9 +120,9 @@ fn killed_seeding_is_never_served() {
         let dir = with_seed(ACCOUNTS);
         // This cost stalls the seeding after the keys and before authentication is enabled.
         let args = ["--seed=seed", "--data-dir=d", "--port=0", "--bcrypt-cost=24"];
-        let child = ekd(dir.path()).args(args).stderr(Stdio::null()).spawn().unwrap();
-        let server = Server { child, endpoint: String::new() };
-        wait_until("the keys are stored", || {
+        let log = dir.path().join("log");
+        let mut server = Server::spawn(ekd(dir.path()).args(args), String::new(), log);
+        server.wait_until("the keys are stored", |_| {
             let db = fs::read(dir.path().join("d/member.seeding/member/snap/db")).ok()?;
             db.windows(6).take(1 << 18).any(|bytes| bytes == b"hidden").then_some(())
         });
@@ -191,8 +191,7 @@ fn ready_line_of_a_backup_has_only_its_path() {
     run(dir.path(), "", "ekctl snapshot save b.db");
     let mut command = ekd(dir.path());
     command.args(["--from=b.db", "--port=0"]).env("TMPDIR", dir.path());
-    let child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
-    let mut server = Server { child, endpoint: String::new() };
+    let mut server = Server::spawn(&mut command, String::new(), dir.path().join("log"));
     let line = BufReader::new(server.child.stdout.take().unwrap()).lines().next().unwrap().unwrap();
     assert_eq!(line.split(", ").collect::<Vec<_>>()[1..3], ["b.db", "revision 1"]);
 }

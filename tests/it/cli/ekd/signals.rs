@@ -8,15 +8,16 @@ use std::process::Stdio;
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::harness::{Server, ekd, rejected, signalable_ekd, text, wait_until};
+use super::harness::{ekd, rejected, signalable_ekd, start_ekd, start_ignoring, text};
 use crate::cli::ctl::terminal::terminal;
+use crate::support::process::wait_until;
 
 #[test]
 fn ephemeral_server_leaves_no_files() {
     let dir = tempfile::tempdir().unwrap();
-    let server = Server::start(dir.path(), &["--ephemeral"]);
+    let server = start_ekd(dir.path(), &["--ephemeral"]);
     assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 1);
-    server.stop(Signal::INT);
+    server.stop_with(Signal::INT);
     assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
     assert!(!dir.path().join("default.etcd").exists());
 }
@@ -77,17 +78,17 @@ fn run_forwards_sigterm() {
 fn sighup_and_sigquit_remove_temporary_files() {
     let dir = tempfile::tempdir().unwrap();
     for signal in [Signal::HUP, Signal::QUIT] {
-        let server = Server::start(dir.path(), &["--ephemeral"]);
-        assert!(server.stop(signal).contains("\"msg\":\"closed etcd server\""), "{signal:?}");
+        let server = start_ekd(dir.path(), &["--ephemeral"]);
+        assert!(server.stop_with(signal).contains("\"msg\":\"closed etcd server\""), "{signal:?}");
         assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
     }
-    let server = Server::start(dir.path(), &["--data-dir", "d"]);
-    assert!(!server.stop(Signal::HUP).contains("\"msg\":\"closing etcd server\""));
+    let server = start_ekd(dir.path(), &["--data-dir", "d"]);
+    assert!(!server.stop_with(Signal::HUP).contains("\"msg\":\"closing etcd server\""));
     // As by nohup.
-    let server = Server::ignoring(dir.path(), "HUP", &["--ephemeral"]);
+    let server = start_ignoring(dir.path(), "HUP", &["--ephemeral"]);
     kill_process(Pid::from_child(&server.child), Signal::HUP).unwrap();
     assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
-    server.stop(Signal::TERM);
+    server.stop_with(Signal::TERM);
     reaches_the_command(dir.path(), Signal::HUP, "HUP");
     reaches_the_command(dir.path(), Signal::QUIT, "QUIT");
     assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
@@ -96,8 +97,8 @@ fn sighup_and_sigquit_remove_temporary_files() {
 #[test]
 fn inherited_ignored_sigint_still_stops_the_server() {
     let dir = tempfile::tempdir().unwrap();
-    let server = Server::ignoring(dir.path(), "INT", &["--ephemeral"]);
-    assert!(server.stop(Signal::INT).contains("\"msg\":\"closed etcd server\""));
+    let server = start_ignoring(dir.path(), "INT", &["--ephemeral"]);
+    assert!(server.stop_with(Signal::INT).contains("\"msg\":\"closed etcd server\""));
 }
 
 #[test]
@@ -118,7 +119,7 @@ fn run_forwards_sigint_from_another_process() {
 #[test]
 fn signal_ends_the_wait_for_a_locked_directory() {
     let dir = tempfile::tempdir().unwrap();
-    let first = Server::start(dir.path(), &["--data-dir=data"]);
+    let first = start_ekd(dir.path(), &["--data-dir=data"]);
     // And a client that asks the members is sent to where it is served.
     assert!(first.stdout(&["member", "list"]).contains(&format!(", {}, ", first.endpoint)));
     for signal in [Signal::TERM, Signal::INT] {
@@ -131,5 +132,5 @@ fn signal_ends_the_wait_for_a_locked_directory() {
         let ended = wait_until("the second server exits", || second.try_wait().unwrap());
         assert_eq!(ended.signal(), Some(signal.as_raw()));
     }
-    first.stop(Signal::TERM);
+    first.stop_with(Signal::TERM);
 }

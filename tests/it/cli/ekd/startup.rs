@@ -10,7 +10,7 @@ use std::process::Command;
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::harness::{Server, ekd, rejected, text, within};
+use super::harness::{ekd, rejected, start_ekd, text, within};
 use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd;
 use crate::support::process::free_ports;
@@ -18,9 +18,9 @@ use crate::support::process::free_ports;
 #[test]
 fn log_lines_follow_the_order_of_etcd() {
     let dir = tempfile::tempdir().unwrap();
-    let server = Server::start(dir.path(), &["--data-dir", "d"]);
+    let server = start_ekd(dir.path(), &["--data-dir", "d"]);
     assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
-    let log = server.stop(Signal::TERM);
+    let log = server.stop_with(Signal::TERM);
     let mut rest = log.as_str();
     for line in [
         "\"msg\":\"starting an etcd server\"",
@@ -123,7 +123,7 @@ fn unix_sockets_serve_clients() {
         .into_iter()
         .chain(["--advertise-client-urls=unix:s,unix://t:5", "--data-dir=d"])
         .collect::<Vec<_>>();
-    let start = || Server::start(dir, &flags);
+    let start = || start_ekd(dir, &flags);
     let mut server = start();
     assert_eq!(server.endpoint, format!("unix://{}/s", dir.display()));
     assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
@@ -147,7 +147,7 @@ fn unix_sockets_serve_clients() {
     assert!(dir.join("s").exists(), "a killed server leaves its socket");
     let server = start();
     assert_eq!(server.stdout(&["get", "a"]), "a\n1\n");
-    let log = server.stop(Signal::TERM);
+    let log = server.stop_with(Signal::TERM);
     assert!(log.contains("\"traffic\":\"grpc+http\",\"address\":\"t:5\""), "{log}");
     assert!(!dir.join("s").exists() && !dir.join("t:5").exists());
     let log = alone("--listen-client-urls=unix:///nowhere/s");
@@ -207,7 +207,7 @@ fn old_etcdctl_connects() {
         let socket = format!("unix://{}/s", dir.path().display());
         let listen = format!("--listen-client-urls={tcp},{socket}");
         let advertise = format!("--advertise-client-urls={tcp}");
-        let _server = Server::start(dir.path(), &[&listen, &advertise]);
+        let _server = start_ekd(dir.path(), &[&listen, &advertise]);
         let stdout = |endpoint: &str, args: &[&str]| {
             let mut command = within(dir.path(), &ctl);
             command.env("ETCDCTL_API", "3").args(["--endpoints", endpoint]).args(args);
@@ -229,7 +229,7 @@ fn old_etcdctl_connects() {
 #[cfg(target_os = "linux")]
 fn memory_mlock_locks_the_database() {
     let dir = tempfile::tempdir().unwrap();
-    let server = Server::start(dir.path(), &["--memory-mlock", "--data-dir=d"]);
+    let server = start_ekd(dir.path(), &["--memory-mlock", "--data-dir=d"]);
     let status = fs::read_to_string(format!("/proc/{}/status", server.child.id())).unwrap();
     let locked = status.lines().find_map(|line| line.strip_prefix("VmLck:")).unwrap();
     let locked: u64 = locked.trim().trim_end_matches(" kB").parse().unwrap();
@@ -260,14 +260,14 @@ fn own_files_in_a_new_data_directory_cause_no_warning() {
         "--listen-client-urls=unix:data/client.sock",
         "--advertise-client-urls=unix:data/client.sock",
     ];
-    let log = Server::start(dir.path(), &args).stop(Signal::TERM);
+    let log = start_ekd(dir.path(), &args).stop_with(Signal::TERM);
     assert!(log.contains("ready to serve") && !log.contains("check the path"), "{log}");
 }
 
 #[test]
 fn temporary_server_takes_under_16_mib() {
     let dir = tempfile::tempdir().unwrap();
-    let server = Server::start(dir.path(), &["--ephemeral"]);
+    let server = start_ekd(dir.path(), &["--ephemeral"]);
     server.stdout(&["put", "a", "b"]);
     let usage = Command::new("du").arg("-sk").arg(dir.path().join("tmp")).output().unwrap();
     let kib: u64 = text(&usage.stdout).split_whitespace().next().unwrap().parse().unwrap();

@@ -1,14 +1,15 @@
 //! Runs the tools in a temporary home directory, against a server if the test needs one.
 
 use std::io::{Read, Write};
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::PathBuf;
+use std::process::Command;
 
 use rustix::termios::{Winsize, tcsetwinsize};
 
-use crate::cli::ctl::harness::{Said, said};
 use crate::cli::ctl::terminal::terminal;
 use crate::support::process::Server;
+use crate::support::sandbox::{EKD, Outcome};
+use crate::support::shell::bash_command;
 
 pub(super) struct Home {
     server: Option<Server>,
@@ -23,8 +24,8 @@ impl Home {
     /// Starts `ekd` with the member name `m0` and the key `/app/port`.
     pub(super) fn with_server(flags: &[&str]) -> Self {
         let mut home = Self::new();
-        let (ekd, flags) = (env!("CARGO_BIN_EXE_ekd"), [flags, &["--unsafe-no-fsync"]].concat());
-        home.server = Some(Server::start(ekd.as_ref(), &home.path("live"), &flags));
+        let flags = [flags, &["--unsafe-no-fsync"]].concat();
+        home.server = Some(Server::start(EKD.as_ref(), &home.path("live"), &flags));
         home.ok("ekctl put /app/port 8080 --wait-for-ready --command-timeout 60s");
         home
     }
@@ -38,19 +39,14 @@ impl Home {
     }
 
     pub(super) fn command(&self, script: &str) -> Command {
-        let binaries = Path::new(env!("CARGO_BIN_EXE_ekd")).parent().unwrap();
-        let mut command = Command::new("bash");
-        command.args(["-ec", script]).current_dir(&self.directory).stdin(Stdio::null());
-        command.env_clear().env("HOME", self.directory.path()).env("LANG", "C.UTF-8");
-        command.env("PATH", format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap()));
+        let mut command = bash_command(self.directory.path(), script);
+        command.env("LANG", "C.UTF-8");
         command.env("REPO", env!("CARGO_MANIFEST_DIR")).env("ETCDCTL_ENDPOINTS", self.endpoint());
         command
     }
 
-    pub(super) fn run(&self, script: &str) -> Said {
-        let output = self.command(script).output().unwrap();
-        let text = String::from_utf8_lossy;
-        said(&text(&output.stdout), &text(&output.stderr), output.status.code().unwrap())
+    pub(super) fn run(&self, script: &str) -> Outcome {
+        self.command(script).output().unwrap().into()
     }
 
     /// Returns the stdout of a script that must succeed.

@@ -18,7 +18,7 @@ fn transactions(op: &Value) -> [Value; 4] {
 /// CVE-2026-33343.
 #[test]
 fn nested_transactions_are_checked() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     let app = server.token("app");
     for (key, expected) in [("secret", Some(DENIED)), ("app/k", None)] {
         let ops = [
@@ -36,7 +36,7 @@ fn nested_transactions_are_checked() {
 /// CVE-2026-33413.
 #[test]
 fn anonymous_callers_cannot_disrupt_the_server() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     let root = server.token("root");
     let status = || server.ok(&root, "Status", json!({}))["raftIndex"].take();
     let before = status();
@@ -56,7 +56,7 @@ fn anonymous_callers_cannot_disrupt_the_server() {
 /// GHSA-xg4h-6gfc-h4m8.
 #[test]
 fn open_ended_watch_needs_an_open_ended_permission() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     server.add_user(&server.token("root"), "tail", &[("READ", "app/", "\0")]);
     let watch = |key: &str| json!({"create_request": {"key": key, "range_end": "\0"}});
     assert_eq!(server.error(&server.token("app"), "Watch", watch("app/k")), DENIED);
@@ -66,7 +66,7 @@ fn open_ended_watch_needs_an_open_ended_permission() {
 
 #[test]
 fn prev_kv_needs_read_permission() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     server.add_user(&server.token("root"), "writer", &[("WRITE", "k", "")]);
     let (writer, request) = (server.token("writer"), json!({"key": "k", "prev_kv": true}));
     for (rpc, field) in [("Put", "request_put"), ("DeleteRange", "request_delete_range")] {
@@ -80,7 +80,7 @@ fn prev_kv_needs_read_permission() {
 
 #[test]
 fn a_foreign_key_protects_its_lease() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     let (root, app) = (server.token("root"), server.token("app"));
     let (lease, attach) = (json!({"ID": 1}), json!({"key": "app/k", "lease": 1}));
     server.ok(&app, "LeaseGrant", json!({"ID": 1, "TTL": 900}));

@@ -1,27 +1,26 @@
 //! Runs `ekd` or etcd, and calls any RPC by name with a JSON request.
 
-use std::io::{Read as _, Write as _};
-use std::net::{SocketAddr, TcpStream};
+use std::net::SocketAddr;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
 use std::sync::LazyLock;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use http_body_util::BodyExt as _;
 use jsonwebtoken::{EncodingKey, Header};
 use prost_reflect::{DescriptorPool, DynamicMessage, Kind, MessageDescriptor, MethodDescriptor};
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::server::gateway::http_client;
 use crate::server::node::block;
 use crate::support::fixtures::{fixture, read_fixture};
-use crate::support::process::free_ports;
+use crate::support::process::{Server, add_member_flags};
+use crate::support::sandbox;
+pub(super) use crate::support::sandbox::EKD;
 use crate::support::wire::{self, GRPC};
 
-pub(super) const EKD: &str = env!("CARGO_BIN_EXE_ekd");
 pub(super) const ANONYMOUS: &str = "";
 
 pub(super) const DENIED: &str = "etcdserver: permission denied";
@@ -45,42 +44,31 @@ fn method(name: &str) -> &'static MethodDescriptor {
     METHODS.iter().find(|method| method.name() == name).expect(name)
 }
 
-/// A server process. Dropping it kills the process.
-pub(super) struct Server {
-    child: Child,
+/// A server process and a client for its RPCs.
+pub(super) struct AuthHarness {
+    pub(super) process: Server,
     pub(super) address: SocketAddr,
-    scratch: TempDir,
+    _scratch: TempDir,
 }
 
-impl Server {
+impl AuthHarness {
     /// Starts on `data`, or on a new directory. Flags may name files in `tests/fixtures/auth`.
     /// `CLIENT` in a flag stands for the plaintext client URL.
     pub(super) fn start(program: impl AsRef<Path>, data: Option<&Path>, flags: &[&str]) -> Self {
-        let (scratch, ports) = (tempfile::tempdir().unwrap(), free_ports(2));
-        let [client, peer] = [0, 1].map(|at| format!("http://127.0.0.1:{}", ports[at]));
-        let child = Command::new(program.as_ref())
-            .env_clear()
-            .current_dir(fixture("auth"))
-            .args(["--name=auth", "--bcrypt-cost=4", "--data-dir"])
-            .arg(data.unwrap_or(&scratch.path().join("data")))
-            .args(["--heartbeat-interval=20", "--election-timeout=200"])
-            .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
-            .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
-            .args(["--initial-cluster", &format!("auth={peer}")])
-            .args(flags.iter().map(|flag| flag.replace("CLIENT", &client)))
-            .stdout(Stdio::null())
-            .stderr(std::fs::File::create(scratch.path().join("log")).unwrap())
-            .spawn()
-            .unwrap();
-        let mut server = Self { child, address: ([127, 0, 0, 1], ports[0]).into(), scratch };
-        wait_until("the server is ready", || {
-            assert!(server.child.try_wait().unwrap().is_none(), "{}", server.log());
-            server.get("/version").is_ok_and(|page| page.contains("\"etcdcluster\":\"3"))
+        let scratch = tempfile::tempdir().unwrap();
+        let mut command = sandbox::command(&fixture("auth"), program.as_ref());
+        let endpoint = add_member_flags(&mut command, data.unwrap_or(&scratch.path().join("data")));
+        command.args(["--bcrypt-cost=4", "--heartbeat-interval=20", "--election-timeout=200"]);
+        command
+            .args(flags.iter().map(|flag| flag.replace("CLIENT", &format!("http://{endpoint}"))));
+        let mut process = Server::spawn(&mut command, endpoint, scratch.path().join("log"));
+        process.wait_until("the server is ready", |process| {
+            process.try_http("/version").ok().filter(|page| page.contains("\"etcdcluster\":\"3"))
         });
-        server
+        Self { address: process.address(), process, _scratch: scratch }
     }
 
-    /// Starts a new `ekd` and calls [`Server::enable_auth`].
+    /// Starts a new `ekd` and calls [`AuthHarness::enable_auth`].
     pub(super) fn with_auth(flags: &[&str]) -> Self {
         Self::start(EKD, None, flags).enable_auth()
     }
@@ -109,7 +97,7 @@ impl Server {
         Ok(self.call(ANONYMOUS, "Authenticate", request)?["token"].as_str().unwrap().to_owned())
     }
 
-    /// Logs in as a user from [`Server::add_user`].
+    /// Logs in as a user from [`AuthHarness::add_user`].
     pub(super) fn token(&self, name: &str) -> String {
         self.log_in(name, &format!("{name}-secret")).unwrap()
     }
@@ -160,7 +148,7 @@ impl Server {
         })
     }
 
-    /// Like [`Server::call`], but through the gateway at `/v3/ROUTE`.
+    /// Like [`AuthHarness::call`], but through the gateway at `/v3/ROUTE`.
     pub(super) fn post(&self, token: &str, rpc: &str, route: &str, mut request: Value) -> Reply {
         encode_bytes(&method(rpc).input(), &mut request);
         let (path, mut headers) = (format!("/v3/{route}"), vec![("authorization", token)]);
@@ -183,30 +171,10 @@ impl Server {
         })
     }
 
-    pub(super) fn get(&self, path: &str) -> std::io::Result<String> {
-        let (mut stream, mut page) = (TcpStream::connect(self.address)?, String::new());
-        stream.set_read_timeout(Some(Duration::from_secs(10)))?;
-        write!(stream, "GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
-        stream.read_to_string(&mut page).map(|_| page)
-    }
-
-    fn log(&self) -> String {
-        std::fs::read_to_string(self.scratch.path().join("log")).unwrap()
-    }
-
     /// Stops the process and returns its log.
     pub(super) fn stop(mut self, signal: Signal) -> String {
-        kill_process(Pid::from_child(&self.child), signal).unwrap();
-        self.child.wait().unwrap();
-        self.log()
-    }
-}
-
-impl Drop for Server {
-    fn drop(&mut self) {
-        // The process may have exited already.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
+        self.process.signal_and_wait(signal);
+        self.process.read_log()
     }
 }
 
@@ -229,14 +197,6 @@ fn encode_bytes(message: &MessageDescriptor, value: &mut Value) {
             Kind::Message(nested) => encode_bytes(&nested, value),
             _ => {}
         }
-    }
-}
-
-pub(super) fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
-    let started = Instant::now();
-    while !condition() {
-        assert!(started.elapsed() < TIMEOUT, "timed out waiting until {what}");
-        std::thread::sleep(Duration::from_millis(10));
     }
 }
 

@@ -12,7 +12,7 @@ use crate::support::wire::{ask, connect};
 
 #[test]
 fn five_thousand_simultaneous_logins_succeed() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     let request = AuthenticateRequest { name: "app".into(), password: "app-secret".into() };
     let tokens: HashSet<_> = tokio::runtime::Runtime::new().unwrap().block_on(async {
         let mut logins = JoinSet::new();
@@ -32,7 +32,7 @@ fn five_thousand_simultaneous_logins_succeed() {
 
 #[test]
 fn login_flood_is_rejected_while_other_clients_are_served() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     let (root, app) = (server.token("root"), server.token("app"));
     // Checking a hash of this cost outlasts the test, so the queue never drains.
     let hash = BASE64_STANDARD.encode(format!("$2a$24${}", ".".repeat(53)));
@@ -58,7 +58,7 @@ fn login_flood_is_rejected_while_other_clients_are_served() {
 
 #[test]
 fn longest_name_and_password_work_and_longer_ones_are_rejected() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     let root = server.token("root");
     let (name, password) = ("n".repeat(32_768), "p".repeat(72));
     for rpc in ["UserAdd", "RoleAdd"] {

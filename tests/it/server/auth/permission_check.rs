@@ -128,7 +128,7 @@ fn token(needs: Needs, caller: Caller, revision: u64) -> String {
     }
 }
 
-fn check_every_rpc(server: &Server) {
+fn check_every_rpc(server: &AuthHarness) {
     let root = server.token("root");
     server.add_user(&root, "other", &[("READWRITE", "other/", "other0")]);
     server.add_user(&root, "admin", &[]);
@@ -191,27 +191,29 @@ fn table_lists_every_rpc() {
 
 #[test]
 fn every_rpc_enforces_its_rule() {
-    check_every_rpc(&Server::with_auth(&[HS256]));
+    check_every_rpc(&AuthHarness::with_auth(&[HS256]));
 }
 
 #[test]
 #[ignore = "needs etcd 3.7 in ETCDKIT_LIVE"]
 fn manual_etcd_enforces_the_same_rules() {
-    check_every_rpc(&Server::start(etcd::binary("3.7.1", "etcd"), None, &[HS256]).enable_auth());
+    check_every_rpc(
+        &AuthHarness::start(etcd::binary("3.7.1", "etcd"), None, &[HS256]).enable_auth(),
+    );
 }
 
 #[test]
 fn monitoring_endpoints_need_no_user() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     for path in ["/health", "/livez", "/readyz"] {
-        assert!(server.get(path).unwrap().starts_with("HTTP/1.1 200"), "{path}");
+        assert!(server.process.http(path).starts_with("HTTP/1.1 200"), "{path}");
     }
-    assert!(server.get("/metrics").unwrap().contains("\netcd_debugging_auth_revision 8\n"));
+    assert!(server.process.http("/metrics").contains("\netcd_debugging_auth_revision 8\n"));
 }
 
 #[test]
 fn snapshot_stream_opened_before_auth_was_enabled_is_denied() {
-    let server = Server::start(EKD, None, &[]);
+    let server = AuthHarness::start(EKD, None, &[]);
     let sender = block(wire::connect(server.address));
     let mut stream = block(Stream::open(&sender, "Maintenance/Snapshot", &[]));
     let _server = server.enable_auth();

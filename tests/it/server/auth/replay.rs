@@ -13,7 +13,7 @@ use crate::support::shell::bash;
 /// Sends one request per changed check, and returns which ones the server acknowledged.
 /// Afterwards, the requests are only in the WAL.
 fn log_requests(program: &Path, data: &Path) -> [bool; 5] {
-    let server = Server::start(program, Some(data), &[HS256]);
+    let server = AuthHarness::start(program, Some(data), &[HS256]);
     server.add_user(ANONYMOUS, "root", &[]);
     server.add_user(ANONYMOUS, "app", &[("WRITE", "app/", "app0")]);
     for (lease, key) in [(1, "other/kept"), (2, "other/revoked")] {
@@ -51,7 +51,7 @@ fn check(
 ) {
     let directory = TempDir::new().unwrap();
     let data = directory.path().join("data");
-    Server::start(creator, Some(&data), &[]).stop(Signal::TERM);
+    AuthHarness::start(creator, Some(&data), &[]).stop(Signal::TERM);
     let empty = std::fs::read(data.join("member/snap/db")).unwrap();
     assert_eq!(log_requests(program, &data), acknowledged, "{program:?}");
     std::fs::write(data.join("member/snap/db"), empty).unwrap();
@@ -112,9 +112,9 @@ fn writes_during_an_alarm_are_replayed_or_reported() {
     for (version, etcd) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
         let (directory, is_old) = (TempDir::new().unwrap(), version < "3.6");
         let data = directory.path().join("data");
-        Server::start(&etcd, Some(&data), &[]).stop(Signal::TERM);
+        AuthHarness::start(&etcd, Some(&data), &[]).stop(Signal::TERM);
         let empty = std::fs::read(data.join("member/snap/db")).unwrap();
-        let server = Server::start(&etcd, Some(&data), &[HS256]);
+        let server = AuthHarness::start(&etcd, Some(&data), &[HS256]);
         server.add_user(ANONYMOUS, "root", &[]);
         server.add_user(ANONYMOUS, "app", &[]);
         server.ok(ANONYMOUS, "Put", json!({"key": "first"}));

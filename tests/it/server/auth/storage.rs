@@ -11,6 +11,7 @@ use super::harness::*;
 use crate::server::recover::{db_of, served, set, small};
 use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
+use crate::support::process::wait_until;
 
 const VERSIONS: [&str; 4] = ["3.4", "3.5.1", "3.6.14", "3.7.1"];
 
@@ -22,7 +23,7 @@ fn unpack(version: &str) -> TempDir {
 }
 
 /// Returns every user, role and key.
-fn contents(server: &Server, root: &str) -> Value {
+fn contents(server: &AuthHarness, root: &str) -> Value {
     let list =
         |rpc, field: &str| server.ok(root, rpc, json!({}))[field].as_array().unwrap().clone();
     let user = |name| json!([name, server.ok(root, "UserGet", json!({"name": name}))["roles"]]);
@@ -36,7 +37,7 @@ fn contents(server: &Server, root: &str) -> Value {
 }
 
 /// Makes every kind of auth change, and writes that depend on those changes.
-fn change_everything(server: &Server, root: &str, name: &str) {
+fn change_everything(server: &AuthHarness, root: &str, name: &str) {
     server.add_user(root, name, &[("READWRITE", name, ""), ("WRITE", "revoked", "")]);
     server.add_user(root, "temporary", &[]);
     server.ok(root, "UserGrantRole", json!({"user": name, "role": "temporary"}));
@@ -59,7 +60,7 @@ fn hand_over(version: &str, programs: &[&Path], signal: Signal) -> TempDir {
     let db = data.path().join("member/snap/db");
     for (turn, program) in programs.iter().enumerate() {
         let old_db = std::fs::read(&db).unwrap();
-        let server = Server::start(program, Some(data.path()), &[]);
+        let server = AuthHarness::start(program, Some(data.path()), &[]);
         let root = server.log_in("root", "rootpw").unwrap();
         if let Some((name, expected)) = previous {
             assert_eq!(contents(&server, &root), expected, "{version} {signal:?}, turn {turn}");
@@ -118,19 +119,19 @@ fn fixtures_are_served_and_replayed_after_a_crash() {
 #[test]
 fn lease_expiry_is_permitted_and_survives_a_replay() {
     let data = TempDir::new().unwrap();
-    let server = Server::start(EKD, Some(data.path()), &[]).enable_auth();
+    let server = AuthHarness::start(EKD, Some(data.path()), &[]).enable_auth();
     let app = server.token("app");
     wait_until("the key is attached", || {
         let lease = server.ok(&app, "LeaseGrant", json!({"TTL": 1}))["ID"].take();
-        server.call(&app, "Put", json!({"key": "app/k", "lease": lease})).is_ok()
+        server.call(&app, "Put", json!({"key": "app/k", "lease": lease})).ok()
     });
-    let revision = |server: &Server, token: &str| {
+    let revision = |server: &AuthHarness, token: &str| {
         server.ok(token, "Range", json!({"key": "app/k"}))["header"]["revision"].take()
     };
-    wait_until("the key is deleted", || revision(&server, &app) == "3");
+    wait_until("the key is deleted", || (revision(&server, &app) == "3").then_some(()));
     server.stop(Signal::KILL);
     std::fs::remove_file(data.path().join("member/snap/db")).unwrap();
-    let server = Server::start(EKD, Some(data.path()), &[]);
+    let server = AuthHarness::start(EKD, Some(data.path()), &[]);
     assert_eq!(server.error(&app, "Range", json!({"key": "app/k"})), BAD_TOKEN);
     assert_eq!(revision(&server, &server.token("app")), "3");
 }

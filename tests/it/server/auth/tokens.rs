@@ -13,15 +13,15 @@ use super::harness::*;
 use crate::cli::ekd::rejected;
 use crate::support::etcd;
 use crate::support::fixtures::{fixture, read_fixture};
-use crate::support::process::free_ports;
+use crate::support::process::{free_ports, wait_until};
 
-fn read(server: &Server, token: &str) -> Result<(), String> {
+fn read(server: &AuthHarness, token: &str) -> Result<(), String> {
     server.call(token, "Range", json!({"key": "app/k"})).map(drop)
 }
 
 #[test]
 fn simple_token_ends_with_its_credentials() {
-    let server = Server::with_auth(&[]);
+    let server = AuthHarness::with_auth(&[]);
     let (root, first) = (server.token("root"), server.token("app"));
     let credentials = json!({"name": "app", "password": "app-secret"});
     server.add_user(&root, "unrelated", &[]);
@@ -42,7 +42,7 @@ fn simple_token_ends_with_its_credentials() {
 
 #[test]
 fn unused_simple_token_expires() {
-    let server = Server::with_auth(&["--auth-token-ttl=1"]);
+    let server = AuthHarness::with_auth(&["--auth-token-ttl=1"]);
     let token = server.token("app");
     // Polling would keep the token alive.
     std::thread::sleep(Duration::from_secs(1));
@@ -51,14 +51,16 @@ fn unused_simple_token_expires() {
 
 #[test]
 fn jwt_expires_while_in_use() {
-    let server = Server::with_auth(&[&format!("{HS256},ttl=2s")]);
+    let server = AuthHarness::with_auth(&[&format!("{HS256},ttl=2s")]);
     let token = server.token("app");
-    wait_until("the token expires", || read(&server, &token) == Err(BAD_TOKEN.into()));
+    wait_until("the token expires", || {
+        read(&server, &token).err().filter(|error| error == BAD_TOKEN)
+    });
 }
 
 #[test]
 fn external_jwt_needs_valid_claims_and_the_configured_method() {
-    let server = Server::with_auth(&[HS256]);
+    let server = AuthHarness::with_auth(&[HS256]);
     let (revision, future) = (server.auth_revision(), 9e9 + 0.5);
     let valid = json!({"username": "app", "revision": revision, "exp": future, "aud": "etcd"});
     assert_eq!(read(&server, &sign(&valid)), Ok(()));
@@ -81,16 +83,16 @@ fn external_jwt_needs_valid_claims_and_the_configured_method() {
 #[test]
 fn auth_never_runs_without_its_jwt_key() {
     let flag = "--auth-token=jwt,sign-method=HS256,priv-key=missing.key";
-    let server = Server::start(EKD, None, &[flag]);
+    let server = AuthHarness::start(EKD, None, &[flag]);
     server.add_user(ANONYMOUS, "root", &[]);
     assert!(server.error(ANONYMOUS, "AuthEnable", json!({})).contains("missing.key"));
 
     let dir = tempfile::tempdir().unwrap();
     let data = dir.path().join("data");
-    Server::start(EKD, Some(&data), &[HS256]).enable_auth().stop(Signal::KILL);
+    AuthHarness::start(EKD, Some(&data), &[HS256]).enable_auth().stop(Signal::KILL);
     let log = rejected(dir.path(), &["run", "--data-dir=data", flag, "--", "true"], 1);
     assert!(log.lines().last().unwrap().contains("cannot read priv-key missing.key"), "{log}");
-    let server = Server::start(EKD, Some(&data), &[HS256]);
+    let server = AuthHarness::start(EKD, Some(&data), &[HS256]);
     assert_eq!(read(&server, &server.token("app")), Ok(()));
 }
 
@@ -98,9 +100,9 @@ fn auth_never_runs_without_its_jwt_key() {
 fn exchange_jwts(signer: &Path, verifier: &Path, methods: &[(&str, &str)]) {
     for (method, key) in methods {
         let flag = format!("--auth-token=jwt,sign-method={method},pub-key={key}.pub");
-        let signer = Server::start(signer, None, &[&format!("{flag},priv-key={key}.key")]);
+        let signer = AuthHarness::start(signer, None, &[&format!("{flag},priv-key={key}.key")]);
         let signer = signer.enable_auth();
-        let verifier = Server::start(verifier, None, &[&flag]).enable_auth();
+        let verifier = AuthHarness::start(verifier, None, &[&flag]).enable_auth();
         let (app, root) = (signer.token("app"), signer.token("root"));
         assert_eq!((read(&signer, &app), read(&verifier, &app)), (Ok(()), Ok(())), "{method}");
         let spliced = [root.rsplit_once('.').unwrap().0, app.rsplit_once('.').unwrap().1].join(".");
@@ -137,7 +139,7 @@ fn etcd_and_ekd_accept_each_others_jwts() {
 fn certificate_names_the_user_only_with_client_cert_auth() {
     for enabled in [true, false] {
         let url = format!("https://127.0.0.1:{}", free_ports(1)[0]);
-        let server = Server::with_auth(&[
+        let server = AuthHarness::with_auth(&[
             &format!("--listen-client-urls=CLIENT,{url}"),
             &format!("--client-cert-auth={enabled}"),
             "--cert-file=../tls/leaf.crt",
@@ -172,7 +174,7 @@ fn certificate_names_the_user_only_with_client_cert_auth() {
 fn passwords_and_tokens_reach_neither_the_log_nor_the_wal() {
     let data = tempfile::tempdir().unwrap();
     let flags = ["--log-level=debug", "--warning-unary-request-duration=1ns"];
-    let server = Server::start(EKD, Some(data.path()), &flags).enable_auth();
+    let server = AuthHarness::start(EKD, Some(data.path()), &flags).enable_auth();
     let root = server.token("root");
     let change = json!({"name": "app", "password": "new-secret"});
     server.post(&root, "UserChangePassword", "auth/user/changepw", change).unwrap();

@@ -5,11 +5,11 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
 use super::http_client::{bounded, call, post, read_json, send};
-use crate::server::kv::Server;
+use crate::support::in_memory::InMemoryServer;
 
 #[tokio::test]
 async fn invalid_json_is_rejected_with_its_position() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     for (body, message) in [
         ("{", "unexpected EOF"),
         ("[]", "proto: syntax error (line 1:1): unexpected token ["),
@@ -31,7 +31,7 @@ async fn invalid_json_is_rejected_with_its_position() {
 
 #[tokio::test]
 async fn watch_without_a_valid_request_fails() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     for body in ["", "nonsense", "{", r#"{"create_request":{"key":"not base64"}}"#] {
         let (status, reply) = post(server.address, "/v3/watch", body).await;
         assert_eq!((status, &reply["error"]["code"]), (400, &json!(3)), "{body}");
@@ -40,7 +40,7 @@ async fn watch_without_a_valid_request_fails() {
 
 #[tokio::test]
 async fn nesting_is_limited() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let nested = |depth: usize| {
         let innermost = r#"{"success":[{"request_put":{"key":"YQ==","prev_kv":true}}]}"#;
         r#"{"success":[{"request_txn":"#.repeat(depth - 1) + innermost + &"}]}".repeat(depth - 1)
@@ -61,7 +61,7 @@ async fn nesting_is_limited() {
 
 #[tokio::test]
 async fn oversized_requests_are_rejected() {
-    let server = Server::start_with(|_, listen| listen.limits.receive = 1000);
+    let server = InMemoryServer::start_with(|_, listen| listen.limits.receive = 1000);
     let put = |bytes| json!({"key": "YQ==", "value": "A".repeat(bytes)});
     let expected = json!({
         "code": 8,
@@ -81,7 +81,7 @@ async fn oversized_requests_are_rejected() {
 
 #[tokio::test]
 async fn incomplete_bodies_do_not_block_other_clients() {
-    let server = Server::start_with(|_, listen| listen.runtimes = 1);
+    let server = InMemoryServer::start_with(|_, listen| listen.runtimes = 1);
     let announce = async |length: u64| {
         let mut stream = TcpStream::connect(server.address).await.unwrap();
         let head =

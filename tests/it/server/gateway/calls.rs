@@ -3,11 +3,11 @@
 use serde_json::json;
 
 use super::http_client::{base64, call, next_line, post, send, wait_for_watchers};
-use crate::server::kv::Server;
+use crate::support::in_memory::InMemoryServer;
 
 #[tokio::test]
 async fn put_and_range_use_etcds_json_mapping() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     call(server.address, "/v3/lease/grant", json!({"ID": i64::MAX, "TTL": "6e2"})).await;
     let put =
         json!({"key": "YQ", "value": "_-8", "lease": i64::MAX, "prev_kv": null, "other": [{}]});
@@ -22,7 +22,7 @@ async fn put_and_range_use_etcds_json_mapping() {
 
 #[tokio::test]
 async fn large_value_round_trips() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let value = base64(vec![0xfb; 1_500_000]);
     call(server.address, "/v3/kv/put", json!({"key": "YQ==", "value": value})).await;
     let reply = call(server.address, "/v3/kv/range", json!({"key": "YQ=="})).await;
@@ -31,7 +31,7 @@ async fn large_value_round_trips() {
 
 #[tokio::test]
 async fn grpc_errors_become_http_statuses() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     for (path, status, code, message) in [
         ("/v3/kv/put", 400, 3, "etcdserver: key is not provided"),
         ("/v3/lease/revoke", 404, 5, "etcdserver: requested lease not found"),
@@ -45,7 +45,7 @@ async fn grpc_errors_become_http_statuses() {
 
 #[tokio::test]
 async fn keepalive_answers_each_message_in_its_own_chunk() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     call(server.address, "/v3/lease/grant", json!({"ID": 1, "TTL": 600})).await;
     let mut replies =
         send(server.address, "/v3/lease/keepalive", &[], r#"{"ID":1}{"ID":2} {"ID":1}"#).await;
@@ -57,7 +57,7 @@ async fn keepalive_answers_each_message_in_its_own_chunk() {
 
 #[tokio::test]
 async fn watch_runs_until_the_client_leaves_or_the_server_stops() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let create = json!({"create_request": {"key": "YQ==", "filters": ["NOPUT"]}});
     let abandoned = send(server.address, "/v3/watch", &[], &create).await;
     let mut watch = send(server.address, "/v3/watch", &[], &create).await;
@@ -78,7 +78,7 @@ async fn watch_runs_until_the_client_leaves_or_the_server_stops() {
 
 #[tokio::test]
 async fn host_whitelist_and_cors_apply_to_the_gateway() {
-    let server = Server::start_with(|_, listen| {
+    let server = InMemoryServer::start_with(|_, listen| {
         listen.rules.hosts = vec!["localhost".to_owned()];
         listen.rules.cors = vec!["http://app.test:80".to_owned()];
     });

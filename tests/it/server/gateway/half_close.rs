@@ -5,11 +5,11 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
 use super::http_client::{base64, bounded, call, wait_for_watchers};
-use crate::server::kv::Server;
+use crate::support::in_memory::InMemoryServer;
 
 #[tokio::test]
 async fn probe_is_answered_in_full_and_then_closed() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     for path in ["/livez", "/readyz", "/health", "/version", "/metrics"].repeat(10) {
         for version in ["HTTP/1.0", "HTTP/1.1"] {
             let mut stream = TcpStream::connect(server.address).await.unwrap();
@@ -30,7 +30,7 @@ async fn probe_is_answered_in_full_and_then_closed() {
 
 #[tokio::test]
 async fn watch_and_lock_waiter_are_freed_even_after_a_probe() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let lock = json!({"name": base64("q")});
     call(server.address, "/v3/lease/grant", json!({"ID": 1, "TTL": 600})).await;
     call(server.address, "/v3/lock/lock", json!({"name": base64("q"), "lease": 1})).await;

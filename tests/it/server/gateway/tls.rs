@@ -8,8 +8,9 @@ use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::{TlsConnector, rustls};
 
-use crate::cli::ekd::Server;
+use crate::cli::ekd::start_ekd;
 use crate::support::fixtures::fixture;
+use crate::support::process::Server;
 use crate::support::wire::{Answer, Sender, ask, finish, request, send};
 
 /// Starts a server with mutual TLS and connects over HTTP/2 with the common name `leaf`.
@@ -19,7 +20,7 @@ async fn connect(dir: &tempfile::TempDir, flag: &str) -> (Server, Sender) {
     for (name, path) in [("--trusted-ca-file", &ca), ("--cert-file", &cert), ("--key-file", &key)] {
         args.extend([name, path.to_str().unwrap()]);
     }
-    let server = Server::start(dir.path(), &args);
+    let server = start_ekd(dir.path(), &args);
 
     let mut roots = rustls::RootCertStore::empty();
     roots.add_parsable_certificates(CertificateDer::pem_file_iter(ca).unwrap().flatten());
@@ -33,7 +34,7 @@ async fn connect(dir: &tempfile::TempDir, flag: &str) -> (Server, Sender) {
     .with_client_auth_cert(chain, PrivateKeyDer::from_pem_file(key).unwrap())
     .unwrap();
     config.alpn_protocols = vec![b"h2".to_vec()];
-    let socket = TcpStream::connect(server.endpoint.trim_start_matches("https://")).await.unwrap();
+    let socket = TcpStream::connect(server.address()).await.unwrap();
     let handshake =
         TlsConnector::from(Arc::new(config)).connect("127.0.0.1".try_into().unwrap(), socket);
     let (sender, connection) = h2::client::handshake(handshake.await.unwrap()).await.unwrap();

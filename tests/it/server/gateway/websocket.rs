@@ -8,14 +8,14 @@ use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::{Error, Message};
 
 use super::http_client::{bounded, call, send, wait_for_watchers};
-use crate::server::kv::Server;
+use crate::support::in_memory::InMemoryServer;
 
 struct Socket(WebSocketStream<TcpStream>);
 
 impl Socket {
     /// Connects, or returns the HTTP status of the rejection.
     async fn open(
-        server: &Server,
+        server: &InMemoryServer,
         path: &str,
         headers: &[(&'static str, &str)],
     ) -> Result<Self, u16> {
@@ -47,7 +47,7 @@ impl Socket {
 
 #[tokio::test]
 async fn watch_is_bidirectional_and_ends_with_the_socket() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let mut socket = Socket::open(&server, "/v3/watch", &[]).await.unwrap();
     for key in ["YQ==", "Yg=="] {
         let reply = socket.ask(json!({"create_request": {"key": key}})).await;
@@ -67,7 +67,7 @@ async fn watch_is_bidirectional_and_ends_with_the_socket() {
 
 #[tokio::test]
 async fn token_is_read_from_the_subprotocol_or_a_cookie() {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let root = json!({"name": "root", "password": "secret"});
     call(server.address, "/v3/auth/user/add", &root).await;
     call(server.address, "/v3/auth/user/grant", json!({"user": "root", "role": "root"})).await;
@@ -103,7 +103,7 @@ async fn token_is_read_from_the_subprotocol_or_a_cookie() {
 
 #[tokio::test]
 async fn oversized_message_closes_the_socket_with_an_error() {
-    let server = Server::start_with(|_, listen| listen.limits.receive = 1000);
+    let server = InMemoryServer::start_with(|_, listen| listen.limits.receive = 1000);
     let mut socket = Socket::open(&server, "/v3/watch", &[]).await.unwrap();
     let reply = socket.ask(json!({"create_request": {"key": "A".repeat(8000)}})).await;
     assert_eq!(reply["error"]["code"], 8);
@@ -112,8 +112,9 @@ async fn oversized_message_closes_the_socket_with_an_error() {
 
 #[tokio::test]
 async fn unlisted_origin_is_rejected() {
-    let server =
-        Server::start_with(|_, listen| listen.rules.cors = vec!["http://app.test:80".to_owned()]);
+    let server = InMemoryServer::start_with(|_, listen| {
+        listen.rules.cors = vec!["http://app.test:80".to_owned()]
+    });
     for (origin, rejection) in
         [("http://app.test:80", None), ("http://localhost", None), ("http://other.test", Some(403))]
     {

@@ -1,0 +1,53 @@
+//! A server that runs in the test process and keeps its data directory in memory.
+
+use std::net::SocketAddr;
+use std::path::Path;
+use std::sync::Arc;
+
+use etcdkit::disk::{InMemory, Storage};
+use etcdkit::server::{self, Address, Listen, Options, Serving, Socket};
+
+/// Listens on a random port. Dropping it stops the server, unless the test is panicking.
+pub(crate) struct InMemoryServer {
+    pub(crate) address: SocketAddr,
+    serving: Option<Serving>,
+}
+
+impl InMemoryServer {
+    pub(crate) fn start() -> Self {
+        Self::start_with(|_, _| {})
+    }
+
+    pub(crate) fn start_with(change: impl FnOnce(&mut Options, &mut Listen)) -> Self {
+        let storage: Arc<dyn Storage> = Arc::new(InMemory::default());
+        let mut options = Options::new("data", server::read::range);
+        options.segment_bytes = 1 << 20;
+        let any = Address::Tcp("127.0.0.1:0".parse().unwrap());
+        let socket = Socket::bind(&any, false).unwrap();
+        let Address::Tcp(address) = socket.address().unwrap() else {
+            unreachable!("the socket is TCP")
+        };
+        let mut listen =
+            Listen { runtimes: 2, ..Listen::new(vec![(server::Door::Client, socket)]) };
+        change(&mut options, &mut listen);
+        storage.create_dir_all(Path::new("data"), 0o700).unwrap();
+        let parts = server::start(&storage, &options).unwrap();
+        let (node, running) = parts.run(storage).unwrap();
+        let serving = Some(server::serve(listen, node, running).unwrap());
+        Self { address, serving }
+    }
+
+    pub(crate) fn stop(mut self) {
+        self.serving.take().unwrap().stop().unwrap();
+    }
+}
+
+impl Drop for InMemoryServer {
+    fn drop(&mut self) {
+        if let Some(serving) = self.serving.take()
+            && !std::thread::panicking()
+        {
+            serving.stop().unwrap();
+        }
+    }
+}
