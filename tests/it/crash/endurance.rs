@@ -1,14 +1,11 @@
-//! Nothing acknowledged is lost: many clients at a real `ekd`, which is killed by SIGKILL at random
-//! and started again on its directory. All that they saw is judged by [`crate::support::linearizability`].
+//! Checks linearizability while `ekd` is killed and restarted at random times.
 //!
-//! ```text
-//!   clients   put, delete, txn, range at the newest and at old revisions, on a few keys
-//!   watchers  from the first revision, and from where the log was when they began
-//!   killer    SIGKILL, start again, a few times; at the end one more
-//!   judge     the log, as a watch from the first revision tells it; History::check
-//! ```
-//! `ETCDKIT_ENDURE=3600 cargo test --test it endurance` goes on for an hour, in rounds of 20 seconds
-//! each on a new directory, so that memory stays bounded.
+//! Many clients write and read a few keys, at the newest and at old revisions. Watchers start from
+//! the first revision and from later ones. After a final restart, a watch from the first revision
+//! reads the log, and [`crate::support::linearizability`] checks the whole history.
+//!
+//! `ETCDKIT_ENDURE=3600 cargo test --test it endurance` runs for an hour. It starts a new round on
+//! a new directory every 20 seconds, to bound memory use.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -30,23 +27,23 @@ use rustix::process::Signal;
 
 use crate::cli::ekd::start_ekd;
 use crate::support::linearizability::{
-    Answer, Call, History, Kv, Op, Outcome, Step, Watched, Write,
+    Answer, Call, History, Kv, Op, Outcome, Step, WatchHistory, Write,
 };
 use crate::support::process::free_ports;
 
 const KEYS: u64 = 10;
-/// After every other key, and the last to be written.
+/// The last key that a round writes. It sorts after every other key.
 const END: &str = "k~end";
 const AFTER_ALL: &str = "l";
 
-/// What all tasks of a round share.
+/// State shared by all tasks of a round.
 #[derive(Debug)]
 struct Round {
     began: Instant,
     endpoint: String,
     over: AtomicBool,
-    /// The newest revision that anybody was told.
-    known: AtomicI64,
+    /// The newest acknowledged revision.
+    newest: AtomicI64,
     values: AtomicU64,
 }
 
@@ -110,11 +107,11 @@ fn answer(op: &ResponseOp) -> Answer {
         Response::ResponsePut(_) => Answer::Put,
         Response::ResponseDeleteRange(reply) => Answer::Deleted(reply.deleted),
         Response::ResponseRange(reply) => Answer::Got(reply.kvs.first().map(kv_of)),
-        Response::ResponseTxn(_) => unreachable!("none was asked for"),
+        Response::ResponseTxn(_) => unreachable!("no nested transaction was sent"),
     }
 }
 
-/// Sends a write the plainest way there is for it.
+/// Sends a single put or deletion as its own RPC, and any other write as a transaction.
 async fn send(client: &Client, write: &Write) -> Result<(i64, bool, Vec<Answer>), Error> {
     match (&write.when, write.then.as_slice()) {
         (None, [Step::Put(key, value)]) => {
@@ -149,7 +146,7 @@ fn write(random: &mut Random, round: &Round, modified: &HashMap<String, i64>) ->
         0..=3 => plain(vec![Step::Put(name, round.value())]),
         4 => plain(vec![Step::Delete(name)]),
         5 => {
-            // Deletes and puts in one revision.
+            // A deletion and a put in one revision.
             let other = key(random);
             let mut then = vec![Step::Delete(name.clone()), Step::Get(name.clone())];
             if other != name {
@@ -167,8 +164,8 @@ fn write(random: &mut Random, round: &Round, modified: &HashMap<String, i64>) ->
     }
 }
 
-/// One client until the round is over: what it did.
-async fn work(round: Arc<Round>, seed: u64) -> Vec<Op> {
+/// Runs one client until the round is over, and returns its calls.
+async fn run_client(round: Arc<Round>, seed: u64) -> Vec<Op> {
     let (mut random, client) = (Random::new(seed), round.client());
     let mut modified = HashMap::new();
     let mut done = Vec::new();
@@ -178,9 +175,9 @@ async fn work(round: Arc<Round>, seed: u64) -> Vec<Op> {
             let whole = random.draw().is_multiple_of(2);
             let from = if whole { "k".to_owned() } else { key(&mut random) };
             let until = if whole { AFTER_ALL.to_owned() } else { from.clone() + "\0" };
-            let known = round.known.load(Ordering::Relaxed);
-            let old = random.draw().is_multiple_of(4) && known > 1;
-            let at = if old { 1 + (random.draw() % known as u64) as i64 } else { 0 };
+            let newest = round.newest.load(Ordering::Relaxed);
+            let old = random.draw().is_multiple_of(4) && newest > 1;
+            let at = if old { 1 + (random.draw() % newest as u64) as i64 } else { 0 };
             let request = RangeRequest {
                 key: from.clone().into(),
                 range_end: until.clone().into(),
@@ -191,11 +188,11 @@ async fn work(round: Arc<Round>, seed: u64) -> Vec<Op> {
             match client.range(request).await {
                 Ok(reply) => {
                     let revision = reply.header.unwrap().revision;
-                    let found: Vec<_> = reply.kvs.iter().map(kv_of).collect();
+                    let result: Vec<_> = reply.kvs.iter().map(kv_of).collect();
                     if at == 0 {
-                        modified.extend(found.iter().map(|kv| (kv.key.clone(), kv.modified)));
+                        modified.extend(result.iter().map(|kv| (kv.key.clone(), kv.modified)));
                     }
-                    (Some(Call::Read { from, until, at, revision, found }), false)
+                    (Some(Call::Read { from, until, at, revision, result }), false)
                 }
                 Err(_) => (None, true),
             }
@@ -203,13 +200,13 @@ async fn work(round: Arc<Round>, seed: u64) -> Vec<Op> {
             let write = write(&mut random, &round, &modified);
             match send(&client, &write).await {
                 Ok((revision, succeeded, answers)) => {
-                    round.known.fetch_max(revision, Ordering::Relaxed);
+                    round.newest.fetch_max(revision, Ordering::Relaxed);
                     let outcome = Outcome::Done { revision, succeeded, answers };
                     (Some(Call::Write(write, outcome)), false)
                 }
                 Err(error) => {
-                    let refused = error.outcome() == client::Outcome::NotApplied;
-                    let outcome = if refused { Outcome::Refused } else { Outcome::Unknown };
+                    let rejected = error.outcome() == client::Outcome::NotApplied;
+                    let outcome = if rejected { Outcome::Rejected } else { Outcome::Unknown };
                     (Some(Call::Write(write, outcome)), true)
                 }
             }
@@ -240,45 +237,45 @@ async fn begin_watch(client: &Client, from: &str, first: i64) -> Watcher {
     }
 }
 
-/// One watcher until it is told of the last write: what it was told, and when.
-async fn watch(round: Arc<Round>, from: String, first: i64) -> (Watched, Vec<Op>) {
+/// Runs one watcher until it receives [`END`]. Returns its events and when they arrived.
+async fn watch(round: Arc<Round>, from: String, first: i64) -> (WatchHistory, Vec<Op>) {
     let client = round.client();
     let mut watcher = begin_watch(&client, &from, first).await;
     let until = AFTER_ALL.to_owned();
-    let mut watched = Watched { from, until, first, ..Watched::default() };
+    let mut watched = WatchHistory { from, until, first, ..WatchHistory::default() };
     let mut ops = Vec::new();
     loop {
-        let response = watcher.next().await.unwrap().expect("a watch goes on");
+        let response = watcher.next().await.unwrap().expect("the watch stays open");
         for event in &response.events {
             let kv = event.kv.as_ref().unwrap();
             let put = event.r#type == EventType::Put as i32;
             let (revision, name) = (kv.mod_revision, text(&kv.key));
             let last = name == END;
-            watched.told.push((revision, name, put.then(|| kv_of(kv))));
+            watched.delivered.push((revision, name, put.then(|| kv_of(kv))));
             if last {
                 watched.complete = revision;
                 return (watched, ops);
             }
         }
-        if let Some(last) = watched.told.last().map(|(revision, ..)| *revision) {
+        if let Some(last) = watched.delivered.last().map(|(revision, ..)| *revision) {
             let now = round.now();
-            ops.push(Op { start: now, end: now, call: Call::Told(last) });
+            ops.push(Op { start: now, end: now, call: Call::Notified(last) });
         }
     }
 }
 
-/// The log, as a watch of everything from the first revision tells it.
-async fn log(round: &Arc<Round>) -> (Watched, Vec<Vec<(String, Option<String>)>>) {
+/// Reads the changes of every revision, with a watch on all keys from the first revision.
+async fn log(round: &Arc<Round>) -> (WatchHistory, Vec<Vec<(String, Option<String>)>>) {
     let (watched, _) = watch(Arc::clone(round), String::from("\0"), 1).await;
     let mut log: Vec<Vec<_>> = Vec::new();
-    for (revision, key, kv) in &watched.told {
+    for (revision, key, kv) in &watched.delivered {
         let event = (key.clone(), kv.as_ref().map(|kv| kv.value.clone()));
         let next = log.len() as i64 + 2;
         if *revision == next {
             log.push(vec![event]);
         } else {
             assert_eq!(*revision, next - 1, "a revision is missing or out of order");
-            log.last_mut().expect("there is one before").push(event);
+            log.last_mut().expect("the revision has an earlier event").push(event);
         }
     }
     (watched, log)
@@ -293,22 +290,22 @@ fn flags(seed: u64) -> &'static [&'static str] {
     }
 }
 
-#[expect(clippy::print_stderr, reason = "the figures of a run are worth a look")]
+#[expect(clippy::print_stderr, reason = "the test reports statistics")]
 async fn run(seed: u64, time: Duration) {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let port = format!("--port={}", free_ports(1)[0]);
     let args = [&["--data-dir=data", &port], flags(seed)].concat();
-    let (mut server, mut kills) = (start_ekd(folder.path(), &args), 0);
+    let (mut server, mut kills) = (start_ekd(dir.path(), &args), 0);
     let round = Arc::new(Round {
         began: Instant::now(),
         endpoint: server.endpoint.clone(),
         over: AtomicBool::new(false),
-        known: AtomicI64::new(1),
+        newest: AtomicI64::new(1),
         values: AtomicU64::new(0),
     });
     let mut random = Random::new(seed);
     let clients: Vec<_> = (0..24)
-        .map(|number| tokio::spawn(work(Arc::clone(&round), seed ^ (number << 32))))
+        .map(|number| tokio::spawn(run_client(Arc::clone(&round), seed ^ (number << 32))))
         .collect();
     let follow = |from: &str, first| tokio::spawn(watch(Arc::clone(&round), from.into(), first));
     let mut watchers = vec![follow("k", 1), follow("k05", 1)];
@@ -321,10 +318,10 @@ async fn run(seed: u64, time: Duration) {
         if random.draw().is_multiple_of(4) {
             tokio::time::sleep(Duration::from_millis(300)).await;
         }
-        server = start_ekd(folder.path(), &args);
-        let known = round.known.load(Ordering::Relaxed);
-        watchers.push(follow("k", known));
-        watchers.push(follow("k03", 1 + (random.draw() % known as u64) as i64));
+        server = start_ekd(dir.path(), &args);
+        let newest = round.newest.load(Ordering::Relaxed);
+        watchers.push(follow("k", newest));
+        watchers.push(follow("k03", 1 + (random.draw() % newest as u64) as i64));
     }
     round.over.store(true, Ordering::Relaxed);
     let mut history = History::default();
@@ -348,7 +345,7 @@ async fn run(seed: u64, time: Duration) {
     }
     server.stop_with(Signal::KILL);
     kills += 1;
-    let _server = start_ekd(folder.path(), &args);
+    let _server = start_ekd(dir.path(), &args);
     let (watched, log) = log(&round).await;
     history.watches.push(watched);
     history.log = log;
@@ -357,36 +354,37 @@ async fn run(seed: u64, time: Duration) {
         RangeRequest { key: "k".into(), range_end: AFTER_ALL.into(), ..RangeRequest::default() };
     let reply = client.range(request).await.unwrap();
     let (from, until) = ("k".to_owned(), AFTER_ALL.to_owned());
-    let (revision, found) = (reply.header.unwrap().revision, reply.kvs.iter().map(kv_of).collect());
-    let call = Call::Read { from, until, at: 0, revision, found };
+    let (revision, result) =
+        (reply.header.unwrap().revision, reply.kvs.iter().map(kv_of).collect());
+    let call = Call::Read { from, until, at: 0, revision, result };
     history.ops.push(Op { start, end: round.now(), call });
     let mut counts = [0; 5];
     for op in &history.ops {
         let kind = match op.call {
             Call::Write(_, Outcome::Done { .. }) => 0,
-            Call::Write(_, Outcome::Refused) => 1,
+            Call::Write(_, Outcome::Rejected) => 1,
             Call::Write(_, Outcome::Unknown) => 2,
             Call::Read { .. } => 3,
-            Call::Told(_) => 4,
+            Call::Notified(_) => 4,
         };
         counts[kind] += 1;
     }
-    let [done, refused, unknown, reads, told] = counts;
+    let [done, rejected, unknown, reads, notified] = counts;
     eprintln!(
-        "seed {seed}: {kills} kills, {} revisions; writes: {done} acknowledged, {refused} not applied, \
-         {unknown} unknown; {reads} reads; {} watches told {told} times",
+        "seed {seed}: {kills} kills, {} revisions; writes: {done} acknowledged, {rejected} not applied, \
+         {unknown} unknown; {reads} reads; {} watches notified {notified} times",
         history.log.len(),
         history.watches.len(),
     );
-    assert!(done > 0 && reads > 0 && told > 0);
-    if let Err(found) = history.check() {
-        let kept = folder.keep();
-        panic!("seed {seed}: {found}\nthe directory is kept: {}", kept.display());
+    assert!(done > 0 && reads > 0 && notified > 0);
+    if let Err(violation) = history.check() {
+        let kept = dir.keep();
+        panic!("seed {seed}: {violation}\nthe directory is kept: {}", kept.display());
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nothing_acknowledged_is_lost_and_all_is_in_order() {
+async fn history_is_linearizable_across_kills() {
     let wanted = std::env::var("ETCDKIT_ENDURE").ok().and_then(|text| text.parse().ok());
     let Some(wanted) = wanted.map(Duration::from_secs) else {
         return run(2, Duration::from_secs(8)).await;

@@ -1,8 +1,8 @@
-//! `ekutl snapshot restore`, `defrag` and `migrate` ended by SIGKILL, at any moment: what is left is the
-//! old state or the new one, whole, or plainly marked unfinished.
+//! Kills `ekutl snapshot restore`, `defrag` and `migrate` at random times. Each must leave the
+//! complete old state, the complete new state, or output that is marked as unfinished.
 //!
-//! Some rounds wait for what the command makes first, so that it is sure to be at work, and then a
-//! moment more; the others only a moment. ETCDKIT_KILLS says how many rounds: a few without it.
+//! Some rounds wait for the command's first temporary file, so that the kill lands during its work.
+//! `ETCDKIT_KILLS` sets the number of rounds.
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -26,8 +26,8 @@ fn rounds() -> u64 {
     rounds.unwrap_or(10)
 }
 
-/// A database of some ten megabytes.
-fn database(path: &Path) {
+/// Creates a database of about 10 MB.
+fn create_database(path: &Path) {
     let file = OnDisk::default().open(path, Open::New(0o600)).unwrap();
     let mut bulk = Bulk::new(file, 4096);
     bulk.bucket(b"key", 0).unwrap();
@@ -52,7 +52,7 @@ fn database(path: &Path) {
     bulk.finish(2).unwrap();
 }
 
-/// What a sound database holds: a digest of bucket `key`, and the storage version.
+/// Checks a database, and returns a digest of its `key` bucket and its storage version.
 fn content(path: &Path) -> (Vec<u8>, Option<String>) {
     let file = OnDisk::default().open(path, Open::Read).unwrap();
     let image = file.window(file.length().unwrap()).unwrap();
@@ -73,58 +73,58 @@ fn content(path: &Path) -> (Vec<u8>, Option<String>) {
     (digest.finalize().to_vec(), version.map(|v| String::from_utf8(v.into_owned()).unwrap()))
 }
 
-/// A folder and what is done in it.
-struct Scene {
-    holder: tempfile::TempDir,
+/// Runs and kills `ekutl` in a temporary directory.
+struct Runner {
+    dir: tempfile::TempDir,
     random: Random,
-    /// What an undisturbed run takes.
-    takes: Duration,
-    /// Rounds in which it was killed, and those in which it had ended before.
+    /// The duration of the last run that was not killed.
+    duration: Duration,
+    /// The number of runs that were killed, and of runs that exited first.
     killed: u64,
     ended: u64,
 }
 
-impl Scene {
+impl Runner {
     fn new() -> Self {
-        let (holder, random) = (tempfile::tempdir().unwrap(), Random::new(rounds()));
-        Self { holder, random, takes: Duration::ZERO, killed: 0, ended: 0 }
+        let (dir, random) = (tempfile::tempdir().unwrap(), Random::new(rounds()));
+        Self { dir, random, duration: Duration::ZERO, killed: 0, ended: 0 }
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.holder.path().join(name)
+        self.dir.path().join(name)
     }
 
     fn start(&self, args: &[&str]) -> Child {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
-        command.args(args).current_dir(self.holder.path());
+        command.args(args).current_dir(self.dir.path());
         command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }
 
-    /// To its end: whether it succeeded, and what it said.
+    /// Runs a command to completion, and returns whether it succeeded and its output.
     fn run(&mut self, args: &[&str]) -> (bool, String) {
         let begun = Instant::now();
         let output = self.start(args).wait_with_output().unwrap();
-        self.takes = begun.elapsed();
-        let said = [output.stdout, output.stderr].concat();
-        (output.status.success(), String::from_utf8_lossy(&said).into_owned())
+        self.duration = begun.elapsed();
+        let text = [output.stdout, output.stderr].concat();
+        (output.status.success(), String::from_utf8_lossy(&text).into_owned())
     }
 
-    #[expect(clippy::print_stderr, reason = "the figures of a run are worth a look")]
-    fn tell(&self, unfinished: u64) {
+    #[expect(clippy::print_stderr, reason = "the test reports statistics")]
+    fn report(&self, unfinished: u64) {
         eprintln!("killed {}, ended {}, unfinished {unfinished}", self.killed, self.ended);
     }
 
-    /// Kills it a moment after it has begun, or after `once` is there.
-    fn kill(&mut self, args: &[&str], once: Option<&Path>) {
-        let within = if once.is_some() { self.takes / 4 } else { self.takes };
-        let moment = self.random.below(within.as_micros() as u64 + 1);
+    /// Starts a command, waits until `marker` exists, and kills the command after a random delay.
+    fn kill(&mut self, args: &[&str], marker: Option<&Path>) {
+        let max_delay = if marker.is_some() { self.duration / 4 } else { self.duration };
+        let delay = self.random.below(max_delay.as_micros() as u64 + 1);
         let mut child = self.start(args);
-        if let Some(once) = once {
-            while !once.exists() && child.try_wait().unwrap().is_none() {
+        if let Some(marker) = marker {
+            while !marker.exists() && child.try_wait().unwrap().is_none() {
                 std::hint::spin_loop();
             }
         }
-        std::thread::sleep(Duration::from_micros(moment));
+        std::thread::sleep(Duration::from_micros(delay));
         child.kill().unwrap();
         if child.wait().unwrap().code().is_some() {
             self.ended += 1;
@@ -135,104 +135,105 @@ impl Scene {
 }
 
 #[test]
-fn a_restore_that_is_killed_is_whole_or_marked_unfinished() {
-    let mut scene = Scene::new();
-    let snapshot = scene.path("s.db");
-    database(&snapshot);
+fn killed_restore_is_complete_or_marked_unfinished() {
+    let mut runner = Runner::new();
+    let snapshot = runner.path("s.db");
+    create_database(&snapshot);
     let mut bytes = std::fs::read(&snapshot).unwrap();
-    let (sum, (keys, _)) = (Sha256::digest(&bytes), content(&snapshot));
-    bytes.extend_from_slice(&sum);
+    let (checksum, (keys, _)) = (Sha256::digest(&bytes), content(&snapshot));
+    bytes.extend_from_slice(&checksum);
     std::fs::write(&snapshot, bytes).unwrap();
     let args = ["snapshot", "restore", "s.db", "--data-dir", "data"];
-    let again = |scene: &mut Scene| {
-        let (done, said) = scene.run(&args);
-        assert!(done, "{said}");
-        let (done, said) = scene.run(&["verify", "data"]);
-        assert!(done, "{said}");
-        std::fs::remove_dir_all(scene.path("data")).unwrap();
+    let restore_and_remove = |runner: &mut Runner| {
+        let (succeeded, output) = runner.run(&args);
+        assert!(succeeded, "{output}");
+        let (succeeded, output) = runner.run(&["verify", "data"]);
+        assert!(succeeded, "{output}");
+        std::fs::remove_dir_all(runner.path("data")).unwrap();
     };
-    again(&mut scene);
-    let (data, member) = (scene.path("data"), scene.path("data/member"));
-    let (making, db) = (scene.path("data/member.unfinished"), scene.path("data/member/snap/db"));
+    restore_and_remove(&mut runner);
+    let (data, member) = (runner.path("data"), runner.path("data/member"));
+    let (staging, db) = (runner.path("data/member.unfinished"), runner.path("data/member/snap/db"));
     let (mut unfinished, mut round) = (0, 0);
-    // On a busy machine it may have ended before it is seen.
+    // On a busy machine, the command may finish first. Continue until one run is interrupted.
     while round < rounds() || unfinished == 0 && round < 500 {
         round += 1;
-        scene.kill(&args, Some(&*making).filter(|_| round % 2 == 0));
+        runner.kill(&args, Some(&*staging).filter(|_| round % 2 == 0));
         if member.exists() {
             assert_eq!(content(&db).0, keys, "round {round}");
-            let (done, said) = scene.run(&["verify", "data"]);
-            assert!(done, "round {round}: {said}");
-        } else if making.exists() {
+            let (succeeded, output) = runner.run(&["verify", "data"]);
+            assert!(succeeded, "round {round}: {output}");
+        } else if staging.exists() {
             assert_eq!(std::fs::read_dir(&data).unwrap().count(), 1, "round {round}");
-            let (done, said) = scene.run(&args);
-            assert!(!done && said.contains("interrupted"), "round {round}: {said}");
+            let (succeeded, output) = runner.run(&args);
+            assert!(!succeeded && output.contains("interrupted"), "round {round}: {output}");
             unfinished += 1;
         } else {
-            again(&mut scene);
+            restore_and_remove(&mut runner);
         }
         let _ = std::fs::remove_dir_all(&data);
     }
-    scene.tell(unfinished);
+    runner.report(unfinished);
     assert!(unfinished > 0);
 }
 
 #[test]
-fn a_defrag_that_is_killed_leaves_the_old_or_the_new_database() {
-    let mut scene = Scene::new();
-    std::fs::create_dir_all(scene.path("data/member/snap")).unwrap();
+fn killed_defrag_leaves_the_old_or_the_new_database() {
+    let mut runner = Runner::new();
+    std::fs::create_dir_all(runner.path("data/member/snap")).unwrap();
     let (db, copy) =
-        (scene.path("data/member/snap/db"), scene.path("data/member/snap/db.tmp.defrag"));
-    database(&db);
+        (runner.path("data/member/snap/db"), runner.path("data/member/snap/db.tmp.defrag"));
+    create_database(&db);
     let before = content(&db);
     let args = ["defrag", "--data-dir", "data"];
-    let (done, said) = scene.run(&args);
-    assert!(done, "{said}");
+    let (succeeded, output) = runner.run(&args);
+    assert!(succeeded, "{output}");
     let (mut unfinished, mut round) = (0, 0);
-    // On a busy machine it may have ended before it is seen.
+    // On a busy machine, the command may finish first. Continue until one run is interrupted.
     while round < rounds() || unfinished == 0 && round < 500 {
         round += 1;
-        scene.kill(&args, Some(&*copy).filter(|_| round % 2 == 0));
+        runner.kill(&args, Some(&*copy).filter(|_| round % 2 == 0));
         assert_eq!(content(&db), before, "round {round}");
         unfinished += u64::from(copy.exists());
     }
-    scene.tell(unfinished);
+    runner.report(unfinished);
     assert!(unfinished > 0);
-    let (done, said) = scene.run(&args);
-    assert!(done && !copy.exists(), "{said}");
+    let (succeeded, output) = runner.run(&args);
+    assert!(succeeded && !copy.exists(), "{output}");
     assert_eq!(content(&db), before);
 }
 
 #[test]
-fn a_migration_that_is_killed_leaves_the_old_or_the_new_version() {
-    let mut scene = Scene::new();
-    std::fs::create_dir_all(scene.path("data/member/snap")).unwrap();
-    let db = scene.path("data/member/snap/db");
-    database(&db);
+fn killed_migration_leaves_the_old_or_the_new_version() {
+    let mut runner = Runner::new();
+    std::fs::create_dir_all(runner.path("data/member/snap")).unwrap();
+    let db = runner.path("data/member/snap/db");
+    create_database(&db);
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let options = wal::Options::new(Release::V3_6);
     let metadata = wal::Metadata { node_id: 1, cluster_id: 2 };
-    drop(wal::create(&storage, &scene.path("data/member/wal"), metadata, &options).unwrap());
+    drop(wal::create(&storage, &runner.path("data/member/wal"), metadata, &options).unwrap());
     let (keys, _) = content(&db);
-    let mut was = "3.6".to_owned();
+    let mut current = "3.6".to_owned();
     for round in 0..rounds() * 2 {
-        let target = if was == "3.6" { "3.7" } else { "3.6" };
+        let target = if current == "3.6" { "3.7" } else { "3.6" };
         let args = ["migrate", "--data-dir", "data", "--target-version", target];
         if round == 0 {
-            // How long one takes.
-            let (done, said) =
-                scene.run(&["migrate", "--data-dir", "data", "--target-version", "3.6"]);
-            assert!(done, "{said}");
+            // Measure the duration of a migration.
+            let (succeeded, output) =
+                runner.run(&["migrate", "--data-dir", "data", "--target-version", "3.6"]);
+            assert!(succeeded, "{output}");
         }
-        scene.kill(&args, None);
+        runner.kill(&args, None);
         let (found, version) = content(&db);
         assert_eq!(found, keys, "round {round}");
         let version = version.unwrap();
-        assert!(version == format!("{was}.0") || version == format!("{target}.0"), "{version}");
-        was = version[..3].to_owned();
+        assert!(version == format!("{current}.0") || version == format!("{target}.0"), "{version}");
+        current = version[..3].to_owned();
     }
-    scene.tell(0);
-    let (done, said) = scene.run(&["migrate", "--data-dir", "data", "--target-version", "3.7"]);
-    assert!(done, "{said}");
+    runner.report(0);
+    let (succeeded, output) =
+        runner.run(&["migrate", "--data-dir", "data", "--target-version", "3.7"]);
+    assert!(succeeded, "{output}");
     assert_eq!(content(&db), (keys, Some("3.7.0".to_owned())));
 }

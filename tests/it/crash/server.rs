@@ -1,14 +1,13 @@
-//! A server on a filesystem that stops, forgets and fails by a seed: nothing that was acknowledged
-//! is lost, nothing is there twice, and the revision never goes back.
+//! Runs the server on a simulated filesystem that crashes and fails according to a seed. No
+//! acknowledged write may be lost or applied twice, and the revision may never decrease.
 //!
-//! ```text
-//!  seed -> a run: boot, batches of writes, commits, compactions, snapshots, cuts, purges, defrag
-//!          the machine stops at operation N, or N fails
-//!       -> what survives (power loss, or the process alone) -> start again -> compare with the model
-//!       -> go on from there, a few times
-//! ```
-//! A write is acknowledged when `Parts::step` returns. Each changes exactly one key and takes one
-//! revision, so the revision says how many of them there are.
+//! A run starts the server and performs random writes, commits, compactions, snapshots and
+//! defragmentations. The simulated machine stops at disk operation N, or that operation fails. The
+//! server then restarts on the data that survives a power loss or a process kill, and the test
+//! compares it with a model.
+//!
+//! A write is acknowledged when `Parts::step` returns. Each write changes one key and uses one
+//! revision, so the revision gives the number of writes.
 
 mod auth;
 
@@ -29,12 +28,12 @@ use etcdkit::wal;
 use rustix::io::Errno;
 
 use crate::server::node::{block, put, range};
-use crate::support::faulty_fs::{Act, Meddler, is_database, is_log, meddling};
+use crate::support::faulty_fs::{Act, Meddler, is_database, is_wal, meddling};
 
 const KEYS: u64 = 12;
 
-/// Steps of a life each operation of which is interrupted.
-const LIFE: u64 = 50;
+/// The number of steps in a run that is interrupted at every disk operation.
+const FULL_RUN_STEPS: u64 = 50;
 
 fn options(release: Release) -> Options {
     let mut options = Options::new("/data", range);
@@ -49,7 +48,7 @@ fn options(release: Release) -> Options {
     options
 }
 
-/// What was written, in the order of revisions: the first has revision 2.
+/// The expected state. `writes` is in revision order, starting at revision 2.
 #[derive(Debug, Clone, Default)]
 struct Model {
     writes: Vec<(u64, Option<u64>)>,
@@ -66,7 +65,7 @@ impl Model {
         self.writes[..until].iter().rfind(|(name, _)| *name == key).and_then(|(_, value)| *value)
     }
 
-    /// One write more; deletes only what is there.
+    /// Generates a write and applies it to the model. It deletes only keys that exist.
     fn write(&mut self, random: &mut Random) -> Checked {
         let key = random.draw() % KEYS;
         let name = format!("key-{key}").into();
@@ -76,7 +75,7 @@ impl Model {
         }
         let value = random.draw();
         self.writes.push((key, Some(value)));
-        // Now and then a large one, so that segments fill and pages overflow.
+        // Some values are large, so that segments fill up and pages overflow.
         let length = if random.draw().is_multiple_of(8) { 1500 } else { 20 };
         let value = format!("{value:0length$}").into();
         Checked::Put(PutRequest { key: name, value, ..Default::default() })
@@ -98,23 +97,28 @@ impl Model {
     }
 }
 
-/// A machine, its server, and what is known of it.
+/// A simulated machine, and the states that its server may have.
 struct World {
     storage: Simulator,
     plant: Option<Arc<dyn Meddler>>,
     options: Options,
-    /// Everything acknowledged.
-    sure: Model,
-    /// With what was under way when it stopped.
-    maybe: Model,
+    acknowledged: Model,
+    /// The acknowledged state plus the requests that were in flight when the machine stopped.
+    attempted: Model,
 }
 
 impl World {
     fn new(seed: u64) -> Self {
         let release = [Release::V3_7, Release::V3_6, Release::V3_5][(seed % 3) as usize];
-        let sure = Model { compacted: -1, ..Model::default() };
+        let acknowledged = Model { compacted: -1, ..Model::default() };
         let storage = Simulator::new(seed);
-        Self { storage, plant: None, options: options(release), maybe: sure.clone(), sure }
+        Self {
+            storage,
+            plant: None,
+            options: options(release),
+            attempted: acknowledged.clone(),
+            acknowledged,
+        }
     }
 
     fn disk(&self) -> Arc<dyn Storage> {
@@ -125,30 +129,31 @@ impl World {
         }
     }
 
-    /// Where a segment was made ready ahead the machine may have stopped without a word.
-    fn up(&self) -> Result<(), Error> {
+    /// Fails if the machine has stopped. The server does not report a crash that happens while it
+    /// preallocates a segment.
+    fn check_running(&self) -> Result<(), Error> {
         Ok(self.disk().list(Path::new("/data")).map(drop)?)
     }
 
-    /// Starts, and compares what is there with what must be and what may be.
+    /// Starts the server, and checks that its state is between `acknowledged` and `attempted`.
     fn start(&mut self, random: &mut Random) -> Result<Parts, Error> {
         let parts = start(&self.disk(), &self.options)?;
-        self.up()?;
+        self.check_running()?;
         let view = parts.applier.writer().shared().view();
-        let (least, most) = (self.sure.revision(), self.maybe.revision());
+        let (min, max) = (self.acknowledged.revision(), self.attempted.revision());
         let found = view.revision();
-        assert!((least..=most).contains(&found), "revision {found}, expected {least} to {most}");
+        assert!((min..=max).contains(&found), "revision {found}, expected {min} to {max}");
         let compacted = view.compacted();
-        let may = [self.sure.compacted, self.maybe.compacted];
-        assert!(may.contains(&compacted), "compacted at {compacted}, expected {may:?}");
+        let allowed = [self.acknowledged.compacted, self.attempted.compacted];
+        assert!(allowed.contains(&compacted), "compacted at {compacted}, expected {allowed:?}");
         let count = usize::try_from(found - 1).unwrap();
-        self.sure = Model { writes: self.maybe.writes[..count].to_vec(), compacted };
-        self.maybe = self.sure.clone();
-        self.sure.compare(&view, random);
+        self.acknowledged = Model { writes: self.attempted.writes[..count].to_vec(), compacted };
+        self.attempted = self.acknowledged.clone();
+        self.acknowledged.compare(&view, random);
         Ok(parts)
     }
 
-    /// Runs until it is done or the machine has stopped.
+    /// Starts the server and performs `steps` random steps, unless the machine stops first.
     fn run(&mut self, random: &mut Random, steps: u64) -> Result<(), Error> {
         let mut parts = self.start(random)?;
         let disk = self.disk();
@@ -156,16 +161,17 @@ impl World {
             match random.draw() % 12 {
                 0..=5 => {
                     let count = 1 + random.draw() % 4;
-                    let requests: Vec<_> = (0..count).map(|_| self.maybe.write(random)).collect();
+                    let requests: Vec<_> =
+                        (0..count).map(|_| self.attempted.write(random)).collect();
                     self.step(&mut parts, requests)?;
                 }
                 6 => parts.commit()?,
                 7 => {
-                    let at = self.sure.compacted.max(0) + 1;
-                    if at <= self.sure.revision() {
-                        let room = (self.sure.revision() - at + 1) as u64;
+                    let at = self.acknowledged.compacted.max(0) + 1;
+                    if at <= self.acknowledged.revision() {
+                        let room = (self.acknowledged.revision() - at + 1) as u64;
                         let revision = at + (random.draw() % room) as i64;
-                        self.maybe.compacted = revision;
+                        self.attempted.compacted = revision;
                         let compact = CompactionRequest { revision, physical: false };
                         self.step(&mut parts, vec![Checked::Compact(compact)])?;
                     }
@@ -174,9 +180,9 @@ impl World {
                 10 => drop(parts.snapshot(&*disk, 2)?),
                 _ => parts.defragment(&disk)?,
             }
-            self.up()?;
+            self.check_running()?;
             let view = parts.applier.writer().shared().view();
-            self.sure.compare(&view, random);
+            self.acknowledged.compare(&view, random);
         }
         Ok(())
     }
@@ -185,16 +191,16 @@ impl World {
         let state = Arc::clone(&parts.state);
         let proposal = |request| Proposal::new(request, state.next_id(), state.release(), None);
         parts.step(requests.into_iter().map(proposal).collect(), Instant::now())?;
-        self.sure = self.maybe.clone();
+        self.acknowledged = self.attempted.clone();
         Ok(())
     }
 
-    /// The machine comes up again.
-    fn again(&mut self, random: &mut Random) {
+    /// Restarts the machine after a process kill or a power loss.
+    fn restart(&mut self, random: &mut Random) {
         let kill = random.draw().is_multiple_of(3);
         self.storage =
             if kill { self.storage.after_kill() } else { self.storage.after_power_loss() };
-        // Whatever a crash leaves, a check of the log does not call it damage.
+        // The WAL check may report a torn write after a crash, but never corruption.
         if self.plant.is_none()
             && let Ok(Some(log)) = wal::look(&self.storage, Path::new("/data/member/wal"))
         {
@@ -204,7 +210,7 @@ impl World {
     }
 }
 
-/// How many operations a run of a seed takes if nothing goes wrong.
+/// Returns the number of disk operations in a run without faults.
 fn operations(seed: u64, steps: u64) -> u64 {
     let (mut world, mut random) = (World::new(seed), Random::new(seed));
     world.run(&mut random, steps).unwrap();
@@ -212,10 +218,10 @@ fn operations(seed: u64, steps: u64) -> u64 {
 }
 
 fn crash(seed: u64, at: impl Fn(&mut Random, u64) -> u64) {
-    crash_of(World::new(seed), seed, at);
+    crash_world(World::new(seed), seed, at);
 }
 
-fn crash_of(mut world: World, seed: u64, at: impl Fn(&mut Random, u64) -> u64) {
+fn crash_world(mut world: World, seed: u64, at: impl Fn(&mut Random, u64) -> u64) {
     let steps = 40;
     let total = operations(seed, steps);
     let mut choices = Random::new(!seed);
@@ -236,30 +242,30 @@ fn crash_of(mut world: World, seed: u64, at: impl Fn(&mut Random, u64) -> u64) {
             let what = error.to_string();
             assert!(world.storage.operations() >= operation, "{what}\n{}", world.storage.story());
         }
-        world.again(&mut choices);
+        world.restart(&mut choices);
     }
-    // Whatever it was, the next start finds all of it, and goes on.
+    // A start without faults must recover and continue.
     let mut random = Random::new(seed);
     if let Err(error) = world.run(&mut random, 10) {
         panic!("{error}\n{}", world.storage.story());
     }
 }
 
-/// A hundred seeds, or as many as ETCDKIT_SEEDS says.
+/// Runs 100 seeds, or `ETCDKIT_SEEDS`.
 #[test]
-fn whatever_is_acknowledged_survives() {
+fn acknowledged_writes_survive_random_crashes() {
     let seeds = std::env::var("ETCDKIT_SEEDS").ok().and_then(|count| count.parse().ok());
     each_seed(0..seeds.unwrap_or(100), |seed| {
         crash(seed, |choices, total| choices.draw() % total);
     });
 }
 
-/// Seeds whose lives have all there is in them: segments cut and removed, snapshots made and removed, a
-/// defragmentation.
-fn full_lives() -> impl Iterator<Item = u64> {
+/// Returns the seeds whose runs cut and purge WAL segments, save and remove snapshots, and
+/// defragment.
+fn full_run_seeds() -> impl Iterator<Item = u64> {
     let full = |seed: &u64| {
         let (mut world, mut random) = (World::new(*seed), Random::new(*seed));
-        world.run(&mut random, LIFE).unwrap();
+        world.run(&mut random, FULL_RUN_STEPS).unwrap();
         let history = world.storage.history().join("\n");
         [
             "rename /data/member/wal.tmp",
@@ -276,10 +282,10 @@ fn full_lives() -> impl Iterator<Item = u64> {
     (0..).filter(full)
 }
 
-/// Every operation of a whole life: at each the machine stops, and at each the operation fails.
-fn each_operation_of_a_life(seed: u64) {
+/// For each disk operation of a run, stops the machine there once and fails the operation once.
+fn interrupt_each_operation(seed: u64) {
     let (mut world, mut random) = (World::new(seed), Random::new(seed));
-    world.run(&mut random, LIFE).unwrap();
+    world.run(&mut random, FULL_RUN_STEPS).unwrap();
     for at in 0..world.storage.operations() {
         for fault in [None, Some(Fault::Io)] {
             let (mut world, mut choices) = (World::new(seed), Random::new(seed ^ at << 20));
@@ -287,16 +293,17 @@ fn each_operation_of_a_life(seed: u64) {
                 Some(fault) => world.storage.fail_at(at, fault),
                 None => world.storage.stop_at(at),
             }
-            let done = world.run(&mut Random::new(seed), LIFE);
+            let done = world.run(&mut Random::new(seed), FULL_RUN_STEPS);
             let story = world.storage.story();
             let last = world.storage.operations() <= at + 1;
-            // What is not needed any more may stay, and the last operations are those of the end.
+            // A run can succeed despite the fault: the server tolerates a failed removal, and
+            // reports no errors from the final operations of its shutdown.
             assert!(done.is_err() || fault.is_some() || last, "at {at}: {story}");
-            world.again(&mut choices);
-            // The next start is interrupted too, and the one after that is not.
+            world.restart(&mut choices);
+            // Interrupt the recovery too. The start after that one must succeed.
             world.storage.stop_at(choices.below(30));
             let _ = world.run(&mut choices.clone(), 1);
-            world.again(&mut choices);
+            world.restart(&mut choices);
             if let Err(error) = world.run(&mut choices, 3) {
                 panic!("at {at}, {fault:?}: {error}\n{story}\n{}", world.storage.story());
             }
@@ -305,43 +312,43 @@ fn each_operation_of_a_life(seed: u64) {
 }
 
 #[test]
-fn a_crash_at_each_operation_of_a_life_is_survived() {
-    each_seed(full_lives().take(1), each_operation_of_a_life);
+fn crash_at_each_operation_of_a_run_is_survived() {
+    each_seed(full_run_seeds().take(1), interrupt_each_operation);
 }
 
 #[test]
-#[ignore = "minutes"]
-fn manual_a_crash_at_each_operation_of_many_lives_is_survived() {
-    each_seed(full_lives().take(60), each_operation_of_a_life);
+#[ignore = "takes minutes"]
+fn manual_crash_at_each_operation_of_many_runs_is_survived() {
+    each_seed(full_run_seeds().take(60), interrupt_each_operation);
 }
 
-/// Every operation of a start on a directory that a crash has left.
+/// Interrupts each disk operation of the recovery from an earlier crash.
 #[test]
-fn a_crash_at_each_operation_of_a_load_is_survived() {
+fn crash_at_each_operation_of_a_recovery_is_survived() {
     each_seed(0..6, |seed| {
         let mut choices = Random::new(!seed);
         let mut world = World::new(seed);
         world.storage.stop_at(operations(seed, 40) * (1 + seed % 3) / 3);
         let _ = world.run(&mut Random::new(seed), 40);
-        world.again(&mut choices);
-        // Each time as it was left.
-        let left = world.storage;
+        world.restart(&mut choices);
+        // Every attempt starts from a copy of the same crashed disk.
+        let crashed = world.storage;
         let begin = |at: Option<u64>| {
-            let storage = left.after_kill();
+            let storage = crashed.after_kill();
             if let Some(at) = at {
                 storage.stop_at(at);
             }
-            let (sure, maybe) = (world.sure.clone(), world.maybe.clone());
-            World { storage, plant: None, options: world.options.clone(), sure, maybe }
+            let (acknowledged, attempted) = (world.acknowledged.clone(), world.attempted.clone());
+            World { storage, plant: None, options: world.options.clone(), acknowledged, attempted }
         };
         let mut undisturbed = begin(None);
         undisturbed.run(&mut choices, 0).unwrap();
         for at in 0..undisturbed.storage.operations() {
             let mut world = begin(Some(at));
-            // The last operations are those of its end, which has nothing to say.
+            // The result may be `Ok`, because the shutdown at the end of a run reports no errors.
             let _ = world.run(&mut choices, 0);
             assert!(world.storage.stopped());
-            world.again(&mut choices);
+            world.restart(&mut choices);
             if let Err(error) = world.run(&mut choices, 4) {
                 panic!("at {at}: {error}\n{}", world.storage.story());
             }
@@ -349,9 +356,9 @@ fn a_crash_at_each_operation_of_a_load_is_survived() {
     });
 }
 
-/// Every operation of the making of a directory and of the first writes.
+/// Interrupts each disk operation of the directory's creation and of the first writes.
 #[test]
-fn a_crash_at_each_operation_of_a_start_is_survived() {
+fn crash_at_each_operation_of_the_first_start_is_survived() {
     let boot = operations(1, 0);
     each_seed(0..boot + 6, |at| {
         for seed in [0, 1, 2] {
@@ -360,9 +367,9 @@ fn a_crash_at_each_operation_of_a_start_is_survived() {
     });
 }
 
-/// With its threads: a failed write or sync ends it, and nothing of that batch is acknowledged.
+/// Runs the server's real threads. No request of the failed batch may be acknowledged.
 #[test]
-fn a_failed_sync_stops_the_server() {
+fn failed_sync_stops_the_server() {
     for fault in [Fault::Io, Fault::NoSpace] {
         let simulator = Simulator::new(7);
         let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
@@ -371,7 +378,7 @@ fn a_failed_sync_stops_the_server() {
         options.ahead = etcdkit::wal::Ahead::Never;
         let parts = start(&storage, &options).unwrap();
         let (node, running) = parts.run(storage).unwrap();
-        let (mut acknowledged, mut refused) = (0, 0);
+        let (mut acknowledged, mut rejected) = (0, 0);
         block(async {
             for number in 0..30 {
                 if number == 10 {
@@ -379,12 +386,12 @@ fn a_failed_sync_stops_the_server() {
                 }
                 match node.propose(put(&format!("key-{number}"), "v")).await {
                     Ok(_) => acknowledged += 1,
-                    Err(_) => refused += 1,
+                    Err(_) => rejected += 1,
                 }
             }
             assert!(matches!(node.ended().await, Life::Failed(_)));
         });
-        assert!(acknowledged >= 10 && refused > 0, "{acknowledged} {refused}");
+        assert!(acknowledged >= 10 && rejected > 0, "{acknowledged} {rejected}");
         let ended = running.stop().unwrap_err().to_string();
         assert!(ended.contains("/data/member/"), "the file is named: {ended}");
         drop(node);
@@ -399,34 +406,33 @@ fn a_failed_sync_stops_the_server() {
     }
 }
 
-/// A server that acknowledges before the sync: that of the log is not done.
+/// Skips every WAL sync, which simulates a server that acknowledges too early.
 #[derive(Debug)]
 struct NoSync;
 
 impl Meddler for NoSync {
     fn sync(&self, path: &Path) -> Act {
-        if is_log(path) { Act::Skip } else { Act::Through }
+        if is_wal(path) { Act::Skip } else { Act::Through }
     }
 }
 
-/// Every so many writes to one kind of file one is lost.
+/// Drops one in `every` writes to the files that `applies_to` selects.
 #[derive(Debug)]
 struct LostWrite {
-    of: fn(&Path) -> bool,
+    applies_to: fn(&Path) -> bool,
     every: u64,
     count: AtomicU64,
 }
 
 impl Meddler for LostWrite {
     fn write(&self, path: &Path, _: &[u8]) -> Act {
-        let lost = (self.of)(path)
+        let lost = (self.applies_to)(path)
             && (self.count.fetch_add(1, Ordering::Relaxed) + 1).is_multiple_of(self.every);
         if lost { Act::Skip } else { Act::Through }
     }
 }
 
-/// A server that stores its rows and a consistent index that lags: what is in the file is applied
-/// again from the log.
+/// Lowers the stored consistent index, so that a restart applies some entries a second time.
 #[derive(Debug)]
 struct AppliedTwice;
 
@@ -438,7 +444,7 @@ impl Meddler for AppliedTwice {
             if is_database(path) && bytes[at..].starts_with(NAME) {
                 let value = &mut other[at + NAME.len()..][..8];
                 let index = u64::from_be_bytes((&*value).try_into().unwrap());
-                // Entries that a directory begins with stay out of it.
+                // Leave the bootstrap entries alone.
                 if index > 12 {
                     value.copy_from_slice(&(index - 3).to_be_bytes());
                 }
@@ -448,18 +454,18 @@ impl Meddler for AppliedTwice {
     }
 }
 
-/// The simulator is worth what it finds: each planted fault is found by many of a few seeds. Without
-/// one the same seeds pass, above.
+/// Shows that the crash test can detect bugs. `acknowledged_writes_survive_random_crashes` passes
+/// the same seeds without a planted fault.
 #[test]
-fn planted_faults_are_found() {
+fn planted_faults_are_detected() {
     type Plant = fn() -> Arc<dyn Meddler>;
     let plants: [(&str, Plant); 4] = [
         ("acknowledged before the sync", || Arc::new(NoSync)),
         ("a write to the log lost", || {
-            Arc::new(LostWrite { of: is_log, every: 20, count: AtomicU64::new(0) })
+            Arc::new(LostWrite { applies_to: is_wal, every: 20, count: AtomicU64::new(0) })
         }),
         ("a write to the database lost", || {
-            Arc::new(LostWrite { of: is_database, every: 20, count: AtomicU64::new(0) })
+            Arc::new(LostWrite { applies_to: is_database, every: 20, count: AtomicU64::new(0) })
         }),
         ("applied twice", || Arc::new(AppliedTwice)),
     ];
@@ -467,7 +473,7 @@ fn planted_faults_are_found() {
         let found = (0..30).filter(|seed| {
             let run = || {
                 let world = World { plant: Some(plant()), ..World::new(*seed) };
-                crash_of(world, *seed, |choices, total| choices.draw() % total);
+                crash_world(world, *seed, |choices, total| choices.draw() % total);
             };
             std::panic::catch_unwind(run).is_err()
         });
@@ -476,17 +482,17 @@ fn planted_faults_are_found() {
     }
 }
 
-/// Every sync of the log says that it has begun, and waits to be let go.
+/// Reports each WAL sync on `begun`, and blocks it until a message arrives on `go`.
 #[derive(Debug)]
-struct Held {
+struct BlockedWalSync {
     begun: Mutex<Sender<()>>,
     go: Mutex<Receiver<()>>,
 }
 
-impl Meddler for Held {
+impl Meddler for BlockedWalSync {
     fn sync(&self, path: &Path) -> Act {
-        if is_log(path) {
-            // Where the test has ended nobody holds it.
+        if is_wal(path) {
+            // Both calls fail after the test drops its channel ends, which lets the sync proceed.
             let _ = self.begun.lock().unwrap_or_else(PoisonError::into_inner).send(());
             let _ = self.go.lock().unwrap_or_else(PoisonError::into_inner).recv();
         }
@@ -494,38 +500,38 @@ impl Meddler for Held {
     }
 }
 
-/// With its threads: while the sync of its bytes is under way nothing is answered and nothing shows.
+/// Runs the server's real threads. During its sync, a write is neither answered nor visible.
 #[test]
-fn no_reply_leaves_before_its_sync() {
+fn write_is_not_acknowledged_before_its_sync() {
     let (begun, began) = channel();
     let (go, gone) = channel();
-    let held = Arc::new(Held { begun: Mutex::new(begun), go: Mutex::new(gone) });
+    let held = Arc::new(BlockedWalSync { begun: Mutex::new(begun), go: Mutex::new(gone) });
     let storage: Arc<dyn Storage> = Arc::new(Simulator::new(3));
     let mut options = options(Release::V3_7);
     options.segment_bytes = 1 << 20;
     options.ahead = etcdkit::wal::Ahead::Never;
     options.snapshot_count = None;
-    // What a start syncs is let go at once.
+    // Let the syncs of the startup through.
     (0..200).for_each(|_| go.send(()).unwrap());
     let storage = meddling(storage, held.clone());
     let parts = start(&storage, &options).unwrap();
     let spare = 200 - began.try_iter().count();
     assert_eq!(held.go.lock().unwrap().try_iter().count(), spare);
     let (node, running) = parts.run(storage).unwrap();
-    let moment = || tokio::time::sleep(Duration::from_millis(1));
+    let tick = || tokio::time::sleep(Duration::from_millis(1));
     block(async {
         for round in 0..20 {
             let mut request = std::pin::pin!(node.propose(put(&format!("key-{round}"), "v")));
             while began.try_recv().is_err() {
                 tokio::select! {
                     _ = &mut request => panic!("answered before its sync has begun"),
-                    () = moment() => {}
+                    () = tick() => {}
                 }
             }
             for _ in 0..5 {
                 tokio::select! {
                     _ = &mut request => panic!("answered while its sync is under way"),
-                    () = moment() => {}
+                    () = tick() => {}
                 }
                 assert_eq!(node.view().revision(), round + 1);
             }
@@ -538,23 +544,24 @@ fn no_reply_leaves_before_its_sync() {
     running.stop().unwrap();
 }
 
-/// While it is full: writing to the log, writing to the database, or making room in either.
+/// While `broken` is set, fails operations on the files that `applies_to` selects. It fails syncs
+/// if `sync` is set, and otherwise writes and allocations.
 #[derive(Debug)]
-struct Disk {
-    of: fn(&Path) -> bool,
+struct BrokenDisk {
+    applies_to: fn(&Path) -> bool,
     sync: bool,
     errno: Errno,
     broken: AtomicBool,
 }
 
-impl Disk {
+impl BrokenDisk {
     fn act(&self, path: &Path) -> Act {
-        let broken = self.broken.load(Ordering::SeqCst) && (self.of)(path);
+        let broken = self.broken.load(Ordering::SeqCst) && (self.applies_to)(path);
         if broken { Act::Fail(self.errno) } else { Act::Through }
     }
 }
 
-impl Meddler for Disk {
+impl Meddler for BrokenDisk {
     fn write(&self, path: &Path, _: &[u8]) -> Act {
         if self.sync { Act::Through } else { self.act(path) }
     }
@@ -568,11 +575,10 @@ impl Meddler for Disk {
     }
 }
 
-/// On a real disk: no space, or an I/O error, on write and on sync, of the log and of the database.
-/// It stops and says why; once there is space again it starts, and all that was acknowledged is
-/// there.
+/// Fails writes and syncs of real WAL and database files. The server must stop and name the file.
+/// After the fault is cleared, it must start with every acknowledged write.
 #[test]
-fn a_full_or_broken_disk_stops_it_and_it_starts_again() {
+fn full_or_broken_disk_stops_the_server_without_losing_writes() {
     for (log, sync, errno) in [
         (true, false, Errno::NOSPC),
         (true, false, Errno::IO),
@@ -583,11 +589,11 @@ fn a_full_or_broken_disk_stops_it_and_it_starts_again() {
         (false, true, Errno::NOSPC),
         (false, true, Errno::IO),
     ] {
-        let folder = tempfile::tempdir().unwrap();
-        let of = if log { is_log } else { is_database };
-        let disk = Arc::new(Disk { of, sync, errno, broken: AtomicBool::new(false) });
+        let dir = tempfile::tempdir().unwrap();
+        let applies_to = if log { is_wal } else { is_database };
+        let disk = Arc::new(BrokenDisk { applies_to, sync, errno, broken: AtomicBool::new(false) });
         let storage = meddling(Arc::new(OnDisk::default()), disk.clone());
-        let options = crate::server::node::options(folder.path());
+        let options = crate::server::node::options(dir.path());
         let (node, running) = start(&storage, &options).unwrap().run(Arc::clone(&storage)).unwrap();
         let what = format!(
             "{} {} {errno}",
@@ -612,14 +618,17 @@ fn a_full_or_broken_disk_stops_it_and_it_starts_again() {
             acknowledged
         });
         if log {
-            assert_eq!(acknowledged, 10, "{what}: nothing whose log is not written");
+            assert_eq!(acknowledged, 10, "{what}: no write is acknowledged without its WAL entry");
         }
         drop(node);
-        let said = running.stop().unwrap_err().to_string();
+        let error = running.stop().unwrap_err().to_string();
         let file = if log { "/wal/" } else { "/snap/db" };
-        assert!(said.contains(file) && said.contains("os error"), "{what}: {said}");
+        assert!(error.contains(file) && error.contains("os error"), "{what}: {error}");
         if log {
-            assert!(start(&storage, &options).is_err(), "{what}: one that cannot write serves");
+            assert!(
+                start(&storage, &options).is_err(),
+                "{what}: the server started without a writable WAL"
+            );
         }
         disk.broken.store(false, Ordering::SeqCst);
         let parts = start(&storage, &options).unwrap();
@@ -628,7 +637,7 @@ fn a_full_or_broken_disk_stops_it_and_it_starts_again() {
             let key = format!("key-{number}");
             assert!(view.get(key.as_bytes(), 0, |_| ()).unwrap().is_some(), "{what}: {key}");
         }
-        // Of what was under way at most one write more, and that once.
+        // The write that was in flight may be present, but only once.
         let revision = view.revision();
         assert!((acknowledged + 1..=acknowledged + 2).contains(&revision), "{what}: {revision}");
         let (node, running) = parts.run(storage).unwrap();
@@ -638,11 +647,11 @@ fn a_full_or_broken_disk_stops_it_and_it_starts_again() {
     }
 }
 
-/// Each sync of the database waits until it is let through.
+/// Blocks each database sync while the mutex is locked.
 #[derive(Debug, Default)]
-struct Gate(Mutex<()>);
+struct BlockedDatabaseSync(Mutex<()>);
 
-impl Meddler for Gate {
+impl Meddler for BlockedDatabaseSync {
     fn sync(&self, path: &Path) -> Act {
         if is_database(path) {
             drop(self.0.lock().unwrap());
@@ -651,15 +660,15 @@ impl Meddler for Gate {
     }
 }
 
-/// What is in the log and not in the database is kept in memory: beyond a bound writes wait.
+/// Writes stay in memory until the database commits them, so the server must limit that backlog.
 #[test]
 fn writes_wait_for_a_database_that_is_far_behind() {
     const WRITERS: usize = 8;
     const EACH: usize = 30;
-    let folder = tempfile::tempdir().unwrap();
-    let gate = Arc::new(Gate::default());
+    let dir = tempfile::tempdir().unwrap();
+    let gate = Arc::new(BlockedDatabaseSync::default());
     let storage = meddling(Arc::new(Unsynced(OnDisk::default())), gate.clone());
-    let mut options = Options::new(folder.path().join("data"), range);
+    let mut options = Options::new(dir.path().join("data"), range);
     options.snapshot_count = Some(1_000_000);
     let parts = start(&storage, &options).unwrap();
     let (node, running) = parts.run(storage).unwrap();
@@ -679,6 +688,7 @@ fn writes_wait_for_a_database_that_is_far_behind() {
             })
         });
         let writers: Vec<_> = writers.collect();
+        // No event shows that the writers are blocked, so wait for 500 ms without a reply.
         let (mut before, mut quiet) = (0, 0);
         while before < 128 || quiet < 50 {
             assert!(quiet < 6000, "writes stalled at {before}");
@@ -687,7 +697,8 @@ fn writes_wait_for_a_database_that_is_far_behind() {
             quiet = if now == before { quiet + 1 } else { 0 };
             before = now;
         }
-        // Of 1 MiB each: 32 are being committed, 128 wait, and a batch of each writer's one.
+        // Each write is 1 MiB. The blocked commit holds up to 32, the backlog holds 128, and one
+        // more batch holds a write from each writer.
         assert!((128..=180).contains(&before), "{before} of {}", WRITERS * EACH);
         drop(closed);
         for writer in writers {

@@ -1,4 +1,4 @@
-//! Reading one commit of an etcd database while its server appends and compacts.
+//! Reads of a database while a writer appends and compacts as etcd does.
 
 use std::path::Path;
 

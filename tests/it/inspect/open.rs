@@ -1,4 +1,4 @@
-//! Opening a database beside a writer that commits meanwhile.
+//! Opening a database while another process commits to it.
 
 use std::fs::{File, OpenOptions};
 use std::os::unix::fs::FileExt;
@@ -14,14 +14,14 @@ use rustix::fs::{FlockOperation, flock};
 use crate::storage::bolt::fixture;
 use crate::support::bolt_builder::{self, Builder, PAGE};
 
-/// What the readers look for: every value of bucket `key` is the same number, the transaction's.
+/// Appends a `key` bucket in which every value is `number`, and returns the root page.
 fn generation(builder: &mut Builder, number: u32) -> u64 {
     let rows = (0..200u32).map(|n| (n.to_be_bytes().to_vec(), number.to_be_bytes().to_vec()));
     builder.buckets(&[(b"key".to_vec(), rows.collect())].into(), 8)
 }
 
-/// A database of two generations' room: while one is current, the other's pages are overwritten,
-/// as bbolt reuses what was freed two transactions ago.
+/// Writes a database with space for two transactions. Like bbolt, each commit reuses the pages that
+/// the previous commit freed.
 struct Writer {
     file: File,
     pages: u64,
@@ -40,7 +40,7 @@ impl Writer {
         Self { file, pages }
     }
 
-    /// Commits transaction `txid`: its pages first, then its meta.
+    /// Commits transaction `txid`. It writes the data pages before the meta page.
     fn commit(&self, txid: u64) {
         let mut builder = Builder::new();
         let base = 2 + (txid % 2) * self.pages;
@@ -53,8 +53,9 @@ impl Writer {
     }
 }
 
-/// The one number that every value is; panics if it sees two.
-fn whole(db: &etcdkit::inspect::Database<'_>, slow: Duration) -> Result<u32, OpenError> {
+/// Returns the number that all values hold, or `u32::MAX` if they differ. Sleeps for `pause`
+/// halfway through the read.
+fn read_number(db: &etcdkit::inspect::Database<'_>, pause: Duration) -> Result<u32, OpenError> {
     let tx = db.tx();
     let Some(bucket) = tx.bucket(b"key")? else { return Ok(u32::MAX) };
     let mut seen = Vec::new();
@@ -64,22 +65,22 @@ fn whole(db: &etcdkit::inspect::Database<'_>, slow: Duration) -> Result<u32, Ope
         seen.push(u32::from_be_bytes(entry.value.try_into().unwrap_or_default()));
         cursor.forward()?;
         if seen.len() == 100 {
-            std::thread::sleep(slow);
+            std::thread::sleep(pause);
         }
     }
     seen.sort_unstable();
     seen.dedup();
-    // Torn: an answer that the caller must never be given.
+    // Different values mean a torn read, which the caller must never receive.
     if seen.len() == 1 { Ok(seen[0]) } else { Ok(u32::MAX) }
 }
 
 #[test]
-fn beside_a_writer_an_answer_is_one_transaction_or_none() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("db");
+fn concurrent_read_sees_one_transaction_or_reports_busy() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("db");
     let writer = Writer::create(&path);
     let (stop, opening) = (AtomicBool::new(false), Opening::default());
-    let (mut answers, mut busy) = (0, 0);
+    let (mut reads, mut busy) = (0, 0);
     std::thread::scope(|threads| {
         threads.spawn(|| {
             let mut txid = 1;
@@ -91,16 +92,16 @@ fn beside_a_writer_an_answer_is_one_transaction_or_none() {
         });
         for round in 0..60 {
             let no_mmap = round % 2 == 1;
-            let opening = Opening { no_mmap, temporary: folder.path().into(), ..opening.clone() };
-            let answer = if round % 3 == 0 {
-                with_steady_database(&path, &opening, |db| whole(db, Duration::ZERO))
+            let opening = Opening { no_mmap, temporary: dir.path().into(), ..opening.clone() };
+            let result = if round % 3 == 0 {
+                with_steady_database(&path, &opening, |db| read_number(db, Duration::ZERO))
             } else {
-                with_database(&path, &opening, |db| whole(db, Duration::from_micros(200)))
+                with_database(&path, &opening, |db| read_number(db, Duration::from_micros(200)))
             };
-            match answer {
+            match result {
                 Ok(number) => {
-                    assert_ne!(number, u32::MAX, "a torn reading was given out");
-                    answers += 1;
+                    assert_ne!(number, u32::MAX, "a torn read was returned");
+                    reads += 1;
                 }
                 Err(OpenError::Busy { .. }) => busy += 1,
                 Err(error) => panic!("{error}"),
@@ -108,64 +109,64 @@ fn beside_a_writer_an_answer_is_one_transaction_or_none() {
         }
         stop.store(true, Ordering::Relaxed);
     });
-    assert!(answers + busy == 60 && answers > 0, "{answers} answers, {busy} times busy");
-    let left: Vec<_> = std::fs::read_dir(folder.path()).unwrap().collect();
+    assert!(reads + busy == 60 && reads > 0, "{reads} reads, {busy} times busy");
+    let left: Vec<_> = std::fs::read_dir(dir.path()).unwrap().collect();
     assert_eq!(left.len(), 1, "a copy was left behind");
 }
 
 #[test]
-fn a_reading_that_every_commit_overtakes_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("db");
+fn read_that_is_always_overtaken_reports_busy() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("db");
     let writer = Writer::create(&path);
     let mut txid = 0;
-    let answer: Result<(), OpenError> = with_database(&path, &Opening::default(), |db| {
+    let result: Result<(), OpenError> = with_database(&path, &Opening::default(), |db| {
         txid += 1;
         writer.commit(txid);
         assert!(db.live);
         Ok(())
     });
-    let error = answer.unwrap_err().to_string();
+    let error = result.unwrap_err().to_string();
     assert!(
         error.contains("in use by a writer") && error.contains("ekctl snapshot save"),
         "{error}"
     );
     assert_eq!(txid, 5);
-    // An error counts by the same rule: what a commit caused is not reported.
-    let answer: Result<(), OpenError> = with_image(&path, &Opening::default(), |_, _| {
+    // An error is discarded too, because the concurrent commit may have caused it.
+    let result: Result<(), OpenError> = with_image(&path, &Opening::default(), |_, _| {
         txid += 1;
         writer.commit(txid);
         Err(BoltError::Empty { file: "db".into() }.into())
     });
-    assert!(matches!(answer, Err(OpenError::Busy { .. })));
+    assert!(matches!(result, Err(OpenError::Busy { .. })));
 }
 
 #[test]
-fn with_a_timeout_it_waits_for_the_lock_and_then_says_so() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("db");
+fn lock_timeout_reports_the_locked_file() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("db");
     let writer = Writer::create(&path);
     let opening = Opening { timeout: Some(Duration::from_millis(60)), ..Opening::default() };
-    let answer = with_database(&path, &opening, |db| whole(db, Duration::ZERO));
+    let result = with_database(&path, &opening, |db| read_number(db, Duration::ZERO));
     assert_eq!(
-        answer.unwrap_err().to_string(),
+        result.unwrap_err().to_string(),
         format!("{}: locked by another process", path.display())
     );
     drop(writer);
-    assert_eq!(with_database(&path, &opening, |db| whole(db, Duration::ZERO)).unwrap(), 0);
+    assert_eq!(with_database(&path, &opening, |db| read_number(db, Duration::ZERO)).unwrap(), 0);
 }
 
 #[test]
-fn a_directory_a_file_and_a_snapshot_are_all_opened_and_none_is_changed() {
-    let folder = tempfile::tempdir().unwrap();
-    let snap = folder.path().join("member").join("snap");
+fn directory_file_and_snapshot_open_without_changes() {
+    let dir = tempfile::tempdir().unwrap();
+    let snap = dir.path().join("member").join("snap");
     std::fs::create_dir_all(&snap).unwrap();
     let source = fixture("compacted-3.6.14.snapshot.db");
     let bytes = std::fs::read(&source).unwrap();
     std::fs::write(snap.join("db"), &bytes[..bytes.len() - 32]).unwrap();
-    assert_eq!(database_path(folder.path()), snap.join("db"));
+    assert_eq!(database_path(dir.path()), snap.join("db"));
     let before = std::fs::metadata(snap.join("db")).unwrap().modified().unwrap();
-    for (path, trailer) in [(folder.path(), false), (&snap.join("db"), false), (&source, true)] {
+    for (path, trailer) in [(dir.path(), false), (&snap.join("db"), false), (&source, true)] {
         let found = with_database(path, &Opening::default(), |db| {
             Ok::<_, OpenError>((db.trailer.is_some(), db.live, db.tx().buckets()?.len()))
         });

@@ -1,9 +1,9 @@
-//! Membership changes that a server refuses as their turn comes: they stand in the log, and made
-//! nobody a member.
+//! Membership changes that a server rejects when it applies them. They stay in the WAL, but do not
+//! change the membership.
 //!
-//! What etcd 3.4.23, 3.5.1, 3.6.14 and 3.7.1 leave behind a `member add` of a URL that exists, a second
-//! learner, a `member update` and a `member promote` of an unknown id: one `ConfChange` each, and in
-//! every answer, before and after a restart, the members of before.
+//! etcd 3.4.23, 3.5.1, 3.6.14 and 3.7.1 each log one `ConfChange` for a `member add` of an existing
+//! URL, for a second learner, and for a `member update` or `member promote` of an unknown ID. They
+//! report the same members as before, also after a restart.
 
 use std::process::Command;
 
@@ -18,13 +18,13 @@ use crate::server::recover::{append, segment, served, small};
 
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
 
-/// Of a directory that `small` makes.
-const OWN: u64 = 0x8e9e_05c5_2164_694d;
+/// The member ID in a directory created with `small`.
+const OWN_ID: u64 = 0x8e9e_05c5_2164_694d;
 
 const RELEASES: [Release; 4] = [Release::V3_4, Release::V3_5, Release::V3_6, Release::V3_7];
 
-/// Adds changes, all committed.
-fn changes(options: &Options, release: Release, changes: &[(ConfChangeType, u64, &str)]) {
+/// Appends committed membership changes to the WAL.
+fn append_changes(options: &Options, release: Release, changes: &[(ConfChangeType, u64, &str)]) {
     let encode = |&(kind, node_id, context): &(ConfChangeType, u64, &str)| {
         ConfChange { id: 1, kind, node_id, context: context.as_bytes() }.encode(release)
     };
@@ -33,19 +33,20 @@ fn changes(options: &Options, release: Release, changes: &[(ConfChangeType, u64,
     append(options, release, EntryKind::ConfChange, &data);
 }
 
-/// Learner 2 is taken, and 5 removed as soon as it is there; all else is refused.
-fn mistakes(options: &Options, release: Release) {
+/// Appends changes that a server rejects, except three: it adds learner 2, and it adds and then
+/// removes member 5.
+fn append_rejected_changes(options: &Options, release: Release) {
     let own = r#"{"id":10276657743932975437,"peerURLs":["http://other:1"]}"#;
-    changes(
+    append_changes(
         options,
         release,
         &[
-            (AddNode, OWN, own),
+            (AddNode, OWN_ID, own),
             (AddNode, 1, r#"{"id":1,"peerURLs":["http://localhost:2380"]}"#),
             (AddLearnerNode, 2, r#"{"id":2,"peerURLs":["http://b:1"],"isLearner":true}"#),
             (AddLearnerNode, 3, r#"{"id":3,"peerURLs":["http://c:1"],"isLearner":true}"#),
             (AddNode, 4, r#"{"id":4,"peerURLs":null,"isPromote":true}"#),
-            (AddNode, OWN, r#"{"id":10276657743932975437,"peerURLs":null,"isPromote":true}"#),
+            (AddNode, OWN_ID, r#"{"id":10276657743932975437,"peerURLs":null,"isPromote":true}"#),
             (UpdateNode, 7, r#"{"id":7,"peerURLs":["http://d:1"]}"#),
             (UpdateNode, 2, r#"{"id":2,"peerURLs":["http://localhost:2380"]}"#),
             (RemoveNode, 8, ""),
@@ -56,17 +57,23 @@ fn mistakes(options: &Options, release: Release) {
     );
 }
 
-fn asked(what: &str, options: &Options) -> Value {
-    let done = Command::new(env!("CARGO_BIN_EXE_ekutl"))
-        .args([what, "-w", "json"])
+fn ekutl_json(command: &str, options: &Options) -> Value {
+    let output = Command::new(env!("CARGO_BIN_EXE_ekutl"))
+        .args([command, "-w", "json"])
         .arg(&options.data_dir)
         .output()
         .unwrap();
-    assert_eq!(done.status.code(), Some(0), "{what}: {}", String::from_utf8_lossy(&done.stdout));
-    serde_json::from_slice(&done.stdout).unwrap()
+    assert_eq!(
+        output.status.code(),
+        Some(0),
+        "{command}: {}",
+        String::from_utf8_lossy(&output.stdout)
+    );
+    serde_json::from_slice(&output.stdout).unwrap()
 }
 
-/// Members of a source: id, learner, peer URL; and who was removed.
+/// Returns the members (ID, learner flag and peer URL) and the removed IDs of one source in a
+/// `members` report.
 fn source(report: &Value, name: &str) -> (Vec<(u64, bool, String)>, Vec<u64>) {
     let list = |field: &str| report[name][field].as_array().unwrap_or_else(|| panic!("{report}"));
     let one = |member: &Value| {
@@ -78,63 +85,66 @@ fn source(report: &Value, name: &str) -> (Vec<(u64, bool, String)>, Vec<u64>) {
     (list("members").iter().map(one).collect(), removed)
 }
 
-/// What `members` tells after a start, which it and `verify` find nothing wrong with.
-fn in_accord(options: &Options, release: Release) -> Value {
-    let verdict = asked("verify", options);
+/// Asserts that `verify` and `members` find no membership problem, and returns the `members`
+/// report.
+fn consistent_report(options: &Options, release: Release) -> Value {
+    let verdict = ekutl_json("verify", options);
     for finding in verdict["findings"].as_array().unwrap() {
         let what = finding["what"].as_str().unwrap();
         assert!(!what.contains("member") && !what.contains("voter"), "{release:?}: {verdict}");
     }
-    let report = asked("members", options);
+    let report = ekutl_json("members", options);
     assert_eq!(report["disagreements"].as_array().map(Vec::len), Some(0), "{release:?}: {report}");
     report
 }
 
-fn folder_of(release: Release) -> (tempfile::TempDir, Options) {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), release);
+fn new_directory(release: Release) -> (tempfile::TempDir, Options) {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), release);
     served(&options, 1);
-    (folder, options)
+    (dir, options)
 }
 
 #[test]
-fn make_nobody_a_member() {
+fn rejected_changes_add_no_member() {
     for release in RELEASES {
-        let (_folder, options) = folder_of(release);
-        mistakes(&options, release);
-        let (members, removed) = source(&asked("members", &options), "log");
-        let want =
-            [(2, true, "http://b:1".to_owned()), (OWN, false, "http://localhost:2380".to_owned())];
+        let (_folder, options) = new_directory(release);
+        append_rejected_changes(&options, release);
+        let (members, removed) = source(&ekutl_json("members", &options), "log");
+        let want = [
+            (2, true, "http://b:1".to_owned()),
+            (OWN_ID, false, "http://localhost:2380".to_owned()),
+        ];
         assert_eq!((&members[..], &removed[..]), (&want[..], &[5][..]), "{release:?}");
-        // The database has passed them now.
+        // Let a server apply the changes to the database.
         served(&options, 1);
-        let report = in_accord(&options, release);
+        let report = consistent_report(&options, release);
         assert_eq!(source(&report, "log").0, want, "{release:?}");
         assert_eq!(source(&report, "database").0, want, "{release:?}");
     }
 }
 
-/// From a `.snap` on, too: its store has the URLs, and who was removed.
+/// The v2 store of the `.snap` file supplies the peer URLs and the removed members.
 #[test]
-fn make_nobody_a_member_after_a_snap() {
+fn rejected_changes_after_a_snapshot_leave_the_membership_consistent() {
     for release in RELEASES {
-        let folder = tempfile::tempdir().unwrap();
-        let mut options = small(folder.path(), release);
+        let dir = tempfile::tempdir().unwrap();
+        let mut options = small(dir.path(), release);
         options.snapshot_count = Some(3);
         served(&options, 8);
         options.snapshot_count = None;
-        mistakes(&options, release);
+        append_rejected_changes(&options, release);
         served(&options, 1);
-        in_accord(&options, release);
+        consistent_report(&options, release);
     }
 }
 
-/// A ConfState has no URLs: a log whose first segments are gone begins with one.
+/// A purged WAL starts from a ConfState, which has no peer URLs.
 #[test]
-fn a_purged_log_takes_the_urls_from_elsewhere() {
+fn duplicate_url_is_rejected_after_the_wal_is_purged() {
     for release in RELEASES {
-        let folder = tempfile::tempdir().unwrap();
-        let mut options = small(folder.path(), release);
+        let dir = tempfile::tempdir().unwrap();
+        let mut options = small(dir.path(), release);
         (options.segment_bytes, options.snapshot_count, options.max_wals) = (1 << 13, Some(4), 2);
         served(&options, 40);
         assert!(!segment(&options).exists(), "{release:?}: the first segment is still there");
@@ -142,26 +152,26 @@ fn a_purged_log_takes_the_urls_from_elsewhere() {
         let (node, running) = serve(&options);
         let peer_urls = vec!["http://localhost:2380".to_owned()];
         let add = MemberChange::Add { peer_urls, learner: true, now: 0 };
-        let refused = block(node.change_members(add)).unwrap_err().to_string();
-        assert_eq!(refused, "etcdserver: Peer URLs already exists");
+        let error = block(node.change_members(add)).unwrap_err().to_string();
+        assert_eq!(error, "etcdserver: Peer URLs already exists");
         drop(node);
         running.stop().unwrap();
-        let report = in_accord(&options, release);
+        let report = consistent_report(&options, release);
         let (members, removed) = source(&report, "log");
         let ids: Vec<u64> = members.into_iter().map(|(id, ..)| id).collect();
-        assert_eq!((&ids[..], &removed[..]), (&[OWN][..], &[][..]), "{release:?}: {report}");
+        assert_eq!((&ids[..], &removed[..]), (&[OWN_ID][..], &[][..]), "{release:?}: {report}");
     }
 }
 
-/// Where `--max-learners` lets a second learner be, the database has it.
+/// `--max-learners` is not stored, so only the database shows that a second learner was allowed.
 #[test]
-fn a_second_learner_that_the_database_has_is_one() {
+fn second_learner_counts_if_the_database_has_it() {
     for release in RELEASES {
-        let folder = tempfile::tempdir().unwrap();
-        let mut options = small(folder.path(), release);
+        let dir = tempfile::tempdir().unwrap();
+        let mut options = small(dir.path(), release);
         options.rules.max_learners = 2;
         served(&options, 1);
-        changes(
+        append_changes(
             &options,
             release,
             &[
@@ -171,23 +181,23 @@ fn a_second_learner_that_the_database_has_is_one() {
             ],
         );
         served(&options, 1);
-        let report = in_accord(&options, release);
+        let report = consistent_report(&options, release);
         let ids: Vec<u64> = source(&report, "log").0.into_iter().map(|(id, ..)| id).collect();
-        assert_eq!(ids, [2, 3, OWN], "{release:?}: {report}");
+        assert_eq!(ids, [2, 3, OWN_ID], "{release:?}: {report}");
     }
 }
 
-/// The one voter there is has committed what it has written: the last entry, too.
+/// A single voter commits every entry that it writes, including the last one.
 #[test]
-fn do_not_keep_a_replay_from_the_last_entry() {
+fn rejected_changes_do_not_stop_a_replay_before_the_last_entry() {
     for release in RELEASES {
-        let (_folder, options) = folder_of(release);
-        mistakes(&options, release);
+        let (_folder, options) = new_directory(release);
+        append_rejected_changes(&options, release);
         let data = crate::server::node::put("tail", "v").encode(7, release);
         let last =
             crate::server::recover::write(&options, release, EntryKind::Normal, &[&data], false);
         let replayed = replay(&options.data_dir, None, Opening::default()).unwrap();
-        assert_eq!(replayed.voters, [OWN].into(), "{release:?}");
+        assert_eq!(replayed.voters, [OWN_ID].into(), "{release:?}");
         assert_eq!((replayed.to, replayed.count().unwrap()), (last, 2), "{release:?}");
     }
 }

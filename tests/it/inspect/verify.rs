@@ -1,4 +1,4 @@
-//! `inspect::verify` on what real etcd wrote, and on the same with one fault put in.
+//! `inspect::verify` on data that etcd wrote, both intact and with one planted fault.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,34 +9,34 @@ use etcdkit::pb::write::Release;
 use crate::server::recover::{db_of, served, set, small};
 use crate::support::fixtures::fixture;
 
-fn ask(path: &Path) -> Report {
+fn verify_path(path: &Path) -> Report {
     verify(path, None, None, &Default::default()).unwrap()
 }
 
-/// A copy of a data directory to break.
-struct Copy {
-    folder: tempfile::TempDir,
+/// A temporary copy of a fixture's data directory.
+pub(super) struct DataCopy {
+    pub(super) dir: tempfile::TempDir,
 }
 
 const SEGMENT: &str = "member/wal/0000000000000000-0000000000000000.wal";
 const DB: &str = "member/snap/db";
 const NEWEST_SNAP: &str = "member/snap/0000000000000002-00000000000002ca.snap";
 
-impl Copy {
-    fn of(name: &str) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+impl DataCopy {
+    pub(super) fn of(name: &str) -> Self {
+        let dir = tempfile::tempdir().unwrap();
         for part in ["member/snap", "member/wal"] {
-            fs::create_dir_all(folder.path().join(part)).unwrap();
+            fs::create_dir_all(dir.path().join(part)).unwrap();
             for entry in fs::read_dir(fixture(name).join(part)).unwrap() {
                 let from = entry.unwrap().path();
-                fs::copy(&from, folder.path().join(part).join(from.file_name().unwrap())).unwrap();
+                fs::copy(&from, dir.path().join(part).join(from.file_name().unwrap())).unwrap();
             }
         }
-        Self { folder }
+        Self { dir }
     }
 
     fn path(&self, file: &str) -> PathBuf {
-        self.folder.path().join(file)
+        self.dir.path().join(file)
     }
 
     fn edit(&self, file: &str, change: impl FnOnce(&mut Vec<u8>)) -> &Self {
@@ -46,46 +46,46 @@ impl Copy {
         self
     }
 
-    fn ask(&self) -> Report {
-        ask(self.folder.path())
+    fn verify(&self) -> Report {
+        verify_path(self.dir.path())
     }
 }
 
-/// Asserts the verdict, and that some finding holds every one of the words.
+/// Asserts the verdict, and that one finding contains all of `parts`.
 #[track_caller]
-fn assert_found(report: &Report, verdict: Severity, words: &[&str]) {
-    let said: Vec<String> = report.findings.iter().map(ToString::to_string).collect();
-    assert_eq!(report.verdict(), verdict, "{said:#?}");
-    let found = said.iter().any(|line| words.iter().all(|word| line.contains(word)));
-    assert!(found, "no finding has {words:?}: {said:#?}");
+pub(super) fn assert_found(report: &Report, verdict: Severity, parts: &[&str]) {
+    let findings: Vec<String> = report.findings.iter().map(ToString::to_string).collect();
+    assert_eq!(report.verdict(), verdict, "{findings:#?}");
+    let found = findings.iter().any(|line| parts.iter().all(|part| line.contains(part)));
+    assert!(found, "no finding has {parts:?}: {findings:#?}");
 }
 
-/// Every place where a part stands: pages freed since hold it too.
-fn places(bytes: &[u8], part: &[u8]) -> Vec<usize> {
+/// Returns every offset of `part`. Freed pages may hold old copies of it.
+fn offsets(bytes: &[u8], part: &[u8]) -> Vec<usize> {
     let windows = bytes.windows(part.len()).enumerate();
     let found: Vec<_> = windows.filter(|(_, window)| *window == part).map(|(at, _)| at).collect();
-    assert!(!found.is_empty(), "part of the file");
+    assert!(!found.is_empty(), "the file contains the bytes");
     found
 }
 
 #[test]
-fn what_etcd_wrote_is_sound() {
+fn data_written_by_etcd_is_sound() {
     for name in ["data-3.4", "data-3.5", "data-3.6", "data-3.7"] {
-        let report = ask(&fixture(name));
+        let report = verify_path(&fixture(name));
         assert_eq!(report.findings, [], "{name}");
         let (database, log) = (report.database.unwrap(), report.log.unwrap());
         assert!(database.complete, "{name}");
         assert!(database.consistent_index.unwrap() <= log.last_index.unwrap(), "{name}");
-        assert_eq!(ask(&fixture(name).join(DB)).findings, [], "{name}");
+        assert_eq!(verify_path(&fixture(name).join(DB)).findings, [], "{name}");
     }
-    let report = ask(&fixture("bolt/compacted-3.6.14.snapshot.db"));
+    let report = verify_path(&fixture("bolt/compacted-3.6.14.snapshot.db"));
     assert_eq!(report.findings, []);
     assert!(report.database.unwrap().trailer.is_some());
 }
 
 #[test]
-fn facts_are_those_of_the_server() {
-    let report = ask(&fixture("data-3.6"));
+fn report_has_the_counts_of_the_server() {
+    let report = verify_path(&fixture("data-3.6"));
     let (database, log) = (report.database.unwrap(), report.log.unwrap());
     assert_eq!((database.revisions, database.keys), (712, 96));
     assert_eq!((database.last_revision, database.consistent_index), (Some(711), Some(718)));
@@ -93,12 +93,12 @@ fn facts_are_those_of_the_server() {
 }
 
 #[test]
-fn a_bare_database_is_no_snapshot() {
-    let copy = Copy::of("data-3.7");
+fn database_without_a_checksum_is_not_a_snapshot() {
+    let copy = DataCopy::of("data-3.7");
     let saved = copy.path("backup.db");
     fs::copy(copy.path(DB), &saved).unwrap();
-    // It is taken for what it is, and said to have no hash; whoever wants a snapshot has to say so.
-    let report = ask(&saved);
+    // By default, a missing checksum is only a note. It is damage if the caller expects a snapshot.
+    let report = verify_path(&saved);
     assert_found(&report, Severity::Note, &["no SHA-256", "--skip-hash-check"]);
     assert_eq!((report.kind, report.without_hash), (Kind::Database, true));
     let report = verify(&saved, Some(As::Snapshot), None, &Default::default()).unwrap();
@@ -110,134 +110,134 @@ fn a_bare_database_is_no_snapshot() {
 }
 
 #[test]
-fn a_snapshots_checksum_is_computed() {
-    let folder = tempfile::tempdir().unwrap();
-    let saved = folder.path().join("backup.db");
+fn snapshot_checksum_is_verified() {
+    let dir = tempfile::tempdir().unwrap();
+    let saved = dir.path().join("backup.db");
     let whole = fs::read(fixture("bolt/compacted-3.6.14.snapshot.db")).unwrap();
     let end = whole.len() - 32;
-    for (place, words) in [(end + 3, "stored"), (3 * 4096 + 4000, "computed")] {
+    for (at, text) in [(end + 3, "stored"), (3 * 4096 + 4000, "computed")] {
         let mut bytes = whole.clone();
-        bytes[place] ^= 1;
+        bytes[at] ^= 1;
         fs::write(&saved, bytes).unwrap();
         let offset = format!("byte {end}");
         assert_found(
-            &ask(&saved),
+            &verify_path(&saved),
             Severity::Damaged,
-            &["SHA-256", "does not match", words, &offset],
+            &["SHA-256", "does not match", text, &offset],
         );
     }
     fs::write(&saved, &whole[..20_580]).unwrap();
-    let report = ask(&saved);
+    let report = verify_path(&saved);
     assert_found(&report, Severity::Damaged, &["5 pages missing", "20580"]);
     assert_found(&report, Severity::Damaged, &["SHA-256", "found none"]);
 }
 
 #[test]
-fn rows_that_do_not_decode_or_agree_are_named() {
-    let copy = Copy::of("data-3.7");
+fn undecodable_and_inconsistent_rows_are_reported() {
+    let copy = DataCopy::of("data-3.7");
     copy.edit(DB, |db| {
-        for at in places(db, b"\"peerURLs\"") {
+        for at in offsets(db, b"\"peerURLs\"") {
             let start = db[..at].iter().rposition(|&byte| byte == b'{').unwrap();
             db[start] = b'[';
         }
     });
-    assert_found(&copy.ask(), Severity::Damaged, &["bucket members", "element 0", DB]);
+    assert_found(&copy.verify(), Severity::Damaged, &["bucket members", "element 0", DB]);
 
-    let copy = Copy::of("data-3.7");
+    let copy = DataCopy::of("data-3.7");
     copy.edit(DB, |db| {
-        // The value of a row of bucket key: field 3, mod_revision, made another.
-        for at in places(db, &[0x10, 2, 0x18, 2, 0x20, 1]) {
+        // Change mod_revision (field 3) in a row of the `key` bucket.
+        for at in offsets(db, &[0x10, 2, 0x18, 2, 0x20, 1]) {
             db[at + 3] = 9;
         }
     });
-    assert_found(&copy.ask(), Severity::Damaged, &["revision 2/0", "mod_revision 2", "found 9"]);
+    assert_found(&copy.verify(), Severity::Damaged, &["revision 2/0", "mod_revision 2", "found 9"]);
 }
 
 #[test]
-fn a_role_that_is_gone_is_missed() {
-    let copy = Copy::of("data-3.7");
+fn missing_role_is_reported() {
+    let copy = DataCopy::of("data-3.7");
     copy.edit(DB, |db| {
-        // In user alice: field 3, the name of her role.
-        for at in places(db, b"\x1a\x06reader") {
+        // Change the role name (field 3) of user alice.
+        for at in offsets(db, b"\x1a\x06reader") {
             db[at + 2] = b'X';
         }
     });
-    assert_found(&copy.ask(), Severity::Damaged, &["user alice has role Xeader"]);
+    assert_found(&copy.verify(), Severity::Damaged, &["user alice has role Xeader"]);
 }
 
 #[test]
-fn the_index_has_to_lie_within_the_log() {
-    let copy = Copy::of("data-3.6");
+fn consistent_index_beyond_the_wal_is_damage() {
+    let copy = DataCopy::of("data-3.6");
     copy.edit(DB, |db| {
-        for at in places(db, b"consistent_index") {
+        for at in offsets(db, b"consistent_index") {
             db[at + 16..at + 24].copy_from_slice(&1718u64.to_be_bytes());
         }
     });
     assert_found(
-        &copy.ask(),
+        &copy.verify(),
         Severity::Damaged,
         &["consistent_index 1718", "last WAL entry, 718", DB],
     );
 }
 
 #[test]
-fn a_torn_tail_is_no_damage_until_it_takes_what_was_applied() {
-    let copy = Copy::of("data-3.6");
+fn torn_tail_is_damage_only_if_it_loses_applied_entries() {
+    let copy = DataCopy::of("data-3.6");
     let length = fs::read(copy.path(SEGMENT)).unwrap().iter().rposition(|&byte| byte != 0);
     copy.edit(SEGMENT, |wal| wal.truncate(length.unwrap() - 2));
-    assert_found(&copy.ask(), Severity::Torn, &[SEGMENT, "byte", "end of the file"]);
+    assert_found(&copy.verify(), Severity::Torn, &[SEGMENT, "byte", "end of the file"]);
     copy.edit(SEGMENT, |wal| wal.truncate(90_000));
-    assert_found(&copy.ask(), Severity::Damaged, &["consistent_index 718 is beyond"]);
+    assert_found(&copy.verify(), Severity::Damaged, &["consistent_index 718 is beyond"]);
 }
 
 #[test]
-fn a_snap_that_cannot_be_read_is_named() {
-    let copy = Copy::of("data-3.6");
+fn unreadable_snap_file_is_reported() {
+    let copy = DataCopy::of("data-3.6");
     copy.edit(NEWEST_SNAP, |snap| snap[3000] ^= 4);
-    assert_found(&copy.ask(), Severity::Damaged, &[NEWEST_SNAP, "crc mismatch"]);
+    assert_found(&copy.verify(), Severity::Damaged, &[NEWEST_SNAP, "crc mismatch"]);
     copy.edit(NEWEST_SNAP, Vec::clear);
-    assert_found(&copy.ask(), Severity::Damaged, &[NEWEST_SNAP, "empty"]);
+    assert_found(&copy.verify(), Severity::Damaged, &[NEWEST_SNAP, "empty"]);
     fs::rename(copy.path(NEWEST_SNAP), copy.path(&format!("{NEWEST_SNAP}.broken"))).unwrap();
-    assert_found(&copy.ask(), Severity::Note, &[".broken", "set aside"]);
+    assert_found(&copy.verify(), Severity::Note, &[".broken", "set aside"]);
 }
 
 #[test]
-fn a_database_of_another_cluster_is_told() {
-    let copy = Copy::of("data-3.6");
+fn database_of_another_cluster_is_reported() {
+    let copy = DataCopy::of("data-3.6");
     fs::copy(fixture("data-3.7").join(DB), copy.path(DB)).unwrap();
-    let report = copy.ask();
+    let report = copy.verify();
     let member = report.database.as_ref().unwrap().members[0].id;
     assert_found(&report, Severity::Damaged, &["different clusters", &format!("{member:x}")]);
 }
 
 #[test]
-fn what_is_missing_is_missed() {
-    let copy = Copy::of("data-3.6");
+fn missing_wal_or_database_is_reported() {
+    let copy = DataCopy::of("data-3.6");
     fs::remove_file(copy.path(SEGMENT)).unwrap();
-    assert_found(&copy.ask(), Severity::Damaged, &["member/wal", "no WAL segments found"]);
-    let copy = Copy::of("data-3.6");
+    assert_found(&copy.verify(), Severity::Damaged, &["member/wal", "no WAL segments found"]);
+    let copy = DataCopy::of("data-3.6");
     fs::remove_file(copy.path(DB)).unwrap();
-    assert_found(&copy.ask(), Severity::Damaged, &[DB, "no such file"]);
+    assert_found(&copy.verify(), Severity::Damaged, &[DB, "no such file"]);
     assert!(verify(&copy.path("nothing"), None, None, &Default::default()).is_err());
 }
 
 #[test]
-fn nothing_is_changed_by_looking() {
-    let copy = Copy::of("data-3.6");
+fn verify_modifies_nothing() {
+    let copy = DataCopy::of("data-3.6");
     let state = |file: &str| {
         let path = copy.path(file);
         (fs::read(&path).unwrap(), fs::metadata(&path).unwrap().modified().unwrap())
     };
     let before = [DB, SEGMENT, NEWEST_SNAP].map(state);
-    copy.ask();
+    copy.verify();
     assert!(before == [DB, SEGMENT, NEWEST_SNAP].map(state));
     assert_eq!(fs::read_dir(copy.path("member/snap")).unwrap().count(), 3);
 }
 
-fn ekutl(words: &[&str]) -> (Option<i32>, String, String) {
+fn ekutl(args: &[&str]) -> (Option<i32>, String, String) {
     let output = std::process::Command::new(env!("CARGO_BIN_EXE_ekutl"))
         .current_dir(fixture(""))
-        .args(words)
+        .args(args)
         .output()
         .unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
@@ -245,7 +245,7 @@ fn ekutl(words: &[&str]) -> (Option<i32>, String, String) {
 }
 
 #[test]
-fn the_command_says_what_it_found_and_its_exit_code_tells() {
+fn command_prints_findings_and_sets_the_exit_code() {
     let sound = "\
 database: storage version 3.6.0, revision 711, 96 keys in 712 rows, compacted at -, \
 consistent index 718, term 2, 22 of 25 pages in use
@@ -254,9 +254,9 @@ data-3.6: sound
 ";
     assert_eq!(ekutl(&["verify", "data-3.6"]), (Some(0), sound.into(), String::new()));
 
-    let copy = Copy::of("data-3.6");
+    let copy = DataCopy::of("data-3.6");
     copy.edit(NEWEST_SNAP, Vec::clear);
-    let path = copy.folder.path().to_str().unwrap();
+    let path = copy.dir.path().to_str().unwrap();
     let (code, stdout, stderr) = ekutl(&["verify", path]);
     assert_eq!((code, stderr.as_str()), (Some(1), ""));
     assert!(stdout.contains(".snap: the file is empty\n"), "{stdout}");
@@ -268,7 +268,7 @@ data-3.6: sound
 }
 
 #[test]
-fn json_has_the_findings_and_the_facts() {
+fn json_has_the_findings_and_the_summary() {
     let (code, stdout, _) =
         ekutl(&["verify", "-w", "json", "--as", "snapshot", "data-3.7/member/snap/db"]);
     assert_eq!(code, Some(1));
@@ -280,9 +280,9 @@ fn json_has_the_findings_and_the_facts() {
 }
 
 #[test]
-fn what_cannot_be_looked_at_is_not_called_damaged() {
+fn inaccessible_file_is_unread_instead_of_damaged() {
     use std::os::unix::fs::symlink;
-    type Break = fn(&Copy);
+    type Break = fn(&DataCopy);
     let cases: [(&str, Break); 6] = [
         ("member/wal: Too many levels", |copy| {
             let wal = copy.path("member/wal");
@@ -309,55 +309,55 @@ fn what_cannot_be_looked_at_is_not_called_damaged() {
             symlink("none", copy.path("member/wal/0000000000000001-0000000000000001.wal")).unwrap();
         }),
     ];
-    for (words, change) in cases {
-        let copy = Copy::of("data-3.6");
+    for (text, change) in cases {
+        let copy = DataCopy::of("data-3.6");
         change(&copy);
-        assert_found(&copy.ask(), Severity::Unread, &[words]);
-        let path = copy.folder.path().to_str().unwrap();
+        assert_found(&copy.verify(), Severity::Unread, &[text]);
+        let path = copy.dir.path().to_str().unwrap();
         let (code, stdout, _) = ekutl(&["verify", path]);
         assert_eq!(code, Some(2), "{stdout}");
         assert!(stdout.ends_with(": cannot tell: not read: 1 file\n"), "{stdout}");
-        // What else is wrong is found all the same.
-        if !words.contains("snap/db") {
+        // Damage in the other files is still found.
+        if !text.contains("snap/db") {
             copy.edit(DB, |db| db[3 * 4096] ^= 1);
-            assert_found(&copy.ask(), Severity::Damaged, &[DB, "page 3"]);
+            assert_found(&copy.verify(), Severity::Damaged, &[DB, "page 3"]);
         } else {
             copy.edit(SEGMENT, |wal| wal[3090] ^= 1);
-            assert_found(&copy.ask(), Severity::Damaged, &[SEGMENT, "crc mismatch"]);
+            assert_found(&copy.verify(), Severity::Damaged, &[SEGMENT, "crc mismatch"]);
         }
-        assert_found(&copy.ask(), Severity::Damaged, &[words]);
+        assert_found(&copy.verify(), Severity::Damaged, &[text]);
         let (code, stdout, _) = ekutl(&["verify", path]);
         assert_eq!(code, Some(1), "{stdout}");
         assert!(stdout.ends_with(", and not read: 1 file\n"), "{stdout}");
     }
 }
 
-/// Of a name that no server gives, which every server sets aside.
+/// No server writes this file name, and every server sets an invalid file aside.
 #[test]
-fn a_stray_snap_is_noted() {
-    let copy = Copy::of("data-3.6");
+fn stray_snap_file_is_reported() {
+    let copy = DataCopy::of("data-3.6");
     fs::write(copy.path("member/snap/foo.snap"), "").unwrap();
-    assert_found(&copy.ask(), Severity::Note, &["foo.snap", "empty", "set aside"]);
-    // One that holds a snapshot would be started from.
+    assert_found(&copy.verify(), Severity::Note, &["foo.snap", "empty", "set aside"]);
+    // A server would start from the file if it held a valid snapshot.
     fs::copy(copy.path(NEWEST_SNAP), copy.path("member/snap/foo.snap")).unwrap();
-    assert_found(&copy.ask(), Severity::Damaged, &["foo.snap", "do not match the file name"]);
+    assert_found(&copy.verify(), Severity::Damaged, &["foo.snap", "do not match the file name"]);
 }
 
 #[test]
-fn beside_a_server_the_database_may_lag_and_the_log_be_half_written() {
-    let copy = Copy::of("data-3.6");
+fn live_member_may_have_a_lagging_database_and_a_partial_record() {
+    let copy = DataCopy::of("data-3.6");
     copy.edit(DB, |db| {
-        for at in places(db, b"consistent_index") {
+        for at in offsets(db, b"consistent_index") {
             db[at + 16..at + 24].copy_from_slice(&700u64.to_be_bytes());
         }
     });
-    assert_found(&copy.ask(), Severity::Damaged, &["consistent_index 700 is below"]);
-    // As a server holds it.
+    assert_found(&copy.verify(), Severity::Damaged, &["consistent_index 700 is below"]);
+    // Lock the database as a running server does.
     let held = fs::OpenOptions::new().read(true).write(true).open(copy.path(DB)).unwrap();
     held.lock().unwrap();
     copy.edit(SEGMENT, |wal| {
         let last = wal.iter().rposition(|&byte| byte != 0).unwrap();
-        // The last record's length field is not there yet.
+        // Simulate a last record whose length field is not written yet.
         let start = (0..last - 8)
             .rev()
             .step_by(1)
@@ -365,51 +365,53 @@ fn beside_a_server_the_database_may_lag_and_the_log_be_half_written() {
             .unwrap();
         wal[start..start + 8].fill(0);
     });
-    let report = copy.ask();
+    let report = copy.verify();
     assert!(report.live);
     assert!(report.verdict() < Severity::Damaged, "{:#?}", report.findings);
     drop(held);
 
-    // A record that is being written: its checksum does not go with it yet. What is lowered to a note
-    // leaves nothing out.
-    let copy = Copy::of("data-3.6");
+    // Simulate a partly written record. On a live member, its checksum mismatch is only a note, and
+    // the WAL summary is still exact.
+    let copy = DataCopy::of("data-3.6");
     copy.edit(SEGMENT, |wal| {
         let last = wal.iter().rposition(|&byte| byte != 0).unwrap();
         wal[last] ^= 0xff;
     });
-    assert_found(&copy.ask(), Severity::Damaged, &[SEGMENT, "crc mismatch"]);
-    assert!(!copy.ask().log.unwrap().exact);
+    assert_found(&copy.verify(), Severity::Damaged, &[SEGMENT, "crc mismatch"]);
+    assert!(!copy.verify().log.unwrap().exact);
     let held = fs::OpenOptions::new().read(true).write(true).open(copy.path(DB)).unwrap();
     held.lock().unwrap();
-    let report = copy.ask();
+    let report = copy.verify();
     assert_found(&report, Severity::Note, &["crc mismatch", "a server is writing here"]);
     assert!(report.log.unwrap().exact);
     drop(held);
 }
 
-/// Half a million roles in one row: each looked for once, and not each told.
+/// One row lists half a million missing roles. The check must take linear time and cap its
+/// findings.
 #[test]
-fn a_user_of_countless_roles_takes_no_time() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn user_with_many_missing_roles_yields_few_findings() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     let roles = 500_000;
     let row = [&b"\x0a\x01u"[..], &b"\x1a\x00".repeat(roles)].concat();
     set(&db_of(&options), "authUsers", b"u", Some(&row));
-    let report = ask(&options.data_dir);
+    let report = verify_path(&options.data_dir);
     let more = format!("{} more roles are not in bucket authRoles", roles - 20);
     assert_found(&report, Severity::Damaged, &[&more]);
     assert!(report.findings.len() < 30);
-    // Where each stands.
+    // Each finding has the offset of its own role.
     let byte = |finding: usize| report.findings[finding].place.byte.unwrap();
     assert_eq!(byte(1) - byte(0), 2);
 }
 
-/// A file that has nothing of a database in it, and no name of one, may be anything.
+/// A file without the contents or the name of a database may be anything, so it is not reported as
+/// damaged.
 #[test]
-fn what_is_none_of_ours_cannot_be_told() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("notes.txt");
+fn unrecognized_file_gets_no_verdict() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("notes.txt");
     let path = file.to_str().unwrap();
     for content in ["salute".to_owned(), "x".repeat(544), "x".repeat(9000)] {
         fs::write(&file, &content).unwrap();
@@ -419,12 +421,12 @@ fn what_is_none_of_ours_cannot_be_told() {
             stderr.contains("notes.txt: expected ") && stderr.contains("none of them"),
             "{stderr}"
         );
-        // Whoever says what it is meant to be is told what it is not.
+        // With `--as db`, the same file is a damaged database.
         let (code, stdout, _) = ekutl(&["verify", "--as", "db", path]);
         assert_eq!(code, Some(1), "{stdout}");
         assert!(stdout.contains("contain no leaf page"), "{stdout}");
     }
-    // Both metas gone: a database all the same, by its leaves.
+    // The leaf pages identify a database even without both meta pages.
     let mut bytes = fs::read(fixture("data-3.6").join(DB)).unwrap();
     bytes[..8192].fill(0);
     fs::write(&file, &bytes).unwrap();
@@ -433,10 +435,9 @@ fn what_is_none_of_ours_cannot_be_told() {
     assert!(stdout.contains("leaf pages of 4096 bytes"), "{stdout}");
 }
 
-/// A flag that would have no effect is refused, with the reason.
 #[test]
-fn flags_that_do_not_go_with_the_path_are_refused() {
-    for (words, said) in [
+fn flags_that_do_not_apply_to_the_path_are_rejected() {
+    for (args, message) in [
         (
             &["verify", "data-3.6", "--as", "db"][..],
             "--as db is for a file, and data-3.6 is a directory",
@@ -447,22 +448,22 @@ fn flags_that_do_not_go_with_the_path_are_refused() {
         ),
         (&["verify", ""], "verify takes a path, and the one given is empty"),
     ] {
-        let (code, stdout, stderr) = ekutl(words);
-        assert_eq!((code, stdout.as_str()), (Some(128), ""), "{words:?}: {stderr}");
-        assert!(stderr.starts_with(&format!("Error: {said}")), "{words:?}: {stderr}");
+        let (code, stdout, stderr) = ekutl(args);
+        assert_eq!((code, stdout.as_str()), (Some(128), ""), "{args:?}: {stderr}");
+        assert!(stderr.starts_with(&format!("Error: {message}")), "{args:?}: {stderr}");
     }
 }
 
-/// Names of files are not commands to a terminal.
+/// A file name must not be able to send escape sequences to the terminal.
 #[test]
-fn names_of_files_are_escaped() {
-    let copy = Copy::of("data-3.6");
+fn file_names_are_escaped() {
+    let copy = DataCopy::of("data-3.6");
     let name = "member/snap/0000000000000002-0000000000000003\x1b[2J.snap";
     fs::write(copy.path(name), "x").unwrap();
-    let folder = copy.path("a\x1b[31m");
-    fs::create_dir(&folder).unwrap();
-    fs::rename(copy.path("member"), folder.join("member")).unwrap();
-    let path = folder.to_str().unwrap();
+    let dir = copy.path("a\x1b[31m");
+    fs::create_dir(&dir).unwrap();
+    fs::rename(copy.path("member"), dir.join("member")).unwrap();
+    let path = dir.to_str().unwrap();
     for command in ["verify", "members"] {
         let (_, stdout, stderr) = ekutl(&[command, path]);
         assert!(!(stdout.clone() + &stderr).contains('\x1b'), "{command}: {stdout} {stderr}");

@@ -1,5 +1,5 @@
-//! `verify` on logs that a server refuses, or goes on from what it never wrote: a real log, one thing
-//! in it made another, every checksum right. What real servers do with each stands beside it.
+//! `verify` on data directories with valid checksums but invalid contents. Each test changes one
+//! thing in data that etcd wrote. Its comment says what real servers do with the result.
 
 use std::fs;
 use std::path::PathBuf;
@@ -12,12 +12,14 @@ use etcdkit::snap::Snap;
 use etcdkit::wal::{Access, Cursor, Entry, EntryKind, Listing, RecordKind, SnapshotRecord, Wal};
 use prost::Message as _;
 
+use super::verify::{DataCopy, assert_found};
 use crate::support::fixtures;
 
 const DB: &str = "member/snap/db";
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 
-/// One record: its type's number, and its data.
+/// A WAL record. `kind` is 1 for metadata, 2 for an entry, 3 for a hard state, 4 for a CRC and 5
+/// for a snapshot.
 #[derive(Clone)]
 pub(crate) struct Record {
     kind: u64,
@@ -58,28 +60,19 @@ fn state(term: u64, vote: u64, commit: u64) -> Record {
     Record { kind: 3, data: message(&[Number(1, term), Number(2, vote), Number(3, commit)]) }
 }
 
+/// Returns a snapshot record.
 pub(crate) fn mark(index: u64, term: u64) -> Record {
     Record { kind: 5, data: message(&[Field::Number(1, index), Field::Number(2, term)]) }
 }
 
-/// A copy of a data directory with one segment, whose log is written anew.
+/// A copy of a single-segment data directory whose WAL is rewritten with valid checksums.
 pub(crate) struct Changed {
     pub(crate) folder: tempfile::TempDir,
 }
 
 impl Changed {
     pub(crate) fn of(name: &str, change: impl FnOnce(&mut Vec<Record>)) -> Self {
-        let source = fixtures::fixture(name);
-        let folder = tempfile::tempdir().unwrap();
-        for part in ["member/snap", "member/wal"] {
-            fs::create_dir_all(folder.path().join(part)).unwrap();
-            for file in fs::read_dir(source.join(part)).unwrap() {
-                let from = file.unwrap().path();
-                let to = folder.path().join(part).join(from.file_name().unwrap());
-                fs::copy(&from, to).unwrap();
-            }
-        }
-        let changed = Self { folder };
+        let changed = Self { folder: DataCopy::of(name).dir };
         let mut records = changed.records();
         change(&mut records);
         let (mut log, mut crc) = (Vec::new(), 0);
@@ -119,7 +112,7 @@ impl Changed {
                 RecordKind::State => 3,
                 RecordKind::Crc => 4,
                 RecordKind::Snapshot => 5,
-                RecordKind::Unknown(_) => panic!("a record of etcd"),
+                RecordKind::Unknown(_) => panic!("etcd wrote an unknown record type"),
             };
             records.push(Record { kind, data: record.data().to_vec() });
         }
@@ -131,7 +124,7 @@ impl Changed {
         let mut bytes = fs::read(&path).unwrap();
         let at: Vec<_> =
             (0..bytes.len() - part.len()).filter(|at| bytes[*at..].starts_with(part)).collect();
-        assert!(!at.is_empty(), "part of the file");
+        assert!(!at.is_empty(), "the file contains the bytes");
         for at in at {
             bytes[at..at + to.len()].copy_from_slice(to);
         }
@@ -149,18 +142,13 @@ impl Changed {
         self
     }
 
-    fn ask(&self) -> Report {
+    fn verify(&self) -> Report {
         verify(self.folder.path(), None, None, &Default::default()).unwrap()
     }
 
-    /// Asserts the verdict, and that one finding holds all of the words.
     #[track_caller]
-    fn says(&self, verdict: Severity, words: &[&str]) {
-        let report = self.ask();
-        let said: Vec<String> = report.findings.iter().map(ToString::to_string).collect();
-        assert_eq!(report.verdict(), verdict, "{said:#?}");
-        let found = said.iter().any(|line| words.iter().all(|word| line.contains(word)));
-        assert!(found, "no finding has {words:?}: {said:#?}");
+    fn assert_found(&self, verdict: Severity, parts: &[&str]) {
+        assert_found(&self.verify(), verdict, parts);
     }
 }
 
@@ -168,7 +156,7 @@ fn decoded(record: &Record) -> Option<Entry<'_>> {
     (record.kind == 2).then(|| Entry::decode(&record.data).unwrap())
 }
 
-/// The place of the entry of this index.
+/// Returns the position in `records` of the entry with this Raft index.
 pub(crate) fn at(records: &[Record], index: u64) -> usize {
     let found = |record: &Record| decoded(record).is_some_and(|entry| entry.index == index);
     records.iter().rposition(found).unwrap()
@@ -182,7 +170,7 @@ fn last(records: &[Record], kind: u64) -> usize {
     records.iter().rposition(|record| record.kind == kind).unwrap()
 }
 
-/// Drops what etcd purges with the segments before: entries and snapshot records.
+/// Removes the entries and snapshot records that etcd loses when it purges the WAL up to `to`.
 pub(crate) fn purge(records: &mut Vec<Record>, to: u64) {
     records.retain(|record| match record.kind {
         2 => decoded(record).unwrap().index > to,
@@ -192,27 +180,26 @@ pub(crate) fn purge(records: &mut Vec<Record>, to: u64) {
 }
 
 #[test]
-fn a_log_written_anew_as_it_was_is_sound() {
+fn unchanged_rewritten_wal_is_sound() {
     for name in ["data-3.4", "data-3.5", "data-3.6", "data-3.7"] {
-        assert_eq!(Changed::of(name, |_| ()).ask().findings, [], "{name}");
+        assert_eq!(Changed::of(name, |_| ()).verify().findings, [], "{name}");
     }
 }
 
-/// 3.4, 3.5, 3.6: "wal: file not found"; 3.7 serves.
+/// etcd 3.4 to 3.6 fail with "wal: file not found". 3.7 starts.
 #[test]
-fn a_purged_log_without_its_snap_is_refused_up_to_3_6() {
+fn purged_wal_without_its_snap_is_damage_up_to_3_6() {
     let purged = Changed::of("data-3.6", |records| purge(records, 714));
-    assert_eq!(purged.ask().findings, []);
-    purged.without_snaps().says(
+    assert_eq!(purged.verify().findings, []);
+    purged.without_snaps().assert_found(
         Severity::Damaged,
         &[SEGMENT, "begins at entry 715", "need a .snap", "index 714", "714 entries are missing"],
     );
 }
 
-/// The log of a 3.4 whose first segments are purged has no change of membership left: the `.snap` has
-/// the members that it begins with.
+/// A purged 3.4 WAL has no membership changes left, so the members come from the `.snap` file.
 #[test]
-fn members_of_a_purged_log_of_3_4_are_those_of_the_snap_and_what_came_after() {
+fn members_of_a_purged_3_4_wal_come_from_the_snap() {
     const SNAP: &str = "0000000000000002-00000000000000cd.snap";
     let purged = Changed::of("data-3.4", |records| {
         purge(records, 205);
@@ -233,37 +220,39 @@ fn members_of_a_purged_log_of_3_4_are_those_of_the_snap_and_what_came_after() {
     assert!(!log.members[&member].is_learner);
 }
 
-/// All: "wal: slice bounds out of range".
+/// Every release fails with "wal: slice bounds out of range".
 #[test]
-fn a_log_from_entry_2_on_is_refused() {
+fn wal_without_its_first_entry_is_damage() {
     for name in ["data-3.4", "data-3.5", "data-3.7"] {
         let changed = Changed::of(name, |records| {
             let first = at(records, 1);
             records.remove(first);
         });
-        changed.says(Severity::Damaged, &[SEGMENT, "begins at entry 2", "1 entry is missing"]);
+        changed
+            .assert_found(Severity::Damaged, &[SEGMENT, "begins at entry 2", "1 entry is missing"]);
     }
 }
 
-/// All panic: "unknown entry type; must be either EntryNormal or EntryConfChange".
+/// Every release panics with "unknown entry type; must be either EntryNormal or EntryConfChange".
 #[test]
-fn an_entry_that_no_server_applies_is_named() {
+fn unknown_entry_type_is_reported() {
     let changed = Changed::of("data-3.6", |records| {
         let at = at(records, 700);
         records[at] = entry(7, 2, 700, b"");
     });
-    changed.says(Severity::Damaged, &[SEGMENT, "byte ", "entry 700", "type 0 or 1, found 7"]);
+    changed
+        .assert_found(Severity::Damaged, &[SEGMENT, "byte ", "entry 700", "type 0 or 1, found 7"]);
 }
 
-/// All panic: "not implemented apply", and without header and id "could not find a header" (3.4: a nil
-/// pointer). Of a new leader's empty entry, a v2 request and a header alone beside what is known nothing is
-/// said.
+/// Every release panics with "not implemented apply". Without a header or an ID, it panics with
+/// "could not find a header" (3.4: a nil pointer). A request with an ID instead of a header, a
+/// known request with an extra field, and a v2 request are all valid.
 #[test]
-fn a_request_that_no_server_applies_is_named() {
+fn unsupported_request_is_reported() {
     let header = message(&[Field::Number(1, 7)]);
     let put = message(&[Field::Bytes(1, b"k")]);
     let v2 = message(&[Field::Bytes(2, b"QGET"), Field::Bytes(3, b"/k")]);
-    for (fields, words) in [
+    for (fields, parts) in [
         (
             vec![Field::Bytes(100, &header), Field::Bytes(2000, b"new")],
             Some("found unknown field 2000; etcd panics on this entry"),
@@ -279,114 +268,122 @@ fn a_request_that_no_server_applies_is_named() {
             let at = at(records, 700);
             records[at] = entry(0, 2, 700, &message(&fields));
         });
-        match words {
-            Some(words) => {
-                changed.says(Severity::Damaged, &[SEGMENT, "byte ", "entry 700: expected", words]);
+        match parts {
+            Some(parts) => {
+                changed.assert_found(
+                    Severity::Damaged,
+                    &[SEGMENT, "byte ", "entry 700: expected", parts],
+                );
             }
-            None => assert_eq!(changed.ask().findings, [], "{words:?}"),
+            None => assert_eq!(changed.verify().findings, [], "{parts:?}"),
         }
     }
 }
 
-/// All pass by it.
+/// Every release skips this entry.
 #[test]
-fn an_entry_of_index_0_replaces_none() {
+fn entry_with_index_0_overwrites_nothing() {
     let changed = Changed::of("data-3.6", |records| {
         let at = at(records, 700);
         records.insert(at, entry(0, 0, 0, b""));
     });
-    let report = changed.ask();
+    let report = changed.verify();
     let [finding] = &report.findings[..] else { panic!("{:?}", report.findings) };
     assert!(finding.what.contains("found index 0"), "{finding}");
     assert_eq!(report.log.unwrap().last_index, Some(718));
 }
 
-/// All panic: "failed to unmarshal confChangeContext".
+/// Every release panics with "failed to unmarshal confChangeContext".
 #[test]
-fn a_member_that_is_no_json_is_named() {
+fn member_with_invalid_json_is_reported() {
     let changed = Changed::of("data-3.6", |records| {
         let change = message(&[Field::Number(2, 0), Field::Number(3, 9), Field::Bytes(4, b"{x")]);
         let at = at(records, 1);
         records[at] = entry(1, 1, 1, &change);
     });
-    changed.says(Severity::Damaged, &[SEGMENT, "byte ", "entry 1:", "as JSON, found 2 bytes"]);
+    changed
+        .assert_found(Severity::Damaged, &[SEGMENT, "byte ", "entry 1:", "as JSON, found 2 bytes"]);
 }
 
-/// 3.4, 3.5 and 3.6 never come up; 3.7 serves.
+/// etcd 3.4 to 3.6 never become ready. 3.7 starts.
 #[test]
-fn a_log_without_a_hard_state_is_told() {
+fn wal_without_a_hard_state_is_reported() {
     let changed = Changed::of("data-3.6", |records| records.retain(|record| record.kind != 3));
-    changed.says(Severity::Damaged, &["member/wal", "a hard state that commits entry 718", "none"]);
+    changed.assert_found(
+        Severity::Damaged,
+        &["member/wal", "a hard state that commits entry 718", "none"],
+    );
 }
 
-/// 3.4, 3.5 and 3.7 apply the log again; 3.6 panics.
+/// etcd 3.4, 3.5 and 3.7 apply the WAL a second time. 3.6 panics.
 #[test]
-fn an_index_of_0_beside_applied_rows_is_told() {
+fn zero_consistent_index_with_applied_rows_is_reported() {
     let changed = Changed::of("data-3.7", |_| ());
-    let applied = changed.ask().database.unwrap().consistent_index.unwrap();
+    let applied = changed.verify().database.unwrap().consistent_index.unwrap();
     let stored = [b"consistent_index", &applied.to_be_bytes()[..]].concat();
     changed.edit_db(&stored, b"consistent_index\0\0\0\0\0\0\0\0");
-    changed.says(Severity::Damaged, &[DB, "consistent_index", "found 0", "a second time"]);
+    changed.assert_found(Severity::Damaged, &[DB, "consistent_index", "found 0", "a second time"]);
 }
 
-/// 3.6 and 3.7 panic: "server version is lower than determined cluster version".
+/// etcd 3.6 and 3.7 panic with "server version is lower than determined cluster version".
 #[test]
-fn a_cluster_version_from_the_future_is_told() {
+fn future_cluster_version_is_reported() {
     let changed = Changed::of("data-3.7", |_| ());
     changed.edit_db(b"clusterVersion3.7.0", b"clusterVersion3.9.0");
-    changed.says(Severity::Damaged, &[DB, "byte ", "clusterVersion 3.9.0 is newer"]);
+    changed.assert_found(Severity::Damaged, &[DB, "byte ", "clusterVersion 3.9.0 is newer"]);
 }
 
-/// All serve: the user is found by the key and shown with the name.
+/// Every release starts. It looks the user up by the row's key, and shows the name in the value.
 #[test]
-fn a_user_under_another_name_is_told() {
+fn user_stored_under_another_name_is_reported() {
     let changed = Changed::of("data-3.7", |_| ());
     changed.edit_db(b"\x0a\x05alice", b"\x0a\x05alicf");
-    changed.says(Severity::Damaged, &[DB, "byte ", "user \"alice\"", "the name \"alicf\""]);
+    changed.assert_found(Severity::Damaged, &[DB, "byte ", "user \"alice\"", "the name \"alicf\""]);
 }
 
-/// All serve.
+/// Every release starts.
 #[test]
-fn what_goes_back_in_a_log_is_named() {
+fn decreasing_term_or_commit_and_changed_vote_are_reported() {
     let change = |change: fn(&mut Vec<Record>)| Changed::of("data-3.6", change);
     change(|records| {
         let at = at(records, 700);
         records[at] = entry(0, 1, 700, b"");
     })
-    .says(Severity::Damaged, &[SEGMENT, "byte ", "entry 700 has term 1", "than term 2"]);
+    .assert_found(Severity::Damaged, &[SEGMENT, "byte ", "entry 700 has term 1", "than term 2"]);
     let back = change(|records| records.push(state(2, 0, 3)));
-    back.says(Severity::Damaged, &[SEGMENT, "byte ", "from commit 718 to commit 3"]);
+    back.assert_found(Severity::Damaged, &[SEGMENT, "byte ", "from commit 718 to commit 3"]);
     let back = change(|records| records.push(state(1, 0, 718)));
-    back.says(Severity::Damaged, &[SEGMENT, "byte ", "from term 2 to term 1"]);
+    back.assert_found(Severity::Damaged, &[SEGMENT, "byte ", "from term 2 to term 1"]);
     let votes = change(|records| records.push(state(2, 0x7ff, 718)));
-    votes.says(Severity::Damaged, &[SEGMENT, "byte ", "a vote for 7ff in term 2"]);
+    votes.assert_found(Severity::Damaged, &[SEGMENT, "byte ", "a vote for 7ff in term 2"]);
 }
 
-/// All serve: a record beyond the commit is what a crash leaves.
+/// Every release starts. A crash can leave a snapshot record above the commit index.
 #[test]
-fn snapshot_records_are_held_against_the_entries() {
+fn snapshot_records_are_compared_with_the_entries() {
     let beyond = Changed::of("data-3.6", |records| records.push(mark(1718, 2)));
-    beyond.says(Severity::Note, &[SEGMENT, "byte ", "index 1718 is above commit index 718"]);
+    beyond
+        .assert_found(Severity::Note, &[SEGMENT, "byte ", "index 1718 is above commit index 718"]);
     let other = Changed::of("data-3.6", |records| {
         let at = last(records, 5);
         records[at] = mark(714, 1);
     });
-    let words = [SEGMENT, "byte ", "index 714 has term 1, but entry 714 has term 2"];
-    other.says(Severity::Damaged, &words);
+    let parts = [SEGMENT, "byte ", "index 714 has term 1, but entry 714 has term 2"];
+    other.assert_found(Severity::Damaged, &parts);
 }
 
-/// Whose log `data-3.6` has.
-const VOTE: u64 = 0x917_4365_267f_7af9;
+/// The ID of the member that wrote `data-3.6`.
+const MEMBER_ID: u64 = 0x917_4365_267f_7af9;
 
-/// A follower's log: from entry 300 on a snapshot of index 714 came from the leader, then these records
-/// and those of entry 715 and on.
-fn received(between: &[Record]) -> Changed {
+/// Builds the WAL of a follower that received a snapshot at index 714 instead of entries 300 to
+/// 714. The snapshot record is followed by `between`, and then by the entries from 715.
+fn follower(between: &[Record]) -> Changed {
     let changed = Changed::of("data-3.6", |records| {
         let mark = records[last(records, 5)].clone();
         let rest = records.split_off(at(records, 715));
         records.truncate(at(records, 300));
         records.retain(|record| record.kind != 5 || record.data == self::mark(0, 0).data);
-        records.push(state(2, VOTE, 299));
+        records.push(state(2, MEMBER_ID, 299));
         records.push(mark);
         records.extend_from_slice(between);
         records.extend(rest);
@@ -396,12 +393,13 @@ fn received(between: &[Record]) -> Changed {
     changed
 }
 
-/// As 3.6.14 and 3.7.1 write it; with `--force-new-cluster` they start on it and have all keys.
+/// etcd 3.6.14 and 3.7.1 write such a WAL. With `--force-new-cluster`, they start on it and have
+/// all keys.
 #[test]
-fn a_snapshot_in_place_of_entries_is_no_gap() {
+fn received_snapshot_is_not_a_gap() {
     // The hard state comes before the next entry, or after the entries of the same batch.
-    for between in [&[state(2, VOTE, 714)][..], &[]] {
-        let report = received(between).ask();
+    for between in [&[state(2, MEMBER_ID, 714)][..], &[]] {
+        let report = follower(between).verify();
         assert_eq!(report.findings, []);
         let log = report.log.unwrap();
         assert_eq!(
@@ -409,96 +407,105 @@ fn a_snapshot_in_place_of_entries_is_no_gap() {
             (Some(1), Some(715), Some(718))
         );
     }
-    // Nothing has come after it yet.
+    // No entry follows the snapshot yet.
     let last = Changed::of("data-3.6", |records| {
         records.truncate(at(records, 300));
-        records.extend([mark(714, 2), state(2, VOTE, 714)]);
+        records.extend([mark(714, 2), state(2, MEMBER_ID, 714)]);
     });
-    let words = ["consistent_index 718 is beyond the last WAL entry, 714"];
-    last.says(Severity::Damaged, &words);
-    // Servers up to 3.6 begin at an older snapshot without its `.snap`: "wal: slice bounds out of range".
-    let words = [SEGMENT, "from the leader replaced the entries up to 714: ", "need a .snap"];
-    received(&[state(2, VOTE, 714)]).without_snaps().says(Severity::Damaged, &words);
+    let parts = ["consistent_index 718 is beyond the last WAL entry, 714"];
+    last.assert_found(Severity::Damaged, &parts);
+    // Without the `.snap` file, etcd up to 3.6 starts from an older snapshot and fails with "wal:
+    // slice bounds out of range".
+    let parts = [SEGMENT, "from the leader replaced the entries up to 714: ", "need a .snap"];
+    follower(&[state(2, MEMBER_ID, 714)]).without_snaps().assert_found(Severity::Damaged, &parts);
 }
 
-/// The log tells of members what it would if no entry were missing: from the snapshot record on.
+/// The WAL's membership is computed from the snapshot record onward, as if no entry were missing.
 #[test]
-fn members_are_read_behind_a_snapshot_in_place_of_entries() {
-    let folder = received(&[state(2, VOTE, 714)]).folder;
-    let done = std::process::Command::new(env!("CARGO_BIN_EXE_ekutl"))
+fn members_are_read_after_a_received_snapshot() {
+    let folder = follower(&[state(2, MEMBER_ID, 714)]).folder;
+    let output = std::process::Command::new(env!("CARGO_BIN_EXE_ekutl"))
         .args(["members", "-w", "json"])
         .arg(folder.path())
         .output()
         .unwrap();
-    assert_eq!(done.status.code(), Some(0), "{done:?}");
-    let told: serde_json::Value = serde_json::from_slice(&done.stdout).unwrap();
+    assert_eq!(output.status.code(), Some(0), "{output:?}");
+    let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(
-        (&told["log"]["index"], &told["log"]["members"][0]["ID"]),
+        (&report["log"]["index"], &report["log"]["members"][0]["ID"]),
         (&718.into(), &655_066_372_522_343_161_u64.into())
     );
-    assert_eq!(told["disagreements"], serde_json::json!([]));
+    assert_eq!(report["disagreements"], serde_json::json!([]));
 }
 
 #[test]
-fn a_gap_behind_a_snapshot_record_is_one() {
-    // From 714 on, not from the last entry.
+fn gap_after_a_snapshot_record_is_reported() {
+    // The gap is measured from the snapshot at 714, not from entry 299.
     let gap = |change: &dyn Fn(&mut Vec<Record>)| {
-        let whole = received(&[state(2, VOTE, 714)]).records();
+        let whole = follower(&[state(2, MEMBER_ID, 714)]).records();
         Changed::of("data-3.6", |records| {
             *records = whole;
             change(records);
         })
     };
     let next = gap(&|records| drop(records.remove(at(records, 715))));
-    next.says(Severity::Damaged, &[SEGMENT, "byte ", "entry 716 follows entry 714: 1 missing"]);
-    let batch = received(&[]).records();
+    next.assert_found(
+        Severity::Damaged,
+        &[SEGMENT, "byte ", "entry 716 follows entry 714: 1 missing"],
+    );
+    let batch = follower(&[]).records();
     let next = Changed::of("data-3.6", |records| {
         *records = batch;
-        let place = at(records, 715);
-        records[place] = entry(0, 2, 716, &[]);
+        let position = at(records, 715);
+        records[position] = entry(0, 2, 716, &[]);
     });
-    next.says(Severity::Damaged, &[SEGMENT, "entry 716 follows entry 299: 416 missing"]);
-    // Below it, entries are none that a leader sent after it.
+    next.assert_found(Severity::Damaged, &[SEGMENT, "entry 716 follows entry 299: 416 missing"]);
+    // A leader cannot send an entry below the snapshot's index after the snapshot.
     let below = gap(&|records| {
-        let place = at(records, 715);
-        records.insert(place - 1, entry(0, 2, 500, &[]));
+        let position = at(records, 715);
+        records.insert(position - 1, entry(0, 2, 500, &[]));
     });
-    below.says(Severity::Damaged, &["entry 500 follows entry 299: 200 missing"]);
-    // A crash before the commit: no server starts from 714, so that 715 follows nothing.
+    below.assert_found(Severity::Damaged, &["entry 500 follows entry 299: 200 missing"]);
+    // After a crash before 714 is committed, no server starts from that snapshot, so entry 715
+    // follows a gap.
     let crashed = gap(&|records| {
         records.retain(|record| {
             record.kind != 3 || HardState::decode(&*record.data).unwrap().commit() < 714
         });
     });
-    crashed.says(Severity::Damaged, &["entry 715 follows entry 299: 415 missing"]);
-    // Or the leader sent the entries after all.
+    crashed.assert_found(Severity::Damaged, &["entry 715 follows entry 299: 415 missing"]);
+    // There is no gap if the leader sent the entries as well as the snapshot.
     let sent = Changed::of("data-3.6", |records| {
-        let place = at(records, 300);
-        records.insert(place, mark(714, 2));
+        let position = at(records, 300);
+        records.insert(position, mark(714, 2));
     });
-    assert_eq!(sent.ask().findings, []);
+    assert_eq!(sent.verify().findings, []);
 }
 
-/// A server that needs it: "failed to open backend"; one that does not never looks.
+/// A server that needs the file fails with "failed to open backend". Other servers never open it.
 #[test]
-fn a_received_database_that_is_none_is_told() {
+fn invalid_received_database_is_reported() {
     let changed = Changed::of("data-3.6", |_| ());
     let received = changed.folder.path().join("member/snap/00000000000002ca.snap.db");
     fs::copy(changed.folder.path().join(DB), &received).unwrap();
-    changed.says(Severity::Note, &["2ca.snap.db", "not installed yet"]);
+    changed.assert_found(Severity::Note, &["2ca.snap.db", "not installed yet"]);
     fs::write(&received, vec![0x5a; 20_000]).unwrap();
-    changed.says(Severity::Note, &["2ca.snap.db", "is invalid", "byte"]);
+    changed.assert_found(Severity::Note, &["2ca.snap.db", "is invalid", "byte"]);
     changed.edit_db(b"consistent_index", b"consistent_index\0\0\0\0\0\0\0\x05");
-    changed.says(Severity::Damaged, &["2ca.snap.db", "is invalid", "byte"]);
+    changed.assert_found(Severity::Damaged, &["2ca.snap.db", "is invalid", "byte"]);
 }
 
 #[test]
-fn kinds_of_entries_are_the_numbers_of_raft() {
+fn entry_kinds_use_the_numbers_of_raft() {
     assert_eq!(Entry::decode(&entry(1, 2, 3, b"").data).unwrap().kind, EntryKind::ConfChange);
 }
 
-/// The `.snap` files, their v2 store and their ConfState changed; every checksum right.
-fn snaps(changed: &Changed, store: impl Fn(String) -> String, conf: impl Fn(u64) -> Vec<u8>) {
+/// Rewrites the v2 store and the ConfState of each `.snap` file, with a valid checksum.
+fn rewrite_snaps(
+    changed: &Changed,
+    store: impl Fn(String) -> String,
+    conf: impl Fn(u64) -> Vec<u8>,
+) {
     for file in fs::read_dir(changed.folder.path().join("member/snap")).unwrap() {
         let path = file.unwrap().path();
         if path.extension().is_none_or(|extension| extension != "snap") {
@@ -523,7 +530,7 @@ fn learner(id: u64) -> Vec<u8> {
     message(&[Field::Number(2, id)])
 }
 
-fn as_it_was(store: String) -> String {
+fn unchanged(store: String) -> String {
     store
 }
 
@@ -533,28 +540,29 @@ fn without_members(store: String) -> String {
     cut
 }
 
-fn of_learners(store: String) -> String {
+fn as_learners(store: String) -> String {
     let changed = store.replace("{\\\"peerURLs\\\"", "{\\\"isLearner\\\":true,\\\"peerURLs\\\"");
     assert_ne!(changed, store);
     changed
 }
 
-/// As tried on 3.6.14 and 3.7.1: both die of it ("failed to update; member unknown"). Up to 3.5 it is usual.
+/// etcd 3.6.14 and 3.7.1 fail with "failed to update; member unknown". Up to 3.5, an empty bucket
+/// is normal.
 #[test]
-fn without_any_member_in_the_database_servers_from_3_6_on_do_not_come_up() {
-    for (stored, verdict, words) in [
+fn database_without_members_is_damage_from_3_6() {
+    for (stored, verdict, parts) in [
         (&b"storageVersioX3.6.0"[..], Severity::Note, "bucket members is missing"),
         (b"storageVersion3.6.0", Severity::Damaged, "bucket members is empty, so etcd 3.6"),
     ] {
         let changed = Changed::of("data-3.6", |_| ());
         changed.edit_db(b"storageVersion3.6.0", stored);
-        // The bucket has another name, so that of the known one nothing is there.
+        // Renaming the bucket removes all members.
         changed.edit_db(b"members", b"memberz");
-        changed.says(verdict, &[words]);
+        changed.assert_found(verdict, &[parts]);
     }
 }
 
-/// Tried on the released servers, each on what it had written itself with `--snapshot-count=50`:
+/// The behavior of each release on a directory that it wrote with `--snapshot-count=50`:
 ///
 /// ```text
 ///                        3.4.23, 3.5.1                  3.6.14                   3.7.1
@@ -567,47 +575,49 @@ fn without_any_member_in_the_database_servers_from_3_6_on_do_not_come_up() {
 ///  store: a learner      never ready                    serves                   serves
 /// ```
 #[test]
-fn a_node_that_does_not_come_up_is_not_sound() {
+fn membership_that_prevents_a_start_is_damage() {
     use Severity::{Damaged, Note};
     type Store = fn(String) -> String;
     type Conf = fn(u64) -> Vec<u8>;
     const SNAP: &str = "2ca.snap";
     const NO_LEARNER: (&[u8], &[u8]) = (b"", b"");
     const LEARNER: (&[u8], &[u8]) = (b"\"name\":\"snapped\"", b"\"isLearner\":true");
-    // What stands in the database, what in the `.snap`, the verdicts for 3.5, 3.6, 3.7, and words.
+    // The database edit, the two `.snap` edits, the verdicts for 3.5 to 3.7, and the finding's
+    // text.
     type Case<'c> = ((&'c [u8], &'c [u8]), Store, Conf, [Severity; 3], [&'c str; 2]);
     let cases: [Case<'_>; 6] = [
-        (LEARNER, as_it_was, voter, [Note, Note, Damaged], [DB, "has no voter (learner 9174"]),
-        (NO_LEARNER, as_it_was, |_| vec![], [Damaged, Damaged, Note], [SNAP, "expected a voter"]),
-        (NO_LEARNER, as_it_was, |_| voter(9), [Damaged, Damaged, Note], [SNAP, "found voter 9:"]),
-        (NO_LEARNER, as_it_was, learner, [Damaged, Damaged, Note], [SNAP, "found learner 9174"]),
+        (LEARNER, unchanged, voter, [Note, Note, Damaged], [DB, "has no voter (learner 9174"]),
+        (NO_LEARNER, unchanged, |_| vec![], [Damaged, Damaged, Note], [SNAP, "expected a voter"]),
+        (NO_LEARNER, unchanged, |_| voter(9), [Damaged, Damaged, Note], [SNAP, "found voter 9:"]),
+        (NO_LEARNER, unchanged, learner, [Damaged, Damaged, Note], [SNAP, "found learner 9174"]),
         (NO_LEARNER, without_members, voter, [Damaged, Note, Note], [SNAP, "in the v2 store"]),
-        (NO_LEARNER, of_learners, voter, [Damaged, Note, Note], [SNAP, "as a learner"]),
+        (NO_LEARNER, as_learners, voter, [Damaged, Note, Note], [SNAP, "as a learner"]),
     ];
     for (version, stored) in
         [&b"storageVersioX3.6.0"[..], b"storageVersion3.6.0", b"storageVersion3.7.0"]
             .into_iter()
             .enumerate()
     {
-        for ((from, to), store, conf, verdicts, words) in cases {
+        for ((from, to), store, conf, verdicts, parts) in cases {
             let changed = Changed::of("data-3.6", |_| ());
             changed.edit_db(b"storageVersion3.6.0", stored);
             if !from.is_empty() {
                 changed.edit_db(from, to);
             }
-            snaps(&changed, store, conf);
-            changed.says(verdicts[version], &words);
+            rewrite_snaps(&changed, store, conf);
+            changed.assert_found(verdicts[version], &parts);
         }
         let changed = Changed::of("data-3.6", |_| ());
         changed.edit_db(b"storageVersion3.6.0", stored);
-        snaps(&changed, as_it_was, voter);
-        assert_eq!(changed.ask().findings, [], "written anew as it was");
+        rewrite_snaps(&changed, unchanged, voter);
+        assert_eq!(changed.verify().findings, [], "an unchanged rewrite is sound");
     }
 }
 
-/// What comes after the `.snap` counts, and without one what the log has from its first entry on.
+/// The WAL's membership changes apply on top of the `.snap` file, or from the first entry if there
+/// is no such file.
 #[test]
-fn changes_in_the_log_make_voters() {
+fn membership_changes_in_the_wal_decide_the_voters() {
     let own = 0x9174365267f7af9;
     let add = |kind, promote| {
         use Field::{Bytes, Number};
@@ -615,54 +625,58 @@ fn changes_in_the_log_make_voters() {
         let context = format!("{{\"id\":{own},\"peerURLs\":{urls},\"isPromote\":{promote}}}");
         message(&[Number(2, kind), Number(3, own), Bytes(4, context.as_bytes())])
     };
-    // In a `.snap` a learner, promoted since.
+    // The member is a learner in the `.snap` file, and a later entry promotes it.
     let changed = Changed::of("data-3.6", |records| {
         let at = at(records, 716);
         records[at] = entry(1, 2, 716, &add(0, true));
     });
-    snaps(&changed, of_learners, learner);
-    assert!(changed.ask().verdict() < Severity::Damaged, "{:#?}", changed.ask().findings);
-    // From the first entry on a learner, and never promoted.
+    rewrite_snaps(&changed, as_learners, learner);
+    assert!(changed.verify().verdict() < Severity::Damaged, "{:#?}", changed.verify().findings);
+    // The first entry adds the member as a learner, and no entry promotes it.
     let changed = Changed::of("data-3.6", |records| {
         let at = at(records, 1);
         records[at] = entry(1, 1, 1, &add(3, false));
     });
     changed.without_snaps();
-    changed.says(Severity::Damaged, &["member/wal", "ConfState of index 0", "found learner 9174"]);
-    // And the database beside it says otherwise.
+    changed.assert_found(
+        Severity::Damaged,
+        &["member/wal", "ConfState of index 0", "found learner 9174"],
+    );
+    // etcd 3.7 takes the members from the database, where this one is a voter.
     changed.edit_db(b"storageVersion3.6.0", b"storageVersion3.7.0");
-    changed.says(Severity::Note, &["ConfState of index 0", "found learner 9174"]);
+    changed.assert_found(Severity::Note, &["ConfState of index 0", "found learner 9174"]);
 }
 
-/// 3.6 and 3.7: "changing major storage version is not supported", and of 3.4.0 that it is not supported;
-/// on 3.5.0 they serve.
+/// etcd 3.6 and 3.7 fail with "changing major storage version is not supported", and also reject
+/// 3.4.0. They start on 3.5.0.
 #[test]
-fn a_storage_version_that_no_server_starts_on_is_told() {
-    for (version, verdict) in
+fn unsupported_storage_version_is_reported() {
+    for (version, damaged) in
         [("2.7.0", true), ("3.4.0", true), ("3.8.0", true), ("4.0.0", true), ("3.5.0", false)]
     {
         let changed = Changed::of("data-3.6", |_| ());
         changed.edit_db(b"storageVersion3.6.0", format!("storageVersion{version}").as_bytes());
-        if verdict {
-            changed.says(Severity::Damaged, &[DB, &format!("storageVersion {version}")]);
+        if damaged {
+            changed.assert_found(Severity::Damaged, &[DB, &format!("storageVersion {version}")]);
         } else {
-            assert_eq!(changed.ask().findings, [], "{version}");
+            assert_eq!(changed.verify().findings, [], "{version}");
         }
     }
 }
 
-/// Two sources, two roles: a note, where the server starts all the same.
+/// Two sources disagree about a member's role. This is only a note, because the server still
+/// starts.
 #[test]
-fn roles_that_differ_are_noted() {
+fn conflicting_member_roles_are_noted() {
     let changed = Changed::of("data-3.6", |_| ());
     changed.edit_db(b"\"name\":\"snapped\"", b"\"isLearner\":true");
-    let words =
+    let parts =
         [DB, "member 9174365267f7af9: learner in bucket members, but voter in the ConfState"];
-    changed.says(Severity::Note, &words);
+    changed.assert_found(Severity::Note, &parts);
     let report = members(changed.folder.path(), None, &Default::default()).unwrap();
     assert!(report.disagreements[0].contains("role: the database says learner, the .snap voter"));
     let changed = Changed::of("data-3.6", |_| ());
-    snaps(&changed, as_it_was, |_| voter(9));
+    rewrite_snaps(&changed, unchanged, |_| voter(9));
     let report = members(changed.folder.path(), None, &Default::default()).unwrap();
     assert_eq!(
         report.disagreements,
@@ -678,10 +692,10 @@ fn roles_that_differ_are_noted() {
 fn buffered_hard_states_do_not_make_a_torn_write_corruption() {
     for (later_batch, verdict) in [(false, Severity::Torn), (true, Severity::Damaged)] {
         let changed = Changed::of("data-3.6", |records| {
-            records.extend(vec![state(2, VOTE, 718); 60]);
+            records.extend(vec![state(2, MEMBER_ID, 718); 60]);
             records.push(entry(0, 2, 719, b""));
             if later_batch {
-                records.extend([state(2, VOTE, 719), entry(0, 2, 720, b"")]);
+                records.extend([state(2, MEMBER_ID, 719), entry(0, 2, 720, b"")]);
             }
         });
         let segment = changed.wal().join(SEGMENT);
@@ -692,6 +706,6 @@ fn buffered_hard_states_do_not_make_a_torn_write_corruption() {
         let length = usize::from(bytes[start - 8]);
         bytes[start..start + length].fill(0);
         fs::write(&segment, bytes).unwrap();
-        changed.says(verdict, &[SEGMENT]);
+        changed.assert_found(verdict, &[SEGMENT]);
     }
 }

@@ -1,5 +1,4 @@
-//! The KV service over a socket, against a server in this process: right values, as real etcd 3.7
-//! gives them.
+//! The KV service over gRPC. The expected values come from etcd 3.7.
 
 use bytes::Bytes;
 use etcdkit::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
@@ -16,7 +15,7 @@ use prost::Message;
 
 use crate::support::in_memory::InMemoryServer;
 pub(crate) use crate::support::in_memory::InMemoryServer as Server;
-use crate::support::wire::{Answer, Sender, ask, call, connect, framed};
+use crate::support::wire::{RawResponse, Sender, ask, call, connect, framed};
 
 fn bytes(text: impl AsRef<[u8]>) -> Bytes {
     Bytes::copy_from_slice(text.as_ref())
@@ -38,58 +37,58 @@ fn op(request: Request) -> RequestOp {
     RequestOp { request: Some(request) }
 }
 
-/// A client of one connection.
+/// A KV client on one connection.
 struct Client(Sender);
 
-type Refused = (u32, String);
+type Status = (u32, String);
 
 impl Client {
     async fn new(server: &InMemoryServer) -> Self {
         Self(connect(server.address).await)
     }
 
-    async fn put(&self, request: PutRequest) -> Result<PutResponse, Refused> {
+    async fn put(&self, request: PutRequest) -> Result<PutResponse, Status> {
         ask(&self.0, "KV/Put", &request).await
     }
 
-    async fn get(&self, request: RangeRequest) -> Result<RangeResponse, Refused> {
+    async fn get(&self, request: RangeRequest) -> Result<RangeResponse, Status> {
         ask(&self.0, "KV/Range", &request).await
     }
 
-    async fn delete(&self, request: DeleteRangeRequest) -> Result<DeleteRangeResponse, Refused> {
+    async fn delete(&self, request: DeleteRangeRequest) -> Result<DeleteRangeResponse, Status> {
         ask(&self.0, "KV/DeleteRange", &request).await
     }
 
-    async fn txn(&self, request: TxnRequest) -> Result<TxnResponse, Refused> {
+    async fn txn(&self, request: TxnRequest) -> Result<TxnResponse, Status> {
         ask(&self.0, "KV/Txn", &request).await
     }
 
-    async fn compact(&self, revision: i64, physical: bool) -> Result<i64, Refused> {
+    async fn compact(&self, revision: i64, physical: bool) -> Result<i64, Status> {
         let request = CompactionRequest { revision, physical };
-        let answer: CompactionResponse = ask(&self.0, "KV/Compact", &request).await?;
-        Ok(answer.header.unwrap().revision)
+        let response: CompactionResponse = ask(&self.0, "KV/Compact", &request).await?;
+        Ok(response.header.unwrap().revision)
     }
 
-    /// Keys and values, count, more.
-    async fn list(&self, request: RangeRequest) -> Result<(Vec<String>, i64, bool), Refused> {
-        let answer = self.get(request).await?;
+    /// Returns the pairs as `key=value`, and the `count` and `more` fields.
+    async fn list(&self, request: RangeRequest) -> Result<(Vec<String>, i64, bool), Status> {
+        let response = self.get(request).await?;
         let text = |kv: &etcdkit::pb::mvccpb::KeyValue| {
             format!("{}={}", kv.key.escape_ascii(), kv.value.escape_ascii())
         };
-        Ok((answer.kvs.iter().map(text).collect(), answer.count, answer.more))
+        Ok((response.kvs.iter().map(text).collect(), response.count, response.more))
     }
 }
 
-fn refusal(refused: &server::Refused) -> Refused {
+fn status_of(refused: &server::Refused) -> Status {
     (refused.code as u32, refused.text.clone().into_owned())
 }
 
-fn list(keys: &[&str], count: i64, more: bool) -> Result<(Vec<String>, i64, bool), Refused> {
+fn list(keys: &[&str], count: i64, more: bool) -> Result<(Vec<String>, i64, bool), Status> {
     Ok((keys.iter().map(|&key| key.to_owned()).collect(), count, more))
 }
 
 #[tokio::test]
-async fn a_key_lives_as_in_etcd() {
+async fn put_and_delete_track_revisions_and_versions() {
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     let empty = client.get(get("a", "")).await.unwrap();
@@ -104,21 +103,24 @@ async fn a_key_lives_as_in_etcd() {
     assert_eq!((now.create_revision, now.mod_revision, now.version), (2, 3, 2));
     let old = RangeRequest { revision: 2, ..get("a", "") };
     assert_eq!(client.list(old).await, list(&["a=1"], 1, false));
-    let gone = DeleteRangeRequest { prev_kv: true, ..delete("a", "") };
-    let gone = client.delete(gone).await.unwrap();
-    assert_eq!((gone.deleted, gone.prev_kvs.len(), gone.header.unwrap().revision), (1, 1, 4));
-    // Nothing there: no revision is used.
+    let deleted = DeleteRangeRequest { prev_kv: true, ..delete("a", "") };
+    let deleted = client.delete(deleted).await.unwrap();
+    assert_eq!(
+        (deleted.deleted, deleted.prev_kvs.len(), deleted.header.unwrap().revision),
+        (1, 1, 4)
+    );
+    // Deleting nothing does not use a revision.
     let none = client.delete(delete("a", "z")).await.unwrap();
     assert_eq!((none.deleted, none.header.unwrap().revision), (0, 4));
     let kept = PutRequest { ignore_value: true, ..put("a", "") };
-    assert_eq!(client.put(kept).await, Err(refusal(&texts::KEY_NOT_FOUND)));
+    assert_eq!(client.put(kept).await, Err(status_of(&texts::KEY_NOT_FOUND)));
     client.put(put("a", "3")).await.unwrap();
     let now = client.get(get("a", "")).await.unwrap().kvs.remove(0);
-    assert_eq!((now.create_revision, now.version), (5, 1), "a new life");
+    assert_eq!((now.create_revision, now.version), (5, 1), "a new generation");
 }
 
 #[tokio::test]
-async fn what_cannot_be_asked_is_refused_with_nothing_changed() {
+async fn invalid_requests_are_rejected_and_change_nothing() {
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     for (got, want) in [
@@ -151,24 +153,24 @@ async fn what_cannot_be_asked_is_refused_with_nothing_changed() {
         (client.compact(2, false).await.map(drop), &texts::FUTURE_REVISION),
         (client.compact(-1, false).await.map(drop), &texts::COMPACTED),
     ] {
-        assert_eq!(got, Err(refusal(want)));
+        assert_eq!(got, Err(status_of(want)));
     }
     let huge = PutRequest { value: vec![b'x'; 1_572_864].into(), ..put("k", "") };
-    assert_eq!(client.put(huge).await, Err(refusal(&texts::REQUEST_TOO_LARGE)));
+    assert_eq!(client.put(huge).await, Err(status_of(&texts::REQUEST_TOO_LARGE)));
     let fits = PutRequest { value: vec![b'x'; 1_572_864 - 100].into(), ..put("k", "") };
     assert_eq!(client.put(fits).await.unwrap().header.unwrap().revision, 2);
 }
 
 #[tokio::test]
-async fn ranges_are_cut_sorted_and_filtered_in_etcds_order() {
+async fn ranges_are_limited_sorted_and_filtered_as_in_etcd() {
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
-    // Revisions 2 to 6; versions 1, 1, 1, 1 and 2.
+    // These puts get revisions 2 to 6. Only `b` reaches version 2.
     for (key, value) in [("b", "3"), ("a", "5"), ("d", "1"), ("c", "4"), ("b", "2")] {
         client.put(put(key, value)).await.unwrap();
     }
     let all = || get("a", "\0");
-    let of = |order: i32, target: i32, limit: i64| RangeRequest {
+    let sorted = |order: i32, target: i32, limit: i64| RangeRequest {
         sort_order: order,
         sort_target: target,
         limit,
@@ -183,17 +185,17 @@ async fn ranges_are_cut_sorted_and_filtered_in_etcds_order() {
     assert_eq!(client.list(limited(2)).await, list(&["a=5", "b=2"], 4, true));
     assert_eq!(client.list(limited(4)).await, list(&["a=5", "b=2", "c=4", "d=1"], 4, false));
     assert_eq!(client.list(limited(-3)).await, list(&["a=5", "b=2", "c=4", "d=1"], 4, false));
-    // Targets: key, version, create, mod, value.
-    assert_eq!(client.list(of(2, 0, 0)).await, list(&["d=1", "c=4", "b=2", "a=5"], 4, false));
-    assert_eq!(client.list(of(2, 0, 1)).await, list(&["d=1"], 4, true));
-    assert_eq!(client.list(of(2, 1, 0)).await, list(&["b=2", "a=5", "c=4", "d=1"], 4, false));
-    assert_eq!(client.list(of(1, 2, 0)).await, list(&["b=2", "a=5", "d=1", "c=4"], 4, false));
-    assert_eq!(client.list(of(2, 3, 2)).await, list(&["b=2", "c=4"], 4, true));
-    assert_eq!(client.list(of(1, 4, 3)).await, list(&["d=1", "b=2", "c=4"], 4, true));
-    // As etcd: without an order only the first limit+1 keys are sorted, by any target.
-    assert_eq!(client.list(of(0, 4, 1)).await, list(&["b=2"], 4, true));
-    assert_eq!(client.list(of(0, 4, 0)).await, list(&["d=1", "b=2", "c=4", "a=5"], 4, false));
-    // Filters do not touch the count, and are cut after.
+    // The sort targets 0 to 4 are key, version, create revision, mod revision and value.
+    assert_eq!(client.list(sorted(2, 0, 0)).await, list(&["d=1", "c=4", "b=2", "a=5"], 4, false));
+    assert_eq!(client.list(sorted(2, 0, 1)).await, list(&["d=1"], 4, true));
+    assert_eq!(client.list(sorted(2, 1, 0)).await, list(&["b=2", "a=5", "c=4", "d=1"], 4, false));
+    assert_eq!(client.list(sorted(1, 2, 0)).await, list(&["b=2", "a=5", "d=1", "c=4"], 4, false));
+    assert_eq!(client.list(sorted(2, 3, 2)).await, list(&["b=2", "c=4"], 4, true));
+    assert_eq!(client.list(sorted(1, 4, 3)).await, list(&["d=1", "b=2", "c=4"], 4, true));
+    // Without a sort order, etcd sorts only the first `limit + 1` keys, for any target.
+    assert_eq!(client.list(sorted(0, 4, 1)).await, list(&["b=2"], 4, true));
+    assert_eq!(client.list(sorted(0, 4, 0)).await, list(&["d=1", "b=2", "c=4", "a=5"], 4, false));
+    // Filters do not affect the count, and apply before the limit.
     let filtered = RangeRequest { min_mod_revision: 4, max_mod_revision: 6, ..limited(2) };
     assert_eq!(client.list(filtered).await, list(&["b=2", "c=4"], 4, true));
     let filtered = RangeRequest { max_create_revision: 3, ..limited(2) };
@@ -202,25 +204,25 @@ async fn ranges_are_cut_sorted_and_filtered_in_etcds_order() {
     assert_eq!(client.list(none).await, list(&[], 4, false));
     let counted = RangeRequest { count_only: true, max_mod_revision: 3, ..limited(1) };
     assert_eq!(client.list(counted).await, list(&[], 4, false));
-    // At an old revision, too.
+    // The same rules apply at an old revision.
     let old = |request: RangeRequest| RangeRequest { revision: 4, ..request };
     assert_eq!(client.list(old(all())).await, list(&["a=5", "b=3", "d=1"], 3, false));
     assert_eq!(client.list(old(limited(1))).await, list(&["a=5"], 3, true));
-    assert_eq!(client.list(old(of(2, 3, 2))).await, list(&["d=1", "a=5"], 3, true));
+    assert_eq!(client.list(old(sorted(2, 3, 2))).await, list(&["d=1", "a=5"], 3, true));
     let counted = RangeRequest { count_only: true, ..all() };
     assert_eq!(client.list(old(counted)).await, list(&[], 3, false));
-    let keys = RangeRequest { keys_only: true, ..of(2, 4, 2) };
+    let keys = RangeRequest { keys_only: true, ..sorted(2, 4, 2) };
     assert_eq!(
         client.list(keys).await,
         list(&["a=", "c="], 4, true),
-        "sorted by values, all the same"
+        "keys_only still sorts by value"
     );
     let header = client.get(old(all())).await.unwrap().header.unwrap();
-    assert_eq!(header.revision, 6, "the newest, whatever was asked for");
+    assert_eq!(header.revision, 6, "the header always has the newest revision");
 }
 
 #[tokio::test]
-async fn a_transaction_is_all_or_nothing() {
+async fn transaction_is_atomic() {
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     client.put(put("a", "1")).await.unwrap();
@@ -241,23 +243,23 @@ async fn a_transaction_is_all_or_nothing() {
         ],
         failure: vec![op(Request::RequestRange(get("zz", "")))],
     };
-    let answer = client.txn(request.clone()).await.unwrap();
-    assert_eq!((answer.succeeded, answer.header.unwrap().revision), (true, 3));
-    let seen: Vec<_> = answer
+    let response = client.txn(request.clone()).await.unwrap();
+    assert_eq!((response.succeeded, response.header.unwrap().revision), (true, 3));
+    let seen: Vec<_> = response
         .responses
         .iter()
         .map(|response| match response.response.as_ref().unwrap() {
             Response::ResponseRange(range) => (range.header.unwrap(), range.count),
             Response::ResponsePut(put) => (put.header.unwrap(), 0),
             Response::ResponseDeleteRange(delete) => (delete.header.unwrap(), delete.deleted),
-            Response::ResponseTxn(_) => panic!("none was asked for"),
+            Response::ResponseTxn(_) => panic!("no nested transaction was sent"),
         })
         .map(|(header, count)| (header.revision, header.member_id, count))
         .collect();
     assert_eq!(seen, [(2, 0, 1), (3, 0, 0), (3, 0, 2), (3, 0, 1)]);
-    let answer = client.txn(request).await.unwrap();
-    assert_eq!((answer.succeeded, answer.header.unwrap().revision), (false, 3));
-    // A range at a revision to come changes nothing.
+    let response = client.txn(request).await.unwrap();
+    assert_eq!((response.succeeded, response.header.unwrap().revision), (false, 3));
+    // A range at a future revision fails the whole transaction.
     let future = RangeRequest { revision: 9, ..get("a", "") };
     let request = TxnRequest {
         success: vec![
@@ -266,23 +268,23 @@ async fn a_transaction_is_all_or_nothing() {
         ],
         ..TxnRequest::default()
     };
-    assert_eq!(client.txn(request).await, Err(refusal(&texts::FUTURE_REVISION)));
+    assert_eq!(client.txn(request).await, Err(status_of(&texts::FUTURE_REVISION)));
     assert_eq!(client.list(get("x", "")).await, list(&[], 0, false));
-    // Of reads alone: the same rules, and the same headers.
+    // A read-only transaction has the same rules and headers.
     let reads = TxnRequest {
         compare: vec![is("1")],
         failure: vec![op(Request::RequestRange(get("a", "z")))],
         ..TxnRequest::default()
     };
-    let answer = client.txn(reads).await.unwrap();
-    let Some(Response::ResponseRange(range)) = &answer.responses[0].response else {
-        panic!("a range was asked for")
+    let response = client.txn(reads).await.unwrap();
+    let Some(Response::ResponseRange(range)) = &response.responses[0].response else {
+        panic!("expected a range response")
     };
-    assert_eq!((answer.succeeded, range.count, range.header.unwrap().revision), (false, 1, 3));
+    assert_eq!((response.succeeded, range.count, range.header.unwrap().revision), (false, 1, 3));
     assert_eq!(range.header.unwrap().member_id, 0);
     let reads =
         TxnRequest { success: vec![op(Request::RequestRange(future))], ..TxnRequest::default() };
-    assert_eq!(client.txn(reads).await, Err(refusal(&texts::FUTURE_REVISION)));
+    assert_eq!(client.txn(reads).await, Err(status_of(&texts::FUTURE_REVISION)));
     let empty = client.txn(TxnRequest::default()).await.unwrap();
     assert_eq!(
         (empty.succeeded, empty.responses.len(), empty.header.unwrap().revision),
@@ -290,11 +292,11 @@ async fn a_transaction_is_all_or_nothing() {
     );
     let none = RequestOp { request: None };
     let none = TxnRequest { success: vec![none], ..TxnRequest::default() };
-    assert_eq!(client.txn(none).await, Err(refusal(&texts::KEY_NOT_FOUND)));
+    assert_eq!(client.txn(none).await, Err(status_of(&texts::KEY_NOT_FOUND)));
 }
 
 #[tokio::test]
-async fn a_compaction_takes_away_what_is_older() {
+async fn compaction_removes_older_revisions() {
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     for at in 0..1200 {
@@ -303,20 +305,20 @@ async fn a_compaction_takes_away_what_is_older() {
     assert_eq!(client.compact(1200, true).await, Ok(1201));
     let at = |revision| RangeRequest { revision, ..get("k", "") };
     assert_eq!(client.list(at(1200)).await, list(&["k=1198"], 1, false));
-    assert_eq!(client.list(at(1199)).await, Err(refusal(&texts::COMPACTED)));
+    assert_eq!(client.list(at(1199)).await, Err(status_of(&texts::COMPACTED)));
     assert_eq!(client.list(at(0)).await, list(&["k=1199"], 1, false));
-    assert_eq!(client.compact(1200, false).await, Err(refusal(&texts::COMPACTED)));
+    assert_eq!(client.compact(1200, false).await, Err(status_of(&texts::COMPACTED)));
     assert_eq!(
         client.compact(800, true).await,
-        Err(refusal(&texts::COMPACTED)),
-        "and does not wait"
+        Err(status_of(&texts::COMPACTED)),
+        "a rejected physical compaction returns at once"
     );
-    assert_eq!(client.compact(1202, false).await, Err(refusal(&texts::FUTURE_REVISION)));
+    assert_eq!(client.compact(1202, false).await, Err(status_of(&texts::FUTURE_REVISION)));
 }
 
-/// Pages that are read before they are asked for, too.
+/// The pages are large enough for the server to prefetch them.
 #[tokio::test]
-async fn a_listing_in_large_pages_is_of_one_revision() {
+async fn paginated_listing_stays_at_one_revision() {
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     let large = "v".repeat(1 << 10);
@@ -344,36 +346,36 @@ async fn a_listing_in_large_pages_is_of_one_revision() {
     assert_eq!(listed, whole.kvs);
 }
 
-async fn stream(sender: &Sender, request: &RangeRequest) -> Answer {
+async fn stream(sender: &Sender, request: &RangeRequest) -> RawResponse {
     call(sender, "/etcdserverpb.KV/RangeStream", framed(request)).await
 }
 
-fn pieces(answer: &Answer) -> Vec<RangeResponse> {
-    let piece = |message| RangeStreamResponse::decode(message).unwrap().range_response.unwrap();
-    answer.messages().into_iter().map(piece).collect()
+fn chunks(response: &RawResponse) -> Vec<RangeResponse> {
+    let chunk = |message| RangeStreamResponse::decode(message).unwrap().range_response.unwrap();
+    response.messages().into_iter().map(chunk).collect()
 }
 
 #[tokio::test]
-async fn a_range_comes_in_pieces() {
+async fn range_stream_is_split_into_growing_chunks() {
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     for at in 0..40 {
         client.put(put(&format!("k{at:02}"), "v")).await.unwrap();
     }
-    let shape = |answer: &Answer| {
-        let of = |piece: RangeResponse| {
-            (piece.kvs.len(), piece.header.map(|header| header.revision), piece.more, piece.count)
+    let shape = |response: &RawResponse| {
+        let summary = |chunk: RangeResponse| {
+            (chunk.kvs.len(), chunk.header.map(|header| header.revision), chunk.more, chunk.count)
         };
-        assert_eq!(answer.status().0, "0");
-        pieces(answer).into_iter().map(of).collect::<Vec<_>>()
+        assert_eq!(response.status().0, "0");
+        chunks(response).into_iter().map(summary).collect::<Vec<_>>()
     };
     let all = stream(&client.0, &get("k", "l")).await;
     assert_eq!(
         shape(&all),
         [(10, None, false, 0), (20, None, false, 0), (10, Some(41), false, 40)]
     );
-    let keys = |answer: &Answer| -> Vec<_> {
-        pieces(answer).into_iter().flat_map(|piece| piece.kvs).map(|kv| kv.key).collect()
+    let keys = |response: &RawResponse| -> Vec<_> {
+        chunks(response).into_iter().flat_map(|chunk| chunk.kvs).map(|kv| kv.key).collect()
     };
     assert_eq!(keys(&all), (0..40).map(|at| bytes(format!("k{at:02}"))).collect::<Vec<_>>());
     let limited = stream(&client.0, &RangeRequest { limit: 25, ..get("k", "l") }).await;
@@ -395,7 +397,7 @@ async fn a_range_comes_in_pieces() {
     assert_eq!(
         shape(&ranked),
         [(10, None, false, 0), (20, None, false, 0), (10, Some(42), false, 40)],
-        "by a target as Range, without an order, and then cut"
+        "a target without an order sorts as in Range, before the split into chunks"
     );
     let mut expected = vec![bytes("k39")];
     expected.extend((0..39).map(|at| bytes(format!("k{at:02}"))));
@@ -407,9 +409,9 @@ async fn a_range_comes_in_pieces() {
     assert_eq!(future.status().1, texts::FUTURE_REVISION.text);
 }
 
-/// Of large values only some are read at a time; the limit is kept all the same.
+/// The server reads large values a few at a time, and must still honor the limit.
 #[tokio::test]
-async fn a_range_of_large_values_ends_where_its_limit_is() {
+async fn range_of_large_values_honors_its_limit() {
     const KEYS: usize = 24;
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
@@ -419,21 +421,21 @@ async fn a_range_of_large_values_ends_where_its_limit_is() {
     }
     for limit in 0..=KEYS + 1 {
         let request = RangeRequest { limit: limit as i64, ..get("k", "l") };
-        let answer = client.get(request.clone()).await.unwrap();
-        let shows = if limit == 0 { KEYS } else { limit.min(KEYS) };
-        let keys = (0..shows).map(|at| bytes(format!("k{at:02}")));
-        assert!(answer.kvs.iter().map(|kv| kv.key.clone()).eq(keys), "{limit}");
-        assert!(answer.kvs.iter().enumerate().all(|(at, kv)| kv.value == value(at)), "{limit}");
-        assert_eq!((answer.count, answer.more), (KEYS as i64, shows < KEYS), "{limit}");
-        let pieces = pieces(&stream(&client.0, &request).await);
-        assert!(pieces.iter().flat_map(|piece| &piece.kvs).eq(&answer.kvs), "{limit}");
-        let last = pieces.last().unwrap();
-        assert_eq!((last.count, last.more), (KEYS as i64, shows < KEYS), "{limit}");
+        let response = client.get(request.clone()).await.unwrap();
+        let returned = if limit == 0 { KEYS } else { limit.min(KEYS) };
+        let keys = (0..returned).map(|at| bytes(format!("k{at:02}")));
+        assert!(response.kvs.iter().map(|kv| kv.key.clone()).eq(keys), "{limit}");
+        assert!(response.kvs.iter().enumerate().all(|(at, kv)| kv.value == value(at)), "{limit}");
+        assert_eq!((response.count, response.more), (KEYS as i64, returned < KEYS), "{limit}");
+        let chunks = chunks(&stream(&client.0, &request).await);
+        assert!(chunks.iter().flat_map(|chunk| &chunk.kvs).eq(&response.kvs), "{limit}");
+        let last = chunks.last().unwrap();
+        assert_eq!((last.count, last.more), (KEYS as i64, returned < KEYS), "{limit}");
     }
 }
 
 #[tokio::test]
-async fn calls_that_are_open_are_answered_at_the_end() {
+async fn concurrent_puts_succeed_and_the_server_stops_cleanly() {
     let server = InMemoryServer::start();
     let client = Client::new(&server).await;
     let mut open = Vec::new();
@@ -455,11 +457,11 @@ async fn calls_that_are_open_are_answered_at_the_end() {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 8, ..ProptestConfig::default() })]
 
-    /// A range answers as a plain list would, whatever is asked of it.
+    /// Compares ranges with random options against a sorted list.
     #[test]
-    fn ranges_agree_with_a_list(
+    fn ranges_agree_with_a_model(
         writes in prop::collection::vec((0u8..12, 0u8..30), 1..60),
-        asked in prop::collection::vec(
+        ranges in prop::collection::vec(
             (0u8..13, 0u8..14, 0i64..6, 0i32..3, 0i32..5, prop::array::uniform4(-1i64..40), 0i64..40),
             12,
         ),
@@ -469,7 +471,7 @@ proptest! {
             let server = InMemoryServer::start();
             let client = Client::new(&server).await;
             let name = |key: u8| char::from(b'a' + key).to_string();
-            // (key, value, create, mod, version) at each revision.
+            // The key, value, create revision, mod revision and version. `states[n]` is revision n.
             type Row = (String, String, i64, i64, i64);
             let mut states: Vec<Vec<Row>> = vec![Vec::new(), Vec::new()];
             for (key, value) in &writes {
@@ -497,7 +499,7 @@ proptest! {
                 }
                 states.push(state);
             }
-            for (start, end, limit, order, target, bounds, revision) in asked {
+            for (start, end, limit, order, target, bounds, revision) in ranges {
                 let revision = revision % states.len() as i64;
                 let [min_mod, max_mod, min_create, max_create] = bounds.map(|b| if b % 3 == 0 { b } else { 0 });
                 let request = RangeRequest {
@@ -541,12 +543,12 @@ proptest! {
                 if limit > 0 {
                     want.truncate(limit as usize);
                 }
-                let answer = client.get(request.clone()).await.unwrap();
-                let got: Vec<Row> = answer.kvs.iter().map(|kv| {
+                let response = client.get(request.clone()).await.unwrap();
+                let got: Vec<Row> = response.kvs.iter().map(|kv| {
                     let text = |bytes: &Bytes| String::from_utf8(bytes.to_vec()).unwrap();
                     (text(&kv.key), text(&kv.value), kv.create_revision, kv.mod_revision, kv.version)
                 }).collect();
-                assert_eq!((got, answer.count, answer.more), (want, count, more), "{request:?}");
+                assert_eq!((got, response.count, response.more), (want, count, more), "{request:?}");
             }
         });
     }

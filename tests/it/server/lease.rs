@@ -1,4 +1,4 @@
-//! Leases over a socket, against a server in this process: right values, as real etcd 3.7 gives them.
+//! The Lease service over gRPC. The expected values come from etcd 3.7.
 
 use bytes::Bytes;
 use etcdkit::pb::etcdserverpb::{
@@ -12,56 +12,56 @@ use crate::server::watch::Stream;
 use crate::support::in_memory::InMemoryServer;
 use crate::support::wire::{Sender, ask, connect};
 
-type Refused = (u32, String);
+type Status = (u32, String);
 
-async fn grant(sender: &Sender, id: i64, ttl: i64) -> Result<LeaseGrantResponse, Refused> {
+async fn grant(sender: &Sender, id: i64, ttl: i64) -> Result<LeaseGrantResponse, Status> {
     ask(sender, "Lease/LeaseGrant", &LeaseGrantRequest { id, ttl }).await
 }
 
-async fn revoke(sender: &Sender, id: i64) -> Result<i64, Refused> {
-    let answer: Result<LeaseRevokeResponse, _> =
+async fn revoke(sender: &Sender, id: i64) -> Result<i64, Status> {
+    let response: Result<LeaseRevokeResponse, _> =
         ask(sender, "Lease/LeaseRevoke", &LeaseRevokeRequest { id }).await;
-    answer.map(|answer| answer.header.unwrap().revision)
+    response.map(|response| response.header.unwrap().revision)
 }
 
-async fn left(sender: &Sender, id: i64) -> LeaseTimeToLiveResponse {
+async fn time_to_live(sender: &Sender, id: i64) -> LeaseTimeToLiveResponse {
     let request = LeaseTimeToLiveRequest { id, keys: true };
     ask(sender, "Lease/LeaseTimeToLive", &request).await.unwrap()
 }
 
 async fn leases(sender: &Sender) -> Vec<i64> {
-    let answer: LeaseLeasesResponse =
+    let response: LeaseLeasesResponse =
         ask(sender, "Lease/LeaseLeases", &LeaseLeasesRequest {}).await.unwrap();
-    answer.leases.iter().map(|lease| lease.id).collect()
+    response.leases.iter().map(|lease| lease.id).collect()
 }
 
-async fn put(sender: &Sender, key: &str, lease: i64) -> Result<i64, Refused> {
+async fn put(sender: &Sender, key: &str, lease: i64) -> Result<i64, Status> {
     let key = Bytes::copy_from_slice(key.as_bytes());
     let request = PutRequest { key, lease, ..PutRequest::default() };
-    let answer: Result<PutResponse, _> = ask(sender, "KV/Put", &request).await;
-    answer.map(|answer| answer.header.unwrap().revision)
+    let response: Result<PutResponse, _> = ask(sender, "KV/Put", &request).await;
+    response.map(|response| response.header.unwrap().revision)
 }
 
-async fn keep(stream: &mut Stream, id: i64) -> (i64, i64) {
+async fn keep_alive(stream: &mut Stream, id: i64) -> (i64, i64) {
     stream.send(&LeaseKeepAliveRequest { id });
-    let answer: LeaseKeepAliveResponse = stream.next().await.unwrap();
-    assert_eq!(answer.id, id);
-    (answer.header.unwrap().revision, answer.ttl)
+    let response: LeaseKeepAliveResponse = stream.next().await.unwrap();
+    assert_eq!(response.id, id);
+    (response.header.unwrap().revision, response.ttl)
 }
 
-fn not_found() -> Refused {
+fn not_found() -> Status {
     (5, "etcdserver: requested lease not found".into())
 }
 
 #[tokio::test]
-async fn a_lease_is_granted_no_less_than_the_least() {
+async fn granted_ttl_is_bounded_and_ids_are_unique() {
     let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     for ttl in [0, 1, -5, 2] {
         let granted = grant(&sender, 0, ttl).await.unwrap();
         assert_eq!((granted.ttl, granted.header.unwrap().revision), (2, 1));
         assert!(granted.id > 0 && granted.error.is_empty());
-        assert_eq!(left(&sender, granted.id).await.granted_ttl, 2);
+        assert_eq!(time_to_live(&sender, granted.id).await.granted_ttl, 2);
     }
     assert_eq!(grant(&sender, -3, 9_000_000_000).await.unwrap().id, -3);
     let too_large = (11, "etcdserver: too large lease TTL".to_owned());
@@ -72,7 +72,7 @@ async fn a_lease_is_granted_no_less_than_the_least() {
 }
 
 #[tokio::test]
-async fn keys_hang_on_a_lease_until_it_is_revoked_or_they_are_moved() {
+async fn keys_stay_attached_until_they_are_moved_or_the_lease_is_revoked() {
     let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     grant(&sender, 1, 1000).await.unwrap();
@@ -81,40 +81,40 @@ async fn keys_hang_on_a_lease_until_it_is_revoked_or_they_are_moved() {
     for (key, lease) in [("c", 1), ("a", 1), ("b", 1), ("d", 1), ("b", 2), ("d", 0)] {
         put(&sender, key, lease).await.unwrap();
     }
-    assert_eq!(leases(&sender).await, [2, 1], "the one that runs out first comes first");
-    let one = left(&sender, 1).await;
+    assert_eq!(leases(&sender).await, [2, 1], "leases are listed in order of expiry");
+    let one = time_to_live(&sender, 1).await;
     assert_eq!((one.granted_ttl, one.keys), (1000, vec![Bytes::from("a"), Bytes::from("c")]));
     assert!((990..1000).contains(&one.ttl), "{}", one.ttl);
-    let gone = DeleteRangeRequest { key: "a".into(), ..DeleteRangeRequest::default() };
-    let _: DeleteRangeResponse = ask(&sender, "KV/DeleteRange", &gone).await.unwrap();
-    assert_eq!(left(&sender, 1).await.keys, ["c"]);
+    let delete = DeleteRangeRequest { key: "a".into(), ..DeleteRangeRequest::default() };
+    let _: DeleteRangeResponse = ask(&sender, "KV/DeleteRange", &delete).await.unwrap();
+    assert_eq!(time_to_live(&sender, 1).await.keys, ["c"]);
     assert_eq!(revoke(&sender, 1).await, Ok(9));
     assert_eq!(revoke(&sender, 1).await, Err(not_found()));
-    let none = left(&sender, 1).await;
+    let none = time_to_live(&sender, 1).await;
     assert_eq!((none.id, none.ttl, none.granted_ttl, none.keys.len()), (1, -1, 0, 0));
     let all = RangeRequest { key: "a".into(), range_end: "z".into(), ..RangeRequest::default() };
     let rest: RangeResponse = ask(&sender, "KV/Range", &all).await.unwrap();
     let rest: Vec<_> = rest.kvs.iter().map(|kv| (&kv.key[..], kv.lease)).collect();
     assert_eq!(rest, [(&b"b"[..], 2), (&b"d"[..], 0)]);
-    // One with no keys makes no revision.
+    // Revoking a lease without keys does not use a revision.
     grant(&sender, 4, 100).await.unwrap();
     assert_eq!(revoke(&sender, 4).await, Ok(9));
 }
 
 #[tokio::test]
-async fn a_keepalive_answers_what_was_granted_and_0_right_after_a_revocation() {
+async fn keepalive_returns_the_granted_ttl_and_0_after_a_revoke() {
     let server = InMemoryServer::start();
     let (sender, other) = (connect(server.address).await, connect(server.address).await);
     grant(&sender, 1, 100).await.unwrap();
     let mut stream = Stream::open(&sender, "Lease/LeaseKeepAlive", &[("hasleader", "true")]).await;
-    assert_eq!(keep(&mut stream, 1).await, (1, 100));
-    assert_eq!(keep(&mut stream, 2).await, (1, 0));
-    assert_eq!(keep(&mut stream, 0).await, (1, 0));
+    assert_eq!(keep_alive(&mut stream, 1).await, (1, 100));
+    assert_eq!(keep_alive(&mut stream, 2).await, (1, 0));
+    assert_eq!(keep_alive(&mut stream, 0).await, (1, 0));
     for id in 10..60 {
         grant(&other, id, 100).await.unwrap();
-        assert_eq!(keep(&mut stream, id).await.1, 100, "known as soon as it is granted");
+        assert_eq!(keep_alive(&mut stream, id).await.1, 100, "known as soon as it is granted");
         revoke(&other, id).await.unwrap();
-        assert_eq!(keep(&mut stream, id).await.1, 0, "gone as soon as it is revoked");
+        assert_eq!(keep_alive(&mut stream, id).await.1, 0, "gone as soon as it is revoked");
     }
     stream.half_close();
     assert!(stream.next::<LeaseKeepAliveResponse>().await.is_none());
@@ -122,7 +122,7 @@ async fn a_keepalive_answers_what_was_granted_and_0_right_after_a_revocation() {
 }
 
 #[tokio::test]
-async fn a_lease_that_runs_out_takes_its_keys_along_in_one_revision() {
+async fn expired_lease_deletes_its_keys_in_one_revision() {
     let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     grant(&sender, 1, 2).await.unwrap();
@@ -132,10 +132,10 @@ async fn a_lease_that_runs_out_takes_its_keys_along_in_one_revision() {
         put(&sender, key, 1).await.unwrap();
     }
     put(&sender, "c", 2).await.unwrap();
-    while left(&sender, 1).await.ttl >= 0 {
+    while time_to_live(&sender, 1).await.ttl >= 0 {
         tokio::time::sleep(std::time::Duration::from_millis(20)).await;
     }
-    assert_eq!(keep(&mut stream, 1).await, (5, 0));
+    assert_eq!(keep_alive(&mut stream, 1).await, (5, 0));
     assert_eq!(leases(&sender).await, [2]);
     let all = RangeRequest { key: "a".into(), range_end: "z".into(), ..RangeRequest::default() };
     let rest: RangeResponse = ask(&sender, "KV/Range", &all).await.unwrap();

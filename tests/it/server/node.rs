@@ -1,4 +1,4 @@
-//! The server below its gRPC layer: one node, its log and its key space.
+//! The server below its gRPC layer: one node with its WAL and key space.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -21,15 +21,15 @@ use etcdkit::server::{
 use etcdkit::store::{self, Applied, KeyRange, View};
 use etcdkit::wal;
 
-/// Enough of a range for what is asked here.
+/// A minimal range handler that only counts keys.
 pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, store::Error> {
     let range = KeyRange::new(&request.key, &request.range_end);
     let count = view.count(range, request.revision)?.cast_signed();
     Ok(RangeResponse { count, ..RangeResponse::default() })
 }
 
-pub(crate) fn options(folder: &Path) -> Options {
-    Options { ahead: etcdkit::wal::Ahead::Never, ..Options::new(folder.join("data"), range) }
+pub(crate) fn options(dir: &Path) -> Options {
+    Options { ahead: etcdkit::wal::Ahead::Never, ..Options::new(dir.join("data"), range) }
 }
 
 /// Starts a node without fsync, which can outlast the proposal timeout on a busy disk. The crash
@@ -44,15 +44,16 @@ pub(crate) fn put(key: &str, value: &str) -> Checked {
     Checked::Put(PutRequest { key, value, ..PutRequest::default() })
 }
 
+/// Runs a future to completion on a new runtime.
 pub(crate) fn block<T>(run: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.unwrap().block_on(run)
 }
 
 #[test]
-fn a_new_directory_serves() {
-    let folder = tempfile::tempdir().unwrap();
-    let (node, running) = serve(&options(folder.path()));
+fn new_directory_serves_requests() {
+    let dir = tempfile::tempdir().unwrap();
+    let (node, running) = serve(&options(dir.path()));
     assert_eq!(node.view().revision(), 1);
     let ids = node.ids();
     assert_eq!((ids.member, ids.cluster), (0x8e9e_05c5_2164_694d, 0xcdf8_1819_4e3a_8c32));
@@ -84,13 +85,13 @@ fn a_new_directory_serves() {
             })
             .collect();
         assert_eq!(counts, [(2, 1), (3, 1), (3, 0)]);
-        let refused =
+        let error =
             node.propose(Checked::Compact(CompactionRequest { revision: 9, physical: false }));
-        let refused = refused.await.unwrap_err().to_string();
-        assert_eq!(refused, "etcdserver: mvcc: required revision is a future revision");
+        let error = error.await.unwrap_err().to_string();
+        assert_eq!(error, "etcdserver: mvcc: required revision is a future revision");
         let large = "v".repeat(2 << 20);
-        let refused = node.propose(put("a", &large)).await.unwrap_err();
-        assert_eq!(refused, Unanswered::TooLarge);
+        let error = node.propose(put("a", &large)).await.unwrap_err();
+        assert_eq!(error, Unanswered::TooLarge);
         let facts = node.facts();
         assert_eq!((facts.raft_index, facts.applied_index), (7, 7));
         assert_eq!(facts.cluster_version.unwrap().to_string(), "3.7.0");
@@ -100,108 +101,111 @@ fn a_new_directory_serves() {
     assert_eq!(block(node.propose(put("b", "2"))).unwrap_err(), Unanswered::Stopped);
 }
 
-/// What a batch has changed comes to each runtime that asks for it, before its replies.
+/// Each runtime that is interested in changes receives every batch, before the batch's replies.
 #[test]
-fn a_runtime_hears_of_a_batch_once() {
-    let folder = tempfile::tempdir().unwrap();
-    let (node, running) = serve(&options(folder.path()));
+fn each_interested_runtime_receives_a_batch_once() {
+    let dir = tempfile::tempdir().unwrap();
+    let (node, running) = serve(&options(dir.path()));
     block(async {
         let (first, mut inbox) = node.join();
         let (second, mut other) = node.join();
         other.interest().set(true);
-        let waits = async { first.propose(put("k", "v")).await.unwrap() };
-        let hears = async {
+        let request = async { first.propose(put("k", "v")).await.unwrap() };
+        let receive = async {
             let done = inbox.next().await.unwrap();
             let rows: Vec<_> = done.changes.rows.iter().map(|row| (row.main, row.sub)).collect();
             assert_eq!(rows, [(2, 0)]);
             assert_eq!(first.view().revision(), 2);
             done.complete();
         };
-        let (outcome, ()) = tokio::join!(waits, hears);
+        let (outcome, ()) = tokio::join!(request, receive);
         assert_eq!(outcome.revision, 2);
         let done = other.next().await.unwrap();
         assert_eq!(done.changes.view.revision(), 2);
         assert_eq!(done.changes.rows.len(), 1);
         done.complete();
-        // A grant changes no key: nobody is told but who waits.
+        // A grant changes no key, so only the runtime that waits for the reply receives the batch.
         let grant = LeaseGrantRequest { ttl: 1, id: second.lease_id() };
-        let waits = async { second.propose(Checked::LeaseGrant(grant)).await.unwrap() };
-        let hears = async { other.next().await.unwrap().complete() };
-        tokio::join!(waits, hears);
+        let request = async { second.propose(Checked::LeaseGrant(grant)).await.unwrap() };
+        let receive = async { other.next().await.unwrap().complete() };
+        tokio::join!(request, receive);
         let leases = node.ask(|applier| {
             applier.writer().leases().iter().map(|lease| lease.ttl).collect::<Vec<_>>()
         });
-        assert_eq!(leases.await.unwrap(), [2], "as etcd: never below the least");
+        assert_eq!(leases.await.unwrap(), [2], "the TTL is raised to etcd's minimum");
     });
     running.stop().unwrap();
 }
 
-/// As etcd: a second voter is accepted, and then nothing commits.
+/// Like etcd, the server accepts a second voter and then cannot commit without it.
 #[test]
-fn a_second_voter_stops_all_writes() {
-    let folder = tempfile::tempdir().unwrap();
-    let (node, running) = serve(&options(folder.path()));
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-    runtime.block_on(async {
+fn second_voter_stops_all_writes() {
+    let dir = tempfile::tempdir().unwrap();
+    let (node, running) = serve(&options(dir.path()));
+    block(async {
         let add = |port, learner| MemberChange::Add {
             peer_urls: vec![format!("http://127.0.0.1:{port}")],
             learner,
             now: 5,
         };
         assert_eq!(node.change_members(add(1, true)).await.unwrap().1.len(), 2);
-        let refused = node.change_members(add(2, true)).await.unwrap_err().to_string();
-        assert_eq!(refused, "etcdserver: too many learner members in cluster");
-        let refused = node.change_members(add(1, false)).await.unwrap_err().to_string();
-        assert_eq!(refused, "etcdserver: member ID already exist", "of the same second");
+        let error = node.change_members(add(2, true)).await.unwrap_err().to_string();
+        assert_eq!(error, "etcdserver: too many learner members in cluster");
+        let error = node.change_members(add(1, false)).await.unwrap_err().to_string();
+        assert_eq!(
+            error, "etcdserver: member ID already exist",
+            "the ID depends on the URLs and the time"
+        );
         let later = MemberChange::Add {
             peer_urls: vec!["http://127.0.0.1:1".to_owned()],
             learner: false,
             now: 6,
         };
-        let refused = node.change_members(later).await.unwrap_err().to_string();
-        assert_eq!(refused, "etcdserver: Peer URLs already exists");
+        let error = node.change_members(later).await.unwrap_err().to_string();
+        assert_eq!(error, "etcdserver: Peer URLs already exists");
         let learner = node.members().into_iter().find(|member| member.is_learner).unwrap();
-        let refused = node.change_members(MemberChange::Promote(learner.id)).await.unwrap_err();
-        assert!(refused.to_string().contains("in sync with leader"));
+        let error = node.change_members(MemberChange::Promote(learner.id)).await.unwrap_err();
+        assert!(error.to_string().contains("in sync with leader"));
         let own = node.ids().member;
-        let refused = node.change_members(MemberChange::Remove(own)).await.unwrap_err();
-        assert!(refused.to_string().contains("not enough started members"));
+        let error = node.change_members(MemberChange::Remove(own)).await.unwrap_err();
+        assert!(error.to_string().contains("not enough started members"));
         assert_eq!(node.change_members(MemberChange::Remove(learner.id)).await.unwrap().1.len(), 1);
         node.propose(put("a", "1")).await.unwrap();
         assert_eq!(node.change_members(add(3, false)).await.unwrap().1.len(), 2);
         assert!(!node.has_leader());
         tokio::time::pause();
-        // As etcd's request timeout: 5 s and two election timeouts, of a clock that stands still.
+        // etcd's request timeout is 5 s plus two election timeouts. The clock is paused.
         let begun = tokio::time::Instant::now();
         assert_eq!(node.propose(put("a", "2")).await.unwrap_err(), Unanswered::NoLeader);
         assert_eq!(begun.elapsed().as_secs(), 7);
         assert_eq!(node.linearizable().await.unwrap_err(), Unanswered::TimedOut);
-        // As etcd: what is no version is told at once, and that nothing is cancelled in its log alone.
-        let asked = node.downgrade(Downgrade::Validate("x".into())).await.unwrap_err();
-        assert_eq!(asked, DowngradeRefused::Format);
+        // Like etcd, the server rejects an invalid version at once. It reports a failed
+        // cancellation only in its log.
+        let error = node.downgrade(Downgrade::Validate("x".into())).await.unwrap_err();
+        assert_eq!(error, DowngradeRefused::Format);
         assert_eq!(node.downgrade(Downgrade::Cancel).await.unwrap(), "3.7");
-        let refused = node.change_members(add(4, true)).await.unwrap_err().to_string();
-        assert_eq!(refused, "etcdserver: unhealthy cluster", "a learner, too");
+        let error = node.change_members(add(4, true)).await.unwrap_err().to_string();
+        assert_eq!(error, "etcdserver: unhealthy cluster", "a learner is rejected too");
         let begun = tokio::time::Instant::now();
-        let refused = node.change_members(MemberChange::Promote(own)).await.unwrap_err();
-        assert_eq!(refused.to_string(), "etcdserver: no leader");
+        let error = node.change_members(MemberChange::Promote(own)).await.unwrap_err();
+        assert_eq!(error.to_string(), "etcdserver: no leader");
         assert_eq!(begun.elapsed().as_secs(), 7);
         let peer_urls = vec!["http://127.0.0.1:5".to_owned()];
-        let waits = node.change_members(MemberChange::Update { id: own, peer_urls });
-        assert!(tokio::time::timeout(Duration::from_secs(100), waits).await.is_err());
+        let request = node.change_members(MemberChange::Update { id: own, peer_urls });
+        assert!(tokio::time::timeout(Duration::from_secs(100), request).await.is_err());
     });
     assert_eq!(node.view().revision(), 2);
     running.stop().unwrap();
 }
 
-/// Bytes of the log of a new directory, against those of a real one.
+/// Checks that a new WAL has the text that each release writes at its first start.
 #[test]
-fn a_new_log_is_what_etcd_writes() {
+fn new_wal_has_the_bootstrap_entries_of_its_release() {
     for (release, attributes) in
         [(Release::V3_5, "PUT"), (Release::V3_6, "3.6.0"), (Release::V3_7, "3.7.0")]
     {
-        let folder = tempfile::tempdir().unwrap();
-        let mut options = options(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        let mut options = options(dir.path());
         options.new.release = release;
         let (_, running) = serve(&options);
         running.stop().unwrap();
@@ -212,13 +216,14 @@ fn a_new_log_is_what_etcd_writes() {
     }
 }
 
-/// What a killed server had, with a compaction under way: all there, and the compaction is finished.
+/// etcd was killed during a compaction. The server must recover every key and finish the
+/// compaction.
 #[test]
-fn a_killed_directory_is_taken_up() {
+fn directory_of_a_killed_etcd_is_recovered() {
     for version in ["3.5", "3.7"] {
         let (original, answers) = crate::storage::wal_replay::killed(version);
-        let folder = tempfile::tempdir().unwrap();
-        let mut options = options(folder.path());
+        let dir = tempfile::tempdir().unwrap();
+        let mut options = options(dir.path());
         crate::live::interchange::copy(&original, &options.data_dir);
         options.client_urls = vec!["http://127.0.0.1:1".into()];
         let (node, running) = serve(&options);
@@ -241,11 +246,11 @@ fn a_killed_directory_is_taken_up() {
     }
 }
 
-/// An operation that would be refused only after others of its transaction have written.
+/// The failing operation comes after other operations of its transaction have written.
 #[test]
-fn a_transaction_refused_has_changed_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let (node, running) = serve(&options(folder.path()));
+fn rejected_transaction_changes_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let (node, running) = serve(&options(dir.path()));
     let op = |request| RequestOp { request: Some(request) };
     let delete = |key: &str| {
         let (key, range_end) = (key.to_owned().into(), "\0".into());
@@ -268,12 +273,13 @@ fn a_transaction_refused_has_changed_nothing() {
             vec![nested(vec![delete("a")]), nested(vec![keep("c", false)])],
         ] {
             let txn = TxnRequest { success: ops, ..TxnRequest::default() };
-            let refused = node.propose(Checked::Txn(Box::new(txn))).await.unwrap_err();
-            assert_eq!(refused.to_string(), "etcdserver: key not found");
+            let error = node.propose(Checked::Txn(Box::new(txn))).await.unwrap_err();
+            assert_eq!(error.to_string(), "etcdserver: key not found");
             let view = node.view();
             assert_eq!((view.revision(), view.count(KeyRange::all(), 0).unwrap()), (4, 3));
         }
-        // Below the range it is there still; and the next revision is a whole one.
+        // `a` is below the deleted range, so this transaction succeeds. The rejected ones used no
+        // revision.
         let txn =
             TxnRequest { success: vec![delete("b"), keep("a", false)], ..TxnRequest::default() };
         assert_eq!(node.propose(Checked::Txn(Box::new(txn))).await.unwrap().revision, 5);
@@ -281,18 +287,18 @@ fn a_transaction_refused_has_changed_nothing() {
     });
     drop(node);
     running.stop().unwrap();
-    let (node, running) = serve(&options(folder.path()));
+    let (node, running) = serve(&options(dir.path()));
     let view = node.view();
     assert_eq!((view.revision(), view.count(KeyRange::all(), 0).unwrap()), (6, 2));
     assert_eq!(view.count(KeyRange::all(), 4).unwrap(), 3);
     running.stop().unwrap();
 }
 
-/// A log of etcd's whose last entry was acknowledged, its commit index yet to be written.
+/// Simulates an etcd WAL whose last entry was acknowledged before its commit index was written.
 #[test]
-fn a_forced_new_cluster_of_one_keeps_its_whole_log() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = options(folder.path());
+fn forced_new_cluster_of_one_member_keeps_its_uncommitted_entries() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = options(dir.path());
     let (node, running) = serve(&options);
     block(node.propose(put("a", "1"))).unwrap();
     let last = node.facts().raft_index;
@@ -301,8 +307,8 @@ fn a_forced_new_cluster_of_one_keeps_its_whole_log() {
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let log = options.data_dir.join("member/wal");
     let release = Release::V3_7;
-    let how = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(release) };
-    let mut opened = wal::open(&storage, &log, wal::Start::default(), 0, &how).unwrap();
+    let wal_options = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(release) };
+    let mut opened = wal::open(&storage, &log, wal::Start::default(), 0, &wal_options).unwrap();
     let data = put("b", "2").encode(77, release);
     let (kind, index) = (wal::EntryKind::Normal, last + 1);
     let entry = wal::Entry { kind, term: 2, index, data: Some(&data) };
@@ -315,9 +321,9 @@ fn a_forced_new_cluster_of_one_keeps_its_whole_log() {
 }
 
 #[test]
-fn keys_without_a_consistent_index_are_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = options(folder.path());
+fn keys_without_a_consistent_index_are_rejected() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = options(dir.path());
     let (node, running) = serve(&options);
     block(node.propose(put("a", "1"))).unwrap();
     drop(node);
@@ -330,38 +336,42 @@ fn keys_without_a_consistent_index_are_refused() {
     assert!(tx.delete(meta, b"consistent_index").unwrap());
     tx.commit().unwrap();
     drop(db);
-    let refused = start(&storage, &options).unwrap_err().to_string();
-    assert!(refused.contains("no consistent index") && refused.contains("snap/db"), "{refused}");
+    let error = start(&storage, &options).unwrap_err().to_string();
+    assert!(error.contains("no consistent index") && error.contains("snap/db"), "{error}");
 }
 
-/// A thread that panics takes the server with it: nothing is answered as if it had been done.
+/// After a thread panics, the server stops and acknowledges nothing more.
 #[test]
-fn a_panic_of_a_thread_ends_the_server_with_the_reason() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = options(folder.path());
+fn thread_panic_stops_the_server_and_is_reported() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = options(dir.path());
     let (node, running) = serve(&options);
     block(async {
         node.propose(put("a", "1")).await.unwrap();
-        let asked = node.ask(|_| -> i32 { panic!("seen in this test's output") }).await;
-        assert_eq!(asked.unwrap_err(), Unanswered::Stopped);
+        let result = node.ask(|_| -> i32 { panic!("this panic is expected") }).await;
+        assert_eq!(result.unwrap_err(), Unanswered::Stopped);
         let reason = "the apply thread panicked";
         assert_eq!(node.ended().await, Life::Failed(reason.into()));
-        let refused = node.propose(put("a", "2")).await.unwrap_err();
-        assert_eq!(refused, Unanswered::Stopped);
+        let error = node.propose(put("a", "2")).await.unwrap_err();
+        assert_eq!(error, Unanswered::Stopped);
     });
-    let told = running.stop().unwrap_err().to_string();
-    assert_eq!(told, "the server has stopped: the apply thread panicked");
+    let message = running.stop().unwrap_err().to_string();
+    assert_eq!(message, "the server has stopped: the apply thread panicked");
     drop(node);
     let (node, running) = serve(&options);
-    assert_eq!(node.view().count(KeyRange::all(), 0).unwrap(), 1, "what was acknowledged is there");
+    assert_eq!(
+        node.view().count(KeyRange::all(), 0).unwrap(),
+        1,
+        "the acknowledged write survives"
+    );
     running.stop().unwrap();
 }
 
-/// It was revoked while its checkpoint was on its way.
+/// A lease can be revoked while its checkpoint is in flight.
 #[test]
-fn a_checkpoint_of_a_lease_that_is_gone_changes_nothing() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = Options { lease_checkpoint: true, ..options(folder.path()) };
+fn checkpoint_of_a_revoked_lease_changes_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = Options { lease_checkpoint: true, ..options(dir.path()) };
     let (node, running) = serve(&options);
     block(async {
         let grant = LeaseGrantRequest { ttl: 1000, id: 7 };
@@ -380,15 +390,15 @@ fn a_checkpoint_of_a_lease_that_is_gone_changes_nothing() {
     running.stop().unwrap();
 }
 
-/// The log gives up what lies before a snapshot once that is marked in it, down to `--max-wals`.
+/// After it logs a snapshot record, the WAL purges older segments down to `--max-wals`.
 #[test]
-fn a_mark_in_the_log_purges_what_is_older() {
-    let folder = tempfile::tempdir().unwrap();
+fn snapshot_purges_older_wal_segments() {
+    let dir = tempfile::tempdir().unwrap();
     let options = Options {
         segment_bytes: 16 << 10,
         snapshot_count: Some(20),
         max_wals: 2,
-        ..options(folder.path())
+        ..options(dir.path())
     };
     let segments = || {
         let names = std::fs::read_dir(options.data_dir.join("member/wal")).unwrap();
@@ -404,8 +414,8 @@ fn a_mark_in_the_log_purges_what_is_older() {
         for number in 0..200 {
             node.propose(put(&format!("k{number}"), &value)).await.unwrap();
         }
-        // Some 13 segments were written; the snapshots of that time may have been slower. Few bytes
-        // more, which fill none, and one comes whose mark leaves what is to be kept.
+        // The puts filled about 13 segments, and the snapshots may lag behind. Small puts, which
+        // fill no segment, trigger more snapshots until the purge catches up.
         let mut more = 0;
         while segments().len() > 3 {
             node.propose(put("k0", "v")).await.unwrap();
@@ -421,11 +431,10 @@ fn a_mark_in_the_log_purges_what_is_older() {
     running.stop().unwrap();
 }
 
-/// A start defragments a database whose free pages are worth it.
 #[test]
-fn a_start_defragments_from_a_threshold_on() {
-    let folder = tempfile::tempdir().unwrap();
-    let own = options(folder.path());
+fn start_defragments_if_the_free_space_exceeds_the_threshold() {
+    let dir = tempfile::tempdir().unwrap();
+    let own = options(dir.path());
     let (node, running) = serve(&own);
     block(async {
         let value = "v".repeat(100_000);
@@ -440,8 +449,8 @@ fn a_start_defragments_from_a_threshold_on() {
     });
     running.stop().unwrap();
     drop(node);
-    let size = |least| {
-        let (node, running) = serve(&Options { defrag_from: least, ..own.clone() });
+    let size = |threshold| {
+        let (node, running) = serve(&Options { defrag_from: threshold, ..own.clone() });
         let size = node.facts().db_size;
         assert_eq!(node.view().count(KeyRange::all(), 0).unwrap(), 1);
         running.stop().unwrap();

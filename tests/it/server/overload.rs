@@ -40,8 +40,8 @@ const CONTINUATION: u8 = 9;
 const END_STREAM: u8 = 1;
 const END_HEADERS: u8 = 4;
 
-/// A connection on which the attacker writes frames as it likes.
-struct Wire(TcpStream);
+/// An HTTP/2 connection that can send arbitrary frames.
+struct Connection(TcpStream);
 
 fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(9 + payload.len());
@@ -53,7 +53,7 @@ fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     out
 }
 
-/// Header fields, each written out.
+/// Encodes header fields as HPACK literals.
 fn fields(fields: &[(&str, &str)]) -> Vec<u8> {
     let mut out = Vec::new();
     for (name, value) in fields {
@@ -67,7 +67,7 @@ fn fields(fields: &[(&str, &str)]) -> Vec<u8> {
     out
 }
 
-fn call(path: &str) -> Vec<u8> {
+fn call_headers(path: &str) -> Vec<u8> {
     fields(&[
         (":method", "POST"),
         (":scheme", "http"),
@@ -78,18 +78,18 @@ fn call(path: &str) -> Vec<u8> {
     ])
 }
 
-impl Wire {
-    fn open(to: SocketAddr) -> Self {
-        let mut wire = Self(TcpStream::connect(to).unwrap());
-        wire.0.set_write_timeout(Some(Duration::from_millis(500))).unwrap();
-        wire.0.set_read_timeout(Some(Duration::from_millis(500))).unwrap();
+impl Connection {
+    fn open(address: SocketAddr) -> Self {
+        let mut connection = Self(TcpStream::connect(address).unwrap());
+        connection.0.set_write_timeout(Some(Duration::from_millis(500))).unwrap();
+        connection.0.set_read_timeout(Some(Duration::from_millis(500))).unwrap();
         let mut hello = Vec::from(&b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"[..]);
         hello.extend(frame(SETTINGS, 0, 0, &[]));
-        let _ = wire.0.write_all(&hello);
-        wire
+        let _ = connection.0.write_all(&hello);
+        connection
     }
 
-    /// Whether the server still takes it.
+    /// Returns false if the write fails or times out.
     fn send(&mut self, bytes: &[u8]) -> bool {
         self.0.write_all(bytes).is_ok()
     }
@@ -120,7 +120,7 @@ impl Wire {
         }
     }
 
-    /// Takes what has come, without waiting for more.
+    /// Discards the bytes that have arrived, without waiting for more.
     fn drain(&mut self) {
         self.0.set_nonblocking(true).unwrap();
         let mut buffer = [0; 1 << 14];
@@ -137,7 +137,7 @@ fn peak_memory(server: &Server) -> u64 {
     line.trim_matches(|c: char| !c.is_ascii_digit()).parse::<u64>().unwrap() >> 10
 }
 
-/// Puts and reads until it is told to stop.
+/// A well-behaved client that puts and reads a key until it is stopped.
 struct Bystander {
     over: Arc<AtomicBool>,
     rounds: std::sync::mpsc::Receiver<()>,
@@ -151,10 +151,10 @@ impl Bystander {
         let (round_done, rounds) = std::sync::mpsc::channel();
         let run = std::thread::spawn(move || {
             block(async move {
-                let mut took = Vec::new();
+                let mut latencies = Vec::new();
                 while !until.load(Ordering::Relaxed) {
                     let begun = Instant::now();
-                    let value = took.len().to_string();
+                    let value = latencies.len().to_string();
                     let put = PutRequest {
                         key: "bystander".into(),
                         value: value.clone().into(),
@@ -164,12 +164,12 @@ impl Bystander {
                     let range = RangeRequest { key: "bystander".into(), ..RangeRequest::default() };
                     let reply = client.range(range).await.expect("a read of the bystander");
                     assert_eq!(reply.kvs[0].value, value.as_bytes());
-                    took.push((begun, begun.elapsed()));
+                    latencies.push((begun, begun.elapsed()));
                     round_done.send(()).unwrap();
                     // Paces the load.
                     tokio::time::sleep(Duration::from_millis(2)).await;
                 }
-                took
+                latencies
             })
         });
         Self { over, rounds, run }
@@ -187,59 +187,60 @@ impl Bystander {
     }
 }
 
-/// What an attacker leaves open.
-type Held = Vec<Wire>;
+/// The connections that a scenario leaves open.
+type Held = Vec<Connection>;
 
-/// How many of each, in `cargo test` and by hand.
+/// Whether to run at full scale.
 struct Scale(bool);
 
 impl Scale {
-    fn of(&self, all: usize, few: usize) -> usize {
-        if self.0 { all } else { few }
+    fn pick(&self, full: usize, small: usize) -> usize {
+        if self.0 { full } else { small }
     }
 }
 
-fn silent(to: SocketAddr, scale: &Scale) -> Held {
-    let half = scale.of(5_000, 50);
-    let mut held: Held = (0..half).map(|_| Wire::open(to)).collect();
-    // Not even the preface.
-    held.extend((0..half).map(|_| Wire(TcpStream::connect(to).unwrap())));
+fn silent(address: SocketAddr, scale: &Scale) -> Held {
+    let half = scale.pick(5_000, 50);
+    let mut held: Held = (0..half).map(|_| Connection::open(address)).collect();
+    // These connections do not even send the HTTP/2 preface.
+    held.extend((0..half).map(|_| Connection(TcpStream::connect(address).unwrap())));
     held
 }
 
-fn slow(to: SocketAddr, scale: &Scale) -> Held {
-    let mut held: Held = (0..scale.of(500, 20)).map(|_| Wire::open(to)).collect();
-    let mut call = frame(HEADERS, END_HEADERS, 1, &call("/etcdserverpb.KV/Put"));
-    // A message of a mebibyte is announced.
-    call.extend(frame(DATA, 0, 1, &[0, 0, 0x10, 0, 0]));
+fn slow(address: SocketAddr, scale: &Scale) -> Held {
+    let mut held: Held = (0..scale.pick(500, 20)).map(|_| Connection::open(address)).collect();
+    let mut request = frame(HEADERS, END_HEADERS, 1, &call_headers("/etcdserverpb.KV/Put"));
+    // Announce a message of 1 MiB.
+    request.extend(frame(DATA, 0, 1, &[0, 0, 0x10, 0, 0]));
     let more = frame(DATA, 0, 1, b"x");
-    let bytes: Vec<u8> = call.into_iter().chain(more.repeat(20)).collect();
-    for byte in bytes.iter().take(scale.of(400, 250)) {
-        for wire in &mut held {
-            wire.send(std::slice::from_ref(byte));
+    let bytes: Vec<u8> = request.into_iter().chain(more.repeat(20)).collect();
+    for byte in bytes.iter().take(scale.pick(400, 250)) {
+        for connection in &mut held {
+            connection.send(std::slice::from_ref(byte));
         }
     }
     held
 }
 
-fn half_a_preface(to: SocketAddr, scale: &Scale) -> Held {
+fn half_a_preface(address: SocketAddr, scale: &Scale) -> Held {
     let open = |text: &[u8]| {
-        let mut wire = Wire(TcpStream::connect(to).unwrap());
-        wire.0.write_all(text).unwrap();
-        wire
+        let mut connection = Connection(TcpStream::connect(address).unwrap());
+        connection.0.write_all(text).unwrap();
+        connection
     };
     let texts: [&[u8]; 3] = [b"PRI * HT", b"GET /health HTTP/1.1\r\nhost: x\r\nx-slow: ", b"POST "];
-    (0..scale.of(300, 6)).map(|at| open(texts[at % 3])).collect()
+    (0..scale.pick(300, 6)).map(|at| open(texts[at % 3])).collect()
 }
 
-fn open_streams(to: SocketAddr, scale: &Scale) -> Held {
+fn open_streams(address: SocketAddr, scale: &Scale) -> Held {
     let create = WatchCreateRequest { key: "w".into(), ..WatchCreateRequest::default() };
     let request = WatchRequest { request_union: Some(RequestUnion::CreateRequest(create)) };
-    let (watch, put) = (call("/etcdserverpb.Watch/Watch"), call("/etcdserverpb.KV/Put"));
+    let (watch, put) =
+        (call_headers("/etcdserverpb.Watch/Watch"), call_headers("/etcdserverpb.KV/Put"));
     let mut held = Held::new();
-    for _ in 0..scale.of(20, 4) {
-        let mut wire = Wire::open(to);
-        for at in 0..scale.of(1000, 50) {
+    for _ in 0..scale.pick(20, 4) {
+        let mut connection = Connection::open(address);
+        for at in 0..scale.pick(1000, 50) {
             let stream = 2 * u32::try_from(at).unwrap() + 1;
             let bytes = if at % 2 == 0 {
                 let mut bytes = frame(HEADERS, END_HEADERS, stream, &watch);
@@ -248,30 +249,31 @@ fn open_streams(to: SocketAddr, scale: &Scale) -> Held {
             } else {
                 frame(HEADERS, END_HEADERS, stream, &put)
             };
-            if !wire.send(&bytes) {
+            if !connection.send(&bytes) {
                 break;
             }
-            wire.drain();
+            connection.drain();
         }
-        held.push(wire);
+        held.push(connection);
     }
     held
 }
 
-fn open_and_reset(to: SocketAddr, scale: &Scale) -> Held {
-    for _ in 0..scale.of(20, 2) {
-        let mut wire = Wire::open(to);
+fn open_and_reset(address: SocketAddr, scale: &Scale) -> Held {
+    for _ in 0..scale.pick(20, 2) {
+        let mut connection = Connection::open(address);
         let body = framed(&RangeRequest {
             key: "\0".into(),
             range_end: "\0".into(),
             ..Default::default()
         });
-        for at in 0..scale.of(5_000, 500) {
+        for at in 0..scale.pick(5_000, 500) {
             let stream = 2 * u32::try_from(at).unwrap() + 1;
-            let mut bytes = frame(HEADERS, END_HEADERS, stream, &call("/etcdserverpb.KV/Range"));
+            let mut bytes =
+                frame(HEADERS, END_HEADERS, stream, &call_headers("/etcdserverpb.KV/Range"));
             bytes.extend(frame(DATA, END_STREAM, stream, &body));
             bytes.extend(frame(RST_STREAM, 0, stream, &8_u32.to_be_bytes()));
-            if !wire.send(&bytes) {
+            if !connection.send(&bytes) {
                 break;
             }
         }
@@ -279,13 +281,13 @@ fn open_and_reset(to: SocketAddr, scale: &Scale) -> Held {
     Held::new()
 }
 
-/// Frames that cost the sender nothing and ask for an answer or for memory. Nothing is read.
-fn floods(to: SocketAddr, scale: &Scale) -> Held {
-    let headers = frame(HEADERS, 0, 1, &call("/etcdserverpb.KV/Put"));
+/// Sends cheap frames that make the server respond or allocate, and reads nothing.
+fn floods(address: SocketAddr, scale: &Scale) -> Held {
+    let headers = frame(HEADERS, 0, 1, &call_headers("/etcdserverpb.KV/Put"));
     let filler: Vec<(String, String)> =
         (0..100).map(|at| (format!("x-{at}"), "y".repeat(100))).collect();
     let filler: Vec<(&str, &str)> = filler.iter().map(|(a, b)| (a.as_str(), b.as_str())).collect();
-    let mut begun = frame(HEADERS, END_HEADERS, 1, &call("/etcdserverpb.KV/Put"));
+    let mut begun = frame(HEADERS, END_HEADERS, 1, &call_headers("/etcdserverpb.KV/Put"));
     begun.extend(frame(DATA, 0, 1, &[0, 0, 0x10, 0, 0]));
     let floods: [(&[u8], Vec<u8>); 7] = [
         (&[], frame(PING, 0, 0, b"12345678")),
@@ -298,36 +300,36 @@ fn floods(to: SocketAddr, scale: &Scale) -> Held {
     ];
     let mut held = Held::new();
     for (first, again) in &floods {
-        let mut wire = Wire::open(to);
-        wire.send(first);
+        let mut connection = Connection::open(address);
+        connection.send(first);
         let some = again.repeat(64);
-        for _ in 0..scale.of(5_000, 50) {
-            if !wire.send(&some) {
+        for _ in 0..scale.pick(5_000, 50) {
+            if !connection.send(&some) {
                 break;
             }
         }
-        held.push(wire);
+        held.push(connection);
     }
     held
 }
 
-fn noise(to: SocketAddr, scale: &Scale) -> Held {
+fn noise(address: SocketAddr, scale: &Scale) -> Held {
     let mut random = Random::new(1);
-    for at in 0..scale.of(2_000, 40) {
+    for at in 0..scale.pick(2_000, 40) {
         let length = random.draw() as usize % 4000;
         let bytes: Vec<u8> = (0..length).map(|_| random.draw() as u8).collect();
         match at % 3 {
             0 => {
-                Wire(TcpStream::connect(to).unwrap()).send(&bytes);
+                Connection(TcpStream::connect(address).unwrap()).send(&bytes);
             }
             1 => {
-                Wire::open(to).send(&bytes);
+                Connection::open(address).send(&bytes);
             }
             _ => {
-                let mut wire = Wire::open(to);
+                let mut connection = Connection::open(address);
                 for part in bytes.chunks(100) {
                     let (kind, flags) = (random.draw() as u8 % 11, random.draw() as u8);
-                    wire.send(&frame(kind, flags, random.draw() as u32 % 5, part));
+                    connection.send(&frame(kind, flags, random.draw() as u32 % 5, part));
                 }
             }
         }
@@ -335,8 +337,8 @@ fn noise(to: SocketAddr, scale: &Scale) -> Held {
     Held::new()
 }
 
-/// Everything that there is, with a body that may be anything.
-fn bodies(to: SocketAddr, scale: &Scale) -> Held {
+/// Calls each method with a random body.
+fn random_bodies(address: SocketAddr, scale: &Scale) -> Held {
     const METHODS: [&str; 27] = [
         "KV/Range",
         "KV/RangeStream",
@@ -367,14 +369,14 @@ fn bodies(to: SocketAddr, scale: &Scale) -> Held {
         "KV/Nothing",
     ];
     let mut random = Random::new(2);
-    for round in 0..scale.of(40, 2) {
-        let mut wire = Wire::open(to);
+    for round in 0..scale.pick(40, 2) {
+        let mut connection = Connection::open(address);
         for (at, method) in METHODS.iter().enumerate() {
             let stream = 2 * u32::try_from(at).unwrap() + 1;
             let length = random.draw() as usize % 200;
             let mut body: Vec<u8> = (0..length).map(|_| random.draw() as u8 % 40).collect();
             if round % 2 == 0 {
-                // Well formed, with numbers and lengths that lead nowhere.
+                // Use valid protobuf tags with random values and lengths.
                 body.clear();
                 for _ in 0..random.draw() % 20 {
                     varint(
@@ -385,52 +387,65 @@ fn bodies(to: SocketAddr, scale: &Scale) -> Held {
                 }
             }
             if method.starts_with("Cluster/Member") && *method != "Cluster/MemberList" {
-                // A second voter would stop the bystander, and rightly.
+                // Make the request invalid, because a second voter would stop the bystander's
+                // writes.
                 body.push(7);
             }
             let path = format!("/etcdserverpb.{method}");
-            wire.send(&frame(HEADERS, END_HEADERS, stream, &call(&path)));
-            wire.send(&frame(DATA, END_STREAM, stream, &raw(0, &body)));
+            connection.send(&frame(HEADERS, END_HEADERS, stream, &call_headers(&path)));
+            connection.send(&frame(DATA, END_STREAM, stream, &raw(0, &body)));
         }
-        wire.wait_for_response(2 * METHODS.len() as u32 - 1);
-        wire.finish();
+        connection.wait_for_response(2 * METHODS.len() as u32 - 1);
+        connection.finish();
     }
     Held::new()
 }
 
-fn unary(wire: &mut Wire, stream: u32, path: &str, extra: &[(&str, &str)], body: &[u8]) {
-    let mut head = call(path);
+fn unary(
+    connection: &mut Connection,
+    stream: u32,
+    path: &str,
+    extra: &[(&str, &str)],
+    body: &[u8],
+) {
+    let mut head = call_headers(path);
     head.extend(fields(extra));
-    wire.send(&frame(HEADERS, END_HEADERS, stream, &head));
+    connection.send(&frame(HEADERS, END_HEADERS, stream, &head));
     for part in body.chunks(1 << 14) {
-        if !wire.send(&frame(DATA, 0, stream, part)) {
+        if !connection.send(&frame(DATA, 0, stream, part)) {
             return;
         }
     }
-    wire.send(&frame(DATA, END_STREAM, stream, &[]));
+    connection.send(&frame(DATA, END_STREAM, stream, &[]));
 }
 
-/// Messages over the limit, said to be longer than any, and unzipped without end.
-fn too_much(to: SocketAddr, scale: &Scale) -> Held {
+/// Sends an oversized message, a message that claims to be 4 GiB, and a gzip bomb.
+fn too_large(address: SocketAddr, scale: &Scale) -> Held {
     let huge = vec![b'x'; 4 << 20];
     let mut zipped = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    for _ in 0..scale.of(512, 32) {
+    for _ in 0..scale.pick(512, 32) {
         zipped.write_all(&vec![0; 1 << 20]).unwrap();
     }
     let zipped = zipped.finish().unwrap();
-    for _ in 0..scale.of(10, 1) {
-        let mut wire = Wire::open(to);
-        unary(&mut wire, 1, "/etcdserverpb.KV/Put", &[], &raw(0, &huge));
-        unary(&mut wire, 3, "/etcdserverpb.KV/Put", &[], &[0, 0xff, 0xff, 0xff, 0xff, 1, 2, 3]);
+    for _ in 0..scale.pick(10, 1) {
+        let mut connection = Connection::open(address);
+        unary(&mut connection, 1, "/etcdserverpb.KV/Put", &[], &raw(0, &huge));
+        unary(
+            &mut connection,
+            3,
+            "/etcdserverpb.KV/Put",
+            &[],
+            &[0, 0xff, 0xff, 0xff, 0xff, 1, 2, 3],
+        );
         let gzip = [("grpc-encoding", "gzip")];
-        unary(&mut wire, 5, "/etcdserverpb.KV/Put", &gzip, &raw(1, &zipped));
-        wire.wait_for_response(5);
+        unary(&mut connection, 5, "/etcdserverpb.KV/Put", &gzip, &raw(1, &zipped));
+        connection.wait_for_response(5);
     }
     Held::new()
 }
 
-fn too_deep(to: SocketAddr, scale: &Scale) -> Held {
-    for levels in [100, 1_000, scale.of(10_000, 2_000)] {
+fn too_deep(address: SocketAddr, scale: &Scale) -> Held {
+    for levels in [100, 1_000, scale.pick(10_000, 2_000)] {
         let mut body = Vec::new();
         for _ in 0..levels {
             // TxnRequest.success { request_txn { .. } }
@@ -441,15 +456,15 @@ fn too_deep(to: SocketAddr, scale: &Scale) -> Held {
                 body = outer;
             }
         }
-        let mut wire = Wire::open(to);
-        unary(&mut wire, 1, "/etcdserverpb.KV/Txn", &[], &raw(0, &body));
-        wire.wait_for_response(1);
+        let mut connection = Connection::open(address);
+        unary(&mut connection, 1, "/etcdserverpb.KV/Txn", &[], &raw(0, &body));
+        connection.wait_for_response(1);
     }
     Held::new()
 }
 
-/// Watchers that never read, while much is written.
-fn deaf(to: SocketAddr, scale: &Scale) -> Held {
+/// Opens watchers that never read, and then writes many large values.
+fn unread_watchers(address: SocketAddr, scale: &Scale) -> Held {
     let create = WatchCreateRequest {
         key: "\0".into(),
         range_end: "\0".into(),
@@ -458,18 +473,23 @@ fn deaf(to: SocketAddr, scale: &Scale) -> Held {
     };
     let request = WatchRequest { request_union: Some(RequestUnion::CreateRequest(create)) };
     let mut held = Held::new();
-    for _ in 0..scale.of(1_000, 20) {
-        let mut wire = Wire::open(to);
-        // As wide as windows go: what is sent is held by the server's side of the socket.
-        wire.send(&frame(SETTINGS, 0, 0, &[0, 4, 0x7f, 0xff, 0xff, 0xff]));
-        wire.send(&frame(WINDOW_UPDATE, 0, 0, &0x7000_0000_u32.to_be_bytes()));
-        wire.send(&frame(HEADERS, END_HEADERS, 1, &call("/etcdserverpb.Watch/Watch")));
-        wire.send(&frame(DATA, 0, 1, &framed(&request)));
-        held.push(wire);
+    for _ in 0..scale.pick(1_000, 20) {
+        let mut connection = Connection::open(address);
+        // Open the flow-control windows fully, so that only the socket pushes back on the server.
+        connection.send(&frame(SETTINGS, 0, 0, &[0, 4, 0x7f, 0xff, 0xff, 0xff]));
+        connection.send(&frame(WINDOW_UPDATE, 0, 0, &0x7000_0000_u32.to_be_bytes()));
+        connection.send(&frame(
+            HEADERS,
+            END_HEADERS,
+            1,
+            &call_headers("/etcdserverpb.Watch/Watch"),
+        ));
+        connection.send(&frame(DATA, 0, 1, &framed(&request)));
+        held.push(connection);
     }
     let value = vec![b'v'; 10_000];
-    let mut writer = Wire::open(to);
-    for at in 0..scale.of(2_000, 200) {
+    let mut writer = Connection::open(address);
+    for at in 0..scale.pick(2_000, 200) {
         let put = PutRequest {
             key: format!("deaf-{}", at % 10).into(),
             value: value.clone().into(),
@@ -479,7 +499,7 @@ fn deaf(to: SocketAddr, scale: &Scale) -> Held {
         unary(&mut writer, stream, "/etcdserverpb.KV/Put", &[], &framed(&put));
         writer.drain();
     }
-    // Until the last one is answered.
+    // Read until the replies stop arriving.
     let begun = Instant::now();
     let mut buffer = [0; 4096];
     while begun.elapsed() < Duration::from_secs(20)
@@ -488,30 +508,30 @@ fn deaf(to: SocketAddr, scale: &Scale) -> Held {
     held
 }
 
-type Attack = fn(SocketAddr, &Scale) -> Held;
+type Scenario = fn(SocketAddr, &Scale) -> Held;
 
-const ATTACKS: [(&str, Attack); 11] = [
+const SCENARIOS: [(&str, Scenario); 11] = [
     ("connections that are silent", silent),
-    ("calls that come byte by byte", slow),
+    ("calls sent byte by byte", slow),
     ("half a preface", half_a_preface),
     ("streams that stay open", open_streams),
     ("streams reset at once", open_and_reset),
     ("floods of frames", floods),
     ("noise", noise),
-    ("bodies of anything", bodies),
-    ("messages too large", too_much),
+    ("random bodies", random_bodies),
+    ("messages too large", too_large),
     ("transactions too deep", too_deep),
-    ("watchers that never read", deaf),
+    ("watchers that never read", unread_watchers),
 ];
 
-fn percent(times: &mut [Duration], of: usize) -> Duration {
+fn percentile(times: &mut [Duration], percent: usize) -> Duration {
     times.sort_unstable();
-    times.get(times.len() * of / 100).or(times.last()).copied().unwrap_or_default()
+    times.get(times.len() * percent / 100).or(times.last()).copied().unwrap_or_default()
 }
 
-#[expect(clippy::print_stderr, reason = "the figures of a run are worth a look")]
+#[expect(clippy::print_stderr, reason = "the test reports statistics")]
 #[test]
-fn a_server_lives_and_a_bystander_sees_nothing() {
+fn misbehaving_clients_do_not_disturb_a_bystander_or_exhaust_memory() {
     let scale = Scale(std::env::var_os("ETCDKIT_HOSTILE").is_some());
     let etcd = std::env::var_os("ETCDKIT_HOSTILE_SERVER");
     let (dir, program) = (tempfile::tempdir().unwrap(), etcd.clone().unwrap_or(EKD.into()));
@@ -523,17 +543,20 @@ fn a_server_lives_and_a_bystander_sees_nothing() {
     bystander.wait_for_progress();
     let mut held = Vec::new();
     let mut parts = Vec::new();
-    for (name, attack) in ATTACKS {
+    for (name, scenario) in SCENARIOS {
         let begun = Instant::now();
-        held.push(attack(server.address(), &scale));
+        held.push(scenario(server.address(), &scale));
         bystander.wait_for_progress();
         parts.push((name, begun, Instant::now(), peak_memory(&server)));
     }
-    let took = bystander.end();
+    let latencies = bystander.end();
     for (name, begun, end, memory) in parts {
-        let within = took.iter().filter(|(at, _)| (begun..end).contains(at)).map(|(_, took)| *took);
+        let within = latencies
+            .iter()
+            .filter(|(at, _)| (begun..end).contains(at))
+            .map(|(_, latency)| *latency);
         let mut within: Vec<_> = within.collect();
-        let (p50, p99) = (percent(&mut within, 50), percent(&mut within, 99));
+        let (p50, p99) = (percentile(&mut within, 50), percentile(&mut within, 99));
         eprintln!(
             "{name}: {:?}, {} put and read, p50 {p50:?}, p99 {p99:?}, peak {} MiB",
             end - begun,
@@ -542,13 +565,13 @@ fn a_server_lives_and_a_bystander_sees_nothing() {
         );
     }
     drop(held);
-    let mut all: Vec<_> = took.iter().map(|(_, took)| *took).collect();
-    let (count, p99) = (all.len(), percent(&mut all, 99));
-    eprintln!("all of it: {count} put and read, p99 {p99:?}, at most {:?}", percent(&mut all, 100));
-    // Of etcd 3.7.1 under all of it: 400 MiB.
+    let mut all: Vec<_> = latencies.iter().map(|(_, latency)| *latency).collect();
+    let (count, p99) = (all.len(), percentile(&mut all, 99));
+    eprintln!("total: {count} put and read, p99 {p99:?}, at most {:?}", percentile(&mut all, 100));
+    // etcd 3.7.1 peaks at 400 MiB under all scenarios together.
     let peak = peak_memory(&server);
     assert!(etcd.is_some() || peak < 400, "{peak} MiB");
-    assert!(!took.is_empty());
+    assert!(!latencies.is_empty());
 }
 
 #[test]
@@ -556,23 +579,23 @@ fn burst_of_lease_renewals_is_answered() {
     const RENEWALS: usize = 60_000;
     const ACK: u8 = 1;
     let server = InMemoryServer::start();
-    let mut wire = Wire::open(server.address);
-    wire.0.set_write_timeout(Some(Duration::from_secs(60))).unwrap();
-    while wire.read_frame().unwrap().0 != WINDOW_UPDATE {}
+    let mut connection = Connection::open(server.address);
+    connection.0.set_write_timeout(Some(Duration::from_secs(60))).unwrap();
+    while connection.read_frame().unwrap().0 != WINDOW_UPDATE {}
     // The reply window opens last, so most renewals queue up unread.
     let window = (1_u32 << 30).to_be_bytes();
     let frames = [
         frame(SETTINGS, ACK, 0, &[]),
-        frame(HEADERS, END_HEADERS, 1, &call("/etcdserverpb.Lease/LeaseKeepAlive")),
+        frame(HEADERS, END_HEADERS, 1, &call_headers("/etcdserverpb.Lease/LeaseKeepAlive")),
         frame(DATA, 0, 1, &framed(&LeaseKeepAliveRequest { id: 1 })).repeat(RENEWALS),
         frame(DATA, END_STREAM, 1, &[]),
         frame(WINDOW_UPDATE, 0, 0, &window),
         frame(WINDOW_UPDATE, 0, 1, &window),
     ];
-    assert!(wire.send(&frames.concat()));
+    assert!(connection.send(&frames.concat()));
     let (mut replies, mut count) = (etcdkit::framing::Frames::default(), 0);
     loop {
-        match wire.read_frame().expect("the connection stays open") {
+        match connection.read_frame().expect("the connection stays open") {
             (DATA, _, _, payload) => replies.push(payload.into()),
             (HEADERS, flags, ..) if flags & END_STREAM != 0 => break,
             _ => {}

@@ -1,4 +1,5 @@
-//! Directories that are taken up as what they are, or refused and left as they were.
+//! Starting on an existing data directory. The server either recovers it, or rejects it and leaves
+//! it unchanged.
 
 use std::collections::BTreeMap;
 use std::os::unix::fs::FileExt;
@@ -22,9 +23,9 @@ use prost::Message;
 use crate::server::node::{block, options, put, serve};
 use crate::support::fixtures;
 
-/// A directory, small.
-pub(crate) fn small(folder: &Path, release: Release) -> Options {
-    let mut options = options(folder);
+/// Returns the options for a data directory with small files.
+pub(crate) fn small(dir: &Path, release: Release) -> Options {
+    let mut options = options(dir);
     options.new.release = release;
     options.segment_bytes = 1 << 17;
     options.bolt.headroom = 0;
@@ -35,11 +36,11 @@ pub(crate) fn disk() -> Arc<dyn Storage> {
     Arc::new(OnDisk::default())
 }
 
-/// Serves it for a while: these puts, and what else is to happen. The last index.
+/// Starts a server, makes `puts` puts, and stops it. Returns the last Raft index.
 pub(crate) fn served(options: &Options, puts: usize) -> u64 {
     let (node, running) = serve(options);
-    for place in 0..puts {
-        block(node.propose(put(&format!("key-{place}"), &"v".repeat(2000)))).unwrap();
+    for number in 0..puts {
+        block(node.propose(put(&format!("key-{number}"), &"v".repeat(2000)))).unwrap();
     }
     let last = node.facts().raft_index;
     drop(node);
@@ -47,10 +48,10 @@ pub(crate) fn served(options: &Options, puts: usize) -> u64 {
     last
 }
 
-/// Everything in a directory, byte by byte.
-pub(crate) fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+/// Returns the contents of every file under a directory.
+pub(crate) fn files(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     let mut found = BTreeMap::new();
-    for entry in std::fs::read_dir(folder).unwrap() {
+    for entry in std::fs::read_dir(dir).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
             found.extend(files(&path));
@@ -69,7 +70,7 @@ pub(crate) fn segment(options: &Options) -> PathBuf {
     wal_of(options).join("0000000000000000-0000000000000000.wal")
 }
 
-/// Where the frame of an entry begins in the first segment, and how long it is.
+/// Returns the offset and length of an entry's frame in the first segment.
 pub(crate) fn frame(options: &Options, index: u64) -> (usize, usize) {
     let wal = wal::look(&*disk(), &wal_of(options)).unwrap().unwrap();
     let mut cursor = Cursor::new(&wal);
@@ -78,19 +79,19 @@ pub(crate) fn frame(options: &Options, index: u64) -> (usize, usize) {
         if located.record.kind == RecordKind::Entry
             && Entry::decode(located.record.data()).unwrap().index == index
         {
-            let place = |number| usize::try_from(number).unwrap();
-            return (place(located.at.offset), place(located.length));
+            let to_usize = |number| usize::try_from(number).unwrap();
+            return (to_usize(located.at.offset), to_usize(located.length));
         }
     }
     panic!("no entry {index}");
 }
 
-/// Adds committed entries to the log of a stopped server. The last index.
+/// Appends committed entries to the WAL of a stopped server, and returns the last index.
 pub(crate) fn append(options: &Options, release: Release, kind: EntryKind, data: &[&[u8]]) -> u64 {
     write(options, release, kind, data, true)
 }
 
-/// Adds entries, and that they are committed or not a word of it.
+/// Like [`append`], but writes the hard state that commits the entries only if `committed` is set.
 pub(crate) fn write(
     options: &Options,
     release: Release,
@@ -98,12 +99,13 @@ pub(crate) fn write(
     data: &[&[u8]],
     committed: bool,
 ) -> u64 {
-    let how = wal::Options {
+    let wal_options = wal::Options {
         ahead: wal::Ahead::Never,
         segment_bytes: options.segment_bytes,
         ..wal::Options::new(release)
     };
-    let mut opened = wal::open(&disk(), &wal_of(options), Start::default(), 0, &how).unwrap();
+    let mut opened =
+        wal::open(&disk(), &wal_of(options), Start::default(), 0, &wal_options).unwrap();
     let last = opened.summary.last_index.unwrap();
     let entries = (last + 1..).zip(data).map(|(index, data)| Entry {
         kind,
@@ -126,6 +128,7 @@ fn edit(path: &Path, edit: impl FnOnce(&mut bolt::WriteTx<'_>)) {
     tx.commit().unwrap();
 }
 
+/// Sets a key in a database file, or deletes it if `value` is `None`.
 pub(crate) fn set(path: &Path, bucket: &str, key: &[u8], value: Option<&[u8]>) {
     edit(path, |tx| {
         let bucket = tx.bucket_or_create(bucket.as_bytes()).unwrap();
@@ -140,16 +143,16 @@ pub(crate) fn db_of(options: &Options) -> PathBuf {
     options.data_dir.join("member/snap/db")
 }
 
-fn refused(options: &Options) -> String {
+fn start_error(options: &Options) -> String {
     start(&disk(), options).unwrap_err().to_string()
 }
 
-/// The database holds what the log seems to lack: nothing of either is changed.
+/// The database has applied entries that the damaged WAL has lost. Neither may be modified.
 #[test]
-fn a_log_damaged_below_the_database_is_left_as_it_is() {
+fn wal_damaged_below_the_consistent_index_is_rejected_unchanged() {
     for release in [Release::V3_5, Release::V3_7] {
-        let folder = tempfile::tempdir().unwrap();
-        let options = small(folder.path(), release);
+        let dir = tempfile::tempdir().unwrap();
+        let options = small(dir.path(), release);
         let last = served(&options, 20);
         let whole = std::fs::read(segment(&options)).unwrap();
         let (at, length) = frame(&options, 12);
@@ -178,27 +181,27 @@ fn a_log_damaged_below_the_database_is_left_as_it_is() {
 /// Valid records after the gap show corruption, not a torn write.
 #[test]
 fn records_after_a_zeroed_length_stop_the_start() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     let last = served(&options, 2);
     let data: Vec<Vec<u8>> =
-        (0..3).map(|place| put(&format!("tail-{place}"), "v").encode(7, Release::V3_7)).collect();
+        (0..3).map(|number| put(&format!("tail-{number}"), "v").encode(7, Release::V3_7)).collect();
     let data: Vec<&[u8]> = data.iter().map(Vec::as_slice).collect();
     append(&options, Release::V3_7, EntryKind::Normal, &data);
     let (at, _) = frame(&options, last + 2);
     let mut damaged = std::fs::read(segment(&options)).unwrap();
     damaged[at..at + 8].fill(0);
     std::fs::write(segment(&options), &damaged).unwrap();
-    let text = refused(&options);
+    let text = start_error(&options);
     assert!(text.contains("nothing was changed") && text.contains("ekutl doctor"), "{text}");
     assert!(std::fs::read(segment(&options)).unwrap() == damaged);
 }
 
-/// The v2 store of a `.snap` is carried on: what changed it after the `.snap` would be lost.
+/// The server copies the v2 store from the newest `.snap` file, so it would lose a later v2 write.
 #[test]
-fn a_v2_key_above_the_newest_snap_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_5);
+fn v2_write_after_the_newest_snap_is_rejected() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_5);
     served(&options, 1);
     let request = Request {
         method: Some("PUT".into()),
@@ -209,11 +212,11 @@ fn a_v2_key_above_the_newest_snap_is_refused() {
     let data = request.encode_to_vec();
     let index = append(&options, Release::V3_5, EntryKind::Normal, &[&data]);
     set(&db_of(&options), "meta", b"consistent_index", Some(&index.to_be_bytes()));
-    let text = refused(&options);
+    let text = start_error(&options);
     assert!(text.contains(&format!("entry {index}")) && text.contains("PUT /1/foo"), "{text}");
     assert!(text.contains("--snapshot-count=1"), "{text}");
 
-    // A `.snap` at the entry has it.
+    // A `.snap` file at that entry's index covers the write, so the start succeeds.
     let id = 0x8e9e_05c5_2164_694d;
     let member = snap::Member {
         id,
@@ -228,36 +231,38 @@ fn a_v2_key_above_the_newest_snap_is_refused() {
     let name = SnapName { term: 2, index };
     let bytes = snap::encode(name, &json, &state, Release::V3_5);
     snap::save(&*disk(), &options.data_dir.join("member/snap"), name, &bytes).unwrap();
-    let how = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(Release::V3_5) };
-    let mut opened = wal::open(&disk(), &wal_of(&options), Start::default(), 0, &how).unwrap();
+    let wal_options = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(Release::V3_5) };
+    let mut opened =
+        wal::open(&disk(), &wal_of(&options), Start::default(), 0, &wal_options).unwrap();
     let mark = SnapshotRecord { index, term: 2, conf_state: Some(state) };
     opened.writer.append_snapshot(&mark).unwrap();
     drop(opened);
     served(&options, 1);
 }
 
-/// The id of a removed member is never used again: no forced cluster can have it.
+/// A removed member's ID is never reused, not even by `--force-new-cluster`.
 #[test]
-fn a_removed_member_is_no_cluster_of_its_own() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = small(folder.path(), Release::V3_7);
+fn removed_member_cannot_force_a_new_cluster() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     let own = b"8e9e05c52164694d";
     set(&db_of(&options), "members", own, None);
     set(&db_of(&options), "members_removed", own, Some(b"removed"));
     for force in [false, true] {
         options.force_new_cluster = force;
-        let text = refused(&options);
+        let text = start_error(&options);
         assert!(text.contains("8e9e05c52164694d has been permanently removed"), "{text}");
         assert!(text.contains("snapshot restore --skip-hash-check"), "{text}");
         assert!(!text.contains("force-new-cluster"), "{text}");
     }
-    // Not in, and another has its URL: what it would take is refused before it is written.
+    // The member is absent, and another member has its URL. The start must fail before it writes to
+    // the WAL.
     set(&db_of(&options), "members_removed", own, None);
     let other = br#"{"id":5,"peerURLs":["http://localhost:2380"],"name":"o"}"#;
     set(&db_of(&options), "members", b"5", Some(other));
     let before = files(&wal_of(&options));
-    let text = refused(&options);
+    let text = start_error(&options);
     assert!(text.contains("cannot force a new cluster"), "{text}");
     assert!(text.contains("Peer URLs already exists"), "{text}");
     assert!(files(&wal_of(&options)) == before);
@@ -270,49 +275,50 @@ fn a_removed_member_is_no_cluster_of_its_own() {
 }
 
 #[test]
-fn a_log_without_its_database() {
-    // From its first entry on it makes the database anew, also where that was cut short at 0 bytes.
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = small(folder.path(), Release::V3_7);
+fn missing_database_is_rebuilt_only_without_a_snapshot() {
+    // A WAL that starts at the first entry can rebuild an empty database.
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = small(dir.path(), Release::V3_7);
     served(&options, 3);
     std::fs::write(db_of(&options), b"").unwrap();
     let (node, running) = serve(&options);
     assert_eq!(node.view().count(KeyRange::all(), 0).unwrap(), 3);
     drop(node);
     running.stop().unwrap();
-    // From a snapshot on there is nothing to make it of, and none is left behind.
+    // After a snapshot, the server cannot rebuild the database, and must not leave an empty one.
     options.snapshot_count = Some(2);
     served(&options, 3);
     std::fs::remove_file(db_of(&options)).unwrap();
-    let text = refused(&options);
+    let text = start_error(&options);
     assert!(text.contains("there is no database") && text.contains(".snap.db"), "{text}");
     assert!(!db_of(&options).exists());
 }
 
-/// A database of no bytes and no log: a start that was cut short, to be begun again.
+/// An empty database without a WAL is left by an interrupted first start.
 #[test]
-fn a_database_of_no_bytes_is_none() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn empty_database_without_a_wal_is_bootstrapped() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     std::fs::create_dir_all(options.data_dir.join("member/snap")).unwrap();
     std::fs::write(db_of(&options), b"").unwrap();
     served(&options, 1);
 }
 
-/// The server was killed before it had stored that its database is one of 3.6 or later.
+/// Simulates a kill before the server wrote `storageVersion`, which marks a database as 3.6 or
+/// later.
 #[test]
-fn a_database_not_yet_marked_is_of_the_version_it_was_raised_to() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn release_follows_the_cluster_version_without_a_storage_version() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     set(&db_of(&options), "meta", b"storageVersion", None);
     let (node, running) = serve(&options);
     assert_eq!(node.release(), Release::V3_7);
     drop(node);
     running.stop().unwrap();
-    // By the log alone: 3.6 had taken over a directory of 3.5.
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_5);
+    // Only the WAL shows that 3.6 has upgraded this 3.5 directory.
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_5);
     served(&options, 1);
     let raise = version("3.6.0").encode(7, Release::V3_6);
     append(&options, Release::V3_6, EntryKind::Normal, &[&raise]);
@@ -327,11 +333,11 @@ fn version(text: &str) -> Checked {
     Checked::Cluster(Box::new(ClusterChange::Version(version)))
 }
 
-/// A cluster version of the future is refused before it is applied, not by the start after.
+/// A future cluster version is rejected before it is applied, so a second start fails the same way.
 #[test]
-fn a_version_beyond_ours_in_the_tail_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn future_cluster_version_in_the_wal_is_rejected() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     let raise = version("3.8.0").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::Normal, &[&raise]);
@@ -344,11 +350,11 @@ fn a_version_beyond_ours_in_the_tail_is_refused() {
     }
 }
 
-/// The database that came from a leader is judged before it takes the other's place.
+/// A database received from a leader is validated before it replaces the current one.
 #[test]
-fn a_received_database_is_judged_where_it_lies() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = small(folder.path(), Release::V3_7);
+fn received_database_is_validated_before_it_is_installed() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = small(dir.path(), Release::V3_7);
     options.snapshot_count = Some(2);
     served(&options, 1);
     let old = std::fs::read(db_of(&options)).unwrap();
@@ -359,7 +365,7 @@ fn a_received_database_is_judged_where_it_lies() {
     let received = options.data_dir.join(format!("member/snap/{newest:016x}.snap.db"));
     std::fs::rename(db_of(&options), &received).unwrap();
     std::fs::write(db_of(&options), &old).unwrap();
-    for (bucket, key, value, told) in [
+    for (bucket, key, value, expected) in [
         ("cluster", &b"clusterVersion"[..], &b"3.9.0"[..], "cluster version 3.9.0"),
         ("meta", b"storageVersion", b"3.9.0", "version \"3.9.0\" is not supported"),
         ("auth", b"authEnabled", b"\x02", "key authEnabled: expected one byte"),
@@ -368,9 +374,9 @@ fn a_received_database_is_judged_where_it_lies() {
     ] {
         let whole = std::fs::read(&received).unwrap();
         set(&received, bucket, key, Some(value));
-        let text = refused(&options);
-        assert!(text.contains(told) && text.contains(".snap.db: "), "{text}");
-        assert!(std::fs::read(db_of(&options)).unwrap() == old, "{told}");
+        let text = start_error(&options);
+        assert!(text.contains(expected) && text.contains(".snap.db: "), "{text}");
+        assert!(std::fs::read(db_of(&options)).unwrap() == old, "{expected}");
         std::fs::write(&received, whole).unwrap();
     }
     let (node, running) = serve(&options);
@@ -380,14 +386,14 @@ fn a_received_database_is_judged_where_it_lies() {
     running.stop().unwrap();
 }
 
-/// 3.4 has no downgrades, and dies of the entry that ends one.
+/// etcd 3.4 has no downgrade support, and crashes on the entry that ends a downgrade.
 #[test]
-fn a_downgrade_to_3_4_is_not_ended_by_an_entry() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = small(folder.path(), Release::V3_4);
+fn downgrade_to_3_4_logs_no_downgrade_entry() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = small(dir.path(), Release::V3_4);
     let original = fixtures::fixture("data-3.4");
     crate::live::interchange::copy(&original, &options.data_dir);
-    // It counts with a `.snap` alone.
+    // The server reads the stored downgrade only if there is a `.snap` file.
     options.snapshot_count = Some(1);
     served(&options, 3);
     let under_way = br#"{"target-version":"3.4.0","enabled":true}"#;
@@ -409,27 +415,27 @@ fn a_downgrade_to_3_4_is_not_ended_by_an_entry() {
 }
 
 #[test]
-fn a_log_at_the_end_of_all_numbers_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn maximum_term_is_rejected() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     set(&db_of(&options), "meta", b"term", Some(&u64::MAX.to_be_bytes()));
-    let text = refused(&options);
+    let text = start_error(&options);
     assert!(text.contains(&format!("term {}", u64::MAX)), "{text}");
 }
 
-/// Forced or not, a log whose making was interrupted begins as any other.
+/// A WAL whose creation was interrupted is bootstrapped normally, even with `--force-new-cluster`.
 #[test]
-fn a_forced_cluster_of_an_empty_log_begins_at_term_1() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = small(folder.path(), Release::V3_7);
-    let how = wal::Options {
+fn forced_cluster_with_an_empty_wal_begins_at_term_1() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = small(dir.path(), Release::V3_7);
+    let wal_options = wal::Options {
         ahead: wal::Ahead::Never,
         segment_bytes: options.segment_bytes,
         ..wal::Options::new(Release::V3_7)
     };
     let metadata = Metadata { node_id: 5, cluster_id: 6 };
-    drop(wal::create(&disk(), &wal_of(&options), metadata, &how).unwrap());
+    drop(wal::create(&disk(), &wal_of(&options), metadata, &wal_options).unwrap());
     options.force_new_cluster = true;
     served(&options, 1);
     let wal = wal::look(&*disk(), &wal_of(&options)).unwrap().unwrap();
@@ -444,45 +450,44 @@ fn a_forced_cluster_of_an_empty_log_begins_at_term_1() {
     assert_eq!(first, (1, 1, EntryKind::ConfChange));
 }
 
-/// A slash at the end of `--wal-dir` changes nothing.
 #[test]
-fn a_log_elsewhere_with_a_slash_at_its_end() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = small(folder.path(), Release::V3_7);
-    options.wal_dir = Some(folder.path().join("log/"));
+fn trailing_slash_in_wal_dir_is_ignored() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = small(dir.path(), Release::V3_7);
+    options.wal_dir = Some(dir.path().join("log/"));
     served(&options, 1);
     served(&options, 1);
     let names: Vec<_> =
-        std::fs::read_dir(folder.path()).unwrap().map(|e| e.unwrap().file_name()).collect();
+        std::fs::read_dir(dir.path()).unwrap().map(|e| e.unwrap().file_name()).collect();
     assert_eq!(names.len(), 2, "{names:?}");
 }
 
-/// etcd applies none of another kind: neither does a start.
+/// etcd never applies a ConfChangeV2 entry.
 #[test]
-fn an_entry_of_another_kind_is_refused() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn conf_change_v2_entry_is_rejected() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::ConfChangeV2, &[&data]);
-    assert!(refused(&options).contains("a ConfChangeV2 entry"));
+    assert!(start_error(&options).contains("a ConfChangeV2 entry"));
     let replayed = etcdkit::store::replay(&options.data_dir, None, Default::default());
     assert!(replayed.unwrap_err().to_string().contains("of kind ConfChangeV2"));
 }
 
-/// There is no room for a revision or a version beyond the last: told before anything wraps around.
+/// The start must fail before a revision or a version can overflow.
 #[test]
-fn a_key_space_at_the_end_of_all_numbers_is_refused() {
+fn maximum_revision_or_version_is_rejected() {
     use etcdkit::mvcc::{KeyValue, Revision};
     for (main, version) in [(i64::MAX, 1), (5, i64::MAX)] {
-        let folder = tempfile::tempdir().unwrap();
-        let options = small(folder.path(), Release::V3_7);
+        let dir = tempfile::tempdir().unwrap();
+        let options = small(dir.path(), Release::V3_7);
         served(&options, 1);
         let mut row = Vec::new();
         let key = KeyValue { key: b"k", create: 3, modified: main, version, ..KeyValue::default() };
         key.encode(&mut row);
         set(&db_of(&options), "key", &Revision::new(main, 0).encode(), Some(&row));
-        let text = refused(&options);
+        let text = start_error(&options);
         assert!(text.contains(&format!("of at most {}", Revision::LAST)), "{text}");
     }
 }
@@ -493,11 +498,11 @@ fn learner(id: u64) -> Vec<u8> {
     ConfChange { id: 0, kind, node_id: id, context }.encode(Release::V3_7)
 }
 
-/// What the database has from an entry above the commit index that the log came to keep.
+/// The database may have applied an entry above the commit index in the WAL.
 #[test]
-fn members_that_the_log_has_not_committed_yet_do_not_disagree() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn applied_member_above_the_commit_index_is_not_a_disagreement() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     let change = learner(9);
     let index = write(&options, Release::V3_7, EntryKind::ConfChange, &[&change], false);
@@ -510,11 +515,11 @@ fn members_that_the_log_has_not_committed_yet_do_not_disagree() {
     assert!(!report.log.unwrap().members.contains_key(&9));
 }
 
-/// Each of many changes is looked at a few times, not once for each of the others.
+/// With this many changes, a quadratic algorithm would not finish.
 #[test]
-fn countless_changes_of_members_take_no_time() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut options = small(folder.path(), Release::V3_7);
+fn members_report_handles_100_000_changes() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut options = small(dir.path(), Release::V3_7);
     options.segment_bytes = 1 << 24;
     served(&options, 1);
     let voter = |id: u64| {
@@ -530,37 +535,41 @@ fn countless_changes_of_members_take_no_time() {
     assert_eq!(report.disagreements, Vec::<String>::new());
 }
 
-/// What was acknowledged may lie above the last commit index that came to the disk.
+/// An acknowledged entry may be above the last commit index on disk.
 #[test]
-fn entries_beyond_the_database_are_counted_committed_or_not() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn entries_beyond_the_database_include_uncommitted_ones() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     let last = served(&options, 1);
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::Normal, &[&data]);
-    let told = || {
+    let stderr = || {
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_ekutl"));
-        let done = command.args(["get", "k"]).arg(&options.data_dir).output().unwrap();
-        String::from_utf8(done.stderr).unwrap()
+        let output = command.args(["get", "k"]).arg(&options.data_dir).output().unwrap();
+        String::from_utf8(output.stderr).unwrap()
     };
-    assert!(told().contains(": the WAL has 1 entry beyond the database (1 known"), "{}", told());
+    assert!(
+        stderr().contains(": the WAL has 1 entry beyond the database (1 known"),
+        "{}",
+        stderr()
+    );
     write(&options, Release::V3_7, EntryKind::Normal, &[&data, &data], false);
     let beyond = etcdkit::inspect::beyond(&options.data_dir, None, last).unwrap().ahead.unwrap();
     assert_eq!((beyond.entries, beyond.committed), (3, 1));
-    assert!(told().contains("3 entries beyond the database (1 known"), "{}", told());
+    assert!(stderr().contains("3 entries beyond the database (1 known"), "{}", stderr());
 }
 
-/// A file that is large by name alone is not read into memory.
+/// A huge sparse file must not be read into memory.
 #[test]
-fn a_hole_is_not_read_as_bytes() {
-    let folder = tempfile::tempdir().unwrap();
-    let options = small(folder.path(), Release::V3_7);
+fn sparse_snap_and_wal_files_are_rejected_without_being_read() {
+    let dir = tempfile::tempdir().unwrap();
+    let options = small(dir.path(), Release::V3_7);
     served(&options, 1);
     let sparse = |path: &Path, from: u64, length: u64| {
         let file = std::fs::OpenOptions::new().create(true).write(true).truncate(false).open(path);
         let file = file.unwrap();
         file.set_len(length).unwrap();
-        // The last byte is there, as a length field of that size says.
+        // Write a length field that spans the file, and a nonzero last byte.
         file.write_all_at(&(length - from - 8).to_le_bytes(), from).unwrap();
         file.write_all_at(b"x", length - 1).unwrap();
     };
@@ -576,7 +585,7 @@ fn a_hole_is_not_read_as_bytes() {
     let image = etcdkit::disk::Positioned::new(&segment(&options), file.into()).unwrap();
     let name = wal::SegmentName { sequence: 0, index: 0 };
     let wal = wal::Wal::new(vec![wal::Segment::new(name, Box::new(image))]);
-    let (_, words) = wal::read_all(&wal, Start::default()).unwrap_err().words(Start::default());
-    assert!(words.contains("found a hole in the file"), "{words}");
+    let (_, message) = wal::read_all(&wal, Start::default()).unwrap_err().words(Start::default());
+    assert!(message.contains("found a hole in the file"), "{message}");
     assert!(wal::check(&wal).findings.iter().any(|found| found.to_string().contains("a hole")));
 }

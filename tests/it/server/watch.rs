@@ -1,4 +1,4 @@
-//! Watch over a socket, against a server in this process: right values, as real etcd 3.7 gives them.
+//! The Watch service over gRPC. The expected values come from etcd 3.7.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,13 +17,13 @@ use prost::Message;
 use crate::support::in_memory::InMemoryServer;
 use crate::support::wire::{GRPC, Sender, ask, connect, framed, request};
 
-/// A call that stays open.
+/// A bidirectional gRPC stream.
 pub(crate) struct Stream {
     requests: h2::SendStream<Bytes>,
     answer: Option<h2::client::ResponseFuture>,
     body: Option<h2::RecvStream>,
     rest: BytesMut,
-    /// `grpc-status` and `grpc-message`, once it has ended.
+    /// `grpc-status` and `grpc-message`, after the call has ended.
     pub(crate) end: Option<(String, String)>,
 }
 
@@ -44,14 +44,14 @@ impl Stream {
         self.requests.send_data(Bytes::new(), true).unwrap();
     }
 
-    /// The next message; none when the call has ended.
+    /// Returns the next message, or `None` after the call has ended. Panics after a minute.
     pub(crate) async fn next<R: Message + Default>(&mut self) -> Option<R> {
         let next = tokio::time::timeout(Duration::from_secs(60), self.read());
         let message = next.await.expect("an answer within a minute")?;
         Some(R::decode(message).unwrap())
     }
 
-    /// The same, however long it takes; dropped halfway, it loses nothing.
+    /// Like [`Stream::next`], but without a timeout. This method is cancel safe.
     pub(crate) async fn next_or_idle<R: Message + Default>(&mut self) -> Option<R> {
         Some(R::decode(self.read().await?).unwrap())
     }
@@ -98,29 +98,29 @@ impl Watch {
         Self(Stream::open(sender, "Watch/Watch", &[]).await)
     }
 
-    fn ask(&mut self, union: RequestUnion) {
+    fn send(&mut self, union: RequestUnion) {
         self.0.send(&WatchRequest { request_union: Some(union) });
     }
 
     fn create(&mut self, create: WatchCreateRequest) {
-        self.ask(RequestUnion::CreateRequest(create));
+        self.send(RequestUnion::CreateRequest(create));
     }
 
     fn cancel(&mut self, watch_id: i64) {
-        self.ask(RequestUnion::CancelRequest(WatchCancelRequest { watch_id }));
+        self.send(RequestUnion::CancelRequest(WatchCancelRequest { watch_id }));
     }
 
     fn progress(&mut self) {
-        self.ask(RequestUnion::ProgressRequest(WatchProgressRequest {}));
+        self.send(RequestUnion::ProgressRequest(WatchProgressRequest {}));
     }
 
     async fn next(&mut self) -> WatchResponse {
-        self.0.next().await.expect("the stream goes on")
+        self.0.next().await.expect("the stream stays open")
     }
 
-    /// The next response, in short.
-    async fn says(&mut self) -> String {
-        short(&self.next().await)
+    /// Returns the [`summarize`]d next response.
+    async fn summary(&mut self) -> String {
+        summarize(&self.next().await)
     }
 }
 
@@ -128,7 +128,9 @@ fn revision(response: &WatchResponse) -> i64 {
     response.header.as_ref().unwrap().revision
 }
 
-fn short(response: &WatchResponse) -> String {
+/// Formats a response as `WATCH_ID@REVISION` and its flags. Each event follows as
+/// `KEY=VALUE:REVISION`, or as `-KEY:REVISION` for a deletion.
+fn summarize(response: &WatchResponse) -> String {
     let mut text = format!("{}@{}", response.watch_id, revision(response));
     if response.created {
         text += " created";
@@ -184,38 +186,38 @@ async fn compact(sender: &Sender, revision: i64) {
 }
 
 #[tokio::test]
-async fn events_come_to_those_who_watch() {
+async fn events_reach_only_matching_watchers() {
     let server = InMemoryServer::start();
     let (sender, other) = (connect(server.address).await, connect(server.address).await);
     let mut stream = Watch::open(&sender).await;
     stream.create(watch("a", "", 0));
-    assert_eq!(stream.says().await, "0@1 created");
-    // The other connection is on the other runtime.
+    assert_eq!(stream.summary().await, "0@1 created");
+    // The server runs the second connection on its other runtime.
     assert_eq!(put(&other, "a", "1").await, 2);
     assert_eq!(put(&other, "b", "1").await, 3);
     assert_eq!(delete(&sender, "a", "").await, 4);
-    assert_eq!(stream.says().await, "0@2 a=1:2");
-    assert_eq!(stream.says().await, "0@4 -a:4");
-    // A client that sends no more goes on hearing.
+    assert_eq!(stream.summary().await, "0@2 a=1:2");
+    assert_eq!(stream.summary().await, "0@4 -a:4");
+    // A client that has closed its sending side still receives events.
     stream.cancel(0);
     stream.create(watch("a", "c", 3));
     stream.0.half_close();
-    assert_eq!(stream.says().await, "0@4 canceled");
-    assert_eq!(stream.says().await, "1@4 created");
-    assert_eq!(stream.says().await, "1@4 b=1:3 -a:4");
+    assert_eq!(stream.summary().await, "0@4 canceled");
+    assert_eq!(stream.summary().await, "1@4 created");
+    assert_eq!(stream.summary().await, "1@4 b=1:3 -a:4");
     put(&other, "b", "2").await;
-    assert_eq!(stream.says().await, "1@5 b=2:5");
+    assert_eq!(stream.summary().await, "1@5 b=2:5");
     drop(stream);
     server.stop();
 }
 
 #[tokio::test]
-async fn a_stream_ends_with_the_server() {
+async fn stream_ends_when_the_server_stops() {
     let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     let mut stream = Watch::open(&sender).await;
     stream.create(watch("a", "", 0));
-    assert_eq!(stream.says().await, "0@1 created");
+    assert_eq!(stream.summary().await, "0@1 created");
     let stopping = tokio::task::spawn_blocking(|| server.stop());
     assert!(stream.0.next::<WatchResponse>().await.is_none());
     assert_eq!(stream.0.end, Some(("14".into(), "etcdserver: server stopped".into())));
@@ -224,11 +226,11 @@ async fn a_stream_ends_with_the_server() {
 }
 
 #[tokio::test]
-async fn what_is_no_request_ends_the_stream() {
+async fn malformed_request_ends_the_stream() {
     let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     let mut stream = Stream::open(&sender, "Watch/Watch", &[]).await;
-    // An empty one is passed over; a create request that is cut short is not.
+    // An empty request is ignored. A truncated create request is an error.
     stream.send(&WatchRequest::default());
     stream.requests.send_data(crate::support::wire::raw(0, b"\x0a\x05a").into(), false).unwrap();
     assert!(stream.next::<WatchResponse>().await.is_none());
@@ -236,7 +238,7 @@ async fn what_is_no_request_ends_the_stream() {
 }
 
 #[tokio::test]
-async fn at_exactly_the_compacted_revision_the_tombstone_is_told() {
+async fn watch_from_the_compacted_revision_receives_its_tombstone() {
     let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     put(&sender, "a", "1").await;
@@ -245,24 +247,24 @@ async fn at_exactly_the_compacted_revision_the_tombstone_is_told() {
     compact(&sender, 4).await;
     let mut stream = Watch::open(&sender).await;
     stream.create(watch("a", "c", 4));
-    assert_eq!(stream.says().await, "0@4 created");
-    assert_eq!(stream.says().await, "0@4 -a:4");
+    assert_eq!(stream.summary().await, "0@4 created");
+    assert_eq!(stream.summary().await, "0@4 -a:4");
     stream.create(watch("a", "c", 3));
-    assert_eq!(stream.says().await, "1@4 created");
-    assert_eq!(stream.says().await, "1@0 canceled compacted=4");
+    assert_eq!(stream.summary().await, "1@4 created");
+    assert_eq!(stream.summary().await, "1@0 canceled compacted=4");
     stream.create(watch("a", "c", -1));
-    let refused = "-1@4 created canceled (etcdserver: mvcc: required revision has been compacted)";
-    assert_eq!(stream.says().await, refused);
+    let rejected = "-1@4 created canceled (etcdserver: mvcc: required revision has been compacted)";
+    assert_eq!(stream.summary().await, rejected);
 }
 
-/// Deleting from a key on and putting behind it in one transaction, and a compaction right there.
+/// The transaction puts `x` and then deletes an open-ended range that contains it.
 #[tokio::test]
-async fn a_deletion_and_a_put_in_one_transaction_are_one_revision() {
+async fn events_of_one_transaction_arrive_in_one_response() {
     let server = InMemoryServer::start();
     let sender = connect(server.address).await;
     let mut stream = Watch::open(&sender).await;
     stream.create(watch("\0", "\0", 0));
-    assert_eq!(stream.says().await, "0@1 created");
+    assert_eq!(stream.summary().await, "0@1 created");
     put(&sender, "m", "1").await;
     put(&sender, "x", "1").await;
     stream.next().await;
@@ -273,39 +275,39 @@ async fn a_deletion_and_a_put_in_one_transaction_are_one_revision() {
         let request = PutRequest { key: key(name), value: key("2"), ..PutRequest::default() };
         op(Request::RequestPut(request))
     };
-    let gone = DeleteRangeRequest { key: key("m"), range_end: key("\0"), prev_kv: false };
+    let delete = DeleteRangeRequest { key: key("m"), range_end: key("\0"), prev_kv: false };
     let txn = TxnRequest {
-        success: vec![put_op("x"), op(Request::RequestDeleteRange(gone)), put_op("c")],
+        success: vec![put_op("x"), op(Request::RequestDeleteRange(delete)), put_op("c")],
         ..TxnRequest::default()
     };
     let answer: TxnResponse = ask(&sender, "KV/Txn", &txn).await.unwrap();
     assert_eq!(answer.header.unwrap().revision, 4);
-    assert_eq!(stream.says().await, "0@4 x=2:4 -m:4 -x:4 c=2:4");
+    assert_eq!(stream.summary().await, "0@4 x=2:4 -m:4 -x:4 c=2:4");
     stream.create(watch("\0", "\0", 4));
-    assert_eq!(stream.says().await, "1@4 created");
-    assert_eq!(stream.says().await, "1@4 x=2:4 -m:4 -x:4 c=2:4");
+    assert_eq!(stream.summary().await, "1@4 created");
+    assert_eq!(stream.summary().await, "1@4 x=2:4 -m:4 -x:4 c=2:4");
     compact(&sender, 4).await;
-    // As etcd: of a revision that is compacted to, what it replaced itself is gone.
+    // As in etcd, the compaction removes the put that its own revision overwrote.
     stream.create(watch("\0", "\0", 4));
-    assert_eq!(stream.says().await, "2@4 created");
-    assert_eq!(stream.says().await, "2@4 -m:4 -x:4 c=2:4");
+    assert_eq!(stream.summary().await, "2@4 created");
+    assert_eq!(stream.summary().await, "2@4 -m:4 -x:4 c=2:4");
 }
 
 #[tokio::test]
-async fn a_client_that_does_not_read_holds_up_nobody_and_misses_nothing() {
+async fn slow_client_blocks_nobody_and_misses_nothing() {
     let server = InMemoryServer::start();
     let (slow, fast) = (connect(server.address).await, connect(server.address).await);
     let mut unread: Vec<Watch> = Vec::new();
     for _ in 0..20 {
         let mut stream = Watch::open(&slow).await;
         stream.create(watch("k", "", 0));
-        assert_eq!(stream.says().await, "0@1 created");
+        assert_eq!(stream.summary().await, "0@1 created");
         unread.push(stream);
     }
     let mut read = Watch::open(&fast).await;
     read.create(watch("k", "", 0));
-    assert_eq!(read.says().await, "0@1 created");
-    // 12 MB for each of those who do not read: far beyond any window.
+    assert_eq!(read.summary().await, "0@1 created");
+    // Each unread stream gets 12 MB, which is far more than any flow-control window.
     for at in 2..602 {
         assert_eq!(put(&fast, "k", vec![b'v'; 20_000]).await, at);
         let response = read.next().await;
@@ -320,7 +322,7 @@ async fn a_client_that_does_not_read_holds_up_nobody_and_misses_nothing() {
             }
         }
         stream.progress();
-        assert_eq!(stream.says().await, "-1@601");
+        assert_eq!(stream.summary().await, "-1@601");
     }
 }
 
@@ -330,40 +332,40 @@ async fn twenty_thousand_watchers_share_a_stream() {
     let sender = connect(server.address).await;
     let mut stream = Watch::open(&sender).await;
     const WATCHERS: i64 = 20_000;
-    // Written and read in turn: answers that nobody reads hold requests back.
+    // Alternate between sending and reading, because unread responses block further requests.
     for chunk in 0..WATCHERS / 100 {
         for at in 0..100 {
             let from = format!("a{:05}", chunk * 100 + at);
             stream.create(if at % 2 == 0 { watch("k", "", 0) } else { watch(&from, "z", 0) });
         }
         for at in 0..100 {
-            assert_eq!(stream.says().await, format!("{}@1 created", chunk * 100 + at));
+            assert_eq!(stream.summary().await, format!("{}@1 created", chunk * 100 + at));
         }
     }
     put(&sender, "k", "1").await;
-    let mut told = BTreeMap::new();
+    let mut counts = BTreeMap::new();
     for _ in 0..WATCHERS {
         let response = stream.next().await;
-        *told.entry(response.watch_id).or_insert(0) += 1;
+        *counts.entry(response.watch_id).or_insert(0) += 1;
     }
-    assert!(told.len() as i64 == WATCHERS && told.values().all(|count| *count == 1));
+    assert!(counts.len() as i64 == WATCHERS && counts.values().all(|count| *count == 1));
     put(&sender, "zz", "1").await;
     stream.progress();
-    assert_eq!(stream.says().await, "-1@3");
+    assert_eq!(stream.summary().await, "-1@3");
 }
 
-/// An event: revision, key, value if it was set.
-type Told = (i64, String, Option<Vec<u8>>);
+/// The revision, the key, and the new value or `None` for a deletion.
+type Event = (i64, String, Option<Vec<u8>>);
 
-/// Writers, compactions, watchers that come and go and read as they like, on two runtimes: what each
-/// was told is what the list of all changes says; no progress was ahead of its events.
+/// Mixes writes, compactions and watchers that read at random times, on two runtimes. Each watcher
+/// must receive the model's events, and no progress response may precede its events.
 #[tokio::test]
-async fn random_watchers_are_told_what_the_list_says() {
+async fn random_watchers_receive_the_events_of_a_model() {
     for seed in 0..3 {
         let server = InMemoryServer::start();
         let mut random = Random::new(seed);
         let writers = [connect(server.address).await, connect(server.address).await];
-        let mut list: Vec<Told> = Vec::new();
+        let mut model: Vec<Event> = Vec::new();
         let (mut compacted, mut watchers) = (0, Vec::new());
         let mut newest = 1;
         for step in 0..400 {
@@ -371,17 +373,17 @@ async fn random_watchers_are_told_what_the_list_says() {
             match random.below(20) {
                 0..12 => {
                     let mut success = Vec::new();
-                    let mut named = std::collections::BTreeSet::new();
+                    let mut used = std::collections::BTreeSet::new();
                     let mut changes = Vec::new();
                     for _ in 0..1 + random.below(4) {
                         let key = format!("k{}", random.below(10));
-                        if !named.insert(key.clone()) {
+                        if !used.insert(key.clone()) {
                             continue;
                         }
                         let name = Bytes::copy_from_slice(key.as_bytes());
                         if random.below(4) == 0 {
-                            let alive = list.iter().rev().find(|told| told.1 == key);
-                            if alive.is_some_and(|told| told.2.is_some()) {
+                            let alive = model.iter().rev().find(|event| event.1 == key);
+                            if alive.is_some_and(|event| event.2.is_some()) {
                                 changes.push((key, None));
                             }
                             success.push(Request::RequestDeleteRange(DeleteRangeRequest {
@@ -406,7 +408,7 @@ async fn random_watchers_are_told_what_the_list_says() {
                     let at = answer.header.unwrap().revision;
                     assert_eq!(at, newest + i64::from(!changes.is_empty()));
                     newest = at;
-                    list.extend(changes.into_iter().map(|(key, value)| (at, key, value)));
+                    model.extend(changes.into_iter().map(|(key, value)| (at, key, value)));
                 }
                 12 if newest > compacted + 60 => {
                     compacted += 30;
@@ -428,15 +430,16 @@ async fn random_watchers_are_told_what_the_list_says() {
                     let visible = revision(&stream.next().await);
                     assert_eq!(visible, newest);
                     let start = if start == 0 { visible + 1 } else { start };
-                    watchers.push((stream, from, end, start, Vec::<Told>::new(), false));
+                    watchers.push((stream, from, end, start, Vec::<Event>::new(), false));
                 }
                 _ if !watchers.is_empty() => {
                     let at = random.below(watchers.len() as u64) as usize;
-                    let (stream, from, end, start, told, over) = &mut watchers[at];
-                    if *over {
+                    let (stream, from, end, start, received, canceled) = &mut watchers[at];
+                    if *canceled {
                         continue;
                     }
-                    // Some of what there is, by way of a progress request where one is answered.
+                    // Read up to the progress response. The server may not send one, so also stop
+                    // when the stream is idle.
                     stream.progress();
                     let inside = inside(from, end, *start);
                     while let Ok(Some(response)) = tokio::time::timeout(
@@ -447,45 +450,50 @@ async fn random_watchers_are_told_what_the_list_says() {
                     {
                         if response.watch_id == -1 {
                             let progress = revision(&response);
-                            let due = list.iter().filter(|told| told.0 <= progress && inside(told));
-                            assert_eq!(due.count(), told.len(), "progress is where its events are");
+                            let expected =
+                                model.iter().filter(|event| event.0 <= progress && inside(event));
+                            assert_eq!(
+                                expected.count(),
+                                received.len(),
+                                "every earlier event arrived before the progress response"
+                            );
                             break;
                         }
-                        *over |= response.canceled;
-                        take(told, response);
+                        *canceled |= response.canceled;
+                        record_events(received, response);
                     }
                 }
                 _ => {}
             }
         }
-        for (mut stream, from, end, start, mut told, mut over) in watchers {
+        for (mut stream, from, end, start, mut received, mut canceled) in watchers {
             let inside = inside(&from, &end, start);
-            let due: Vec<_> = list.iter().filter(|told| inside(told)).cloned().collect();
-            while !over && told.len() < due.len() {
+            let expected: Vec<_> = model.iter().filter(|event| inside(event)).cloned().collect();
+            while !canceled && received.len() < expected.len() {
                 let response = stream.next().await;
-                over = response.canceled;
-                take(&mut told, response);
+                canceled = response.canceled;
+                record_events(&mut received, response);
             }
-            if over {
+            if canceled {
                 assert!(start < compacted);
             }
-            assert_eq!(told, due[..told.len()]);
-            assert!(over || told.len() == due.len());
+            assert_eq!(received, expected[..received.len()]);
+            assert!(canceled || received.len() == expected.len());
         }
     }
 }
 
-fn inside<'a>(from: &'a str, end: &'a str, start: i64) -> impl Fn(&Told) -> bool + 'a {
-    move |told| {
-        let key = told.1.as_str();
-        told.0 >= start && if end.is_empty() { key == from } else { from <= key && key < end }
+fn inside<'a>(from: &'a str, end: &'a str, start: i64) -> impl Fn(&Event) -> bool + 'a {
+    move |event| {
+        let key = event.1.as_str();
+        event.0 >= start && if end.is_empty() { key == from } else { from <= key && key < end }
     }
 }
 
-fn take(told: &mut Vec<Told>, response: WatchResponse) {
+fn record_events(received: &mut Vec<Event>, response: WatchResponse) {
     for event in response.events {
         let kv = event.kv.unwrap();
         let key = String::from_utf8(kv.key.to_vec()).unwrap();
-        told.push((kv.mod_revision, key, (event.r#type == 0).then(|| kv.value.to_vec())));
+        received.push((kv.mod_revision, key, (event.r#type == 0).then(|| kv.value.to_vec())));
     }
 }

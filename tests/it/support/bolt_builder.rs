@@ -1,4 +1,4 @@
-//! Builds bbolt files in memory, as small and as deep as a test wants them.
+//! Builds bbolt files in memory, with small pages and a chosen fan-out.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ pub(crate) const PAGE: usize = 512;
 /// Bucket name -> key -> value.
 pub(crate) type Content = BTreeMap<Vec<u8>, BTreeMap<Vec<u8>, Vec<u8>>>;
 
-/// Pages of `PAGE` bytes; page 0 and 1 are written by [`Builder::meta`].
+/// Holds the pages of a file. [`Builder::meta`] writes pages 0 and 1.
 #[derive(Default)]
 pub(crate) struct Builder {
     pub(crate) pages: Vec<u8>,
@@ -22,12 +22,11 @@ impl Builder {
         (self.pages.len() / PAGE) as u64
     }
 
-    /// Writes one tree page at the end and gives its id. `rows`: flags or child, key, value.
+    /// Appends a leaf or branch page and returns its ID. Each row holds the flags (leaf) or child
+    /// page ID (branch), the key and the value.
     pub(crate) fn page(&mut self, leaf: bool, rows: &[(u64, &[u8], &[u8])]) -> u64 {
         let id = self.hwm();
-        let mut page = vec![0; 16];
-        page[..8].copy_from_slice(&id.to_le_bytes());
-        page.truncate(0);
+        let mut page = Vec::new();
         page.extend(id.to_le_bytes());
         page.extend(if leaf { 2u16 } else { 1 }.to_le_bytes());
         page.extend(u16::try_from(rows.len()).unwrap().to_le_bytes());
@@ -40,7 +39,7 @@ impl Builder {
         id
     }
 
-    /// A tree of `rows` with at most `fan` elements a page; the id of its root.
+    /// Appends a tree with at most `fan` elements per page, and returns the ID of its root.
     pub(crate) fn tree(&mut self, rows: &BTreeMap<Vec<u8>, (u64, Vec<u8>)>, fan: usize) -> u64 {
         let rows: Vec<_> = rows.iter().map(|(k, (flags, v))| (*flags, &k[..], &v[..])).collect();
         let mut level: Vec<(Vec<u8>, u64)> = Vec::new();
@@ -62,7 +61,8 @@ impl Builder {
         level[0].1
     }
 
-    /// Every bucket of `content`, small ones inline, and the tree of buckets; its root.
+    /// Appends every bucket and the root bucket, and returns the ID of the root page. A bucket with
+    /// at most two rows is stored inline.
     pub(crate) fn buckets(&mut self, content: &Content, fan: usize) -> u64 {
         let mut roots = BTreeMap::new();
         for (name, rows) in content {
@@ -85,7 +85,7 @@ impl Builder {
         self.tree(&roots, fan)
     }
 
-    /// Writes the meta of transaction `txid` into page txid mod 2.
+    /// Writes the meta page of transaction `txid` to page `txid % 2`.
     pub(crate) fn meta(&mut self, txid: u64, root: u64, freelist: u64, hwm: u64) {
         let page = meta(txid, root, freelist, hwm);
         let at = usize::try_from(txid % 2).unwrap() * PAGE;
@@ -93,7 +93,7 @@ impl Builder {
     }
 }
 
-/// The page of a meta.
+/// Encodes a meta page.
 pub(crate) fn meta(txid: u64, root: u64, freelist: u64, hwm: u64) -> Vec<u8> {
     let mut page = Vec::new();
     page.extend((txid % 2).to_le_bytes());
@@ -105,8 +105,8 @@ pub(crate) fn meta(txid: u64, root: u64, freelist: u64, hwm: u64) -> Vec<u8> {
     for field in [root, 0, freelist, hwm, txid] {
         page.extend(field.to_le_bytes());
     }
-    let sum = fnv1a(&page[16..72]);
-    page.extend(sum.to_le_bytes());
+    let checksum = fnv1a(&page[16..72]);
+    page.extend(checksum.to_le_bytes());
     page.resize(PAGE, 0);
     page
 }
@@ -117,7 +117,7 @@ pub(crate) fn fnv1a(bytes: &[u8]) -> u64 {
     })
 }
 
-/// Elements and what they point at.
+/// Encodes a page's element headers, followed by the keys and values.
 fn body(leaf: bool, rows: &[(u64, &[u8], &[u8])]) -> Vec<u8> {
     let (mut elements, mut data) = (Vec::new(), Vec::new());
     for (index, (number, key, value)) in rows.iter().enumerate() {
@@ -140,7 +140,7 @@ fn body(leaf: bool, rows: &[(u64, &[u8], &[u8])]) -> Vec<u8> {
     elements
 }
 
-/// `count` rows, keys in no simple pattern, some values longer than a page.
+/// Returns `count` rows with scattered keys. Some values are longer than a page.
 pub(crate) fn rows(count: u32) -> BTreeMap<Vec<u8>, Vec<u8>> {
     let row = |n: u32| {
         let key = format!("key{:05}", n.wrapping_mul(7919) % 100_003).into_bytes();
@@ -150,7 +150,7 @@ pub(crate) fn rows(count: u32) -> BTreeMap<Vec<u8>, Vec<u8>> {
     (0..count).map(row).collect()
 }
 
-/// A file with one transaction.
+/// Returns a complete database file that holds `content`.
 pub(crate) fn file(content: &Content, fan: usize) -> Vec<u8> {
     let mut builder = Builder::new();
     let root = builder.buckets(content, fan);

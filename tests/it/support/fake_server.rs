@@ -1,4 +1,4 @@
-//! A gRPC server that does what a test tells it to, over plain sockets, TLS or a unix socket.
+//! A scripted gRPC server that listens on TCP, TLS or a Unix socket.
 
 use std::future::Future;
 use std::net::SocketAddr;
@@ -20,7 +20,7 @@ use tokio_rustls::TlsAcceptor;
 
 type Handler = Arc<dyn Fn(Exchange) -> Pin<Box<dyn Future<Output = ()> + Send>> + Send + Sync>;
 
-/// One call, as the server has it.
+/// The server's side of one call.
 pub(crate) struct Exchange {
     pub(crate) path: String,
     pub(crate) headers: HeaderMap,
@@ -36,12 +36,12 @@ impl Exchange {
         self.headers.get(name).map(|value| value.to_str().unwrap())
     }
 
-    /// The next message of the client; none when it has ended its side.
+    /// Returns the client's next message, or `None` after the client has closed its side.
     pub(crate) async fn message<M: Message + Default>(&mut self) -> Option<M> {
         Some(M::decode(self.raw_message().await?).unwrap())
     }
 
-    /// The same, not decoded.
+    /// Like [`Exchange::message`], but does not decode the message.
     pub(crate) async fn raw_message(&mut self) -> Option<BytesMut> {
         loop {
             if self.buffer.len() >= 5 {
@@ -57,7 +57,7 @@ impl Exchange {
         }
     }
 
-    /// Begins the answer; none if the client has given up the call.
+    /// Sends the response headers if necessary. Returns `None` if the client has canceled the call.
     pub(crate) fn headers(&mut self) -> Option<&mut SendStream<Bytes>> {
         if self.reply.is_none() {
             let response =
@@ -90,7 +90,7 @@ impl Exchange {
         }
     }
 
-    /// The only answer to a unary call.
+    /// Completes a unary call with `message`.
     pub(crate) async fn answer(mut self, message: &impl Message) {
         self.drain().await;
         self.send(message);
@@ -102,7 +102,7 @@ impl Exchange {
         self.end(code, text);
     }
 
-    /// Reads what the client still sends: a request is in before it is answered.
+    /// Reads the rest of the request, so that the response cannot precede it.
     pub(crate) async fn drain(&mut self) {
         while let Some(Ok(chunk)) = self.body.data().await {
             let _ = self.body.flow_control().release_capacity(chunk.len());
@@ -114,7 +114,7 @@ impl Exchange {
         self.respond.send_reset(reason);
     }
 
-    /// An answer that is not gRPC.
+    /// Sends a plain-text HTTP response.
     pub(crate) async fn plain(mut self, status: u16, body: &'static str) {
         self.drain().await;
         let response = Response::builder()
@@ -127,18 +127,18 @@ impl Exchange {
         }
     }
 
-    /// Ends the connection without a word.
+    /// Closes the connection without a GOAWAY frame.
     pub(crate) fn kill_connection(&self) {
         self.kill.notify_one();
     }
 }
 
-/// A server on loopback; it stops when it is dropped.
+/// A scripted server on loopback. Dropping it stops the server.
 pub(crate) struct Fake {
     pub(crate) address: SocketAddr,
     handler: Handler,
     acceptor: Option<TlsAcceptor>,
-    /// Paths in the order they came.
+    /// The path of each call, in arrival order.
     pub(crate) seen: Arc<Mutex<Vec<String>>>,
     pub(crate) connections: Arc<AtomicUsize>,
     panicked: Arc<AtomicBool>,
@@ -146,7 +146,7 @@ pub(crate) struct Fake {
 }
 
 impl Drop for Fake {
-    /// What a handler asserts counts.
+    /// Fails the test if a handler panicked.
     fn drop(&mut self) {
         if !std::thread::panicking() {
             assert!(!self.panicked.load(Ordering::SeqCst), "a handler of the fake server panicked");
@@ -163,7 +163,7 @@ impl Fake {
         Self::start_with(None, handler).await
     }
 
-    /// One whose handler knows how many calls came before.
+    /// Starts a server whose handler also receives the number of earlier calls.
     pub(crate) async fn numbered<F, T>(handler: F) -> Self
     where
         F: Fn(usize, Exchange) -> T + Send + Sync + 'static,
@@ -217,7 +217,7 @@ impl Fake {
         });
     }
 
-    /// The same on a unix socket as well.
+    /// Also listens on a Unix socket.
     pub(crate) fn listen_unix(&mut self, path: &std::path::Path) {
         let listener = UnixListener::bind(path).unwrap();
         let panicked = self.panicked.clone();
@@ -247,9 +247,9 @@ impl Fake {
         self.address.to_string()
     }
 
-    /// How often a path was called.
-    pub(crate) fn count(&self, end: &str) -> usize {
-        self.seen.lock().unwrap().iter().filter(|path| path.ends_with(end)).count()
+    /// Returns the number of calls whose path ends with `suffix`.
+    pub(crate) fn count(&self, suffix: &str) -> usize {
+        self.seen.lock().unwrap().iter().filter(|path| path.ends_with(suffix)).count()
     }
 
     /// Stops listening and ends every connection.
@@ -257,7 +257,7 @@ impl Fake {
         self.tasks.shutdown().await;
     }
 
-    /// Listens again on the address it had.
+    /// Listens again on the same address.
     pub(crate) async fn restart(&mut self) {
         let listener = loop {
             match TcpListener::bind(self.address).await {
@@ -284,7 +284,7 @@ async fn serve(
         let accepted = tokio::select! {
             accepted = server.accept() => accepted,
             () = kill.notified() => {
-                // What was sent before goes out.
+                // Flush the frames that are already queued.
                 let flush = std::future::poll_fn(|cx| server.poll_closed(cx));
                 let _ = tokio::time::timeout(Duration::from_millis(30), flush).await;
                 return;
@@ -311,14 +311,14 @@ async fn serve(
     }
 }
 
-/// Accepts connections, hands each to `play`, and holds the socket as long as that runs.
+/// A TCP server that passes each connection to a handler.
 pub(crate) struct Raw {
     pub(crate) address: SocketAddr,
     _tasks: JoinSet<()>,
 }
 
 impl Raw {
-    pub(crate) async fn start<F, T>(play: F) -> Self
+    pub(crate) async fn start<F, T>(handler: F) -> Self
     where
         F: Fn(TcpStream) -> T + Send + Sync + 'static,
         T: Future<Output = ()> + Send + 'static,
@@ -330,13 +330,13 @@ impl Raw {
             let mut running = JoinSet::new();
             loop {
                 let (socket, _) = listener.accept().await.unwrap();
-                running.spawn(play(socket));
+                running.spawn(handler(socket));
             }
         });
         Self { address, _tasks: tasks }
     }
 
-    /// Accepts, and never says a word.
+    /// Starts a server that reads everything and never responds.
     pub(crate) async fn silent() -> Self {
         Self::start(|mut socket| async move {
             let mut sink = [0; 4096];
@@ -345,23 +345,23 @@ impl Raw {
         .await
     }
 
-    /// Speaks HTTP/2 up to the first request, and then says that it has not taken it.
+    /// Starts a server that answers each request with a GOAWAY, which marks it as not processed.
     pub(crate) async fn going_away() -> Self {
         Self::start(|mut socket| async move {
-            // SETTINGS, empty.
+            // An empty SETTINGS frame.
             socket.write_all(&[0, 0, 0, 4, 0, 0, 0, 0, 0]).await.unwrap();
             let mut preface = [0; 24];
             socket.read_exact(&mut preface).await.unwrap();
             loop {
-                let mut head = [0; 9];
-                if socket.read_exact(&mut head).await.is_err() {
+                let mut header = [0; 9];
+                if socket.read_exact(&mut header).await.is_err() {
                     return;
                 }
-                let length = (&[0, head[0], head[1], head[2]][..]).get_u32() as usize;
+                let length = (&[0, header[0], header[1], header[2]][..]).get_u32() as usize;
                 let mut payload = vec![0; length];
                 socket.read_exact(&mut payload).await.unwrap();
-                // HEADERS: GOAWAY with last stream 0 and NO_ERROR.
-                if head[3] == 1 {
+                // Answer a HEADERS frame with a GOAWAY that has last stream 0 and NO_ERROR.
+                if header[3] == 1 {
                     let mut frame = vec![0, 0, 8, 7, 0, 0, 0, 0, 0];
                     frame.extend_from_slice(&[0; 8]);
                     socket.write_all(&frame).await.unwrap();

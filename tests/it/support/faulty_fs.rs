@@ -1,5 +1,5 @@
-//! A filesystem between a server and its real one that lies, loses, forges, fails or waits: what a
-//! faulty server or a full disk would come to, planted from outside.
+//! A storage wrapper that can skip, alter, fail or delay operations. Tests use it to simulate a
+//! faulty server or a full disk.
 
 use std::fmt::Debug;
 use std::path::Path;
@@ -8,18 +8,18 @@ use std::sync::Arc;
 use etcdkit::disk::{Error, Handle, Lock, Name, Open, Storage, Window};
 use rustix::io::Errno;
 
-/// What becomes of an operation.
+/// What the wrapper does with an operation.
 #[derive(Debug)]
 pub(crate) enum Act {
     Through,
-    /// It succeeds and does nothing.
+    /// Report success without performing the operation.
     Skip,
-    /// These bytes are written in place of those.
+    /// Write these bytes instead.
     Instead(Vec<u8>),
     Fail(Errno),
 }
 
-/// Decides on every operation that changes something. May wait.
+/// Chooses an [`Act`] for each write, sync and allocation. Its methods may block.
 pub(crate) trait Meddler: Send + Sync + Debug {
     fn write(&self, _path: &Path, _bytes: &[u8]) -> Act {
         Act::Through
@@ -33,23 +33,23 @@ pub(crate) trait Meddler: Send + Sync + Debug {
         Act::Through
     }
 
-    /// Making a file, or making room in one.
+    /// Called before a file is created or preallocated.
     fn grow(&self, _path: &Path) -> Act {
         Act::Through
     }
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct Meddling {
+struct FaultyStorage {
     inner: Arc<dyn Storage>,
     meddler: Arc<dyn Meddler>,
 }
 
 pub(crate) fn meddling(inner: Arc<dyn Storage>, meddler: Arc<dyn Meddler>) -> Arc<dyn Storage> {
-    Arc::new(Meddling { inner, meddler })
+    Arc::new(FaultyStorage { inner, meddler })
 }
 
-pub(crate) fn is_log(path: &Path) -> bool {
+pub(crate) fn is_wal(path: &Path) -> bool {
     path.components().any(|part| part.as_os_str() == "wal")
 }
 
@@ -57,8 +57,8 @@ pub(crate) fn is_database(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name == "db")
 }
 
-/// Does what was decided of an operation that carries no bytes of its own.
-fn plain(
+/// Calls `run`, unless `act` skips or fails the operation.
+fn perform(
     act: Act,
     operation: &'static str,
     path: &Path,
@@ -74,12 +74,12 @@ fn plain(
 }
 
 #[derive(Debug)]
-struct File {
+struct FaultyFile {
     inner: Arc<dyn Handle>,
     meddler: Arc<dyn Meddler>,
 }
 
-impl Handle for File {
+impl Handle for FaultyFile {
     fn path(&self) -> &Path {
         self.inner.path()
     }
@@ -99,7 +99,7 @@ impl Handle for File {
     fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), Error> {
         match self.meddler.write(self.path(), bytes) {
             Act::Instead(other) => self.inner.write_at(&other, offset),
-            act => plain(act, "write", self.path(), || self.inner.write_at(bytes, offset)),
+            act => perform(act, "write", self.path(), || self.inner.write_at(bytes, offset)),
         }
     }
 
@@ -109,17 +109,17 @@ impl Handle for File {
 
     fn allocate(&self, length: u64) -> Result<(), Error> {
         let act = self.meddler.grow(self.path());
-        plain(act, "allocate", self.path(), || self.inner.allocate(length))
+        perform(act, "allocate", self.path(), || self.inner.allocate(length))
     }
 
     fn sync_data(&self) -> Result<(), Error> {
         let act = self.meddler.sync(self.path());
-        plain(act, "fdatasync", self.path(), || self.inner.sync_data())
+        perform(act, "fdatasync", self.path(), || self.inner.sync_data())
     }
 
     fn sync_all(&self) -> Result<(), Error> {
         let act = self.meddler.sync(self.path());
-        plain(act, "fsync", self.path(), || self.inner.sync_all())
+        perform(act, "fsync", self.path(), || self.inner.sync_all())
     }
 
     fn try_lock(&self, lock: Lock) -> Result<bool, Error> {
@@ -131,13 +131,13 @@ impl Handle for File {
     }
 }
 
-impl Storage for Meddling {
+impl Storage for FaultyStorage {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error> {
         if matches!(open, Open::New(_)) {
-            plain(self.meddler.grow(path), "create", path, || Ok(()))?;
+            perform(self.meddler.grow(path), "create", path, || Ok(()))?;
         }
         let inner = self.inner.open(path, open)?;
-        Ok(Arc::new(File { inner, meddler: Arc::clone(&self.meddler) }))
+        Ok(Arc::new(FaultyFile { inner, meddler: Arc::clone(&self.meddler) }))
     }
 
     fn rename(&self, from: &Path, to: &Path) -> Result<(), Error> {
@@ -161,7 +161,7 @@ impl Storage for Meddling {
     }
 
     fn sync_dir(&self, path: &Path) -> Result<(), Error> {
-        plain(self.meddler.sync_dir(path), "sync", path, || self.inner.sync_dir(path))
+        perform(self.meddler.sync_dir(path), "sync", path, || self.inner.sync_dir(path))
     }
 
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error> {

@@ -1,20 +1,19 @@
-//! Judges what clients saw of a server by what the server says happened: the revision is the
-//! witness. No search: each successful write names its place in the order.
+//! Checks that a history of client calls is linearizable. It needs no search, because the revision
+//! of each successful write gives its position in the order.
 //!
-//! ```text
-//!   log     what each revision changed, as a watch from the first one delivers it at the end
-//!   calls   writes, transactions, reads: when begun, when answered, with what revision and content
-//!   watches what was delivered, in order
+//! A history has three parts: the calls with their start and end times, the events that each watch
+//! received, and the log. The log lists the changes of each revision, as a final watch from the
+//! first revision reports them. The checker enforces these rules:
 //!
-//!   1 every acknowledged write is in the log at its revision, and is all that is there
-//!   2 every revision was written by exactly one call; one with an unknown outcome is there once or
-//!     not at all, a refused one never
-//!   3 an answer before another call began is not later than it in the log
-//!   4 every content equals the replay of the log: reads, transactions, branches, watched events
-//! ```
-//! Values are unique, so a write whose outcome is unknown is found by them. A bare deletion carries
-//! none: an unexplained one takes any unknown deletion of its key that may have been so early. Taken
-//! in the order of the log no choice is worse than another, as each may only be made later.
+//! 1. Every acknowledged write is in the log at its revision, and that revision has nothing else.
+//! 2. Exactly one call wrote each revision. A rejected call wrote none.
+//! 3. If a call ended before another began, the log does not have them in the opposite order.
+//! 4. Every read, transaction result and watch event equals a replay of the log.
+//!
+//! A write with an unknown outcome may appear at most once. Values are unique, so they identify
+//! such a write. A deletion has no value, so the checker matches it with any unknown deletion of
+//! the same key that started early enough. Matching in log order makes every choice equally good,
+//! because a call that can explain one revision can also explain any later one.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -29,7 +28,7 @@ pub(crate) struct Kv {
     pub(crate) version: i64,
 }
 
-/// A key and what it became; none is deleted.
+/// A key and its new value, or `None` for a deletion.
 pub(crate) type Event = (String, Option<String>);
 
 #[derive(Debug, Clone)]
@@ -39,8 +38,8 @@ pub(crate) enum Step {
     Get(String),
 }
 
-/// `when` is a key and the revision that it must be of, 0 if it must not be there. A put or a
-/// deletion alone is one without it.
+/// A transaction. `when` holds a key and its required `mod_revision`, or 0 if the key must not
+/// exist. A plain put or deletion has no `when`.
 #[derive(Debug, Clone)]
 pub(crate) struct Write {
     pub(crate) when: Option<(String, i64)>,
@@ -58,24 +57,24 @@ pub(crate) enum Answer {
 #[derive(Debug, Clone)]
 pub(crate) enum Outcome {
     Done { revision: i64, succeeded: bool, answers: Vec<Answer> },
-    Refused,
+    Rejected,
     Unknown,
 }
 
 #[derive(Debug, Clone)]
 pub(crate) enum Call {
     Write(Write, Outcome),
-    /// Of the keys from the first to before the second, at a revision, 0 being the newest; the
-    /// revision of the answer and what it held.
+    /// A read of the keys `from..until` at revision `at`, where 0 is the newest. `revision` and
+    /// `result` are from the response.
     Read {
         from: String,
         until: String,
         at: i64,
         revision: i64,
-        found: Vec<Kv>,
+        result: Vec<Kv>,
     },
-    /// A watcher was told of a revision.
-    Told(i64),
+    /// A watcher received the events of this revision.
+    Notified(i64),
 }
 
 #[derive(Debug, Clone)]
@@ -85,26 +84,27 @@ pub(crate) struct Op {
     pub(crate) call: Call,
 }
 
-/// What a watcher of the keys between two was told from a revision on; complete up to another.
+/// The events of a watch on the keys `from..until` that started at revision `first`. The watch must
+/// have received every event up to revision `complete`.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Watched {
+pub(crate) struct WatchHistory {
     pub(crate) from: String,
     pub(crate) until: String,
     pub(crate) first: i64,
     pub(crate) complete: i64,
-    /// Revision, key, and what the key became.
-    pub(crate) told: Vec<(i64, String, Option<Kv>)>,
+    /// The revision, the key, and its new record or `None` for a deletion.
+    pub(crate) delivered: Vec<(i64, String, Option<Kv>)>,
 }
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct History {
     pub(crate) ops: Vec<Op>,
-    pub(crate) watches: Vec<Watched>,
-    /// What revision 2 and each after it changed.
+    pub(crate) watches: Vec<WatchHistory>,
+    /// The changes of each revision, starting at revision 2.
     pub(crate) log: Vec<Vec<Event>>,
 }
 
-/// Every version of every key, and what each revision made.
+/// A model of the store, with every version of every key and every change in order.
 #[derive(Debug, Default)]
 pub(crate) struct Replay {
     keys: BTreeMap<String, Vec<(i64, Option<Kv>)>>,
@@ -147,7 +147,8 @@ impl Replay {
         keys.filter_map(|(key, _)| self.get(key, at).cloned()).collect()
     }
 
-    /// What a write does that follows revision `at`: its branch, its changes, its answers.
+    /// Evaluates `write` after revision `at`. Returns whether its condition held, its changes and
+    /// its responses.
     pub(crate) fn run(&self, write: &Write, at: i64) -> (bool, Vec<Event>, Vec<Answer>) {
         let holds = write.when.as_ref().is_none_or(|(key, revision)| {
             self.get(key, at).map_or(0, |kv| kv.modified) == *revision
@@ -172,11 +173,11 @@ impl Replay {
                     answers.push(Answer::Put);
                 }
                 Step::Delete(key) => {
-                    let there = now(key).is_some();
-                    if there {
+                    let exists = now(key).is_some();
+                    if exists {
                         events.push((key.clone(), None));
                     }
-                    answers.push(Answer::Deleted(there.into()));
+                    answers.push(Answer::Deleted(exists.into()));
                 }
             }
         }
@@ -185,25 +186,26 @@ impl Replay {
 }
 
 impl History {
-    /// The first thing that no correct server could have shown.
+    /// Returns an error that describes the first violation.
     pub(crate) fn check(&self) -> Result<(), String> {
         let replay = Replay::of(&self.log);
-        let places = self.places(&replay)?;
-        self.check_contents(&replay, &places)?;
-        self.check_order(&places)?;
-        self.watches.iter().try_for_each(|watched| check_watched(&replay, watched))
+        let positions = self.positions(&replay)?;
+        self.check_contents(&replay, &positions)?;
+        self.check_order(&positions)?;
+        self.watches.iter().try_for_each(|watched| check_watch(&replay, watched))
     }
 
-    /// The revision that each call made (true) or saw; none of what had no effect that is known.
-    fn places(&self, replay: &Replay) -> Result<Vec<Option<(i64, bool)>>, String> {
-        let mut places = vec![None; self.ops.len()];
-        let mut by: Vec<Option<usize>> = vec![None; self.log.len()];
+    /// Returns each call's revision, with `true` if the call wrote it and `false` if it only saw
+    /// it. The entry is `None` for a call without a known effect.
+    fn positions(&self, replay: &Replay) -> Result<Vec<Option<(i64, bool)>>, String> {
+        let mut positions = vec![None; self.ops.len()];
+        let mut writers: Vec<Option<usize>> = vec![None; self.log.len()];
         let mut values: HashMap<&str, usize> = HashMap::new();
         let mut deletes: HashMap<&str, Vec<usize>> = HashMap::new();
         for (number, op) in self.ops.iter().enumerate() {
             match &op.call {
-                Call::Read { revision, .. } | Call::Told(revision) => {
-                    places[number] = Some((*revision, false));
+                Call::Read { revision, .. } | Call::Notified(revision) => {
+                    positions[number] = Some((*revision, false));
                 }
                 Call::Write(write, Outcome::Done { revision, answers, .. }) => {
                     let wrote = |answer: &Answer| match answer {
@@ -212,11 +214,11 @@ impl History {
                         Answer::Got(_) => false,
                     };
                     let wrote = answers.iter().any(wrote);
-                    places[number] = Some((*revision, wrote));
-                    let index = usize::try_from(revision - 2).ok().filter(|at| *at < by.len());
+                    positions[number] = Some((*revision, wrote));
+                    let index = usize::try_from(revision - 2).ok().filter(|at| *at < writers.len());
                     match index {
                         Some(index) if wrote => {
-                            if let Some(other) = by[index].replace(number) {
+                            if let Some(other) = writers[index].replace(number) {
                                 let other = &self.ops[other];
                                 return Err(format!("one revision for {op:?} and {other:?}"));
                             }
@@ -238,18 +240,19 @@ impl History {
                         deletes.entry(key).or_default().push(number);
                     }
                 }
-                Call::Write(_, Outcome::Refused) => {}
+                Call::Write(_, Outcome::Rejected) => {}
             }
         }
-        if let Some((place, op)) = (places.iter().zip(&self.ops))
-            .find(|(place, _)| place.is_some_and(|(revision, _)| revision > replay.head))
+        if let Some((position, op)) = (positions.iter().zip(&self.ops))
+            .find(|(position, _)| position.is_some_and(|(revision, _)| revision > replay.head))
         {
-            return Err(format!("lost: the log ends before {place:?}, seen by {op:?}"));
+            return Err(format!("lost: the log ends before {position:?}, seen by {op:?}"));
         }
-        // How late each revision can have been made: the first answer that shows it or a later one.
+        // The latest time at which each revision can have been written. That is the end of the
+        // first call that saw this revision or a later one.
         let mut latest = vec![u64::MAX; self.log.len() + 1];
-        for (place, op) in places.iter().zip(&self.ops) {
-            if let Some(index) = place.and_then(|(at, _)| usize::try_from(at - 2).ok()) {
+        for (position, op) in positions.iter().zip(&self.ops) {
+            if let Some(index) = position.and_then(|(at, _)| usize::try_from(at - 2).ok()) {
                 latest[index] = latest[index].min(op.end);
             }
         }
@@ -257,12 +260,12 @@ impl History {
             latest[index] = latest[index].min(latest[index + 1]);
         }
         for (index, events) in self.log.iter().enumerate() {
-            if by[index].is_some() {
+            if writers[index].is_some() {
                 continue;
             }
             let revision = index as i64 + 2;
             let put = events.iter().find_map(|(_, value)| value.as_deref());
-            let found = match (put, events.as_slice()) {
+            let writer = match (put, events.as_slice()) {
                 (Some(value), _) => values.get(value).copied(),
                 (None, [(key, None)]) => deletes.get_mut(key.as_str()).and_then(|numbers| {
                     let early = |number: &usize| self.ops[*number].start <= latest[index];
@@ -271,24 +274,24 @@ impl History {
                 }),
                 _ => None,
             };
-            let Some(number) = found else {
+            let Some(number) = writer else {
                 return Err(format!("nobody wrote revision {revision}: {events:?}"));
             };
-            if let Some((other, _)) = places[number].replace((revision, true)) {
+            if let Some((other, _)) = positions[number].replace((revision, true)) {
                 let op = &self.ops[number];
                 return Err(format!("twice, at {other} and {revision}: {op:?}"));
             }
         }
-        Ok(places)
+        Ok(positions)
     }
 
     fn check_contents(
         &self,
         replay: &Replay,
-        places: &[Option<(i64, bool)>],
+        positions: &[Option<(i64, bool)>],
     ) -> Result<(), String> {
-        for (op, place) in self.ops.iter().zip(places) {
-            match (&op.call, place) {
+        for (op, position) in self.ops.iter().zip(positions) {
+            match (&op.call, position) {
                 (Call::Write(write, outcome), Some((revision, wrote))) => {
                     let before = revision - i64::from(*wrote);
                     let (branch, events, expected) = replay.run(write, before);
@@ -303,10 +306,10 @@ impl History {
                         return Err(format!("expected {branch} {expected:?}: {op:?}"));
                     }
                 }
-                (Call::Read { from, until, at, revision, found }, _) => {
+                (Call::Read { from, until, at, revision, result }, _) => {
                     let at = if *at == 0 { *revision } else { *at };
                     let expected = replay.range(from, until, at);
-                    if *found != expected {
+                    if *result != expected {
                         return Err(format!("expected {expected:?}: {op:?}"));
                     }
                 }
@@ -316,8 +319,9 @@ impl History {
         Ok(())
     }
 
-    fn check_order(&self, places: &[Option<(i64, bool)>]) -> Result<(), String> {
-        let placed = || self.ops.iter().zip(places).filter_map(|(op, place)| Some((op, (*place)?)));
+    fn check_order(&self, positions: &[Option<(i64, bool)>]) -> Result<(), String> {
+        let placed =
+            || self.ops.iter().zip(positions).filter_map(|(op, position)| Some((op, (*position)?)));
         let mut ended: Vec<_> =
             placed().map(|(op, (revision, _))| (op.end, revision, op)).collect();
         ended.sort_by_key(|(end, ..)| *end);
@@ -332,32 +336,34 @@ impl History {
                 next += 1;
             }
             let Some((floor, other)) = newest else { continue };
-            // A watcher hears of what is past; all others answer with the newest.
-            let told = matches!(op.call, Call::Told(_));
-            if !told && (revision < floor || wrote && revision == floor) {
-                return Err(format!("{op:?} is after {other:?}, and not so in the log"));
+            // A watcher may lag. Every other call must see the newest revision.
+            let may_lag = matches!(op.call, Call::Notified(_));
+            if !may_lag && (revision < floor || wrote && revision == floor) {
+                return Err(format!(
+                    "{op:?} is after {other:?}, but the log has the opposite order"
+                ));
             }
         }
         Ok(())
     }
 }
 
-fn check_watched(replay: &Replay, watched: &Watched) -> Result<(), String> {
-    let Watched { from, until, first, complete, told } = watched;
-    let mine = |key: &String| from <= key && key < until;
-    let expected = replay.changes.iter().filter(|(at, key, _)| at >= first && mine(key));
+fn check_watch(replay: &Replay, watched: &WatchHistory) -> Result<(), String> {
+    let WatchHistory { from, until, first, complete, delivered } = watched;
+    let in_range = |key: &String| from <= key && key < until;
+    let expected = replay.changes.iter().filter(|(at, key, _)| at >= first && in_range(key));
     let mut expected = expected.peekable();
     let mut last = 0;
-    for event in told {
+    for event in delivered {
         let wanted = expected.next();
         if wanted != Some(event) {
-            return Err(format!("a watch from {first}: expected {wanted:?}, told {event:?}"));
+            return Err(format!("a watch from {first}: expected {wanted:?}, received {event:?}"));
         }
         last = event.0;
     }
     match expected.peek() {
         Some(event) if event.0 <= *complete || event.0 == last => {
-            Err(format!("a watch from {first} was not told {event:?}"))
+            Err(format!("a watch from {first} did not receive {event:?}"))
         }
         _ => Ok(()),
     }

@@ -1,4 +1,4 @@
-//! A TCP proxy that can stop passing bytes: a network that is partitioned, or swallows everything.
+//! A TCP proxy that simulates network partitions.
 
 use std::collections::HashSet;
 use std::net::SocketAddr;
@@ -8,14 +8,14 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
-/// What it does with the bytes of its connections.
+/// The faults that are currently active.
 #[derive(Debug, Default)]
 struct Rule {
-    /// Nothing is passed, and nothing is said of it.
+    /// Connections stay open, but no bytes are forwarded.
     held: bool,
-    /// Connections are ended, and new ones as soon as they are made.
+    /// Existing and new connections are closed.
     closed: bool,
-    /// Members of etcd, by the id in the header of their requests, whose bytes are not passed.
+    /// The hex IDs of the etcd members whose connections are held.
     cut: HashSet<String>,
 }
 
@@ -25,7 +25,7 @@ impl Rule {
     }
 }
 
-/// In front of one address; it ends when it is dropped.
+/// A proxy for one address. Dropping it stops the proxy.
 pub(crate) struct Proxy {
     pub(crate) address: SocketAddr,
     rule: watch::Sender<Rule>,
@@ -44,7 +44,7 @@ impl Proxy {
             loop {
                 let (socket, _) = listener.accept().await.unwrap();
                 while running.try_join_next().is_some() {}
-                running.spawn(pass(socket, to, rules.subscribe()));
+                running.spawn(proxy_connection(socket, to, rules.subscribe()));
             }
         });
         Self { address, rule, _tasks: tasks }
@@ -54,17 +54,17 @@ impl Proxy {
         self.address.to_string()
     }
 
-    /// Stops passing bytes, or goes on with those that waited.
+    /// Pauses or resumes forwarding. No bytes are lost.
     pub(crate) fn hold(&self, held: bool) {
         self.rule.send_modify(|rule| rule.held = held);
     }
 
-    /// Ends what is connected and lets nobody in, or does again.
+    /// While `closed` is true, closes every existing and new connection.
     pub(crate) fn close(&self, closed: bool) {
         self.rule.send_modify(|rule| rule.closed = closed);
     }
 
-    /// Stops passing bytes of connections that the member of this id made, or goes on.
+    /// Pauses or resumes forwarding on the connections that member `id` opened.
     pub(crate) fn cut(&self, id: u64, cut: bool) {
         self.rule.send_modify(|rule| {
             let id = format!("{id:x}");
@@ -77,12 +77,12 @@ impl Proxy {
     }
 }
 
-async fn pass(mut from: TcpStream, to: SocketAddr, mut rule: watch::Receiver<Rule>) {
+async fn proxy_connection(mut from: TcpStream, to: SocketAddr, mut rule: watch::Receiver<Rule>) {
     if rule.borrow().closed {
         return;
     }
     let Ok(server) = TcpStream::connect(to).await else { return };
-    // A request of one member to another names it; gRPC does not, and needs no name.
+    // A peer request names its sender in a header. Client connections have no sender.
     let mut first = vec![0; 4096];
     let read = tokio::select! {
         read = from.read(&mut first) => read.unwrap_or(0),
@@ -93,8 +93,8 @@ async fn pass(mut from: TcpStream, to: SocketAddr, mut rule: watch::Receiver<Rul
     let (from_read, from_write) = from.into_split();
     let (to_read, mut to_write) = server.into_split();
     let mut closing = rule.clone();
-    let through = async {
-        // What `wait_for` gives back holds a lock, and must not live on.
+    let forward = async {
+        // The result of `wait_for` holds a lock, so it must be dropped at once.
         let open = rule.wait_for(|rule| rule.passes(&sender)).await.is_ok();
         if !open || to_write.write_all(&first).await.is_err() {
             return;
@@ -105,7 +105,7 @@ async fn pass(mut from: TcpStream, to: SocketAddr, mut rule: watch::Receiver<Rul
         );
     };
     tokio::select! {
-        () = through => {}
+        () = forward => {}
         _ = closing.wait_for(|rule| rule.closed) => {}
     }
 }

@@ -1,5 +1,5 @@
-//! Requests at random, valid and not: few keys, few leases, revisions near the current one, so that
-//! they meet.
+//! Generates random requests, both valid and invalid. They use few keys, few leases and recent
+//! revisions, so that they often interact.
 
 use bytes::Bytes;
 use etcdkit::disk::simulator::Random;
@@ -12,19 +12,19 @@ use prost::Message;
 
 use crate::live::differential::Step;
 
-/// Streams of watches.
+/// The number of watch streams.
 pub(crate) const STREAMS: u64 = 3;
 
 const KEYS: [&[u8]; 11] =
     [b"a", b"a\0", b"aa", b"ab", b"b", b"b/1", b"b/2", b"c", b"\0", b"\xff", b"\xff\xff"];
 const LEASES: [i64; 5] = [1, 2, 3, i64::MAX, -3];
 
-/// Makes requests up as it goes.
+/// A generator of random requests.
 pub(crate) struct Requests {
     pub(crate) random: Random,
-    /// About the current revision.
+    /// An estimate of the current revision.
     pub(crate) revision: i64,
-    /// Whether to ask what only etcd 3.7 answers as it does.
+    /// Whether to include requests that releases before etcd 3.7 answer differently.
     pub(crate) newest: bool,
     pub(crate) auth: bool,
 }
@@ -34,7 +34,7 @@ fn step(method: &str, request: &impl Message) -> Step {
 }
 
 impl Requests {
-    fn one<T: Copy>(&mut self, of: &[T]) -> T {
+    fn pick<T: Copy>(&mut self, of: &[T]) -> T {
         of[self.random.below(of.len() as u64) as usize]
     }
 
@@ -43,14 +43,14 @@ impl Requests {
     }
 
     fn key(&mut self) -> Bytes {
-        if self.random.one_in(60) { Bytes::new() } else { Bytes::from_static(self.one(&KEYS)) }
+        if self.random.one_in(60) { Bytes::new() } else { Bytes::from_static(self.pick(&KEYS)) }
     }
 
     fn end(&mut self) -> Bytes {
         match self.random.below(10) {
             0..4 => Bytes::new(),
             4..6 => Bytes::from_static(b"\0"),
-            _ => Bytes::from_static(self.one(&KEYS)),
+            _ => Bytes::from_static(self.pick(&KEYS)),
         }
     }
 
@@ -68,8 +68,9 @@ impl Requests {
         }
     }
 
-    /// Sometimes the newest, most often one of the last, sometimes none at all.
-    fn at(&mut self) -> i64 {
+    /// Picks a revision: usually 0 (the newest) or a recent one, and sometimes an old, future or
+    /// negative one.
+    fn revision(&mut self) -> i64 {
         match self.random.below(20) {
             0..9 => 0,
             9..17 => self.revision - self.random.below(25) as i64,
@@ -84,7 +85,7 @@ impl Requests {
     }
 
     fn lease(&mut self) -> i64 {
-        if self.chance(70) { 0 } else { self.one(&LEASES) }
+        if self.chance(70) { 0 } else { self.pick(&LEASES) }
     }
 
     fn put(&mut self) -> PutRequest {
@@ -110,9 +111,9 @@ impl Requests {
             key: self.key(),
             range_end: self.end(),
             limit: if self.chance(60) { 0 } else { self.random.below(6) as i64 - 1 },
-            revision: self.at(),
-            sort_order: self.one(&[0, 0, 0, 1, 2]),
-            sort_target: self.one(&[0, 0, 0, 1, 2, 3, 4]),
+            revision: self.revision(),
+            sort_order: self.pick(&[0, 0, 0, 1, 2]),
+            sort_target: self.pick(&[0, 0, 0, 1, 2, 3, 4]),
             serializable: self.chance(30),
             keys_only: self.newest && self.chance(20),
             count_only: self.chance(15),
@@ -122,16 +123,17 @@ impl Requests {
             max_create_revision: self.bound(),
         };
         if self.newest && self.random.one_in(60) {
-            range.sort_order = self.one(&[3, -1]);
+            range.sort_order = self.pick(&[3, -1]);
         }
         if self.newest && self.random.one_in(60) {
-            range.sort_target = self.one(&[5, -1]);
+            range.sort_target = self.pick(&[5, -1]);
         }
         range.range_end = self.ordered_end(&range.key, range.range_end.clone());
         range
     }
 
-    /// With a target and no order etcd sorts each piece, and then goes on behind the wrong key.
+    /// Avoids a sort target without a sort order. For that request, etcd sorts each chunk and then
+    /// continues after the wrong key.
     fn stream(&mut self) -> RangeRequest {
         let range = self.range();
         let sort_target = if range.sort_order == 0 { 0 } else { range.sort_target };
@@ -152,11 +154,11 @@ impl Requests {
         let number = match self.random.below(4) {
             0 => 0,
             1 => 1,
-            2 => self.one(&LEASES),
+            2 => self.pick(&LEASES),
             _ => self.revision - self.random.below(10) as i64,
         };
-        let target: i32 = self.one(&[0, 1, 2, 3, 4, 0, 1, 2, 3, 4, 0, 1, 2, 3, 4, 9]);
-        let union = if self.chance(92) { target } else { self.one(&[0, 1, 2, 3, 4, 7]) };
+        let target: i32 = self.pick(&[0, 1, 2, 3, 4, 0, 1, 2, 3, 4, 0, 1, 2, 3, 4, 9]);
+        let union = if self.chance(92) { target } else { self.pick(&[0, 1, 2, 3, 4, 7]) };
         let target_union = match union {
             0 => Some(TargetUnion::Version(number)),
             1 => Some(TargetUnion::CreateRevision(number)),
@@ -166,7 +168,7 @@ impl Requests {
             _ => None,
         };
         let range_end = if self.chance(70) { Bytes::new() } else { self.end() };
-        let result = self.one(&[0, 1, 2, 3, 0, 1, 2, 3, 0, 1, 2, 3, 9]);
+        let result = self.pick(&[0, 1, 2, 3, 0, 1, 2, 3, 0, 1, 2, 3, 9]);
         let key = self.key();
         Compare { result, target, range_end: self.ordered_end(&key, range_end), key, target_union }
     }
@@ -194,7 +196,8 @@ impl Requests {
             _ => Some(Request::RequestPut(self.put())),
         };
         let mut op = RequestOp { request };
-        // Older versions look at puts before ranges, and at keys before leases.
+        // Older releases validate puts before ranges, and keys before leases, so they return a
+        // different error when several apply.
         match &mut op.request {
             Some(Request::RequestPut(put)) if !self.newest => put.lease = 0,
             Some(Request::RequestRange(range)) if !self.newest => range.revision = 0,
@@ -205,7 +208,7 @@ impl Requests {
 
     fn watch(&mut self) -> Step {
         let union = if self.chance(75) {
-            let mut start_revision = self.at();
+            let mut start_revision = self.revision();
             if start_revision < 0 && !self.newest {
                 start_revision = 0;
             }
@@ -214,14 +217,14 @@ impl Requests {
                 range_end: self.end(),
                 start_revision,
                 progress_notify: self.chance(10),
-                filters: self.one(&[&[][..], &[], &[], &[0], &[1], &[0, 1], &[7]]).to_vec(),
+                filters: self.pick(&[&[][..], &[], &[], &[0], &[1], &[0, 1], &[7]]).to_vec(),
                 prev_kv: self.chance(40),
-                // Never -1, which is the mark of a refused one.
-                watch_id: self.one(&[0, 0, 0, 1, 2, 3, 7, -5]),
+                // Never -1, which is the ID in the response to a rejected watch.
+                watch_id: self.pick(&[0, 0, 0, 1, 2, 3, 7, -5]),
                 fragment: self.chance(20),
             })
         } else {
-            let watch_id = self.one(&[0, 1, 2, 3, 7, -5, 99]);
+            let watch_id = self.pick(&[0, 1, 2, 3, 7, -5, 99]);
             RequestUnion::CancelRequest(WatchCancelRequest { watch_id })
         };
         let stream = self.random.below(STREAMS);
@@ -229,15 +232,15 @@ impl Requests {
     }
 
     fn leases(&mut self) -> Vec<Step> {
-        let id = self.one(&LEASES);
+        let id = self.pick(&LEASES);
         match self.random.below(12) {
             0..5 => {
-                let ttl = self.one(&[600, 1000, 9_000_000_000, 9_000_000_001]);
+                let ttl = self.pick(&[600, 1000, 9_000_000_000, 9_000_000_001]);
                 vec![step("Lease/LeaseGrant", &LeaseGrantRequest { ttl, id })]
             }
-            // It would run out soon.
+            // Revoke this short lease at once, so that its expiry cannot race with later requests.
             5 => {
-                let ttl = self.one(&[0, 1, -5]);
+                let ttl = self.pick(&[0, 1, -5]);
                 let grant = step("Lease/LeaseGrant", &LeaseGrantRequest { ttl, id });
                 vec![grant, step("Lease/LeaseRevoke", &LeaseRevokeRequest { id })]
             }
@@ -265,11 +268,11 @@ impl Requests {
     }
 
     fn hash(&mut self) -> Step {
-        let revision = self.at().max(0);
+        let revision = self.revision().max(0);
         step("Maintenance/HashKV", &HashKvRequest { revision })
     }
 
-    /// One request, or two that belong together.
+    /// Returns one request, or two that must be sent together.
     pub(crate) fn next(&mut self) -> Vec<Step> {
         let next = match self.random.below(100) {
             0..22 => step("KV/Put", &self.put()),
@@ -327,7 +330,7 @@ impl Requests {
     /// Picks a caller and its next requests.
     pub(crate) fn next_with_auth(&mut self) -> Vec<Step> {
         let manages = self.chance(25);
-        let anyone = self.one(&["u1", "u1", "u1", "u2", "u2", "u2", "root", "nobody"]);
+        let anyone = self.pick(&["u1", "u1", "u1", "u2", "u2", "u2", "root", "nobody"]);
         let mut steps = vec![act_as(if manages && self.chance(80) { "root" } else { anyone })];
         steps.extend(match self.random.below(3) {
             _ if manages => self.manage_auth(),
@@ -343,9 +346,9 @@ impl Requests {
     }
 
     fn manage_auth(&mut self) -> Vec<Step> {
-        let (user, role_name) = (self.one(&USERS), self.one(&ROLES));
+        let (user, role_name) = (self.pick(&USERS), self.pick(&ROLES));
         let (name, role) = (user.to_owned(), role_name.to_owned());
-        let (key, mut range_end) = (Bytes::from_static(self.one(&KEYS)), self.end());
+        let (key, mut range_end) = (Bytes::from_static(self.pick(&KEYS)), self.end());
         if !self.newest {
             range_end = self.ordered_end(&key, range_end);
         }
@@ -366,7 +369,7 @@ impl Requests {
                 };
                 vec![step("Auth/UserChangePassword", &change)]
             }
-            5..9 => vec![log_in(user, self.one(&["p", "p", "p", "wrong"]))],
+            5..9 => vec![log_in(user, self.pick(&["p", "p", "p", "wrong"]))],
             9..15 => vec![grant_role(user, role_name)],
             15 | 16 => vec![step("Auth/UserGet", &AuthUserGetRequest { name })],
             17..20 => vec![step("Auth/RoleGet", &AuthRoleGetRequest { role })],
@@ -380,7 +383,7 @@ impl Requests {
                 [vec![disable, step("KV/Put", &self.put())], Self::enable_auth()].concat()
             }
             _ => {
-                let perm = Some(Permission { perm_type: self.one(&[0, 1, 2, 2]), key, range_end });
+                let perm = Some(Permission { perm_type: self.pick(&[0, 1, 2, 2]), key, range_end });
                 let grant = AuthRoleGrantPermissionRequest { name: role, perm };
                 vec![step("Auth/RoleGrantPermission", &grant)]
             }

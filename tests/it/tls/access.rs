@@ -1,4 +1,5 @@
-//! Which clients get in: revocation lists, allow-lists and certificates without a common name.
+//! Which clients are admitted: revocation lists, allow-lists and certificates without a common
+//! name.
 
 use std::fs;
 use std::path::Path;

@@ -73,7 +73,7 @@ impl Site {
         server
     }
 
-    /// A client that trusts the fixture roots and may present a certificate.
+    /// Builds a client command that trusts the fixture roots and presents the certificate `name`.
     pub(super) fn client(&self, program: &Path, endpoint: &str, name: Option<&str>) -> Command {
         let mut command = within(self.path(), program);
         command.args(["--endpoints", endpoint, "--dial-timeout=30s", "--command-timeout=30s"]);

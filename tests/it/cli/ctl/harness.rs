@@ -78,7 +78,7 @@ pub(crate) async fn unexpected(exchange: Exchange) {
     exchange.refuse(12, &format!("no answer for {path}")).await;
 }
 
-/// A key space of `k000` on, which answers ranges as etcd does.
+/// Answers a range request as etcd would, for `total` keys that start at `k00000`.
 pub(crate) fn ranged(request: &RangeRequest, total: usize) -> RangeResponse {
     let keys: Vec<String> = (0..total).map(|n| format!("k{n:05}")).collect();
     let inside: Vec<&String> = keys

@@ -48,7 +48,7 @@ fn snapshot_is_served_unmodified() {
     assert_eq!(copy.stdout(&["get", "key00"]), "key00\nanother\n");
     assert_eq!(server.stdout(&["get", "key00"]), "key00\nvalue\n");
     copy.stop_with(Signal::TERM);
-    assert_eq!(digest(&saved), before, "the snapshot is as it was");
+    assert_eq!(digest(&saved), before, "the snapshot is unchanged");
     server.stop_with(Signal::TERM);
     assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
     // A snapshot with one changed byte is rejected.
@@ -86,17 +86,17 @@ fn data_directory_is_served_unmodified() {
     let dir = tempfile::tempdir().unwrap();
     let server = start_ekd(dir.path(), &["--data-dir", "d"]);
     server.stdout(&["put", "a", "1"]);
-    // It is in use.
+    // The running server locks the directory.
     let log = rejected(dir.path(), &["--from", "d", "--port=0"], 1);
     assert!(log.contains("is in use by a running server"), "{log}");
     server.stop_with(Signal::KILL);
     let before = digests(&dir.path().join("d"));
     let copy = start_ekd(dir.path(), &["--from", "d"]);
-    assert_eq!(copy.stdout(&["get", "a"]), "a\n1\n", "also what only the log has");
+    assert_eq!(copy.stdout(&["get", "a"]), "a\n1\n", "the WAL is replayed");
     copy.stdout(&["put", "a", "2"]);
     assert_eq!(copy.stdout(&["get", "a"]), "a\n2\n");
     copy.stop_with(Signal::TERM);
-    assert!(digests(&dir.path().join("d")) == before, "the directory is as it was");
+    assert!(digests(&dir.path().join("d")) == before, "the directory is unchanged");
 }
 
 #[test]

@@ -30,7 +30,7 @@ fn invalid_flags_have_the_messages_of_etcd() {
         "--advertise-client-urls is required when --listen-client-urls is set explicitly",
     );
     failed(&["--cert-file=x"], "--cert-file requires --key-file");
-    assert_eq!(fs::read_dir(dir).unwrap().count(), 1, "nothing was made but tmp");
+    assert_eq!(fs::read_dir(dir).unwrap().count(), 1, "only tmp exists");
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn variables_set_flags_and_conflicts_are_errors() {
     let output = command.env("ETCD_MAX_WALS", "abc").output().unwrap();
     assert_eq!(output.status.code(), Some(1));
     assert!(text(&output.stderr).contains("for ETCD_MAX_WALS: parse error"));
-    // As Kubernetes puts it beside a service named etcd; and levels as zap reads them.
+    // Kubernetes sets ETCD_PORT when a service is named etcd. zap accepts upper-case levels.
     let mut command = ekd(dir.path());
     command.env("ETCD_PORT", "tcp://10.0.0.1:2379").env("ETCD_LOG_LEVEL", "INFO");
     let output = command.args(["run", "--", "true"]).output().unwrap();
@@ -77,7 +77,7 @@ fn joining_a_cluster_creates_no_member() {
 fn config_file_replaces_flags() {
     let dir = tempfile::tempdir().unwrap();
     let config = dir.path().join("etcd.yml");
-    let data = dir.path().join("of the file");
+    let data = dir.path().join("from the config");
     fs::write(&config, format!("name: filed\ndata-dir: {}\n", data.display())).unwrap();
     let server = start_ekd(dir.path(), &["--config-file", "etcd.yml", "--name", "not this one"]);
     let list = server.stdout(&["member", "list"]);

@@ -32,28 +32,32 @@ fn health_version_and_metrics_are_on_the_client_port_and_on_their_own() {
         "grpc_server_started_total{grpc_method=\"Watch\",grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"} 0",
         "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"+Inf\"} 1",
     ] {
-        assert!(text.lines().any(|own| own == line), "{line} is not in {text}");
+        assert!(text.lines().any(|found| found == line), "{line} is not in {text}");
     }
-    assert!(!text.contains("grpc_server_handling_seconds"), "not unless it is asked for");
+    assert!(!text.contains("grpc_server_handling_seconds"), "this needs --metrics=extensive");
     assert!(server.http("/version").contains("\"etcdserver\":\"3.7.1\""));
     server.endpoint = format!("http://{free}");
     assert!(server.http("/health").contains("{\"health\":\"true\",\"reason\":\"\"}"));
     assert!(server.http("/livez").starts_with("HTTP/1.1 200 OK"));
-    assert!(server.http("/version").starts_with("HTTP/1.1 404"), "metrics alone");
+    assert!(
+        server.http("/version").starts_with("HTTP/1.1 404"),
+        "the metrics port has no /version"
+    );
 }
 
-/// By name of a metric: its type, the bounds of its classes, its labels.
-fn metrics_of(text: &str) -> BTreeMap<String, (String, Vec<String>, BTreeSet<String>)> {
+/// Returns the type, histogram bucket bounds and label names of each metric, by name.
+fn parse_metrics(text: &str) -> BTreeMap<String, (String, Vec<String>, BTreeSet<String>)> {
     let mut metrics: BTreeMap<String, (String, Vec<String>, BTreeSet<String>)> = BTreeMap::new();
-    let mut of = String::new();
+    let mut family = String::new();
     for line in text.lines() {
         if let Some((name, kind)) = line.strip_prefix("# TYPE ").and_then(|l| l.split_once(' ')) {
-            of = name.to_owned();
-            let first = metrics.insert(of.clone(), (kind.to_owned(), Vec::new(), BTreeSet::new()));
-            assert!(first.is_none(), "{name} is there twice");
+            family = name.to_owned();
+            let first =
+                metrics.insert(family.clone(), (kind.to_owned(), Vec::new(), BTreeSet::new()));
+            assert!(first.is_none(), "{name} is declared twice");
         } else if let Some((name, labels)) = line.split_once('{') {
-            assert!(name.starts_with(&of), "{line} stands with {of}");
-            let (_, bounds, names) = metrics.get_mut(&of).unwrap();
+            assert!(name.starts_with(&family), "{line} is listed under {family}");
+            let (_, bounds, names) = metrics.get_mut(&family).unwrap();
             for label in labels.split_once('}').unwrap().0.split("\",") {
                 let (label, value) = label.split_once("=\"").unwrap();
                 let value = value.trim_end_matches('"').to_owned();
@@ -69,7 +73,7 @@ fn metrics_of(text: &str) -> BTreeMap<String, (String, Vec<String>, BTreeSet<Str
 }
 
 /// The metrics of etcd that ekd does not export.
-const NOT_HERE: [&str; 14] = [
+const NOT_EXPORTED: [&str; 14] = [
     "etcd_debugging_disk_backend_commit_rebalance_duration_seconds",
     "etcd_debugging_disk_backend_commit_spill_duration_seconds",
     "etcd_debugging_disk_backend_commit_write_duration_seconds",
@@ -107,7 +111,7 @@ fn metrics_match_the_names_buckets_and_labels_of_etcd() {
         let value = text.lines().find_map(|line| line.strip_prefix(sample)?.strip_prefix(' '));
         value.map(|value| value.parse::<f64>().unwrap())
     };
-    // The snapshot of the log is written, and the short lease has run out.
+    // Wait for the Raft snapshot and for the expiry of the short lease.
     let text = wait_until("the snapshot and the expiry are counted", || {
         let text = server.http("/metrics");
         let snapshots = count(&text, "etcd_snap_fsync_duration_seconds_count");
@@ -144,10 +148,10 @@ fn metrics_match_the_names_buckets_and_labels_of_etcd() {
     ] {
         assert_eq!(count(&text, sample), Some(want), "{sample} in {text}");
     }
-    // The view that is shown, and perhaps one that is about to be.
+    // The published view holds one read transaction, and its successor may hold another.
     let open = count(&text, "etcd_mvcc_db_open_read_transactions");
     assert!(open >= Some(1.0) && open < Some(10.0), "{open:?}");
-    // Each batch takes longer than nothing.
+    // The threshold is 0s, so every batch counts as slow.
     assert!(count(&text, "etcd_server_slow_apply_total") >= Some(14.0), "{text}");
     assert!(count(&text, "etcd_debugging_mvcc_db_compaction_last") > Some(1.7e9), "{text}");
     let both = |name: &str| {
@@ -157,18 +161,18 @@ fn metrics_match_the_names_buckets_and_labels_of_etcd() {
     assert_eq!(both("count").0, both("count").1);
     assert!(both("sum").0 > 0.0 && both("sum").1 > 0.0);
 
-    let ours = metrics_of(&text);
+    let ours = parse_metrics(&text);
     let path = fixtures::fixture("metrics-3.7.1.txt");
     for line in fs::read_to_string(path).unwrap().lines() {
         let [name, kind, bounds, labels] = line.split(' ').collect::<Vec<_>>()[..] else {
             panic!("{line}")
         };
-        let absent = NOT_HERE.iter().any(|absent| name.starts_with(absent));
+        let absent = NOT_EXPORTED.iter().any(|absent| name.starts_with(absent));
         let Some((own_kind, own_bounds, own_labels)) = ours.get(name) else {
             assert!(absent, "{name} is missing");
             continue;
         };
-        assert!(!absent, "{name} is here");
+        assert!(!absent, "{name} is exported");
         assert_eq!(own_kind, kind, "{name}");
         let own_bounds = own_bounds.join(",");
         assert_eq!(if own_bounds.is_empty() { "-" } else { &own_bounds }, bounds, "{name}");
@@ -188,7 +192,7 @@ fn metrics_match_the_names_buckets_and_labels_of_etcd() {
 }
 
 #[test]
-fn extensive_metrics_and_slow_request_warnings() {
+fn extensive_metrics_and_slow_requests_are_reported() {
     let dir = tempfile::tempdir().unwrap();
     let flags = ["--ephemeral", "--metrics=extensive", "--warning-unary-request-duration=0s"];
     let server = start_ekd(dir.path(), &flags);
@@ -204,12 +208,12 @@ fn extensive_metrics_and_slow_request_warnings() {
         format!("grpc_server_handling_seconds_bucket{{{},le=\"0.005\"}} 0", of("Range")),
         format!("grpc_server_handling_seconds_sum{{{}}} 0", of("Range")),
     ] {
-        assert!(text.lines().any(|own| own == line), "{line} is not in {text}");
+        assert!(text.lines().any(|found| found == line), "{line} is not in {text}");
     }
     let log = server.stop_with(Signal::TERM);
-    let told = log.lines().find(|line| line.contains("\"msg\":\"request stats\"")).unwrap();
-    let told: serde_json::Value = serde_json::from_str(told).unwrap();
-    assert_eq!(told["response type"], "/etcdserverpb.KV/Put");
-    assert_eq!(told["request size"], 10);
-    assert!(told["remote"].as_str().unwrap().starts_with("127.0.0.1:"), "{told}");
+    let stats = log.lines().find(|line| line.contains("\"msg\":\"request stats\"")).unwrap();
+    let stats: serde_json::Value = serde_json::from_str(stats).unwrap();
+    assert_eq!(stats["response type"], "/etcdserverpb.KV/Put");
+    assert_eq!(stats["request size"], 10);
+    assert!(stats["remote"].as_str().unwrap().starts_with("127.0.0.1:"), "{stats}");
 }

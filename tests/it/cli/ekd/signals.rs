@@ -34,30 +34,31 @@ fn run_exits_with_the_status_of_the_command() {
     assert_eq!(text(&output.stdout), "OK\na\n1\n");
     assert_eq!(text(&output.stderr), "");
     assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
-    // A signal's number, as a shell gives it; a command that is not there, too.
+    // As in a shell, a signal gives 128 plus its number, and a missing command gives 127.
     let output = ekd(dir.path()).args(["run", "sh", "-c", "kill -9 $$"]).output().unwrap();
     assert_eq!(output.status.code(), Some(137));
     let text = rejected(dir.path(), &["run", "--", "no-such-command"], 127);
     assert_eq!(text, "ekd: no-such-command: no such file or directory\n");
     let text = rejected(dir.path(), &["run"], 2);
     assert!(text.starts_with("ekd: missing command"), "{text}");
-    // A directory that the shell names for another server is none of a command's.
+    // `ekd run` ignores variables that were meant for another server.
     let mut command = ekd(dir.path());
     command.envs([("ETCD_DATA_DIR", "real"), ("ETCD_LISTEN_CLIENT_URLS", "http://127.0.0.1:1")]);
     let output = command.args(["run", "--", ekctl, "put", "a", "1"]).output().unwrap();
     assert_eq!(output.stdout, b"OK\n", "{output:?}");
     assert!(!dir.path().join("real").exists());
-    // One that the line names is.
+    // It uses a directory that is given as a flag.
     let args = ["run", "--data-dir=real", "--", ekctl, "put", "a", "1"];
     assert!(ekd(dir.path()).args(args).status().unwrap().success());
     assert!(dir.path().join("real").exists());
 }
 
-/// A command of `ekd run` hears the signal that ekd is sent, and gives its status.
-fn reaches_the_command(dir: &Path, signal: Signal, name: &str) {
+/// Asserts that `ekd run` forwards `signal` to its command, and exits with the command's status.
+fn assert_forwarded(dir: &Path, signal: Signal, name: &str, stdin: Stdio) {
     let script = format!("trap 'echo heard; exit 3' {name}; echo up; while :; do sleep 0.05; done");
     let mut child = signalable_ekd(dir)
         .args(["run", "--", "sh", "-c", &script])
+        .stdin(stdin)
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
@@ -71,7 +72,7 @@ fn reaches_the_command(dir: &Path, signal: Signal, name: &str) {
 #[test]
 fn run_forwards_sigterm() {
     let dir = tempfile::tempdir().unwrap();
-    reaches_the_command(dir.path(), Signal::TERM, "TERM");
+    assert_forwarded(dir.path(), Signal::TERM, "TERM", Stdio::null());
 }
 
 #[test]
@@ -84,13 +85,13 @@ fn sighup_and_sigquit_remove_temporary_files() {
     }
     let server = start_ekd(dir.path(), &["--data-dir", "d"]);
     assert!(!server.stop_with(Signal::HUP).contains("\"msg\":\"closing etcd server\""));
-    // As by nohup.
+    // nohup starts a process with SIGHUP ignored.
     let server = start_ignoring(dir.path(), "HUP", &["--ephemeral"]);
     kill_process(Pid::from_child(&server.child), Signal::HUP).unwrap();
     assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
     server.stop_with(Signal::TERM);
-    reaches_the_command(dir.path(), Signal::HUP, "HUP");
-    reaches_the_command(dir.path(), Signal::QUIT, "QUIT");
+    assert_forwarded(dir.path(), Signal::HUP, "HUP", Stdio::null());
+    assert_forwarded(dir.path(), Signal::QUIT, "QUIT", Stdio::null());
     assert_eq!(fs::read_dir(dir.path().join("tmp")).unwrap().count(), 0);
 }
 
@@ -104,23 +105,15 @@ fn inherited_ignored_sigint_still_stops_the_server() {
 #[test]
 fn run_forwards_sigint_from_another_process() {
     let dir = tempfile::tempdir().unwrap();
-    let (_person, side) = terminal();
-    let script = "trap 'echo heard; exit 3' INT; echo up; while :; do sleep 0.05; done";
-    let mut command = signalable_ekd(dir.path());
-    command.args(["run", "--", "sh", "-c", script]).stdin(side).stdout(Stdio::piped());
-    let mut child = command.spawn().unwrap();
-    let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
-    assert_eq!(lines.next().unwrap().unwrap(), "up");
-    kill_process(Pid::from_child(&child), Signal::INT).unwrap();
-    assert_eq!(lines.next().unwrap().unwrap(), "heard");
-    assert_eq!(child.wait().unwrap().code(), Some(3));
+    let (_controller, device) = terminal();
+    assert_forwarded(dir.path(), Signal::INT, "INT", device.into());
 }
 
 #[test]
 fn signal_ends_the_wait_for_a_locked_directory() {
     let dir = tempfile::tempdir().unwrap();
     let first = start_ekd(dir.path(), &["--data-dir=data"]);
-    // And a client that asks the members is sent to where it is served.
+    // The member list advertises the port that was actually bound.
     assert!(first.stdout(&["member", "list"]).contains(&format!(", {}, ", first.endpoint)));
     for signal in [Signal::TERM, Signal::INT] {
         let mut command = ekd(dir.path());

@@ -32,7 +32,8 @@ fn log_lines_follow_the_order_of_etcd() {
         "\"msg\":\"closing etcd server\"",
         "\"msg\":\"closed etcd server\"",
     ] {
-        let at = rest.find(line).unwrap_or_else(|| panic!("{line} is not in its place: {log}"));
+        let at =
+            rest.find(line).unwrap_or_else(|| panic!("{line} is missing or out of order: {log}"));
         rest = &rest[at..];
     }
     for line in log.lines() {
@@ -50,33 +51,33 @@ fn ready_file_belongs_to_the_running_server() {
     let port = format!("--port={}", taken.local_addr().unwrap().port());
     fs::write(&ready, "http://127.0.0.1:1\n").unwrap();
     rejected(dir.path(), &["--ephemeral", &port, "--ready-file=ready"], 1);
-    assert!(!ready.exists(), "nobody is served there any more");
+    assert!(!ready.exists(), "the stale ready file is removed");
     let args = ["run", "--ephemeral", "--port=0", "--ready-file=ready", "--", "cat", "ready"];
     let output = ekd(dir.path()).args(args).output().unwrap();
     assert!(text(&output.stdout).starts_with("http://127.0.0.1:"), "{}", text(&output.stderr));
     assert!(!ready.exists());
-    // A link is nobody's ready file, as that of /dev/stdout to a file.
+    // A symbolic link is rejected. For example, /dev/stdout may point to the user's file.
     fs::write(dir.path().join("file"), "mine").unwrap();
     std::os::unix::fs::symlink("file", &ready).unwrap();
     let log = rejected(dir.path(), &["--ephemeral", "--port=0", "--ready-file=ready"], 1);
     assert!(log.contains("is not a ready file"), "{log}");
     assert_eq!(fs::read_to_string(&ready).unwrap(), "mine");
     assert!(ready.is_symlink());
-    // Nor is a file of somebody's own; an empty one is taken, as mktemp makes it.
+    // A file with other contents is rejected. An empty file, as from mktemp, is accepted.
     let log = rejected(dir.path(), &["--ephemeral", "--port=0", "--ready-file=file"], 1);
     assert!(log.contains("is not a ready file"), "{log}");
     assert_eq!(fs::read_to_string(dir.path().join("file")).unwrap(), "mine");
     fs::remove_file(&ready).unwrap();
     fs::write(&ready, "").unwrap();
-    // That of a server that runs stays with it.
+    // A second server cannot take the ready file of a running one.
     let script = "cat ready && ! \"$0\" --ephemeral --port=0 --ready-file=ready && cat ready";
     let args = ["run", "--ready-file=ready", "--", "sh", "-c", script, env!("CARGO_BIN_EXE_ekd")];
     let output = ekd(dir.path()).args(args).output().unwrap();
-    let (told, log) = (text(&output.stdout), text(&output.stderr));
-    let (first, second) = told.split_once('\n').unwrap();
+    let (stdout, log) = (text(&output.stdout), text(&output.stderr));
+    let (first, second) = stdout.split_once('\n').unwrap();
     assert_eq!(second, format!("{first}\n"));
     assert!(log.contains("a running server uses it"), "{log}");
-    // It cannot be written: the server ends in order.
+    // If the file cannot be written, the server shuts down cleanly.
     let log = rejected(dir.path(), &["--ephemeral", "--port=0", "--ready-file=no/ready"], 1);
     assert!(log.contains("\"msg\":\"closing etcd server\""), "{log}");
     assert!(log.contains("no/ready: No such file or directory"), "{log}");
@@ -91,11 +92,14 @@ fn port_in_use_stops_the_start() {
     let log = rejected(dir.path(), &[&format!("--port={port}")], 1);
     let error = format!("listen tcp 127.0.0.1:{port}: bind: address already in use");
     assert!(log.contains("\"level\":\"fatal\"") && log.contains(&error), "{log}");
-    assert!(!dir.path().join("default.etcd").exists(), "the port comes before the directory");
+    assert!(
+        !dir.path().join("default.etcd").exists(),
+        "the port is bound before the directory is created"
+    );
 }
 
 /// Returns the log of a start that fails under a ulimit.
-fn limited(dir: &Path, limit: &str) -> String {
+fn start_under_ulimit(dir: &Path, limit: &str) -> String {
     let mut shell = within(dir, Path::new("sh"));
     let script = format!("ulimit {limit}; exec \"$0\" --port=0");
     let output = shell.args(["-c", &script, env!("CARGO_BIN_EXE_ekd")]).output().unwrap();
@@ -106,12 +110,12 @@ fn limited(dir: &Path, limit: &str) -> String {
 #[test]
 fn resource_limits_are_reported() {
     let dir = tempfile::tempdir().unwrap();
-    let log = limited(dir.path(), "-n 150");
+    let log = start_under_ulimit(dir.path(), "-n 150");
     let line = "\"msg\":\"file descriptor limit of etcd process is too low; please set higher\",\"limit\":150,\"recommended-limit\":150";
     assert!(log.contains("\"level\":\"fatal\"") && log.contains(line), "{log}");
     assert!(!dir.path().join("default.etcd").exists());
-    // A segment of the log is larger.
-    let log = limited(dir.path(), "-f 100");
+    // A WAL segment exceeds this file size limit.
+    let log = start_under_ulimit(dir.path(), "-f 100");
     assert!(log.contains("\"level\":\"fatal\"") && log.contains("File too large"), "{log}");
 }
 
@@ -137,9 +141,9 @@ fn unix_sockets_serve_clients() {
         answer
     };
     assert!(health().contains("{\"health\":\"true\",\"reason\":\"\"}"));
-    // A second server takes nothing away from the first.
-    let alone = |urls: &str| rejected(dir, &["run", urls, flags[1], "--", "true"], 1);
-    let log = alone(flags[0]);
+    // A second server does not remove the first one's sockets.
+    let start_second = |urls: &str| rejected(dir, &["run", urls, flags[1], "--", "true"], 1);
+    let log = start_second(flags[0]);
     assert!(log.contains("listen unix s: bind: address already in use"), "{log}");
     assert_eq!(server.stdout(&["get", "a"]), "a\n1\n");
     server.child.kill().unwrap();
@@ -150,7 +154,7 @@ fn unix_sockets_serve_clients() {
     let log = server.stop_with(Signal::TERM);
     assert!(log.contains("\"traffic\":\"grpc+http\",\"address\":\"t:5\""), "{log}");
     assert!(!dir.join("s").exists() && !dir.join("t:5").exists());
-    let log = alone("--listen-client-urls=unix:///nowhere/s");
+    let log = start_second("--listen-client-urls=unix:///nowhere/s");
     assert!(log.contains("listen unix /nowhere/s: bind: no such file or directory"), "{log}");
 }
 
@@ -166,16 +170,19 @@ fn version_depends_on_the_program_name() {
     assert!(text(&output.stdout).starts_with("etcd Version: 3.7.1\nGit SHA: "));
 }
 
-/// Harnesses start etcd on a terminal, and wait for the lines that it logs.
+/// Some test harnesses start etcd on a terminal and wait for its log lines.
 #[test]
 fn etcd_name_logs_json_on_a_terminal() {
     let dir = tempfile::tempdir().unwrap();
     let link = dir.path().join("etcd");
     std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_ekd"), &link).unwrap();
-    let announces = |program: &Path| {
-        let (reader, side) = terminal();
+    let lines_until_ready = |program: &Path| {
+        let (reader, device) = terminal();
         let mut command = within(dir.path(), program);
-        command.args(["--ephemeral", "--port=0"]).stdout(side.try_clone().unwrap()).stderr(side);
+        command
+            .args(["--ephemeral", "--port=0"])
+            .stdout(device.try_clone().unwrap())
+            .stderr(device);
         let mut child = command.spawn().unwrap();
         drop(command);
         let mut lines = Vec::new();
@@ -189,14 +196,14 @@ fn etcd_name_logs_json_on_a_terminal() {
         child.wait().unwrap();
         lines
     };
-    let lines = announces(&link);
+    let lines = lines_until_ready(&link);
     assert!(lines.iter().all(|line| line.starts_with("{\"level\":\"")), "{lines:?}");
     assert!(lines.last().unwrap().contains("\"msg\":\"ready to serve client requests\""));
-    let own = announces(Path::new(env!("CARGO_BIN_EXE_ekd")));
+    let own = lines_until_ready(Path::new(env!("CARGO_BIN_EXE_ekd")));
     assert!(own[0].starts_with("ekd: http://127.0.0.1:") && own.len() == 1, "{own:?}");
 }
 
-/// They send a URL, or the path of a socket, as `:authority`.
+/// Old clients send a URL or a socket path as `:authority`.
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 fn old_etcdctl_connects() {

@@ -46,7 +46,7 @@ impl Model {
         Ok(found)
     }
 
-    /// Makes up a request and applies it to the model.
+    /// Generates a request and applies it to the model.
     fn next_request(&mut self, random: &mut Random) -> InternalRaftRequest {
         let key = Bytes::from(format!("key-{}", random.below(2)));
         let (is_put, is_stale) = (random.one_in(2), random.one_in(5));

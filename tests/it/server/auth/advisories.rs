@@ -79,7 +79,7 @@ fn prev_kv_needs_read_permission() {
 }
 
 #[test]
-fn a_foreign_key_protects_its_lease() {
+fn foreign_key_protects_its_lease() {
     let server = AuthHarness::with_auth(&[]);
     let (root, app) = (server.token("root"), server.token("app"));
     let (lease, attach) = (json!({"ID": 1}), json!({"key": "app/k", "lease": 1}));

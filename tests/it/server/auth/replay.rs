@@ -71,8 +71,8 @@ fn check(
         let log = std::fs::read_to_string(directory.path().join("log")).unwrap();
         let lines: Vec<_> = log.lines().filter(|line| line.contains("WAL entry ")).collect();
         assert_eq!(lines.len(), reports.len(), "{program:?}: {command}: {log}");
-        for (line, words) in lines.iter().zip(reports) {
-            assert!(words.iter().all(|word| line.contains(word)), "{line}");
+        for (line, parts) in lines.iter().zip(reports) {
+            assert!(parts.iter().all(|part| line.contains(part)), "{line}");
         }
     }
 }

@@ -44,7 +44,8 @@ fn simple_token_ends_with_its_credentials() {
 fn unused_simple_token_expires() {
     let server = AuthHarness::with_auth(&["--auth-token-ttl=1"]);
     let token = server.token("app");
-    // Polling would keep the token alive.
+    // The token must stay unused for its whole TTL, and 1 s is the shortest TTL. Polling would keep
+    // it alive.
     std::thread::sleep(Duration::from_secs(1));
     assert_eq!(read(&server, &token).unwrap_err(), BAD_TOKEN);
 }

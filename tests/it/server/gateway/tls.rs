@@ -11,7 +11,7 @@ use tokio_rustls::{TlsConnector, rustls};
 use crate::cli::ekd::start_ekd;
 use crate::support::fixtures::fixture;
 use crate::support::process::Server;
-use crate::support::wire::{Answer, Sender, ask, finish, request, send};
+use crate::support::wire::{RawResponse, Sender, ask, finish, request, send};
 
 /// Starts a server with mutual TLS and connects over HTTP/2 with the common name `leaf`.
 async fn connect(dir: &tempfile::TempDir, flag: &str) -> (Server, Sender) {
@@ -42,7 +42,7 @@ async fn connect(dir: &tempfile::TempDir, flag: &str) -> (Server, Sender) {
     (server, sender)
 }
 
-async fn post(sender: &Sender, path: &str, body: &str) -> Answer {
+async fn post(sender: &Sender, path: &str, body: &str) -> RawResponse {
     send(sender, path, "POST", &[], body.into()).await
 }
 

@@ -39,7 +39,7 @@ impl Socket {
         serde_json::from_str(self.message().await.to_text().unwrap()).unwrap()
     }
 
-    async fn ask(&mut self, request: Value) -> Value {
+    async fn exchange(&mut self, request: Value) -> Value {
         self.0.send(Message::text(request.to_string())).await.unwrap();
         self.json().await
     }
@@ -50,12 +50,12 @@ async fn watch_is_bidirectional_and_ends_with_the_socket() {
     let server = InMemoryServer::start();
     let mut socket = Socket::open(&server, "/v3/watch", &[]).await.unwrap();
     for key in ["YQ==", "Yg=="] {
-        let reply = socket.ask(json!({"create_request": {"key": key}})).await;
+        let reply = socket.exchange(json!({"create_request": {"key": key}})).await;
         assert_eq!(reply["result"]["created"], true);
     }
     call(server.address, "/v3/kv/put", json!({"key": "Yg==", "value": "MQ=="})).await;
     assert_eq!(socket.json().await["result"]["events"][0]["kv"]["value"], "MQ==");
-    let reply = socket.ask(json!({"cancel_request": {"watch_id": 1}})).await;
+    let reply = socket.exchange(json!({"cancel_request": {"watch_id": 1}})).await;
     assert_eq!(reply["result"]["canceled"], true);
 
     socket.0.send(Message::Ping("p".into())).await.unwrap();
@@ -76,13 +76,13 @@ async fn token_is_read_from_the_subprotocol_or_a_cookie() {
 
     let mut anonymous = Socket::open(&server, "/v3/kv/put", &[]).await.unwrap();
     assert_eq!(
-        anonymous.ask(json!({"key": "YQ=="})).await["message"],
+        anonymous.exchange(json!({"key": "YQ=="})).await["message"],
         "etcdserver: user name is empty"
     );
     let protocol = format!("Bearer, {}", login["token"].as_str().unwrap());
     let headers = [("sec-websocket-protocol", &*protocol)];
     let mut socket = Socket::open(&server, "/v3/kv/put", &headers).await.unwrap();
-    assert_eq!(socket.ask(json!({"key": "YQ=="})).await["header"]["revision"], "2");
+    assert_eq!(socket.exchange(json!({"key": "YQ=="})).await["header"]["revision"], "2");
     assert!(socket.message().await.is_close());
 
     let token = login["token"].as_str().unwrap();
@@ -94,7 +94,11 @@ async fn token_is_read_from_the_subprotocol_or_a_cookie() {
     ] {
         let headers = [("cookie", &*cookie)];
         let mut socket = Socket::open(&server, "/v3/kv/put", &headers).await.unwrap();
-        assert_eq!(socket.ask(json!({"key": "YQ=="})).await["message"].as_str(), error, "{cookie}");
+        assert_eq!(
+            socket.exchange(json!({"key": "YQ=="})).await["message"].as_str(),
+            error,
+            "{cookie}"
+        );
         // Only a WebSocket reads the cookie.
         let posted = send(server.address, "/v3/kv/put", &headers, json!({"key": "YQ=="})).await;
         assert_eq!(posted.status(), 400);
@@ -105,7 +109,7 @@ async fn token_is_read_from_the_subprotocol_or_a_cookie() {
 async fn oversized_message_closes_the_socket_with_an_error() {
     let server = InMemoryServer::start_with(|_, listen| listen.limits.receive = 1000);
     let mut socket = Socket::open(&server, "/v3/watch", &[]).await.unwrap();
-    let reply = socket.ask(json!({"create_request": {"key": "A".repeat(8000)}})).await;
+    let reply = socket.exchange(json!({"create_request": {"key": "A".repeat(8000)}})).await;
     assert_eq!(reply["error"]["code"], 8);
     assert!(socket.message().await.is_close());
 }

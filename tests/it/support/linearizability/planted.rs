@@ -1,5 +1,5 @@
-//! The checker against histories of a model that is right, and against the same with one thing
-//! wrong: each must be found.
+//! Tests of the checker. It must accept the histories of a correct model, and reject each history
+//! that has a planted fault.
 
 use etcdkit::disk::simulator::Random;
 
@@ -11,27 +11,27 @@ fn key(random: &mut Random) -> String {
     format!("k{}", random.draw() % KEYS)
 }
 
-/// Clients whose calls overlap; each takes effect at some time between its start and its end, or
-/// its answer is lost, with its effect or without.
+/// Generates a correct history of overlapping calls. Each call takes effect between its start and
+/// its end. Some replies are lost, before or after the call takes effect.
 fn history(seed: u64) -> History {
     let mut random = Random::new(seed);
     let mut history = History::default();
     let mut replay = Replay::of(&[]);
-    // Of each client: a call that has begun, and that has taken effect.
+    // For each client: the index of its call in flight, and whether that call has taken effect.
     let mut busy: Vec<Option<(usize, bool)>> = vec![None; 6];
     for time in 0..1500 {
         let client = (random.draw() % 6) as usize;
         match busy[client] {
             None => {
-                let call = begin(&mut random, &replay, time);
+                let call = random_call(&mut random, &replay, time);
                 history.ops.push(Op { start: time, end: u64::MAX, call });
                 busy[client] = Some((history.ops.len() - 1, false));
             }
             Some((number, false)) => {
-                effect(&mut history, &mut replay, number);
+                apply(&mut history, &mut replay, number);
                 busy[client] = Some((number, true));
                 if random.one_in(12) {
-                    forget(&mut history.ops[number]);
+                    lose_reply(&mut history.ops[number]);
                     busy[client] = None;
                 }
             }
@@ -41,30 +41,30 @@ fn history(seed: u64) -> History {
             }
         }
     }
-    // Those still under way have no answer.
+    // Calls that are still in flight get no reply.
     for (number, _) in busy.into_iter().flatten() {
-        forget(&mut history.ops[number]);
+        lose_reply(&mut history.ops[number]);
     }
     history.ops.retain(|op| op.end < u64::MAX || matches!(op.call, Call::Write(..)));
     for (from, until, first) in [("a", "z", 2), ("k1", "k3", 20)] {
         let (from, until, complete) = (from.to_owned(), until.to_owned(), replay.head);
-        let mine = |change: &&(i64, String, Option<Kv>)| {
+        let in_range = |change: &&(i64, String, Option<Kv>)| {
             change.0 >= first && from <= change.1 && change.1 < until
         };
-        let told = replay.changes.iter().filter(mine).cloned().collect();
-        history.watches.push(Watched { from, until, first, complete, told });
+        let delivered = replay.changes.iter().filter(in_range).cloned().collect();
+        history.watches.push(WatchHistory { from, until, first, complete, delivered });
     }
     history
 }
 
-fn forget(op: &mut Op) {
+fn lose_reply(op: &mut Op) {
     if let Call::Write(_, outcome) = &mut op.call {
         *outcome = Outcome::Unknown;
     }
     op.end = u64::MAX;
 }
 
-fn begin(random: &mut Random, replay: &Replay, time: u64) -> Call {
+fn random_call(random: &mut Random, replay: &Replay, time: u64) -> Call {
     let write =
         |when, then, otherwise| Call::Write(Write { when, then, otherwise }, Outcome::Unknown);
     let put = |key, tag: &str| Step::Put(key, format!("{tag}{time}"));
@@ -83,17 +83,17 @@ fn begin(random: &mut Random, replay: &Replay, time: u64) -> Call {
             until: "z".to_owned(),
             at: 0,
             revision: 0,
-            found: Vec::new(),
+            result: Vec::new(),
         },
         _ => {
             let from = key(random);
             let until = from.clone() + "\0";
-            Call::Read { from, until, at: 0, revision: 0, found: Vec::new() }
+            Call::Read { from, until, at: 0, revision: 0, result: Vec::new() }
         }
     }
 }
 
-fn effect(history: &mut History, replay: &mut Replay, number: usize) {
+fn apply(history: &mut History, replay: &mut Replay, number: usize) {
     match &mut history.ops[number].call {
         Call::Write(write, outcome) => {
             let (succeeded, events, answers) = replay.run(write, replay.head);
@@ -103,48 +103,48 @@ fn effect(history: &mut History, replay: &mut Replay, number: usize) {
             }
             *outcome = Outcome::Done { revision: replay.head, succeeded, answers };
         }
-        Call::Read { from, until, revision, found, .. } => {
+        Call::Read { from, until, revision, result, .. } => {
             *revision = replay.head;
-            *found = replay.range(from, until, *revision);
+            *result = replay.range(from, until, *revision);
         }
-        Call::Told(_) => {}
+        Call::Notified(_) => {}
     }
 }
 
-/// The call of that kind that comes first after a third.
-fn find(history: &History, is: impl Fn(&Op) -> bool) -> usize {
+/// Returns the index of the first matching call after the first third of the history.
+fn find(history: &History, matches: impl Fn(&Op) -> bool) -> usize {
     let third = history.ops.len() / 3;
-    let after = history.ops[third..].iter().position(is);
-    third + after.expect("there are some of each kind")
+    let after = history.ops[third..].iter().position(matches);
+    third + after.expect("the history has every kind of call")
 }
 
-/// An acknowledged put and its revision.
-fn put_done(history: &History) -> (usize, i64) {
+/// Returns the index and revision of an acknowledged put.
+fn acknowledged_put(history: &History) -> (usize, i64) {
     let number = find(history, |op| {
         matches!(&op.call, Call::Write(write, Outcome::Done { .. })
             if matches!(write.then.as_slice(), [Step::Put(..)]))
     });
     let Call::Write(_, Outcome::Done { revision, .. }) = &history.ops[number].call else {
-        unreachable!("found as one")
+        unreachable!("`find` matched this pattern")
     };
     (number, *revision)
 }
 
 #[test]
-fn what_a_right_server_shows_passes() {
+fn correct_histories_pass() {
     for seed in 0..100 {
         let history = history(seed);
         assert!(history.log.len() > 100 && history.ops.len() > 300);
-        history.check().unwrap_or_else(|found| panic!("seed {seed}: {found}"));
+        history.check().unwrap_or_else(|result| panic!("seed {seed}: {result}"));
     }
 }
 
-/// Each with what the checker is to say of it.
 #[test]
-fn each_planted_fault_is_found() {
+fn each_planted_fault_is_detected() {
     type Plant = fn(&mut History);
+    // The fault, a part of the checker's message, and the function that plants the fault.
     let plants: [(&str, &str, Plant); 13] = [
-        ("a read of an older state, all of it", "not so in the log", |history| {
+        ("a stale read", "the log has the opposite order", |history| {
             let replay = Replay::of(&history.log);
             let read = find(history, |op| {
                 let Call::Read { revision, .. } = op.call else { return false };
@@ -155,51 +155,51 @@ fn each_planted_fault_is_found() {
                         if seen == revision)
                 })
             });
-            if let Call::Read { revision, found, from, until, .. } = &mut history.ops[read].call {
+            if let Call::Read { revision, result, from, until, .. } = &mut history.ops[read].call {
                 *revision -= 1;
-                *found = replay.range(from, until, *revision);
+                *result = replay.range(from, until, *revision);
             }
         }),
-        ("a read whose content is older than it says", "expected", |history| {
+        ("a read with older content than its revision", "expected", |history| {
             let replay = Replay::of(&history.log);
             let whole = |op: &Op| matches!(&op.call, Call::Read { from, .. } if from == "a");
             let read = find(history, whole);
-            if let Call::Read { revision, found, from, until, .. } = &mut history.ops[read].call {
-                *found = replay.range(from, until, *revision - 1);
+            if let Call::Read { revision, result, from, until, .. } = &mut history.ops[read].call {
+                *result = replay.range(from, until, *revision - 1);
             }
         }),
         ("the last acknowledged write lost", "lost", |history| {
-            let (number, revision) = put_done(history);
+            let (number, revision) = acknowledged_put(history);
             history.ops.truncate(number + 1);
             history.watches.clear();
             history.log.truncate((revision - 2) as usize);
         }),
-        ("an acknowledged write lost and its revision another's", "", |history| {
-            let (_, revision) = put_done(history);
+        ("an acknowledged write lost and its revision reused", "", |history| {
+            let (_, revision) = acknowledged_put(history);
             history.log.remove((revision - 2) as usize);
             history.watches.clear();
         }),
         ("applied twice", "", |history| {
-            let (_, revision) = put_done(history);
+            let (_, revision) = acknowledged_put(history);
             let events = history.log[(revision - 2) as usize].clone();
             history.log.push(events);
             history.watches.clear();
         }),
         ("a write without an answer applied twice", "twice", |history| {
-            let (number, revision) = put_done(history);
-            forget(&mut history.ops[number]);
+            let (number, revision) = acknowledged_put(history);
+            lose_reply(&mut history.ops[number]);
             let events = history.log[(revision - 2) as usize].clone();
             history.log.push(events);
             history.watches.clear();
         }),
-        ("a refused write applied", "nobody wrote", |history| {
-            let (number, _) = put_done(history);
+        ("a rejected write applied", "nobody wrote", |history| {
+            let (number, _) = acknowledged_put(history);
             if let Call::Write(_, outcome) = &mut history.ops[number].call {
-                *outcome = Outcome::Refused;
+                *outcome = Outcome::Rejected;
             }
         }),
-        ("one revision acknowledged to two", "one revision", |history| {
-            let (number, _) = put_done(history);
+        ("one revision acknowledged to two calls", "one revision", |history| {
+            let (number, _) = acknowledged_put(history);
             let again = history.ops[number].clone();
             history.ops.push(again);
         }),
@@ -212,37 +212,37 @@ fn each_planted_fault_is_found() {
                 *succeeded = !*succeeded;
             }
         }),
-        ("a read of what is written later", "", |history| {
+        ("a read of a later write", "", |history| {
             let replay = Replay::of(&history.log);
             let read = find(history, |op| matches!(op.call, Call::Read { .. }));
             let last = replay.head;
-            if let Call::Read { revision, found, from, until, .. } = &mut history.ops[read].call {
+            if let Call::Read { revision, result, from, until, .. } = &mut history.ops[read].call {
                 *revision = last;
-                *found = replay.range(from, until, last);
+                *result = replay.range(from, until, last);
             }
         }),
-        ("two events swapped", "told", |history| history.watches[0].told.swap(50, 51)),
-        ("an event left out", "told", |history| drop(history.watches[0].told.remove(50))),
-        ("an event told twice", "told", |history| {
-            let event = history.watches[0].told[50].clone();
-            history.watches[0].told.insert(51, event);
+        ("two events swapped", "received", |history| history.watches[0].delivered.swap(50, 51)),
+        ("an event left out", "received", |history| drop(history.watches[0].delivered.remove(50))),
+        ("an event delivered twice", "received", |history| {
+            let event = history.watches[0].delivered[50].clone();
+            history.watches[0].delivered.insert(51, event);
         }),
     ];
-    for (name, says, plant) in plants {
+    for (name, message, plant) in plants {
         for seed in 0..50 {
             let mut history = history(seed);
             plant(&mut history);
-            let found = history.check().err();
-            let found = found.unwrap_or_else(|| panic!("{name}: not found in seed {seed}"));
-            assert!(found.contains(says), "{name}: {found}");
+            let result = history.check().err();
+            let result = result.unwrap_or_else(|| panic!("{name}: not found in seed {seed}"));
+            assert!(result.contains(message), "{name}: {result}");
         }
     }
 }
 
-/// The end of a watch is missing: what it was told is right, and yet not all.
+/// Every delivered event is correct, but the last one is missing.
 #[test]
-fn a_watch_that_stops_early_is_found() {
+fn watch_that_stops_early_is_detected() {
     let mut history = history(1);
-    history.watches[0].told.pop();
-    assert!(history.check().unwrap_err().contains("was not told"));
+    history.watches[0].delivered.pop();
+    assert!(history.check().unwrap_err().contains("did not receive"));
 }
