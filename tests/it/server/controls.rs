@@ -161,6 +161,6 @@ async fn deadline_ends_the_wait_for_a_request_body() {
         let mut sender = sender.clone().ready().await.unwrap();
         let (answer, _unsent_body) = sender.send_request(request, false).unwrap();
         let answer = tokio::time::timeout(Duration::from_secs(30), wire::finish(answer)).await;
-        answer.expect(path).refused(Code::DeadlineExceeded, "context deadline exceeded");
+        answer.expect(path).assert_rejected(Code::DeadlineExceeded, "context deadline exceeded");
     }
 }
