@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering as Order;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::finding::{Finding, Problem};
 use super::run::Marks;
@@ -10,11 +10,13 @@ use crate::bolt::bucket::{Bucket, Root};
 use crate::bolt::cursor::DEPTH;
 use crate::bolt::page::{Fault, Page, PageHeader, Pgid};
 use crate::bolt::tx::Tx;
-use crate::disk;
+use crate::{disk, parallel};
 
 /// The flags that [`Marks`] stores for each page.
 pub(super) const REACHABLE: u8 = 1;
 pub(super) const FREE: u8 = 2;
+
+const MAX_THREADS: usize = 16;
 
 /// The longest key that bbolt writes.
 const MAX_KEY_BYTES: usize = 32768;
@@ -82,33 +84,15 @@ pub(super) fn all_cores(tx: &Tx<'_>, marks: &Marks) -> Result<bool, disk::Error>
     if !walk.findings.is_empty() {
         return Ok(false);
     }
-    let tasks: Vec<Task> = tasks.into();
-    let next = AtomicUsize::new(0);
-    let work = || {
+    let results = parallel::map_on(parallel::cores(MAX_THREADS), tasks, |task| {
         let mut walk = Walk { tx, marks, findings: Vec::new(), stop: Some(&stop) };
-        while let Some(task) = tasks.get(next.fetch_add(1, Ordering::Relaxed)) {
-            if stop.load(Ordering::Relaxed) {
-                break;
-            }
-            walk.check_subtree(task.clone())?;
-            if !walk.findings.is_empty() {
-                stop.store(true, Ordering::Relaxed);
-            }
+        walk.check_subtree(task)?;
+        if !walk.findings.is_empty() {
+            stop.store(true, Ordering::Relaxed);
         }
-        Ok(walk.findings.is_empty())
-    };
-    let cores = std::thread::available_parallelism().map_or(1, usize::from).min(16);
-    std::thread::scope(|threads| {
-        // If no thread can be started, the calling thread does all the work.
-        let spawn = |_| std::thread::Builder::new().spawn_scoped(threads, work).ok();
-        let others: Vec<_> = (1..cores).map_while(spawn).collect();
-        let mut results = vec![work()];
-        results.extend(others.into_iter().map(|other| {
-            // A panic in a worker is a bug, so propagate it.
-            other.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-        }));
-        results.into_iter().try_fold(true, |all, one| Ok(all & one?))
-    })
+        Ok::<_, disk::Error>(walk.findings.is_empty())
+    });
+    results.into_iter().try_fold(true, |all, one| Ok(all & one?))
 }
 
 impl<'i> Walk<'_, 'i> {
