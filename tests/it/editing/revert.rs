@@ -68,6 +68,10 @@ fn damaged_snapshot_writes_nothing() {
         cluster.exits(&revert, 1, "its SHA-256 does not match");
     }
     assert_eq!(cluster.state(), "b=x");
+    for command in ["export", "k8s audit"] {
+        let script = format!("ekutl {command} bad.db.gz || true");
+        cluster.exits(&script, 0, "warning: bad.db.gz is damaged: its SHA-256 does not match");
+    }
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use super::deleted::{FROM_WAL_HINT, check_from_wal};
-use super::source::{SourceArgs, file_source, native_look, one_input};
+use super::source::{SourceArgs, file_source, native_look, one_input, warn_if_damaged};
 use crate::cmd::Exit;
 use crate::cmd::analysis::{ExportFlags, SummaryFormat};
 use crate::cmd::utl::source::Purpose;
@@ -44,6 +44,7 @@ pub(super) fn run(args: &ExportArgs, context: &mut Context) -> Result<Exit, Fail
         });
     }
     args.source.open(&path, Purpose::Complete, context, |rows, context| {
+        warn_if_damaged(rows, &path, context)?;
         let summary = export.run(&file_source(rows, export.revision)?, format, &mut context.out)?;
         let is_incomplete = summary.keys == 0 || summary.compacted_keys > 0;
         if args.flags.deleted && rows.compact_revision() > 0 && is_incomplete {

@@ -1,6 +1,6 @@
 //! `k8s`: recovers, audits and decodes the Kubernetes objects of a database.
 
-use super::source::{SourceArgs, file_source, one_input};
+use super::source::{SourceArgs, file_source, one_input, warn_if_damaged};
 use crate::cmd::Exit;
 use crate::cmd::analysis::check_revision;
 use crate::cmd::analysis::k8s::{AuditFlags, DecodeArgs, Error, ManifestFlags, Selected, Task};
@@ -78,6 +78,7 @@ fn read(
     let revision = check_revision(*rev).map_err(Failure::Args)?;
     let path = context.database(one_input(name, &inputs)?)?;
     source.open(&path, Purpose::Complete, context, |rows, context| {
+        warn_if_damaged(rows, &path, context)?;
         Ok(task.run(
             &file_source(rows, revision)?,
             &selector,

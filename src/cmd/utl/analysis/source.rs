@@ -45,6 +45,21 @@ impl SourceArgs {
     }
 }
 
+/// Warns if a snapshot's SHA-256 is wrong. Use it if the output can be written to a cluster.
+pub(super) fn warn_if_damaged(
+    rows: &Rows<'_>,
+    path: &Path,
+    context: &Context,
+) -> Result<(), Failure> {
+    if rows.has_wrong_hash().map_err(Failure::new)? {
+        context.note(format_args!(
+            "warning: {} is damaged: its SHA-256 does not match, so a key or value may be wrong",
+            path.display()
+        ));
+    }
+    Ok(())
+}
+
 /// Returns the only positional argument.
 pub(in crate::cmd::utl) fn one_input<'a>(
     command: &str,
