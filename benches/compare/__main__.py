@@ -1,4 +1,4 @@
-"""Compares etcdkit with etcd and prints the table for docs/MEASURED.md."""
+"""Compares etcdkit with etcd and prints the table for docs/measured.md."""
 
 import argparse
 import re
@@ -26,7 +26,7 @@ def arguments() -> argparse.Namespace:
         parser.error("--rounds must be at least 1, and --keys at least 128")
     needed = [args.etcd / name for name in (*NAMES, "benchmark")] + [args.etcdkit / name for name in NAMES.values()]
     if missing := [str(path) for path in needed if not path.is_file()]:
-        parser.error(f"missing {', '.join(missing)}; see docs/MEASURED.md")
+        parser.error(f"missing {', '.join(missing)}; see docs/measured.md")
     return args
 
 

@@ -9,7 +9,7 @@
 //! ```
 //! This is bbolt's order. Until step 5 is durable the other meta page is current, and no step touches
 //! its tree. Any failure poisons the database, because retrying a failed fsync proves nothing. See
-//! "Invariants" in docs/ARCHITECTURE.md.
+//! "Invariants" in docs/architecture.md.
 
 use super::alloc::Run;
 use super::db::{OpenBucket, State, WriteError, WriteTx};

@@ -10,7 +10,7 @@
 //!
 //! The file never shrinks, and a snapshot never reads past its own high-water mark. A file that
 //! outgrows its memory map gets a new map, and the old map is released with its last snapshot. See
-//! "Mapped files" in docs/ARCHITECTURE.md.
+//! "Mapped files" in docs/architecture.md.
 
 use std::fmt;
 use std::path::{Path, PathBuf};

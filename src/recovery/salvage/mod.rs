@@ -8,7 +8,7 @@
 //!  history    compacts away whatever history is still inconsistent
 //!  output     writes the snapshot and its SHA-256
 //! ```
-//! `docs/ARCHITECTURE.md` states the invariants. Database pages have no checksums. If any file is
+//! `docs/architecture.md` states the invariants. Database pages have no checksums. If any file is
 //! damaged, the result therefore counts as complete only if checksummed input reproduces it all.
 
 mod assemble;

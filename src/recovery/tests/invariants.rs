@@ -1,4 +1,4 @@
-//! One test for each invariant in `docs/ARCHITECTURE.md`.
+//! One test for each invariant in `docs/architecture.md`.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

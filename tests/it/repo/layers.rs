@@ -1,4 +1,4 @@
-//! Enforces the layering rules of docs/ARCHITECTURE.md.
+//! Enforces the layering rules of docs/architecture.md.
 
 use std::fs;
 use std::path::{Path, PathBuf};
