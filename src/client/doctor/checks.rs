@@ -50,6 +50,10 @@ fn leader(survey: &Survey) -> Finding {
     let leader = survey.member(id).map_or_else(|| format!("{id:x}"), |member| member.name.clone());
     match describe(survey, |member, state| (state.status.leader != id).then(|| member.name.clone()))
     {
+        None if survey.member(id).is_some_and(|member| member.state.is_err()) => finding(
+            Severity::Ok,
+            format!("the reachable members follow {leader} in term {term} (not checked: {leader})"),
+        ),
         None => finding(Severity::Ok, format!("{leader} leads in term {term}")),
         Some(others) => {
             finding(Severity::Error, format!("the leader {leader} is not followed by {others}"))

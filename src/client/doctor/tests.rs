@@ -129,6 +129,7 @@ fn quorum_and_hashes_state_what_is_known() {
         ("aa", "quorum", Warning, "tolerates no failure"),
         ("aaaa", "quorum", Ok, "tolerates 1 failure"),
         ("aaaaa", "quorum", Ok, "tolerates 2 failures"),
+        ("-aa", "leader", Ok, "follow m1 in term 0 (not checked: m1)"),
         ("a--", "quorum", Warning, "unconfirmed"),
         ("aa-", "hashes", Ok, "2 members agree at revision 9 (not checked: m3)"),
         ("aa?", "hashes", Warning, "not compared: cannot hash m3: denied"),

@@ -19,7 +19,7 @@ pub(crate) enum Error {
 impl Error {
     pub(super) fn no_objects(selector: &Selector) -> Self {
         Self::Failed(format!(
-            "found no Kubernetes objects in {selector}\n\
+            "found no Kubernetes objects; searched {selector}\n\
              hint: deleted objects need --rev or an older backup, and a custom --etcd-prefix needs --k8s-root"
         ))
     }
