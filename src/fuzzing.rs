@@ -51,7 +51,7 @@ pub fn bolt(bytes: &[u8]) {
 /// One segment: walk it both ways of looking, check it, read it as a server would.
 pub fn wal(bytes: &[u8]) {
     let name = SegmentName { sequence: 0, index: 0 };
-    let _ = wal::begins(&memory(bytes));
+    let _ = wal::has_segment_header(&memory(bytes));
     let log = Wal::new(vec![Segment::new(name, Box::new(memory(bytes)))]);
     for mut cursor in [Cursor::new(&log), Cursor::looking_ahead(&log)] {
         let mut events = 0u64;
@@ -75,7 +75,7 @@ pub fn snap(bytes: &[u8]) {
     varint(&mut sealed, bytes.len() as u64);
     sealed.extend(bytes);
     for image in [memory(bytes), memory(&sealed)] {
-        let _ = snap::begins(&image);
+        let _ = snap::has_envelope(&image);
         if let Ok(snap) = Snap::from_image(&image) {
             let _ = snap.store();
         }

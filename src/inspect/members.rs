@@ -18,7 +18,7 @@ use super::unapplied::{UnappliedError, unreadable};
 use super::{OpenError, Opening, with_database};
 use crate::data_dir::DataDir;
 use crate::pb::raftpb::ConfState;
-use crate::schema::{self, Bucket, LoggedChange, Roster, Row, Standing};
+use crate::schema::{self, Bucket, LoggedChange, Membership as _, Roster, Row};
 use crate::snap::{self, Attributes, FileKind, Snap};
 use crate::wal::{
     self, Access, Break, ConfChangeType, Entry, EntryKind, Listing, Metadata, Payload,
@@ -325,7 +325,7 @@ impl WalMembership {
         self.writer = first_metadata(&wal);
         self.membership.file = directory.to_owned();
         let failed = |error: ReadAllError, start| {
-            let (at, reason) = error.words(start);
+            let (at, reason) = error.message(start);
             unreadable(&wal, at, reason)
         };
         let first = listing.segments.first().map_or(0, |(name, _)| name.index);
@@ -353,7 +353,7 @@ impl WalMembership {
         let start = Start { index: base.index, term: base.term };
         let summary = read_all(&wal, start).map_err(|error| failed(error, start))?;
         self.last = summary.last_index.unwrap_or(base.index);
-        let why = |torn: &Break| unreadable(&wal, torn.at, torn.words()).to_string();
+        let why = |torn: &Break| unreadable(&wal, torn.at, torn.message()).to_string();
         self.torn = summary.torn.as_ref().map(why);
         self.membership.members.extend(base.conf_state.map(configuration).unwrap_or_default());
         self.begin(others.into_iter().flatten());

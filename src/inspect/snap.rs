@@ -180,7 +180,7 @@ fn snapshot_records(directory: &Path, opening: &Opening) -> Result<Vec<Start>, S
     let access = if opening.no_mmap { Access::Positioned } else { Access::Mapped };
     let wal = Wal::open_each(&listing, access);
     let records = wal::valid_snapshots(&wal).map_err(|error| {
-        let (at, problem) = error.words(Start::default());
+        let (at, problem) = error.message(Start::default());
         super::unapplied::unreadable(&wal, at, problem).to_string()
     })?;
     Ok(records.iter().map(|record| Start { index: record.index, term: record.term }).collect())

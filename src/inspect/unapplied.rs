@@ -93,7 +93,7 @@ fn read(
             Ok(located) => located,
             // A torn tail is normal, but only after the applied index. Before that, it is damage.
             Err(stop) if stop.ends_quietly() && last >= Some(index) => break,
-            Err(stop) => return Err(unreadable(&wal, stop.at, stop.words())),
+            Err(stop) => return Err(unreadable(&wal, stop.at, stop.message())),
         };
         let (at, record) = (located.at, located.record);
         let bad = |bad: Bad| unreadable(&wal, at, format!("{}: {bad}", record.kind));

@@ -236,7 +236,7 @@ fn time(fields: &RawFields<'_>, with_microseconds: bool) -> Result<Value, Decode
     if fields.numbers().next().is_none() || seconds == ZERO_TIME {
         return Ok(Value::Null);
     }
-    let ((year, month, day), hour, minute, second) = calendar::moment(seconds);
+    let ((year, month, day), hour, minute, second) = calendar::date_time(seconds);
     let fraction =
         if with_microseconds { format!(".{:06}", nanoseconds / 1000) } else { String::new() };
     Ok(format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}{fraction}Z").into())

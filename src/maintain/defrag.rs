@@ -16,7 +16,7 @@ use std::time::Duration;
 use super::lock::{Access, LockError, lock_database};
 use crate::bolt::{self, Bulk, Reader};
 use crate::data_dir::DataDir;
-use crate::disk::{self, Handle, Lock, Open, Storage, beside, parent_of};
+use crate::disk::{self, Handle, Lock, Open, Storage, parent_of, with_suffix};
 
 /// A defragmentation failed. The database is unchanged, except after [`DefragError::Unsynced`].
 #[derive(Debug, thiserror::Error)]
@@ -113,7 +113,7 @@ fn rewrite(
     let before = old.length()?;
     let image = old.window(before)?;
     let reader = Reader::open(&*image)?;
-    let copy = beside(&path, ".tmp.defrag");
+    let copy = with_suffix(&path, ".tmp.defrag");
     // Remove a leftover copy. This fails for a directory, which no defragmentation creates.
     match storage.remove(&copy) {
         Err(disk::Error::Failed { source, .. }) if source.kind() == ErrorKind::NotFound => {}

@@ -267,9 +267,9 @@ struct WalRequirements {
 
 impl WalRequirements {
     fn read(storage: &dyn Storage, folder: &Path) -> Result<Self, MigrateError> {
-        let all = wal::look_at_all(storage, folder).map_err(MigrateError::OpenLog)?;
+        let all = wal::open_all_read_only(storage, folder).map_err(MigrateError::OpenLog)?;
         let failed = |error: &wal::ReadAllError, wal: &wal::Wal, start| {
-            let (at, problem) = error.words(start);
+            let (at, problem) = error.message(start);
             let file = wal.path(at.segment).to_owned();
             MigrateError::ReadLog { file, offset: at.offset, problem }
         };
@@ -278,10 +278,13 @@ impl WalRequirements {
         let newest = snapshots.last().cloned().unwrap_or_default();
         let start = Start { index: newest.index, term: newest.term };
         // Like etcd, select the segments by their file names.
-        let wal = wal::look_from(storage, folder, start.index).map_err(|error| match error {
-            wal::Error::NotFound { index, .. } => MigrateError::NoSegment { index },
-            error => MigrateError::OpenLog(error),
-        })?;
+        let wal =
+            wal::open_read_only_from(storage, folder, start.index).map_err(
+                |error| match error {
+                    wal::Error::NotFound { index, .. } => MigrateError::NoSegment { index },
+                    error => MigrateError::OpenLog(error),
+                },
+            )?;
         let summary = wal::read_all(&wal, start).map_err(|error| failed(&error, &wal, start))?;
         if !summary.found_start {
             let (folder, index) = (folder.to_owned(), start.index);

@@ -27,7 +27,7 @@ use crate::pb::write::Release;
 use crate::schema::{Bucket, Member, keys};
 use crate::snap::{self, Membership, SnapName};
 use crate::wal::{
-    self, Ahead, ConfChange, ConfChangeType, Entry, EntryKind, Metadata, SnapshotRecord,
+    self, ConfChange, ConfChangeType, Entry, EntryKind, Metadata, Preallocation, SnapshotRecord,
 };
 
 use super::cluster::{ClusterError, InitialCluster, cluster_id};
@@ -76,7 +76,7 @@ pub(crate) struct RestoreOptions {
 
 impl RestoreOptions {
     /// Like [`check_target`], with these options.
-    pub(crate) fn check_place(
+    pub(crate) fn check_target(
         &self,
         storage: &dyn Storage,
         plan: &Restore<'_>,
@@ -175,7 +175,7 @@ impl From<bolt::Error> for RestoreError {
 
 /// Checks that the target directories are available. [`restore`] also does this first.
 pub fn check_target(storage: &dyn Storage, plan: &Restore<'_>) -> Result<(), RestoreError> {
-    RestoreOptions::default().check_place(storage, plan)
+    RestoreOptions::default().check_target(storage, plan)
 }
 
 /// Creates a data directory from a snapshot.
@@ -318,7 +318,7 @@ fn write_wal_and_snap(
     plan: &Restore<'_>,
 ) -> Result<(), RestoreError> {
     let (release, segment_bytes) = (plan.release, plan.segment_bytes);
-    let options = wal::Options { release, ahead: Ahead::Never, segment_bytes };
+    let options = wal::Options { release, ahead: Preallocation::Never, segment_bytes };
     let mut writer = wal::create(storage, wal_dir, metadata, &options)?;
     let changes: Vec<Vec<u8>> = members
         .iter()

@@ -8,8 +8,8 @@ use std::borrow::Cow;
 use super::cluster::downgrade;
 use super::cluster::members;
 use super::write::propose::{ProposalError, Unanswered};
-use crate::client::Code;
 use crate::mvcc::OutOfRange;
+use crate::pb::status::Code;
 use crate::store::Refusal;
 use crate::store::auth::AuthError;
 

@@ -367,8 +367,8 @@ fn holds(txn: &Txn<'_>, compare: &Compare) -> Result<bool, Error> {
     if !compare.range_end.is_empty() {
         return all_hold(&txn.now(), compare);
     }
-    let one = txn.record(&compare.key, |record| compares(compare, &record))?;
-    Ok(one.unwrap_or_else(|| missing_holds(compare)))
+    let one = txn.record(&compare.key, |record| compare_record(compare, &record))?;
+    Ok(one.unwrap_or_else(|| compare_missing_key(compare)))
 }
 
 fn all_hold(view: &View, compare: &Compare) -> Result<bool, Error> {
@@ -401,7 +401,7 @@ impl<'c> Comparing<'c> {
         let (mut examined, mut holds) = (0, true);
         let ended = view.walk(KeyRange { start: &start, end }, 0, |found| {
             examined += 1;
-            holds = found.record(|record| compares(compare, &record))?;
+            holds = found.record(|record| compare_record(compare, &record))?;
             if holds && examined < max_keys {
                 return Ok(ControlFlow::Continue(()));
             }
@@ -417,7 +417,7 @@ impl<'c> Comparing<'c> {
                 self.next = key;
                 None
             }
-            (true, WalkOutcome::Ended) => Some(self.found_any || missing_holds(compare)),
+            (true, WalkOutcome::Ended) => Some(self.found_any || compare_missing_key(compare)),
         })
     }
 }
@@ -425,13 +425,13 @@ impl<'c> Comparing<'c> {
 /// Evaluates a comparison for a missing key.
 ///
 /// As in etcd, every value comparison is false, and the numeric fields count as 0.
-pub(crate) fn missing_holds(compare: &Compare) -> bool {
+pub(crate) fn compare_missing_key(compare: &Compare) -> bool {
     let value = compare.target == CompareTarget::Value as i32;
-    !value && compares(compare, &KeyValue::default())
+    !value && compare_record(compare, &KeyValue::default())
 }
 
 /// Evaluates a comparison for one existing key.
-pub(crate) fn compares(compare: &Compare, record: &KeyValue<'_>) -> bool {
+pub(crate) fn compare_record(compare: &Compare, record: &KeyValue<'_>) -> bool {
     let target = compare.target_union.as_ref();
     let number = |own: i64, pick: fn(&TargetUnion) -> Option<i64>| {
         own.cmp(&target.and_then(pick).unwrap_or(0))

@@ -21,7 +21,7 @@ use super::view::{RowsSnapshot, View, tombstone_key};
 use super::writer::OtherRows;
 use super::{Error, Shared};
 use crate::bolt::{Bulk, Db, Options, Snapshot, WriteTx};
-use crate::disk::{Handle, Lock, Open, Storage, beside, parent_of};
+use crate::disk::{Handle, Lock, Open, Storage, parent_of, with_suffix};
 use crate::mvcc::{KeyValue, Revision};
 use crate::schema::{Bucket, keys};
 
@@ -263,7 +263,7 @@ impl Committer {
     /// # Errors
     /// Fails without changing the database if the new file cannot be created.
     pub fn defrag(&mut self, storage: Arc<dyn Storage>) -> Result<Defrag, Error> {
-        let path = beside(self.db.path(), ".tmp.defrag");
+        let path = with_suffix(self.db.path(), ".tmp.defrag");
         storage.remove_all(&path)?;
         let file = storage.open(&path, Open::New(0o600))?;
         let page_size = self.db.meta().page_size;

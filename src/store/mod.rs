@@ -46,7 +46,7 @@ mod writer;
 pub use crate::mvcc::{End, KeyRange};
 pub(crate) use alarm_doubts::AlarmDoubts;
 pub use apply::{Alarms, Applied, Comparing, Failure, Op, Ranges, Refusal, apply, put, txn};
-pub(crate) use apply::{check_grant, compares, missing_holds};
+pub(crate) use apply::{check_grant, compare_missing_key, compare_record};
 pub use background::{Background, Commits};
 pub use changes::Change;
 pub use committer::{Committer, Defrag, Job};

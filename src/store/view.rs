@@ -488,7 +488,7 @@ impl View {
         self.each_row(at, |row, key, value| {
             bytes_read += value.len();
             // Release the pages read so far, to bound this process's resident memory.
-            if bytes_read >= bolt::WALKED {
+            if bytes_read >= bolt::SCAN_RELEASE_BYTES {
                 self.base.forget();
                 bytes_read = 0;
             }

@@ -329,7 +329,7 @@ fn with_wal_position<T>(
     start: Start,
 ) -> Result<T, ReplayError> {
     outcome.map_err(|error| {
-        let (at, problem) = error.words(start);
+        let (at, problem) = error.message(start);
         ReplayError::Log { file: wal.path(at.segment).to_owned(), offset: at.offset, problem }
     })
 }

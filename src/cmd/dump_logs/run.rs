@@ -19,8 +19,8 @@ use crate::inspect::{PathKind, expect_data_dir};
 
 /// Runs `ek-dump-logs`. The first argument is the program name, which selects the mode.
 pub fn run(args: &[OsString]) -> Exit {
-    crate::inspect::outlive_signals();
-    crate::inspect::tell_of_lost_bytes(Exit::CannotTell.code());
+    crate::inspect::discard_nonfatal_signals();
+    crate::inspect::exit_on_sigbus(Exit::CannotTell.code());
     let name = args.first().cloned().unwrap_or_else(|| "ek-dump-logs".into());
     let voice = Voice::of(&name);
     let rest = args.get(1..).unwrap_or_default();

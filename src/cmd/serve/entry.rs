@@ -70,7 +70,7 @@ fn run(args: &[OsString], as_etcd: bool, on_ready: fn()) -> Result<Exit, Exit> {
     })?;
     let signals = signals::block(settings.is_temporary() || command.is_some())
         .map_err(|error| reject(format!("cannot block signals: {error}")))?;
-    crate::inspect::outlive_signals();
+    crate::inspect::discard_nonfatal_signals();
     raise_file_limit();
 
     let (quiet, plain) = (command.is_some() || log.uses_stdout() || as_etcd, log.is_plain_text());

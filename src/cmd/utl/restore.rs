@@ -205,7 +205,7 @@ fn restore_members(
     // Check every target before unpacking or creating anything.
     for plan in &plans {
         options
-            .check_place(&*storage, plan)
+            .check_target(&*storage, plan)
             .map_err(|error| name_contents(error, context.voice))?;
     }
     let source = Source::open(input, args.source_wal_dir.as_deref(), context)?;

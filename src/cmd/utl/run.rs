@@ -22,8 +22,8 @@ const API_VERSION: &str = "3.7";
 
 /// Runs `ekutl`. The first item of `argv` is the program name, which selects the mode.
 pub fn main(argv: impl IntoIterator<Item = OsString>) -> ExitCode {
-    crate::inspect::outlive_signals();
-    crate::inspect::tell_of_lost_bytes(Exit::CannotTell.code());
+    crate::inspect::discard_nonfatal_signals();
+    crate::inspect::exit_on_sigbus(Exit::CannotTell.code());
     let mut argv = argv.into_iter();
     let name = argv.next().unwrap_or_else(|| STYLE.our_name.into());
     let arguments: Vec<OsString> = argv.collect();

@@ -3,7 +3,7 @@
 use super::findings::{Cause, Findings};
 use super::rows::Rows;
 use super::{DatabaseFacts, Kind, Place, Severity, VerifyError};
-use crate::bolt::check::{self, Wrong};
+use crate::bolt::check::{self, Problem};
 use crate::bolt::{self, MetaFault, Reader};
 use crate::disk::Image;
 use crate::inspect::{OpenError, trailer};
@@ -84,9 +84,10 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
         // The structural check has already reported the invalid meta pages.
         Err(bolt::Error::Disk(error)) => return Err(OpenError::from(error).into()),
         Err(_) => {
-            let meta = |wrong: &Wrong| matches!(wrong, Wrong::Meta { fault, .. } if !matches!(fault, MetaFault::Missing | MetaFault::Magic { .. }));
-            let page =
-                |wrong: &Wrong| matches!(wrong, Wrong::NoMeta { leaves: 1.., .. } | Wrong::Empty);
+            let meta = |wrong: &Problem| matches!(wrong, Problem::Meta { fault, .. } if !matches!(fault, MetaFault::Missing | MetaFault::Magic { .. }));
+            let page = |wrong: &Problem| {
+                matches!(wrong, Problem::NoMeta { leaves: 1.., .. } | Problem::Empty)
+            };
             facts.foreign =
                 !structure.findings.iter().any(|found| meta(&found.wrong) || page(&found.wrong));
             return Ok(facts);

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 
 use super::{Finding, Place, Severity};
-use crate::bolt::check::Wrong;
+use crate::bolt::check::Problem;
 use crate::schema::Bucket;
 use crate::wal::Fault;
 
@@ -15,7 +15,7 @@ pub(crate) enum Cause {
     /// The SHA-256 of a saved snapshot is missing or wrong.
     SnapshotHash,
     /// The page structure of the database is invalid.
-    Structure(Wrong),
+    Structure(Problem),
     /// A row of this bucket cannot be decoded.
     Undecodable(Bucket),
     /// Rows of this bucket decode, but contradict other rows.

@@ -14,7 +14,7 @@ use std::path::Path;
 
 use super::findings::{Cause, Findings};
 use super::{DatabaseFacts, Severity};
-use crate::schema::{LoggedChange, Roster, Standing};
+use crate::schema::{LoggedChange, Membership, Roster};
 use crate::snap::{Snap, Store};
 use crate::wal::{Change, ConfChangeType};
 

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use super::owner::Owner;
 use super::{Restore, RestoreError};
-use crate::disk::{self, Handle, Lock, Open, Storage, beside, clean, parent_of};
+use crate::disk::{self, Handle, Lock, Open, Storage, clean, parent_of, with_suffix};
 
 const DIR_MODE: u32 = 0o700;
 const DB_MODE: u32 = 0o600;
@@ -36,7 +36,7 @@ pub enum Occupant {
 
 /// Returns the temporary name under which the directory `path` is built.
 fn unfinished(path: &Path) -> PathBuf {
-    beside(path, ".unfinished")
+    with_suffix(path, ".unfinished")
 }
 
 fn is_already_exists(error: &disk::Error) -> bool {

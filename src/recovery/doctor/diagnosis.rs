@@ -9,7 +9,7 @@ use super::advice;
 use super::evidence::{Evidence, Removal};
 use super::start::{Boot, EtcdVersion, Start};
 use super::steps::{Step, Subject};
-use crate::bolt::check::Wrong;
+use crate::bolt::check::Problem;
 use crate::client::doctor::quorum;
 use crate::inspect::verify::{Cause, Finding, Severity};
 use crate::pb::etcdserverpb::AlarmType;
@@ -252,7 +252,7 @@ fn upgrade_blockers(evidence: &Evidence, current: EtcdVersion) -> Vec<String> {
 fn risk(evidence: &Evidence) -> String {
     let has = |matches: fn(&Cause) -> bool| evidence.damage().any(|(_, cause)| matches(cause));
     let database_is_damaged = has(|cause| match cause {
-        Cause::Structure(Wrong::Short { in_use, .. }) => !in_use.is_empty(),
+        Cause::Structure(Problem::Short { in_use, .. }) => !in_use.is_empty(),
         Cause::Structure(_)
         | Cause::DatabaseMissing
         | Cause::Undecodable(_)
@@ -281,7 +281,7 @@ fn risk(evidence: &Evidence) -> String {
              rebuild the database from it."
         }
         _ if has(|cause| {
-            matches!(cause, Cause::DatabaseMissing | Cause::Structure(Wrong::Empty))
+            matches!(cause, Cause::DatabaseMissing | Cause::Structure(Problem::Empty))
         }) =>
         {
             "All keys, except those whose last write is still in a WAL."

@@ -8,7 +8,7 @@ use std::fmt;
 use serde::{Serialize, Serializer};
 
 use super::evidence::Evidence;
-use crate::bolt::check::Wrong;
+use crate::bolt::check::Problem;
 use crate::inspect::verify::{self, Cause, Finding, Severity};
 use crate::schema::{Bucket, MAX_LEARNERS, Version};
 use crate::wal::Fault;
@@ -120,22 +120,22 @@ impl<'e> Boot<'e> {
     }
 
     /// bbolt walks the whole tree when it opens a file, to find the free pages.
-    fn rejects_page(&self, wrong: &Wrong) -> bool {
+    fn rejects_page(&self, wrong: &Problem) -> bool {
         match wrong {
-            Wrong::Empty => self.evidence.directory.is_none() || self.database_is_behind(),
-            Wrong::Short { in_use, .. } => !in_use.is_empty(),
-            Wrong::Order { .. }
-            | Wrong::Duplicate { .. }
-            | Wrong::BelowAncestor { .. }
-            | Wrong::AboveAncestor { .. } => self.minor >= 6,
-            Wrong::Meta { .. }
-            | Wrong::PageSizes { .. }
-            | Wrong::NotAsReferred { .. }
-            | Wrong::Layout { .. }
-            | Wrong::ElementFlags { .. }
-            | Wrong::NoElements
-            | Wrong::FreeOrder { .. }
-            | Wrong::Unreachable { .. } => false,
+            Problem::Empty => self.evidence.directory.is_none() || self.database_is_behind(),
+            Problem::Short { in_use, .. } => !in_use.is_empty(),
+            Problem::Order { .. }
+            | Problem::Duplicate { .. }
+            | Problem::BelowAncestor { .. }
+            | Problem::AboveAncestor { .. } => self.minor >= 6,
+            Problem::Meta { .. }
+            | Problem::PageSizes { .. }
+            | Problem::NotAsReferred { .. }
+            | Problem::Layout { .. }
+            | Problem::ElementFlags { .. }
+            | Problem::NoElements
+            | Problem::FreeOrder { .. }
+            | Problem::Unreachable { .. } => false,
             _ => true,
         }
     }

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::evidence::Evidence;
 use crate::client::doctor::{Fix, unique_name};
-use crate::disk::{beside, parent_of};
+use crate::disk::{parent_of, with_suffix};
 use crate::inspect::MemberFacts;
 use crate::recovery::{Error, Input};
 use crate::shell::{quote, quote_path};
@@ -207,10 +207,10 @@ impl<'a> Subject<'a> {
 
 /// Appends `suffix` to the file name, and also a number if that path exists.
 pub(super) fn unused(path: &Path, suffix: &str) -> PathBuf {
-    let (mut candidate, mut number) = (beside(path, suffix), 1);
+    let (mut candidate, mut number) = (with_suffix(path, suffix), 1);
     while candidate.symlink_metadata().is_ok() {
         number += 1;
-        candidate = beside(path, &format!(".{number}{suffix}"));
+        candidate = with_suffix(path, &format!(".{number}{suffix}"));
     }
     candidate
 }

@@ -12,7 +12,7 @@ use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion
 use crate::recovery::Error;
 use crate::recovery::requests::expected_revision;
 use crate::recovery::span::Span;
-use crate::store::{compares, missing_holds};
+use crate::store::{compare_missing_key, compare_record};
 
 /// How well the estimated revisions agree with the revisions that clients expected.
 #[derive(Default)]
@@ -52,7 +52,7 @@ impl Replay<'_> {
             }
             // One proven failure decides, whatever other keys there are.
             is_proven |= all == Belief::FALSE;
-            let result = if any { all } else { Belief::proven(missing_holds(&test)) };
+            let result = if any { all } else { Belief::proven(compare_missing_key(&test)) };
             return Ok(if is_proven { result } else { result.doubted(Doubt::Unknown) });
         };
         let state = self.state(key);
@@ -74,7 +74,7 @@ impl Replay<'_> {
             let is_blind = !state.is_proven
                 && state.origin == Origin::None
                 && self.journal.sources.trees.is_empty();
-            return Ok(Belief::guess(missing_holds(test) || is_blind && is_equality, doubt));
+            return Ok(Belief::guess(compare_missing_key(test) || is_blind && is_equality, doubt));
         };
         let (span, modified) = self.mod_revision(state.origin);
         let (digest, bytes);
@@ -88,7 +88,8 @@ impl Replay<'_> {
             &[]
         };
         let Record { create, version, lease, counters_are_exact, .. } = record;
-        let holds = compares(test, &KeyValue { key: &[], create, modified, version, value, lease });
+        let holds =
+            compare_record(test, &KeyValue { key: &[], create, modified, version, value, lease });
         // An estimate decides a comparison unless the operand is among its possible values.
         let (is_open, could_be_equal) = match (test.target(), &test.target_union) {
             (CompareTarget::Mod, Some(TargetUnion::ModRevision(operand))) => {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use super::sessions::{Session, Sessions};
 use super::{Auth, TokenProvider};
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::state::lock;
 use crate::store::auth::{AuthError, AuthState, Identity};

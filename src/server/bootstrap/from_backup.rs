@@ -14,7 +14,7 @@ use crate::data_dir;
 use crate::disk::{self, OnDisk, Storage, Unsynced};
 use crate::maintain::{self, InitialCluster, Restore};
 use crate::pb::write::Release;
-use crate::store::Beside;
+use crate::store::OverlayFs;
 
 use super::start::{NewMember, Options};
 
@@ -62,12 +62,12 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
     let length = fs::metadata(&file).map_err(at(&file))?.len();
     let member = options.data_dir.join("member");
     let open_overlay = |length, place: &Path| {
-        Beside::new(Unsynced(OnDisk::default()), &file, length, place).map_err(
-            |error| match error {
+        OverlayFs::new(Unsynced(OnDisk::default()), &file, length, place).map_err(|error| {
+            match error {
                 disk::Error::Locked { file } => Error::InUse { path: file },
                 other => other.into(),
-            },
-        )
+            }
+        })
     };
     if let data_dir::Kind::DataDir(_) = kind {
         let overlay = open_overlay(length, &member.join("snap/db"))?;

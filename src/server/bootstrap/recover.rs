@@ -96,7 +96,7 @@ pub(crate) fn recover(
     paths: &Paths,
 ) -> Result<Option<OpenedDir>, Error> {
     let found = create::open(&**storage, &paths.db, &options.bolt)?;
-    let wal = wal::look(&**storage, &paths.wal)?;
+    let wal = wal::open_read_only_if_exists(&**storage, &paths.wal)?;
     match (found, wal) {
         (None, None) => Ok(None),
         // As in etcd 3.6, a missing database is rebuilt from a WAL that starts at entry 1.
@@ -125,7 +125,7 @@ pub(crate) fn recover(
 /// Adds the segment and offset to a WAL read error.
 fn locate_error<T>(wal: &Wal, outcome: Result<T, wal::ReadAllError>) -> Result<T, Refused> {
     outcome.map_err(|error| {
-        let (at, problem) = error.words(Start::default());
+        let (at, problem) = error.message(Start::default());
         Refused::Log { file: wal.path(at.segment).to_owned(), offset: at.offset, problem }
     })
 }

@@ -96,7 +96,8 @@ pub(crate) fn create_seeded(
     }
     add_root_role(&mut seed);
 
-    let staged = Options { data_dir: staging.clone(), ahead: wal::Ahead::Never, ..options.clone() };
+    let staged =
+        Options { data_dir: staging.clone(), ahead: wal::Preallocation::Never, ..options.clone() };
     let built = build(storage, &staged, auth, &seed).and_then(|()| {
         storage.rename(&staging.join("member"), &member)?;
         Ok(storage.sync_dir(directory)?)

@@ -73,7 +73,7 @@ pub struct Options {
     /// `--warning-apply-duration`. A batch that takes longer to apply is logged.
     pub warn_apply: Duration,
     /// How WAL segments are prepared in advance.
-    pub ahead: wal::Ahead,
+    pub ahead: wal::Preallocation,
     /// The preallocated size of a WAL segment. etcd uses 64,000,000 bytes.
     pub segment_bytes: u64,
     /// How the database file is grown and mapped.
@@ -148,7 +148,7 @@ impl Options {
             lease_checkpoint: false,
             features: FEATURES.map(|feature| (feature, feature.is_open(&[]))).to_vec(),
             warn_apply: Duration::from_millis(100),
-            ahead: wal::Ahead::DEFAULT,
+            ahead: wal::Preallocation::DEFAULT,
             segment_bytes: crate::maintain::SEGMENT_BYTES,
             bolt: bolt::Options::default(),
             pace: store::Pace::default(),
@@ -158,7 +158,7 @@ impl Options {
 
     /// Reserves less disk space. Preallocation speeds up fsync, which a temporary server skips.
     pub(crate) fn minimize_preallocation(&mut self) {
-        self.ahead = wal::Ahead::Never;
+        self.ahead = wal::Preallocation::Never;
         // Smaller segments would need too many file descriptors: each stays open until it is purged.
         self.segment_bytes = 8 << 20;
         self.bolt.headroom = 1 << 20;

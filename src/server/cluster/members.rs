@@ -11,7 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::pb::raftpb;
 use crate::pb::write::Release;
 use crate::schema::{
-    Asked, Bucket, Downgrade, MAX_LEARNERS, Member, Refusal, Standing, Version, judge, keys,
+    Bucket, ChangeRequest, Downgrade, MAX_LEARNERS, Member, Membership, Refusal, Version, keys,
+    validate_change,
 };
 use crate::store::Writer;
 use crate::wal::ConfChangeType;
@@ -237,14 +238,14 @@ impl Cluster {
         rows: &mut ClusterRows<'_>,
     ) -> Result<(), Refused> {
         let member = conf.member.as_ref();
-        let asked = Asked {
+        let asked = ChangeRequest {
             kind: conf.kind,
             node: conf.node,
             promote: conf.promote,
             learner: member.is_some_and(|member| member.is_learner),
             peer_urls: member.map_or(&[], |member| &member.peer_urls),
         };
-        judge(self, &asked, max_learners)?;
+        validate_change(self, &asked, max_learners)?;
         match (conf.kind, &conf.member) {
             (ConfChangeType::AddNode, _) if conf.promote => {
                 if let Some(member) = self.members.get_mut(&conf.node) {
@@ -321,7 +322,7 @@ impl Cluster {
     }
 }
 
-impl Standing for Cluster {
+impl Membership for Cluster {
     fn learner(&self, id: u64) -> Option<bool> {
         self.member(id).map(|member| member.is_learner)
     }

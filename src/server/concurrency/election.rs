@@ -7,8 +7,8 @@ use bytes::Bytes;
 use super::kv_client::{KvClient, delete_if_created_at, put_if_created_at};
 use super::queue::{self, Contender, NOT_LEADER};
 use super::watcher::Watcher;
-use crate::client::Code;
 use crate::pb::etcdserverpb::RangeRequest;
+use crate::pb::status::Code;
 use crate::pb::v3electionpb::{
     CampaignRequest, CampaignResponse, LeaderKey, LeaderRequest, LeaderResponse, ProclaimRequest,
     ProclaimResponse, ResignRequest, ResignResponse,

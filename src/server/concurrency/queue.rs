@@ -7,11 +7,11 @@ use tokio::sync::oneshot;
 
 use super::kv_client::{KvClient, delete_if_created_at, put_if_created_at};
 use super::watcher::Watcher;
-use crate::client::Code;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::response_op::Response;
 use crate::pb::etcdserverpb::{RangeRequest, RequestOp};
+use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::transport::router::Interrupt;
 use crate::server::net::context::Local;

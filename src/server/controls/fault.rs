@@ -1,7 +1,7 @@
 //! Describes which calls fail, and how.
 
-use crate::client::Code;
 use crate::pb::errors;
+use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 use crate::server::grpc::transport::router::Injection;
 use crate::server::net::context::table;

@@ -12,7 +12,7 @@ use serde::de::{self, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqA
 use serde_json::value::RawValue;
 
 use super::scalar;
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::pb::write;
 use crate::server::error::Refused;
 

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use prost_reflect::{DynamicMessage, MethodDescriptor, SerializeOptions};
 use serde_json::json;
 
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 
 /// Encodes one reply of `method`. A streamed reply becomes a `{"result":...}` line.

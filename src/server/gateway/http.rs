@@ -14,7 +14,7 @@ use super::encode;
 use super::reader::{max_json_bytes, too_large};
 use super::routes::Route;
 use super::rpc::{Replies, Rpc};
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::{Body, Served};
 use crate::server::net::context::Local;

@@ -3,7 +3,7 @@
 use bytes::{Buf as _, Bytes, BytesMut};
 use futures_util::StreamExt as _;
 
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Limits;
 use crate::server::grpc::transport::frame::{Chunks, Reservation, Unfinished};

@@ -13,8 +13,8 @@ use tokio::time::{Instant, timeout};
 use super::reader::JsonReader;
 use super::routes::Route;
 use super::{decode, encode};
-use crate::client::Code;
-use crate::framing::{Frames, HEAD};
+use crate::framing::{Frames, HEADER_BYTES};
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::transport::call;
 use crate::server::grpc::transport::frame::{Chunks, Encoding};
@@ -148,10 +148,10 @@ fn request_stream(route: &'static Route, reader: JsonReader) -> Chunks {
 /// Converts one JSON message to a gRPC frame.
 async fn request_frame(route: &'static Route, json: Bytes) -> Result<Bytes, Refused> {
     convert(json, move |json| {
-        let mut frame = Vec::with_capacity(HEAD + json.len());
-        frame.resize(HEAD, 0);
+        let mut frame = Vec::with_capacity(HEADER_BYTES + json.len());
+        frame.resize(HEADER_BYTES, 0);
         decode::to_protobuf(&route.method.input(), &json, &mut frame)?;
-        let length = u32::try_from(frame.len() - HEAD).unwrap_or(u32::MAX);
+        let length = u32::try_from(frame.len() - HEADER_BYTES).unwrap_or(u32::MAX);
         frame[1..HEAD].copy_from_slice(&length.to_be_bytes());
         Ok(frame.into())
     })

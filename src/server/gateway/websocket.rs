@@ -21,7 +21,7 @@ use super::http::NOT_FOUND;
 use super::reader::{max_json_bytes, too_large};
 use super::routes::Route;
 use super::rpc::Rpc;
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::transport::connection::Io;
 use crate::server::grpc::{Body, Served};

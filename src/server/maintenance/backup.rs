@@ -14,9 +14,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use sha2::{Digest, Sha256};
 
-use crate::client::Code;
 use crate::disk;
 use crate::pb::etcdserverpb::SnapshotResponse;
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Outgoing;
 use crate::store::View;

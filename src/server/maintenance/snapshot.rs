@@ -104,9 +104,8 @@ impl Snapshots {
         let membership =
             Membership { members: &members, removed: &removed, version: version.as_deref() };
         let json = match &self.v2_store {
-            Some(json) => {
-                snap::carry(&self.paths.snap, json, &membership).map_err(snap::Error::from)?
-            }
+            Some(json) => snap::update_membership(&self.paths.snap, json, &membership)
+                .map_err(snap::Error::from)?,
             None => snap::generate(&membership, self.release),
         };
         let bytes = snap::encode(*name, &json, conf_state, self.release);

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::super::grpc::Ended;
 use super::Count;
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::store::Durations;
 
 pub(super) const CODES: usize = 17;

@@ -10,8 +10,8 @@ use super::super::node::Node;
 use super::calls::{BOUNDS, CODES, Kind, METHODS, Totals};
 use super::process::Process;
 use super::text::{SECOND, Text};
-use crate::client::Code;
 use crate::pb::etcdserverpb::AlarmType;
+use crate::pb::status::Code;
 use crate::server::net::http::VERSION;
 use crate::store::Durations;
 

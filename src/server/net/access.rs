@@ -4,7 +4,7 @@ use hyper::header::{self, HOST, HeaderValue, ORIGIN};
 use hyper::{HeaderMap, Response, StatusCode};
 
 use super::http::error;
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::grpc::Body;
 

@@ -9,7 +9,7 @@ use tokio::sync::Semaphore;
 
 use super::http;
 use super::listener::ListenerKind;
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::auth::rules;
 use crate::server::concurrency;
 use crate::server::error::{Refused, texts};

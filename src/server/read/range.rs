@@ -7,7 +7,7 @@ use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse, ResponseHeader};
 use crate::pb::mvccpb;
 use crate::server::grpc::Encoded;
-use crate::store::{Answer, Error, View};
+use crate::store::{Error, RangeSummary, View};
 
 /// Evaluates a range without yielding, for use in a transaction. The response has no header. Fails
 /// if the revision is compacted or in the future, or if the store cannot be read.
@@ -18,7 +18,7 @@ pub fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, Error
     Ok(response(scan.answer(), kvs))
 }
 
-fn response(answer: Answer, kvs: Vec<mvccpb::KeyValue>) -> RangeResponse {
+fn response(answer: RangeSummary, kvs: Vec<mvccpb::KeyValue>) -> RangeResponse {
     RangeResponse { header: None, kvs, more: answer.more, count: answer.count.cast_signed() }
 }
 
@@ -102,7 +102,7 @@ impl Page {
 }
 
 /// Appends the `more` and `count` fields, which follow the keys.
-pub(super) fn encode_totals(out: &mut Encoded, answer: Answer) {
+pub(super) fn encode_totals(out: &mut Encoded, answer: RangeSummary) {
     let out = out.fields();
     if answer.more {
         encode_key(3, WireType::Varint, out);

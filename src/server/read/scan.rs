@@ -9,7 +9,7 @@ use crate::mvcc::range_order::{self, within};
 use crate::mvcc::{NotKeyValue, Revision};
 use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
-use crate::store::{Answer, Counting, End, Error, Found, KeyRange, View, Walked};
+use crate::store::{Counting, End, Error, KeyRange, RangeItem, RangeSummary, View, WalkOutcome};
 
 /// How much a scan reads before it yields.
 #[derive(Debug, Clone, Copy)]
@@ -194,9 +194,9 @@ impl<'q> Scan<'q> {
         }
         let at_limit = self.scanned >= self.scan_limit || self.more;
         match ended {
-            Walked::Paused(key) if !at_limit => self.next = key,
+            WalkOutcome::Paused(key) if !at_limit => self.next = key,
             // A single-key range has nothing left to resume.
-            Walked::Broken if end != End::One && !at_limit => {}
+            WalkOutcome::Broken if end != End::One && !at_limit => {}
             _ => {
                 self.next.clear();
                 self.finish_walk();
@@ -211,7 +211,7 @@ impl<'q> Scan<'q> {
     fn emit_batch(
         &mut self,
         view: &View,
-        batch: &[Found<'_>],
+        batch: &[RangeItem<'_>],
         sink: &mut impl Sink,
         max: usize,
     ) -> Result<bool, Error> {
@@ -252,7 +252,7 @@ impl<'q> Scan<'q> {
         self.next.push(0);
     }
 
-    fn passes_filters(&self, found: &Found<'_>) -> Result<bool, Error> {
+    fn passes_filters(&self, found: &RangeItem<'_>) -> Result<bool, Error> {
         if !self.filters {
             return Ok(true);
         }
@@ -271,8 +271,8 @@ impl<'q> Scan<'q> {
     /// Adds a key to `batch`, or stores its sort key. Returns the number of bytes stored.
     fn collect<'v>(
         &mut self,
-        found: Found<'v>,
-        batch: &mut Vec<Found<'v>>,
+        found: RangeItem<'v>,
+        batch: &mut Vec<RangeItem<'v>>,
     ) -> Result<usize, Error> {
         let Some((target, _)) = self.sort else {
             if self.emitted + batch.len() as u64 >= self.limit {
@@ -335,8 +335,8 @@ impl<'q> Scan<'q> {
         Ok(())
     }
 
-    pub(super) fn answer(&self) -> Answer {
-        Answer { count: self.counted(), more: self.more }
+    pub(super) fn answer(&self) -> RangeSummary {
+        RangeSummary { count: self.counted(), more: self.more }
     }
 
     pub(super) fn counted(&self) -> u64 {

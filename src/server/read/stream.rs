@@ -11,7 +11,7 @@ use super::sink::{Projection, Sink};
 use crate::mvcc::NotKeyValue;
 use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader};
 use crate::server::grpc::Encoded;
-use crate::store::{Answer, Error, View};
+use crate::store::{Error, RangeSummary, View};
 
 /// The state of a RangeStream call. Each chunk may be read from a newer view.
 ///
@@ -133,7 +133,7 @@ impl RangeChunks {
         }
         if self.done {
             let rest = if more { self.count_rest(view).await? } else { 0 };
-            encode_totals(&mut inner, Answer { count: self.sent + rest, more });
+            encode_totals(&mut inner, RangeSummary { count: self.sent + rest, more });
         }
         self.size.adapt(inner.len());
         Ok(Some(stream_response(&inner)))

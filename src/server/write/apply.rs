@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use crate::pb::etcdserverpb::{AlarmType, RangeRequest, RangeResponse};
 use crate::pb::write::Release;
 use crate::store::auth::{AuthChange, AuthError, AuthState, Identity};
-use crate::store::{self, Alarms, Applied, Failure, Fresh, Refusal, View, Writer};
+use crate::store::{self, Alarms, Applied, Failure, PublishedRows, Refusal, View, Writer};
 
 use super::persist::Durable;
 use super::propose::{
@@ -30,7 +30,7 @@ pub struct Changes {
     /// The state right after the batch.
     pub view: Arc<View>,
     /// The rows that the batch added, in revision order.
-    pub rows: Fresh,
+    pub rows: PublishedRows,
 }
 
 /// A change to a lease. Changes are reported in WAL order.

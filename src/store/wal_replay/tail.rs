@@ -29,10 +29,10 @@ impl Tail {
                 return Err(ReplayError::Log {
                     file,
                     offset: torn.at.offset,
-                    problem: torn.words(),
+                    problem: torn.message(),
                 });
             }
-            Some(torn) => (torn.at, torn.words()),
+            Some(torn) => (torn.at, torn.message()),
             None if has_data_after(wal, summary.end)? => {
                 (summary.end, "a length field of 0 ends the WAL, but data follows it".to_owned())
             }

@@ -101,7 +101,7 @@ pub(in crate::cmd) fn read_backup<T>(
     revision: i64,
     read: impl FnOnce(&FileSource<'_>) -> T,
 ) -> Result<T, String> {
-    inspect::tell_of_lost_bytes(Exit::CannotTell.code());
+    inspect::exit_on_sigbus(Exit::CannotTell.code());
     let mut context = Context {
         voice: Voice::Ours,
         write_out: String::new(),

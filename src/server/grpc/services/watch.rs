@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::{BufMut as _, BytesMut};
 use tokio::time::{Instant, Sleep, sleep_until};
 
-use crate::framing::HEAD;
+use crate::framing::HEADER_BYTES;
 use crate::pb::etcdserverpb::watch_request::RequestUnion;
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchRequest};
 use crate::server::error::Refused;
@@ -23,7 +23,7 @@ pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
 impl Reply for Response {
     fn append(&self, out: &mut BytesMut) {
         let length = self.encoded_len();
-        out.reserve(HEAD + length);
+        out.reserve(HEADER_BYTES + length);
         out.put_u8(0);
         out.put_u32(u32::try_from(length).expect("a watch response is smaller than 4 GiB"));
         self.encode(out);

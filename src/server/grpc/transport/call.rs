@@ -9,7 +9,7 @@ use hyper::header::{AUTHORIZATION, HeaderMap, HeaderName, HeaderValue};
 use tokio::time::Instant;
 
 use super::frame::Encoding;
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 
 /// The client of a connection.

@@ -13,8 +13,8 @@ use http_body::Body as _;
 use hyper::body::Incoming;
 use prost::Message;
 
-use crate::client::Code;
-use crate::framing::{Frames, HEAD};
+use crate::framing::{Frames, HEADER_BYTES};
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 
 /// A handler's reply: a protobuf message, or bytes that the handler encoded itself.
@@ -36,7 +36,7 @@ pub trait Reply: 'static {
 impl<M: Message + 'static> Reply for M {
     fn append(&self, out: &mut BytesMut) {
         let length = self.encoded_len();
-        out.reserve(HEAD + length);
+        out.reserve(HEADER_BYTES + length);
         out.put_u8(0);
         put_length(out, length);
         self.encode_raw(out);
@@ -78,8 +78,8 @@ impl Default for Encoded {
 impl Encoded {
     /// Creates an empty message with capacity for `length` bytes.
     pub fn with_capacity(length: usize) -> Self {
-        let mut bytes = BytesMut::with_capacity(HEAD + length);
-        bytes.put_bytes(0, HEAD);
+        let mut bytes = BytesMut::with_capacity(HEADER_BYTES + length);
+        bytes.put_bytes(0, HEADER_BYTES);
         Self(bytes)
     }
 
@@ -98,7 +98,7 @@ impl Encoded {
         let free = front - fields.len();
         self.0.advance(free);
         self.0[..HEAD].fill(0);
-        self.0[HEAD..HEAD + fields.len()].copy_from_slice(fields);
+        self.0[HEADER_BYTES..HEADER_BYTES + fields.len()].copy_from_slice(fields);
     }
 
     /// Returns the buffer to which fields are appended.
@@ -108,12 +108,12 @@ impl Encoded {
 
     /// Returns the message without the frame prefix.
     pub fn message(&self) -> &[u8] {
-        &self.0[HEAD..]
+        &self.0[HEADER_BYTES..]
     }
 
     /// Returns the length of the message without the frame prefix.
     pub fn len(&self) -> usize {
-        self.0.len() - HEAD
+        self.0.len() - HEADER_BYTES
     }
 
     pub fn is_empty(&self) -> bool {
@@ -126,7 +126,7 @@ impl Reply for Encoded {
         out.reserve(self.0.len());
         out.put_u8(0);
         put_length(out, self.len());
-        out.extend_from_slice(&self.0[HEAD..]);
+        out.extend_from_slice(&self.0[HEADER_BYTES..]);
     }
 
     fn frame(mut self) -> BytesMut {
@@ -138,7 +138,7 @@ impl Reply for Encoded {
 
 /// Appends `frame` with its message compressed. Like grpc-go, it leaves an empty message as is.
 pub(crate) fn zip(frame: &[u8], out: &mut BytesMut) {
-    let message = &frame[HEAD..];
+    let message = &frame[HEADER_BYTES..];
     if message.is_empty() {
         out.extend_from_slice(frame);
         return;
@@ -146,7 +146,7 @@ pub(crate) fn zip(frame: &[u8], out: &mut BytesMut) {
     let mut writer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
     let zipped = writer.write_all(message).and_then(|()| writer.finish());
     let zipped = zipped.expect("writing to a Vec cannot fail");
-    out.reserve(HEAD + zipped.len());
+    out.reserve(HEADER_BYTES + zipped.len());
     out.put_u8(1);
     put_length(out, zipped.len());
     out.extend_from_slice(&zipped);
@@ -414,12 +414,12 @@ mod tests {
         let (plain, mut zipped) = (message.frame(), BytesMut::new());
         zip(&plain, &mut zipped);
         assert!(zipped.len() < 200);
-        assert_eq!((zipped[0], zipped[4] as usize), (1, zipped.len() - HEAD));
-        assert_eq!(unzip(&zipped[HEAD..], 20_000).unwrap(), plain[HEAD..]);
-        let refused = unzip(&zipped[HEAD..], 9_000).unwrap_err();
+        assert_eq!((zipped[0], zipped[4] as usize), (1, zipped.len() - HEADER_BYTES));
+        assert_eq!(unzip(&zipped[HEADER_BYTES..], 20_000).unwrap(), plain[HEADER_BYTES..]);
+        let refused = unzip(&zipped[HEADER_BYTES..], 9_000).unwrap_err();
         assert_eq!(refused.code, Code::ResourceExhausted);
         assert_eq!(refused.text, "grpc: received message after decompression larger than max 9000");
-        let good = &zipped[HEAD..];
+        let good = &zipped[HEADER_BYTES..];
         let with = |at: usize, byte: u8| {
             let mut bytes = good.to_vec();
             bytes[at] = byte;
@@ -445,7 +445,10 @@ mod tests {
             assert_eq!(refused.code, Code::Internal);
             assert_eq!(refused.text, format!("grpc: failed to {step}: {reason}"));
         }
-        assert_eq!(unzip(&[good, good].concat(), 30_000).unwrap().len(), 2 * (plain.len() - HEAD));
+        assert_eq!(
+            unzip(&[good, good].concat(), 30_000).unwrap().len(),
+            2 * (plain.len() - HEADER_BYTES)
+        );
         let mut empty = BytesMut::new();
         zip(&PutRequest::default().frame(), &mut empty);
         assert_eq!(empty[..], [0; 5]);

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use tokio::time::Instant;
 
 use super::call::Call;
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::Refused;
 use crate::server::metrics::Traffic;
 

@@ -20,7 +20,7 @@ use super::frame::{self, Bounds, Chunks, Encoding, Messages, Reply, Source, Unde
 use super::hooks::{Admit, CallTracker};
 use super::stream::{Incoming, Outgoing, Running, Streams};
 use super::unary::{self, OnDeadline};
-use crate::client::Code;
+use crate::pb::status::Code;
 use crate::server::error::{Refused, texts};
 
 /// Tells a [`Table::blocking`] handler when to stop waiting.

@@ -17,7 +17,7 @@ use std::task::{Context, Poll, Waker};
 use bytes::{Bytes, BytesMut};
 use prost::Message;
 
-use crate::framing::HEAD;
+use crate::framing::HEADER_BYTES;
 
 use super::frame::{self, Messages, Reply, Undecodable};
 use crate::server::error::{Refused, texts};
@@ -167,7 +167,7 @@ impl<R: Reply> Outgoing<R> {
             reply.append(&mut buffer);
         }
         let (replies, bytes) = self.shared.sent.get();
-        let more = (buffer.len() - before).saturating_sub(HEAD);
+        let more = (buffer.len() - before).saturating_sub(HEADER_BYTES);
         self.shared.sent.set((replies + 1, bytes + more as u64));
         drop(buffer);
         self.shared.wake();

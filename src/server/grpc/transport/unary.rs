@@ -19,7 +19,7 @@ use super::call::Call;
 use super::frame::{self, Reply, Undecodable};
 use super::hooks::{Admit, CallTracker};
 use super::router::{Answer, Started};
-use crate::framing::HEAD;
+use crate::framing::HEADER_BYTES;
 use crate::server::error::{Refused, texts};
 
 /// What happens to a running handler when the deadline of its call passes.
@@ -114,13 +114,13 @@ impl<S: Admit> Responder<S> {
 
     fn finish(self, reply: Result<BytesMut, Refused>) -> Response<Body> {
         let Self { mut tracker, content_type, gzip, .. } = self;
-        let reply =
-            reply.and_then(|frame| frame::check_reply_size(frame.len() - HEAD).map(|()| frame));
+        let reply = reply
+            .and_then(|frame| frame::check_reply_size(frame.len() - HEADER_BYTES).map(|()| frame));
         tracker.done(&reply);
         tracker.state.answered(tracker.method, tracker.code);
         match reply {
             Ok(mut frame) => {
-                tracker.traffic.sent = (1, frame.len().saturating_sub(HEAD) as u64);
+                tracker.traffic.sent = (1, frame.len().saturating_sub(HEADER_BYTES) as u64);
                 if gzip {
                     let plain = std::mem::take(&mut frame);
                     frame::zip(&plain, &mut frame);
