@@ -152,7 +152,7 @@ async fn request_frame(route: &'static Route, json: Bytes) -> Result<Bytes, Refu
         frame.resize(HEADER_BYTES, 0);
         decode::to_protobuf(&route.method.input(), &json, &mut frame)?;
         let length = u32::try_from(frame.len() - HEADER_BYTES).unwrap_or(u32::MAX);
-        frame[1..HEAD].copy_from_slice(&length.to_be_bytes());
+        frame[1..HEADER_BYTES].copy_from_slice(&length.to_be_bytes());
         Ok(frame.into())
     })
     .await

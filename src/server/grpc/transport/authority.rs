@@ -23,7 +23,7 @@ use std::ops::Range;
 use bytes::{Buf as _, BytesMut};
 use http::uri::Authority;
 
-const HEAD: usize = 9;
+const FRAME_HEADER_BYTES: usize = 9;
 const HEADERS: u8 = 1;
 const PADDED: u8 = 0x8;
 const PRIORITY: u8 = 0x20;
@@ -57,13 +57,14 @@ impl AuthorityRewriter {
             out.extend_from_slice(&self.held[..count]);
             self.held.advance(count);
             self.forward_bytes -= count;
-            let Some(&[a, b, c, kind, flags, ..]) = self.held.first_chunk::<HEAD>() else {
+            let Some(&[a, b, c, kind, flags, ..]) = self.held.first_chunk::<FRAME_HEADER_BYTES>()
+            else {
                 return true;
             };
             let length = usize::from(a) << 16 | usize::from(b) << 8 | usize::from(c);
-            let end = HEAD + length;
+            let end = FRAME_HEADER_BYTES + length;
             if kind == HEADERS && length <= MAX_FRAME_BYTES {
-                let Some(payload) = self.held.get_mut(HEAD..end) else { return true };
+                let Some(payload) = self.held.get_mut(FRAME_HEADER_BYTES..end) else { return true };
                 self.rewritten |= fields(payload, flags).is_some_and(rewrite);
             }
             if kind == HEADERS && !self.rewritten {
@@ -238,7 +239,7 @@ mod tests {
         for chunk in bytes.chunks(chunk_size) {
             if active {
                 active = frames.pass(chunk, &mut out);
-                assert!(frames.held.len() < HEAD + MAX_FRAME_BYTES);
+                assert!(frames.held.len() < FRAME_HEADER_BYTES + MAX_FRAME_BYTES);
             } else {
                 out.extend_from_slice(chunk);
             }
@@ -425,7 +426,7 @@ mod tests {
             prop_assert_eq!(out.len(), bytes.len());
             let mut at = 0;
             for (kind, _, payload) in &frames {
-                let head = at + HEAD;
+                let head = at + FRAME_HEADER_BYTES;
                 prop_assert_eq!(&out[at..head], &bytes[at..head]);
                 at = head + payload.len();
                 prop_assert!(*kind == HEADERS || out[head..at] == bytes[head..at]);

@@ -97,7 +97,7 @@ impl Encoded {
     pub fn put_front(&mut self, front: usize, fields: &[u8]) {
         let free = front - fields.len();
         self.0.advance(free);
-        self.0[..HEAD].fill(0);
+        self.0[..HEADER_BYTES].fill(0);
         self.0[HEADER_BYTES..HEADER_BYTES + fields.len()].copy_from_slice(fields);
     }
 
@@ -131,7 +131,7 @@ impl Reply for Encoded {
 
     fn frame(mut self) -> BytesMut {
         let length = self.len();
-        (&mut self.0[1..HEAD]).put_u32(framed_length(length));
+        (&mut self.0[1..HEADER_BYTES]).put_u32(framed_length(length));
         self.0
     }
 }
