@@ -1,4 +1,4 @@
-//! `ek-dump-logs`: what a write-ahead log holds.
+//! `ek-dump-logs`: prints the entries of a write-ahead log.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! `ekd`: a server of one node.
+//! `ekd`: a single-node etcd server.
 
 use std::process::ExitCode;
 
@@ -10,15 +10,14 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 /// `mi_option_purge_delay` of mimalloc.h, which the crate does not name.
 const PURGE_DELAY: mi_option_t = 15;
 
-/// After so many milliseconds memory that was freed goes back to the system: by the second that
-/// mimalloc waits of itself, a server under load has a quarter more at its peak; with 10 ms it is
-/// given back and taken again while large ranges are read, for 40 % more CPU.
-/// `MIMALLOC_PURGE_DELAY` says otherwise.
+/// The delay, in milliseconds, before freed memory returns to the system. With mimalloc's default
+/// of one second, peak memory under load is 25% higher. With 10 ms, large range reads release and
+/// reacquire memory, which costs 40% more CPU. `MIMALLOC_PURGE_DELAY` overrides this value.
 const PURGE_AFTER: i64 = 50;
 
 #[expect(unsafe_code, reason = "an option of the allocator is set by a C function")]
 fn main() -> ExitCode {
-    // SAFETY: it takes two numbers, and may be called at any time.
+    // SAFETY: the function takes two integers, and may be called at any time.
     unsafe { mi_option_set_default(PURGE_DELAY, PURGE_AFTER) };
     etcdkit::cmd::serve::main_with(std::env::args_os(), release_free_memory)
 }

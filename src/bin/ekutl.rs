@@ -1,4 +1,4 @@
-//! `ekutl`: etcdutl's work, and more of it, on data directories and snapshots.
+//! `ekutl`, also under the name `etcdutl`.
 
 use std::process::ExitCode;
 

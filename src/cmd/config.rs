@@ -9,19 +9,19 @@ use std::os::unix::ffi::OsStrExt;
 
 use super::compat::cobra::Inherited;
 
-/// A variable that did not simply set a flag. The text holds name and value as they are.
+/// An environment variable that could not be applied.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum VariableIssue {
-    /// The flag was given on the command line too; the name of the variable.
+    /// The same flag is also on the command line.
     Shadowed { variable: String, flag: String },
-    /// Its value is no good for the flag; with the reason.
+    /// The value is invalid for the flag.
     Unreadable { variable: String, reason: String },
-    /// No flag that the command inherits has this name, or the value is empty.
+    /// The name matches no inherited flag, or the value is empty. Holds `NAME=VALUE`.
     Unrecognized(String),
 }
 
-/// Sets the flags of `inherited` from the environment. What is odd comes back in the order in which
-/// the environment has it, except that bad values come first.
+/// Sets the flags of `inherited` from the environment. Returns the invalid values first, and then
+/// the other issues in the order of the environment.
 pub(super) fn apply(prefix: &str, inherited: &mut Inherited, known: &[&str]) -> Vec<VariableIssue> {
     apply_from(prefix, inherited, known, std::env::vars_os())
 }
@@ -66,29 +66,27 @@ fn apply_from(
     issues
 }
 
-/// Whether a variable exists, be it empty.
+/// Returns whether a variable is set, even to an empty value.
 pub(super) fn is_set(name: &str) -> bool {
     std::env::var_os(name).is_some()
 }
 
-/// A variable's value; none if it is unset or empty.
+/// Returns a variable's value, or `None` if it is unset or empty.
 pub(super) fn variable(name: &str) -> Option<OsString> {
     std::env::var_os(name).filter(|value| !value.is_empty())
 }
 
-/// Every variable there is: a server takes flags from those of etcd's names.
 pub(super) fn whole_environment() -> impl Iterator<Item = (OsString, OsString)> {
     std::env::vars_os()
 }
 
-/// A file that a flag names.
 pub(super) fn file(path: &std::path::Path) -> std::io::Result<Vec<u8>> {
     std::fs::read(path)
 }
 
-/// Reads YAML (or json, which is YAML too). The error says where it is wrong.
+/// Parses YAML or JSON. The error includes the position.
 pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
-    // What the library says to programmers, in words for who wrote the file.
+    // These library messages address programmers, so reword them for the file's author.
     const REWORDINGS: [(&str, &str); 4] = [
         (
             "multiple YAML documents detected; use from_str_multiple or from_str_multiple_with_options",
@@ -106,10 +104,10 @@ pub(super) fn yaml<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Stri
     })
 }
 
-/// The text of a file that holds requests, or of stdin for `-`. The error names the file.
+/// Reads a text file of requests, or stdin for `-`. The error names the file.
 pub(super) fn text_of(file: &OsStr) -> Result<String, String> {
     use std::io::Read;
-    /// More than any server takes in one request.
+    /// Far above etcd's default request size limit.
     const MAX_SIZE: u64 = 64 << 20;
     let named = |error: std::io::Error| format!("{}: {error}", file.to_string_lossy());
     let mut bytes = Vec::new();
@@ -127,7 +125,7 @@ pub(super) fn text_of(file: &OsStr) -> Result<String, String> {
     }
 }
 
-/// Whether a file that a flag names can be read.
+/// Checks that a file can be opened for reading.
 pub(super) fn readable(path: &std::path::Path) -> std::io::Result<()> {
     std::fs::File::open(path).map(|_| ())
 }

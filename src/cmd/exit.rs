@@ -14,7 +14,7 @@ pub enum Exit {
     BadConnection,
     /// The input on stdin was invalid.
     InvalidInput,
-    /// A format or an option that the command does not have.
+    /// The command does not support a format or option.
     Unsupported,
     Interrupted,
     Io,
@@ -27,7 +27,7 @@ pub enum Exit {
 }
 
 impl Exit {
-    /// The number that the shell sees.
+    /// Returns the process exit code.
     pub fn code(self) -> u8 {
         match self {
             Self::Success => 0,

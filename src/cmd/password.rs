@@ -145,7 +145,7 @@ fn read_line(input: &mut impl Read) -> io::Result<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn a_line_without_the_spaces_around_it() {
+    fn line_is_trimmed() {
         for (input, answer) in [
             ("pw\nrest", "pw"),
             (" a b \r\n", "a b"),

@@ -4,12 +4,12 @@
 
 use crate::cmd::quote;
 
-/// Nanoseconds, as Go's `time.Duration` counts: signed, about 292 years either way.
+/// Go's `time.Duration`: a signed count of nanoseconds, up to about 292 years.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct GoDuration(pub i64);
 
 impl GoDuration {
-    /// As a time to wait; below zero nothing is left to wait.
+    /// Converts to a standard duration. A negative value becomes zero.
     pub fn wait(self) -> std::time::Duration {
         std::time::Duration::from_nanos(u64::try_from(self.0).unwrap_or(0))
     }
@@ -30,7 +30,7 @@ impl std::str::FromStr for GoDuration {
 }
 
 impl std::fmt::Display for GoDuration {
-    /// As `time.Duration.String`: `1m30s`, `13.309136ms`, `950.5µs`, `0s`.
+    /// Formats as `time.Duration.String` does: `1m30s`, `13.309136ms`, `950.5µs`, `0s`.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let nanos = self.0.unsigned_abs();
         if nanos == 0 {
@@ -58,7 +58,7 @@ impl std::fmt::Display for GoDuration {
     }
 }
 
-/// `value` with a point before its last `digits` digits, zeros at the end cut.
+/// Formats `value / 10^digits` as a decimal without trailing zeros.
 fn decimal(value: u64, digits: usize) -> String {
     let unit = 10u64.pow(u32::try_from(digits).expect("at most nine"));
     let mut text = format!("{}.{:0digits$}", value / unit, value % unit);
@@ -71,22 +71,22 @@ fn decimal(value: u64, digits: usize) -> String {
     text
 }
 
-/// `%q` of Go as a string.
+/// Quotes `text` as Go's `%q` does.
 pub fn quoted(text: &[u8]) -> String {
     let mut out = Vec::with_capacity(text.len() + 2);
     quote(&mut out, text);
     String::from_utf8(out).expect("a quoted text is made of printable characters")
 }
 
-/// What is wrong with a number, in `strconv`'s words.
+/// The two error kinds of Go's `strconv`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Bad {
+enum NumError {
     Syntax,
     Range,
 }
 
-impl Bad {
-    fn said_by(self, function: &str, text: &[u8]) -> String {
+impl NumError {
+    fn message(self, function: &str, text: &[u8]) -> String {
         let what = match self {
             Self::Syntax => "invalid syntax",
             Self::Range => "value out of range",
@@ -95,12 +95,12 @@ impl Bad {
     }
 }
 
-/// A signed number of 64 bits. Base 0 takes `16`, `0x10`, `0o20`, `020`, `0b1`, `1_000`; another base
-/// takes its digits alone. The error is `strconv.ParseInt`'s.
+/// Parses an `i64` as `strconv.ParseInt` does. Base 0 accepts `16`, `0x10`, `0o20`, `020`, `0b1`
+/// and `1_000`. Other bases accept no prefix or underscore.
 pub fn int(text: &[u8], base: u32) -> Result<i64, String> {
-    let bad = |bad: Bad| bad.said_by("ParseInt", text);
+    let bad = |bad: NumError| bad.message("ParseInt", text);
     let (negative, digits) = match text.split_first() {
-        None => return Err(bad(Bad::Syntax)),
+        None => return Err(bad(NumError::Syntax)),
         Some((b'-', rest)) => (true, rest),
         Some((b'+', rest)) => (false, rest),
         Some(_) => (false, text),
@@ -108,21 +108,21 @@ pub fn int(text: &[u8], base: u32) -> Result<i64, String> {
     let size = magnitude(digits, base).map_err(bad)?;
     let limit = 1u64 << 63;
     match (negative, size) {
-        (false, size) => i64::try_from(size).map_err(|_| bad(Bad::Range)),
+        (false, size) => i64::try_from(size).map_err(|_| bad(NumError::Range)),
         (true, size) if size == limit => Ok(i64::MIN),
-        (true, size) => i64::try_from(size).map(|size| -size).map_err(|_| bad(Bad::Range)),
+        (true, size) => i64::try_from(size).map(|size| -size).map_err(|_| bad(NumError::Range)),
     }
 }
 
-/// An unsigned number of 64 bits, without a sign. The error is `strconv.ParseUint`'s.
+/// Parses a `u64` as `strconv.ParseUint` does. A sign is not allowed.
 pub fn uint(text: &[u8], base: u32) -> Result<u64, String> {
-    magnitude(text, base).map_err(|bad| bad.said_by("ParseUint", text))
+    magnitude(text, base).map_err(|bad| bad.message("ParseUint", text))
 }
 
-fn magnitude(text: &[u8], base: u32) -> Result<u64, Bad> {
+fn magnitude(text: &[u8], base: u32) -> Result<u64, NumError> {
     let any = base == 0;
     let (base, digits) = match text {
-        [] => return Err(Bad::Syntax),
+        [] => return Err(NumError::Syntax),
         _ if !any => (base, text),
         [b'0', b'b' | b'B', rest @ ..] if !rest.is_empty() => (2, rest),
         [b'0', b'o' | b'O', rest @ ..] if !rest.is_empty() => (8, rest),
@@ -137,17 +137,17 @@ fn magnitude(text: &[u8], base: u32) -> Result<u64, Bad> {
             underscores = true;
             continue;
         }
-        let digit = char::from(byte).to_digit(base).ok_or(Bad::Syntax)?;
+        let digit = char::from(byte).to_digit(base).ok_or(NumError::Syntax)?;
         value = value
             .checked_mul(u64::from(base))
             .and_then(|value| value.checked_add(u64::from(digit)))
-            .ok_or(Bad::Range)?;
+            .ok_or(NumError::Range)?;
     }
-    if underscores && !underscores_stand_right(text) { Err(Bad::Syntax) } else { Ok(value) }
+    if underscores && !underscores_are_valid(text) { Err(NumError::Syntax) } else { Ok(value) }
 }
 
-/// Underscores stand between digits only; a prefix such as `0x` counts as a digit.
-fn underscores_stand_right(text: &[u8]) -> bool {
+/// Returns whether every underscore is between two digits. A prefix such as `0x` counts as a digit.
+fn underscores_are_valid(text: &[u8]) -> bool {
     let (mut last, digits, hex) = match text {
         [b'0', b'x' | b'X', rest @ ..] => (b'0', rest, true),
         [b'0', b'b' | b'B' | b'o' | b'O', rest @ ..] => (b'0', rest, false),
@@ -170,16 +170,16 @@ fn underscores_stand_right(text: &[u8]) -> bool {
     last != b'_'
 }
 
-/// `1 t T TRUE true True` or `0 f F FALSE false False`. The error is `strconv.ParseBool`'s.
+/// Parses a boolean as `strconv.ParseBool` does.
 pub fn boolean(text: &[u8]) -> Result<bool, String> {
     match text {
         b"1" | b"t" | b"T" | b"TRUE" | b"true" | b"True" => Ok(true),
         b"0" | b"f" | b"F" | b"FALSE" | b"false" | b"False" => Ok(false),
-        _ => Err(Bad::Syntax.said_by("ParseBool", text)),
+        _ => Err(NumError::Syntax.message("ParseBool", text)),
     }
 }
 
-/// Nanoseconds of `1m30s`, `1.5h`, `-2us`, `0`. The error is `time.ParseDuration`'s.
+/// Parses `1m30s`, `1.5h`, `-2us` or `0` into nanoseconds, as `time.ParseDuration` does.
 pub fn duration(text: &[u8]) -> Result<i64, String> {
     let invalid = || format!("time: invalid duration {}", time_quote(text));
     let (negative, mut rest) = match text {
@@ -211,7 +211,7 @@ pub fn duration(text: &[u8]) -> Result<i64, String> {
             rest = &rest[1..];
             after = digits(rest);
             for &digit in &rest[..after] {
-                // Digits past what 63 bits hold are dropped, as Go does.
+                // Like Go, drop the digits that do not fit in 63 bits.
                 match fraction.checked_mul(10).and_then(|f| f.checked_add(u64::from(digit - b'0')))
                 {
                     Some(next) if next <= limit => (fraction, scale) = (next, scale * 10.0),
@@ -240,7 +240,7 @@ pub fn duration(text: &[u8]) -> Result<i64, String> {
             }
         };
         value = value.checked_mul(nanos).filter(|value| *value <= limit).ok_or_else(invalid)?;
-        // Go's arithmetic: exact to the nanosecond for fractions of an hour, which is below 2^53.
+        // Go uses floating point here. It is precise enough, because an hour is less than 2^53 ns.
         #[expect(
             clippy::cast_precision_loss,
             clippy::cast_possible_truncation,
@@ -266,7 +266,7 @@ fn digits(text: &[u8]) -> usize {
     text.iter().position(|byte| !byte.is_ascii_digit()).unwrap_or(text.len())
 }
 
-/// Package `time` quotes by a rule of its own: every byte outside printable ASCII as `\xNN`.
+/// Quotes as Go's `time` package does: control and non-ASCII bytes become `\xNN`.
 fn time_quote(text: &[u8]) -> String {
     let mut quoted = String::from("\"");
     for &byte in text {
@@ -280,13 +280,13 @@ fn time_quote(text: &[u8]) -> String {
     quoted
 }
 
-/// The first record of comma separated text, as Go's `encoding/csv` reads it: `a,b`, `"a,b",c`.
-/// Empty text is an empty list.
+/// Parses the first CSV record as Go's `encoding/csv` does: `a,b` or `"a,b",c`. Empty input is an
+/// empty list.
 pub fn comma_list(text: &[u8]) -> Result<Vec<Vec<u8>>, String> {
     if text.is_empty() {
         return Ok(Vec::new());
     }
-    // Line by line, since Go's reader drops empty lines and makes `\r\n` a `\n`.
+    // Go's reader skips empty lines and converts `\r\n` to `\n`, so read line by line.
     let mut lines = text.split_inclusive(|byte| *byte == b'\n').map(line_end);
     let mut number = 0;
     let mut line = loop {
@@ -368,7 +368,7 @@ pub fn comma_list(text: &[u8]) -> Result<Vec<Vec<u8>>, String> {
     }
 }
 
-/// A line with `\r\n` made `\n`, and a `\r` at the end of the text dropped.
+/// Converts a final `\r\n` to `\n`, and drops a final `\r`.
 fn line_end(line: &[u8]) -> Vec<u8> {
     match line {
         [text @ .., b'\r', b'\n'] => [text, b"\n"].concat(),
@@ -405,7 +405,7 @@ mod tests {
     }
 
     #[test]
-    fn wrong_integers_in_gos_words() {
+    fn invalid_integers_have_go_messages() {
         for (text, error) in [
             ("abc", r#"strconv.ParseInt: parsing "abc": invalid syntax"#),
             ("", r#"strconv.ParseInt: parsing "": invalid syntax"#),
@@ -432,7 +432,7 @@ mod tests {
     }
 
     #[test]
-    fn durations_there_and_back() {
+    fn durations_round_trip() {
         for (text, nanos, back) in [
             ("5s", 5_000_000_000, "5s"),
             ("1m30s", 90_000_000_000, "1m30s"),
@@ -453,7 +453,7 @@ mod tests {
     }
 
     #[test]
-    fn wrong_durations_in_gos_words() {
+    fn invalid_durations_have_go_messages() {
         for (text, error) in [
             ("abc", r#"time: invalid duration "abc""#),
             ("5", r#"time: missing unit in duration "5""#),
@@ -467,7 +467,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_as_go_reads_records() {
+    fn lists_parse_as_csv_records() {
         let list = |text: &str| -> Result<Vec<String>, String> {
             let list = comma_list(text.as_bytes())?;
             Ok(list.into_iter().map(|each| String::from_utf8(each).unwrap()).collect())

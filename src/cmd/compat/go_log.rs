@@ -4,7 +4,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::calendar::moment;
 
-/// `2026/11/29 17:55:40`. Unlike the originals: in UTC.
+/// Formats a time such as `2026/11/29 17:55:40`. It is in UTC, whereas Go uses local time.
 pub(crate) fn log_date(now: SystemTime) -> String {
     let seconds = now.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
     let ((year, month, day), hour, minute, second) = moment(seconds.cast_signed());
@@ -16,7 +16,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_date_as_go_prints_it() {
+    fn date_has_the_go_format() {
         let at = UNIX_EPOCH + std::time::Duration::from_secs(1_700_000_000);
         assert_eq!(log_date(at), "2023/11/14 22:13:20");
     }

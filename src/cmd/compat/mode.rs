@@ -25,7 +25,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_name_decides() {
+    fn program_name_selects_the_mode() {
         for (argv0, voice) in [
             ("/usr/bin/etcdctl", Voice::Original),
             ("etcd-dump-logs", Voice::Original),

@@ -5,7 +5,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use crate::calendar::moment;
 
-/// `2026-01-02T15:04:05.000000Z`. Always UTC: the zone's rules are not read for a log line.
+/// Formats a time such as `2026-01-02T15:04:05.000000Z`. Using UTC avoids loading time zone data.
 pub(crate) fn stamp(at: SystemTime) -> String {
     let since = at.duration_since(UNIX_EPOCH).unwrap_or_default();
     let ((year, month, day), hour, minute, second) = moment(since.as_secs().cast_signed());
@@ -51,7 +51,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_must_be_is_escaped() {
+    fn escaping_is_minimal() {
         let mut out = String::new();
         string(&mut out, "a \"b\" <c>&\\ \n\r\t\u{1} \u{7f} é");
         assert_eq!(out, "\"a \\\"b\\\" <c>&\\\\ \\n\\r\\t\\u0001 \u{7f} é\"");

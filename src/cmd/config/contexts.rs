@@ -69,18 +69,18 @@ fn known(names: &[String]) -> String {
     }
 }
 
-/// All contexts of a user.
+/// The contents of the configuration file.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Contexts {
-    /// The one that counts if none is named.
+    /// The name of the default context.
     #[serde(default)]
     pub(crate) current: Option<String>,
     #[serde(default)]
     pub(crate) contexts: BTreeMap<String, ClusterContext>,
 }
 
-/// How to reach one cluster.
+/// The connection settings of one cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(crate) struct ClusterContext {
@@ -104,24 +104,23 @@ pub(crate) struct ClusterContext {
     pub(crate) user: Option<String>,
     /// A file whose first line is the password.
     pub(crate) password_file: Option<String>,
-    /// A command, run by a shell, whose first line is the password.
+    /// A shell command whose first line of output is the password.
     pub(crate) password_command: Option<String>,
-    /// The password itself.
     pub(crate) password: Option<String>,
 }
 
-/// Where the file is: `$XDG_CONFIG_HOME/ekctl/config.yaml`, or under `~/.config`.
+/// Returns `$XDG_CONFIG_HOME/ekctl/config.yaml`, or by default `~/.config/ekctl/config.yaml`.
 pub(crate) fn config_path() -> Result<PathBuf, ContextError> {
-    let folder = match (super::variable("XDG_CONFIG_HOME"), super::variable("HOME")) {
-        (Some(folder), _) if Path::new(&folder).is_absolute() => PathBuf::from(folder),
+    let directory = match (super::variable("XDG_CONFIG_HOME"), super::variable("HOME")) {
+        (Some(directory), _) if Path::new(&directory).is_absolute() => PathBuf::from(directory),
         (_, Some(home)) => PathBuf::from(home).join(".config"),
         _ => return Err(ContextError::NoConfigDir),
     };
-    Ok(folder.join("ekctl/config.yaml"))
+    Ok(directory.join("ekctl/config.yaml"))
 }
 
 impl Contexts {
-    /// Reads the file; one that is not there has no contexts.
+    /// Reads the file. A missing file has no contexts.
     pub(crate) fn read(file: &Path) -> Result<Self, ContextError> {
         let failed = |source| ContextError::File { file: file.to_owned(), source };
         let unreadable = |reason| ContextError::Unreadable { file: file.to_owned(), reason };
@@ -159,7 +158,7 @@ impl Contexts {
 
     /// Replaces the file atomically. Its mode is 0600, because it may hold a password.
     fn write(&self, file: &Path) -> Result<(), ContextError> {
-        // A link stays one: it leads to where the user keeps such files.
+        // Replace the target of a symlink, so that the link survives.
         let file = &resolve_symlinks(file);
         let write = || AtomicFile::write(file, self.to_yaml()?.as_bytes());
         write().map_err(|source| ContextError::File { file: file.to_owned(), source })
@@ -202,8 +201,8 @@ fn locked(file: &Path) -> Result<File, ContextError> {
     const PAUSE: Duration = Duration::from_millis(20);
     let path = file.with_extension("yaml.lock");
     let failed = |source| ContextError::File { file: path.clone(), source };
-    if let Some(folder) = file.parent() {
-        DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(failed)?;
+    if let Some(directory) = file.parent() {
+        DirBuilder::new().recursive(true).mode(0o700).create(directory).map_err(failed)?;
     }
     let mut options = OpenOptions::new();
     options.read(true).write(true).create(true).truncate(false).mode(0o600);
@@ -216,18 +215,18 @@ fn locked(file: &Path) -> Result<File, ContextError> {
                 let holder = fs::read_to_string(&path).unwrap_or_default();
                 return Err(ContextError::Locked { file: path, holder: holder.trim().to_owned() });
             }
-            // Where the filesystem has no locks, changes at once are as before: the last one counts.
+            // On a file system without locks, the last concurrent change wins.
             Ok(()) | Err(TryLockError::Error(_)) => break,
         }
     }
-    // For whoever waits in vain; without it they are told less.
+    // The PID only improves the error of a waiting process, so ignore failures.
     let _ = lock.set_len(0).and_then(|()| writeln!(lock, "{}", std::process::id()));
     Ok(lock)
 }
 
 /// Follows symlinks to their target, which need not exist.
 fn resolve_symlinks(file: &Path) -> PathBuf {
-    /// As the kernel's.
+    /// The same limit as Linux.
     const MAX_LINKS: usize = 40;
     let mut at = file.to_owned();
     for _ in 0..MAX_LINKS {
@@ -279,7 +278,7 @@ impl ClusterContext {
         Ok(())
     }
 
-    /// The password, from wherever the context says; none to be asked for it.
+    /// Returns the password from the context's configured source, or `None` if there is no source.
     fn password(&self, name: &str) -> Result<Option<String>, ContextError> {
         let failed = |reason: String| ContextError::Password { context: name.to_owned(), reason };
         let bytes = if let Some(command) = &self.password_command {
@@ -304,7 +303,7 @@ impl ClusterContext {
     }
 }
 
-/// One item of a comma list, quoted where it has to be.
+/// Quotes a CSV field if necessary.
 fn csv(item: &str) -> String {
     if item.contains([',', '"', '\n', '\r']) {
         format!("\"{}\"", item.replace('"', "\"\""))
@@ -313,22 +312,22 @@ fn csv(item: &str) -> String {
     }
 }
 
-/// The flags that say which cluster is meant.
+/// The flags that select a cluster.
 const CLUSTER_FLAGS: [&str; 2] = ["endpoints", "discovery-srv"];
 
-/// The texts that a flag was given.
 fn values(flags: &Inherited, flag: &str) -> Vec<String> {
     let given = flags.given.iter().filter(|given| given.name == flag);
     let text = |value: &OsString| String::from_utf8_lossy(value.as_bytes()).into_owned();
     given.flat_map(|given| given.values.iter().map(text)).collect()
 }
 
-/// Sets the flags that a context sets; `line` has those that were typed, `inherited` those of
-/// variables too. A context's password must not go to a cluster that it was not meant for:
+/// Sets flags from the selected context. `line` has the flags from the command line, and
+/// `inherited` also has those from variables. Two rules keep a context's password from reaching
+/// another cluster:
 ///
-/// - One that is typed goes before variables that say where, and excludes such flags, unless they name
-///   endpoints of its own.
-/// - The current one, or one named by a variable, does not count when flag or variable says where.
+/// - `--context` on the command line overrides variables that select a cluster. It conflicts
+///   with flags that select one, unless they list only the context's own endpoints.
+/// - Any other context is ignored if a flag or variable selects a cluster.
 ///
 /// Returns a note if a flag or the context is ignored. Afterwards, `--context`
 /// names the context that was applied, if any.
@@ -343,12 +342,12 @@ pub(crate) fn apply(
         && let Some(flag) = CLUSTER_FLAGS.iter().find(|flag| inherited.is_given(flag))
     {
         inherited.given.retain(|given| given.name != "context");
-        let passed_over = |name| format!("--{flag} overrides context {name}");
-        return Ok(named.map(passed_over).into_iter().collect());
+        let overridden = |name| format!("--{flag} overrides context {name}");
+        return Ok(named.map(overridden).into_iter().collect());
     }
     let file = match config_path() {
         Ok(file) => file,
-        // Whoever has no home has no contexts, unless one is asked for.
+        // A missing home directory is an error only if a context was requested.
         Err(_) if named.is_none() => return Ok(Vec::new()),
         Err(error) => return Err(error),
     };
@@ -357,9 +356,9 @@ pub(crate) fn apply(
         return Ok(Vec::new());
     };
     let mut notes = Vec::new();
-    let leads = !context.endpoints.is_empty() || context.discovery_srv.is_some();
+    let selects_cluster = !context.endpoints.is_empty() || context.discovery_srv.is_some();
     for flag in CLUSTER_FLAGS {
-        if !leads || !inherited.is_given(flag) {
+        if !selects_cluster || !inherited.is_given(flag) {
             continue;
         }
         if !line.is_given(flag) {
@@ -405,9 +404,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read_again() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("deep/er/config.yaml");
+    fn contexts_round_trip() {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("deep/er/config.yaml");
         assert_eq!(Contexts::read(&file).unwrap(), Contexts::default());
         let put = |contexts: Contexts| {
             Contexts::change::<ContextError>(&file, |all| {
@@ -421,8 +420,8 @@ mod tests {
         assert_eq!(fs::metadata(&file).unwrap().permissions().mode() & 0o777, 0o600);
         put(Contexts::default()).unwrap();
         assert_eq!(Contexts::read(&file).unwrap(), Contexts::default());
-        // A link stays one, and what it leads to gets the text, though it is not there yet.
-        let kept = folder.path().join("kept.yaml");
+        // Writing through a symlink keeps the link, even if its target does not exist yet.
+        let kept = directory.path().join("kept.yaml");
         for nth in 0..2 {
             if nth == 0 {
                 fs::remove_file(&file).unwrap();
@@ -432,15 +431,15 @@ mod tests {
             assert_eq!(fs::read_link(&file).unwrap(), Path::new("../../kept.yaml"));
             assert_eq!(Contexts::read(&kept).unwrap(), sample());
         }
-        let names = |folder: &Path| fs::read_dir(folder).unwrap().count();
-        // The link and the lock; the target and the folder.
-        assert_eq!((names(file.parent().unwrap()), names(folder.path())), (2, 2));
+        let names = |directory: &Path| fs::read_dir(directory).unwrap().count();
+        // One directory has the link and the lock. The other has the target and a subdirectory.
+        assert_eq!((names(file.parent().unwrap()), names(directory.path())), (2, 2));
     }
 
     #[test]
-    fn who_holds_the_lock_is_named() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("config.yaml");
+    fn lock_error_names_the_holder() {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("config.yaml");
         let held = locked(&file).unwrap();
         let error = Contexts::change::<ContextError>(&file, |_| Ok(())).unwrap_err().to_string();
         assert!(error.contains(&format!("(process {})", std::process::id())), "{error}");
@@ -449,7 +448,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_person_writes_is_read() {
+    fn handwritten_file_parses() {
         let text =
             "# mine\ncurrent: a\ncontexts:\n  a:\n    endpoints: [http://h:1]\n    user: u\n";
         let read = Contexts::parse(text).unwrap();
@@ -467,7 +466,7 @@ mod tests {
     }
 
     #[test]
-    fn the_named_context_goes_before_the_current_one() {
+    fn named_context_overrides_the_current_one() {
         let all = sample();
         let file = Path::new("/c");
         assert_eq!(all.chosen(Some("dev"), file).unwrap().unwrap().0, "dev");
@@ -480,9 +479,9 @@ mod tests {
     }
 
     #[test]
-    fn a_password_comes_from_where_the_context_says() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("pw");
+    fn password_comes_from_the_configured_source() {
+        let directory = tempfile::tempdir().unwrap();
+        let file = directory.path().join("pw");
         fs::write(&file, "s3cret\nmore\n").unwrap();
         let from = |context: ClusterContext| context.password("c").map_err(|e| e.to_string());
         let of_file = |file: &Path| ClusterContext {
@@ -502,7 +501,7 @@ mod tests {
     }
 
     #[test]
-    fn items_of_a_list_are_quoted_where_they_must() {
+    fn list_items_are_quoted_if_necessary() {
         assert_eq!(csv("http://h:1"), "http://h:1");
         assert_eq!(csv("a,\"b\""), "\"a,\"\"b\"\"\"");
     }

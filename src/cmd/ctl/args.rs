@@ -13,9 +13,9 @@ use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::LeaseGrantRequest;
 
-/// An argument that protobuf carries as text: a user, a role, a version.
+/// Converts an argument for a protobuf string field, which must be UTF-8.
 pub(crate) fn text(arg: &OsStr) -> Result<String, Failure> {
-    // As Go's encoder says it.
+    // The message of Go's protobuf encoder.
     const INVALID: &str = "rpc error: code = Internal desc = grpc: error while marshaling: \
                            string field contains invalid UTF-8";
     OsString::from(arg).into_string().map_err(|_| Failure::error(INVALID))
@@ -37,21 +37,21 @@ pub(crate) fn ignored_message(arguments: &[OsString]) -> String {
     )
 }
 
-/// Seconds that a contender's lease lasts if nothing is said: clientv3's default.
+/// clientv3's default session TTL, in seconds.
 pub(crate) const TTL: i64 = 60;
 
-/// A lease whose id is larger than those made before: contenders for a lock are named after theirs,
-/// and a list of them by key is in the order of their coming, as it is with ids that a server chose.
+/// Grants a lease whose ID increases with time, as server-chosen IDs do. Lock keys contain the
+/// lease ID, so they sort in order of arrival.
 pub(crate) async fn lease_in_order(
     ttl: i64,
     by: Option<Instant>,
     session: &Session,
 ) -> Result<Lease, Failure> {
-    // In our voice within the time of a command, and at a member that has a leader: nobody holds
-    // anything yet that would be worth a longer wait.
-    let ours = session.voice == Voice::Ours;
-    let client = if ours { session.client.require_leader(true) } else { session.client.clone() };
-    let granting = if ours { client.within(session.timeout()) } else { client.clone() };
+    // Native mode applies the command timeout and requires a leader. No lock is held yet, so
+    // failing early loses nothing.
+    let native = session.voice == Voice::Ours;
+    let client = if native { session.client.require_leader(true) } else { session.client.clone() };
+    let granting = if native { client.within(session.timeout()) } else { client.clone() };
     let granting = by.map_or(granting.clone(), |by| granting.by(by));
     loop {
         let sent = Instant::now();
@@ -59,7 +59,7 @@ pub(crate) async fn lease_in_order(
         let request = LeaseGrantRequest { ttl, id: id_in_order(since, fastrand::u64(..)) };
         match granting.lease_grant(request).await {
             Ok(lease) => return Ok(Lease::adopt(&client, lease.id, lease.ttl, sent)),
-            // Another has it, or a copy of our own call: that lease will expire.
+            // Another client or a retry of this request took the ID. Try a new one.
             Err(error) if error.is_text("lease already exists") => {}
             Err(error) => {
                 return Err(session.failed("Lease/LeaseGrant", &session.explained(error).await));
@@ -68,7 +68,7 @@ pub(crate) async fn lease_in_order(
     }
 }
 
-/// Of a lease that could not be revoked; one that is not there needs no word.
+/// Reports a failed revocation, unless the lease no longer exists.
 pub(crate) fn left_to_expire(error: &client::Error) {
     if !error.is_text("requested lease not found") {
         complain(&format!(
@@ -77,7 +77,8 @@ pub(crate) fn left_to_expire(error: &client::Error) {
     }
 }
 
-/// 41 bits of milliseconds, 22 of chance; never 0, which asks the server to choose.
+/// Builds an ID from 41 bits of milliseconds and 22 random bits. It is never 0, which would ask the
+/// server to choose.
 fn id_in_order(since: Duration, random: u64) -> i64 {
     const RANDOM: u32 = 22;
     #[expect(clippy::cast_possible_truncation, reason = "cut to 41 bits")]
@@ -86,14 +87,14 @@ fn id_in_order(since: Duration, random: u64) -> i64 {
     id.max(1).cast_signed()
 }
 
-/// SIGINT and SIGTERM, for commands that give something back before they end.
+/// Catches SIGINT and SIGTERM, so that a command can clean up before it exits.
 pub(crate) struct Stop {
     interrupt: Signal,
     terminate: Signal,
 }
 
 impl Stop {
-    /// From here on the signals do not end the process.
+    /// Installs the handlers. The signals then no longer end the process.
     pub(crate) fn listen() -> Result<Self, Failure> {
         let listen = |kind| {
             signal(kind)
@@ -104,7 +105,7 @@ impl Stop {
         Ok(Self { interrupt, terminate })
     }
 
-    /// Until either comes.
+    /// Waits for either signal.
     pub(crate) async fn wanted(&mut self) {
         tokio::select! {
             _ = self.interrupt.recv() => {}
@@ -112,7 +113,7 @@ impl Stop {
         }
     }
 
-    /// Gives something back; one more signal ends that at once.
+    /// Runs the cleanup `work`. Another signal aborts it.
     pub(crate) async fn giving_back<T>(
         &mut self,
         work: impl Future<Output = T>,

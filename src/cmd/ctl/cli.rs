@@ -245,7 +245,7 @@ commands! {
 
 impl Tree for Ctl {
     fn outline() -> clap::Command {
-        // The flags would bring their own description.
+        // `augment_args` overwrites the description, so set it afterwards.
         Globals::augment_args(clap::Command::new(STYLE.name))
             .about(ABOUT)
             .long_about(None)
@@ -445,22 +445,21 @@ mod tests {
     use super::Tree as _;
 
     #[test]
-    fn the_definitions_hold_together() {
+    fn definitions_are_valid() {
         super::Ctl::command().debug_assert();
     }
 
-    /// What is shown of a command before it is made in full is what it has then.
     #[test]
-    fn the_outline_is_that_of_the_tree() {
+    fn outline_matches_the_full_tree() {
         let (outline, full) = (super::Ctl::outline(), super::Ctl::command());
         let args =
             |command: &clap::Command| format!("{:?}", command.get_arguments().collect::<Vec<_>>());
         assert_eq!(args(&outline), args(&full));
-        let told = |command: &clap::Command| {
+        let summary = |command: &clap::Command| {
             let (about, heading) = (command.get_about(), command.get_next_help_heading());
             format!("{} {about:?} {heading:?} {}", command.get_name(), command.is_hide_set())
         };
-        let all = |root: &clap::Command| root.get_subcommands().map(told).collect::<Vec<_>>();
+        let all = |root: &clap::Command| root.get_subcommands().map(summary).collect::<Vec<_>>();
         assert_eq!(all(&outline), all(&full));
     }
 }

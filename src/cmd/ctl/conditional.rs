@@ -1,4 +1,4 @@
-//! `put --if-rev` and the like: a write that takes effect only if the key is as expected.
+//! Conditional writes: `--if-rev`, `--if-absent` and `--if-value`.
 
 use bytes::Bytes;
 
@@ -14,17 +14,17 @@ use crate::pb::etcdserverpb::{
     Compare, RangeRequest, RequestOp, ResponseHeader, TxnRequest, TxnResponse,
 };
 
-/// What has to hold of a key.
+/// The condition that a key must meet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Condition {
-    /// Its modification revision; 0 is "there is no such key".
+    /// The key has this mod revision. 0 means that it does not exist.
     Revision(i64),
     Absent,
     Value(Bytes),
 }
 
 impl Condition {
-    /// The one of the flags that is given, if one is.
+    /// Builds the condition from the flags, of which at most one may be set.
     pub(super) fn of(
         revision: Option<i64>,
         absent: bool,
@@ -66,8 +66,8 @@ impl Condition {
     }
 }
 
-/// Does `request` if the condition holds; the answer to it, with the header of the whole. If it does not
-/// hold, a failure with a code of its own says what is there.
+/// Runs `request` if the condition holds, and returns its response with the transaction's header.
+/// Otherwise fails with `Exit::Conflict` and describes the key's current state.
 pub(super) async fn apply(
     key: &Bytes,
     condition: &Condition,
@@ -76,7 +76,7 @@ pub(super) async fn apply(
     session: &Session,
 ) -> Result<(Option<Response>, Option<ResponseHeader>), Failure> {
     let op = |request| RequestOp { request: Some(request) };
-    // No value: it may be large, and whoever wants it can ask.
+    // Omit the value, which may be large.
     let look = RangeRequest { key: key.clone(), keys_only: true, ..Default::default() };
     let txn = TxnRequest {
         compare: vec![condition.compare(key)],
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_conflict_says_what_is_there() {
+    fn conflict_describes_the_current_state() {
         let reply = |pairs: Vec<KeyValue>| TxnResponse {
             responses: vec![ResponseOp {
                 response: Some(Response::ResponseRange(RangeResponse {

@@ -9,25 +9,26 @@ use crate::client::run_on_thread;
 use crate::cmd::compat::go_error;
 use crate::cmd::compat::go_flags::quoted;
 
-/// How a command ended, if not well.
+/// The reason that a command failed.
 #[derive(Debug)]
 pub(super) enum Ended {
     Status(ExitStatus),
     NotStarted { name: OsString, error: io::Error },
 }
 
-/// Runs a command to its end: stdin is empty, stdout and stderr are ours, `variables` come on top of
-/// our own environment; those that are `below` it give way to variables of the same name.
+/// Runs a command to completion, with empty stdin and inherited stdout and stderr. `variables` are
+/// added to the environment. With `keep_existing`, they do not replace variables that are already
+/// set.
 pub(super) fn run(
     words: &[OsString],
     variables: &[(&str, OsString)],
-    below: bool,
+    keep_existing: bool,
 ) -> Result<(), Ended> {
     let (name, args) = words.split_first().expect("checked by the caller");
     let mut command = Command::new(name);
     command.args(args).stdin(Stdio::null());
     for (variable, value) in variables {
-        if !below || !super::super::config::is_set(variable) {
+        if !keep_existing || !super::super::config::is_set(variable) {
             command.env(variable, value);
         }
     }
@@ -38,22 +39,22 @@ pub(super) fn run(
     }
 }
 
-/// The same on a thread of its own, so that leases are kept alive meanwhile.
+/// Like [`run`], but on another thread, so that leases are still renewed.
 pub(super) async fn run_aside(
     words: &[OsString],
     variables: &[(&'static str, OsString)],
-    below: bool,
+    keep_existing: bool,
 ) -> Result<(), Ended> {
     let (words, variables) = (words.to_vec(), variables.to_vec());
     let name = words.first().cloned().unwrap_or_default();
-    match run_on_thread(move || run(&words, &variables, below)).await {
+    match run_on_thread(move || run(&words, &variables, keep_existing)).await {
         Ok(ended) => ended,
         Err(error) => Err(Ended::NotStarted { name, error }),
     }
 }
 
 impl Ended {
-    /// The status that the command left; 255 if a signal ended it, none if it never began.
+    /// Returns the exit code: 255 if a signal ended the command, or `None` if it did not start.
     pub(super) fn code(&self) -> Option<u8> {
         match self {
             Self::Status(status) => {
@@ -90,7 +91,7 @@ impl fmt::Display for Ended {
     }
 }
 
-/// Go's name of a signal on Linux.
+/// Returns Go's name for a Linux signal.
 fn signal_name(signal: i32) -> String {
     let name = match signal {
         1 => "hangup",

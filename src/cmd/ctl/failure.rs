@@ -10,7 +10,7 @@ use crate::pb::errors;
 /// A failed command.
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// `Error: <text>`.
+    /// A message that is printed as `Error: <text>`.
     Said { exit: Exit, text: String },
     /// The command has already reported the problem.
     Quiet(Exit),
@@ -19,7 +19,7 @@ pub(crate) enum Failure {
 }
 
 impl Failure {
-    /// A mistake in the arguments, found by the command itself.
+    /// Reports invalid arguments that the command itself detected.
     pub(crate) fn args(text: impl Into<String>) -> Self {
         Self::with(Exit::BadArgs, text)
     }
@@ -59,7 +59,7 @@ impl Failure {
         }
     }
 
-    /// The same failure with another exit code.
+    /// Replaces the exit code of a failure that has a message.
     pub(crate) fn exiting(self, exit: Exit) -> Self {
         match self {
             Self::Said { text, .. } => Self::Said { exit, text },
@@ -110,7 +110,7 @@ pub(crate) fn bracketed(sentence: &str, text: &str) -> String {
     }
 }
 
-/// Between what went wrong and what may help.
+/// Separates a message from its hint.
 const HINT: &str = "\nhint: ";
 
 /// The hint for a member without a leader.
@@ -200,7 +200,7 @@ fn hint(error: &client::Error) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn a_hint_stands_below_the_parentheses() {
+    fn hint_follows_the_parentheses() {
         let words = |text| super::bracketed("Failed to get it", text);
         assert_eq!(words("refused"), "Failed to get it (refused)");
         assert_eq!(words("refused\nhint: call it"), "Failed to get it (refused)\nhint: call it");

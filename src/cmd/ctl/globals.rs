@@ -185,7 +185,7 @@ pub struct Globals {
 }
 
 impl Globals {
-    /// An empty list of endpoints reaches clap as one empty text.
+    /// Restores an empty endpoint list, which reaches clap as one empty string.
     pub(super) fn without_empty(mut self) -> Self {
         if self.endpoints == [""] {
             self.endpoints.clear();

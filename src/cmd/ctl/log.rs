@@ -10,8 +10,8 @@ use super::super::output::json::Object;
 use crate::cmd::compat::go_log::log_date;
 use crate::cmd::compat::zap;
 
-/// One line: `level`, `ts`, `logger` if it has a name, `caller`, `msg`, the fields, `stacktrace` for
-/// what is an error or worse.
+/// A zap log line. Its members are `level`, `ts`, `logger` if named, `caller`, `msg`, the fields,
+/// and `stacktrace` from the error level up.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct LogLine<'a> {
     pub(crate) level: &'a str,
@@ -21,20 +21,19 @@ pub(crate) struct LogLine<'a> {
     pub(crate) fields: &'a [(&'a str, Field<'a>)],
 }
 
-/// A field's value.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Field<'a> {
     Text(&'a str),
     Number(u64),
 }
 
-/// The variable that says what etcd's client logs.
+/// The variable that sets the log level of etcd's client.
 const CLIENT_LEVEL: &str = "ETCD_CLIENT_DEBUG";
 
-/// From the lowest to the highest; a client warns up to `warn`.
+/// The log levels in ascending severity.
 const LEVELS: [&str; 7] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
 
-/// The place of a level among `LEVELS`; none if it is no level.
+/// Returns the index of a level in `LEVELS`.
 fn level_of(text: &str) -> Option<usize> {
     match text.to_ascii_lowercase().as_str() {
         "" => Some(1),
@@ -48,13 +47,13 @@ fn client_level() -> Option<usize> {
     level_of(&text.to_string_lossy())
 }
 
-/// Whether a client that was given no logger logs its warnings. What else it logs at a level of `debug`,
-/// and grpc-go with it, is not stood in for.
+/// Returns whether etcd's default client logger prints warnings. The debug output of clientv3 and
+/// grpc-go is not reproduced.
 pub(crate) fn client_warns() -> bool {
     client_level().unwrap_or(1) <= 2
 }
 
-/// Says that the variable names no level: when the program starts, and whenever a client is made.
+/// Warns about an invalid log level. etcdctl does so at startup and for each new client.
 pub(crate) fn check_client_level() {
     if client_level().is_none() {
         let date = log_date(SystemTime::now());
@@ -65,7 +64,7 @@ pub(crate) fn check_client_level() {
 }
 
 impl LogLine<'_> {
-    /// Writes the line to stderr. That nobody can be told of a failure.
+    /// Writes the line to stderr, and ignores a failure.
     pub(crate) fn write(&self) {
         let mut line = Vec::new();
         self.encode(SystemTime::now(), &mut line).expect("writing to memory");
@@ -111,7 +110,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn levels_as_zap_reads_them() {
+    fn levels_parse_as_in_zap() {
         for (text, level) in [
             ("", Some(1)),
             ("true", Some(1)),
@@ -127,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_as_zap_writes_it() {
+    fn line_has_the_zap_format() {
         let line = LogLine {
             level: "warn",
             logger: "etcd-client",

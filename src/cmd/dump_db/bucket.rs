@@ -1,4 +1,5 @@
-//! `list-bucket`, `buckets`, `keys`, `get`, `info`, `inspect`, `stats`, `check`: the tree of buckets.
+//! `list-bucket`, `buckets`, `keys`, `get`, `info`, `inspect`, `stats`, `check`:
+//! the commands that read the bucket tree.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -39,7 +40,7 @@ pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(out.write_all(&text)?)
 }
 
-/// The bucket that a chain of names leads to.
+/// Returns the nested bucket at the path `names`.
 fn find<'i>(job: &Job, tx: &Tx<'i>, names: &[OsString]) -> Result<Bucket<'i>, Fail> {
     let mut bucket = tx.root();
     for (depth, name) in names.iter().enumerate() {
@@ -57,7 +58,6 @@ fn find<'i>(job: &Job, tx: &Tx<'i>, names: &[OsString]) -> Result<Bucket<'i>, Fa
     Ok(bucket)
 }
 
-/// Lists the keys of a bucket.
 pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut Output) -> Result<(), Fail> {
     let format = job.format("format", &args.format)?;
     let terminal = out.is_terminal();
@@ -80,7 +80,6 @@ pub(super) fn keys(job: &Job, args: &KeysArgs, out: &mut Output) -> Result<(), F
     })
 }
 
-/// Shows the value of one key.
 pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Fail> {
     let Some((key, names)) = args.args.get(1..).and_then(<[_]>::split_last) else {
         return Err(failure("key is required: key required"));
@@ -130,7 +129,7 @@ pub(super) fn get(job: &Job, args: &GetArgs, out: &mut Output) -> Result<(), Fai
     Ok(out.write_all(&text)?)
 }
 
-/// Bytes from hexadecimal, with Go's words for what is none.
+/// Decodes hexadecimal. Errors use Go's text.
 fn unhex(text: &[u8]) -> Result<Vec<u8>, String> {
     let digit = |byte: u8| {
         char::from(byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok()).ok_or_else(|| {
@@ -151,7 +150,7 @@ fn unhex(text: &[u8]) -> Result<Vec<u8>, String> {
     }
 }
 
-/// Shows the page size; as JSON, what both metas say too.
+/// Shows the page size. JSON output also has both meta pages.
 pub(super) fn info(job: &Job, out: &mut Output) -> Result<(), Fail> {
     let (page_size, metas, live, length) = with_database(&job.path, &job.opening, |db| {
         let reader = db.reader();
@@ -186,7 +185,7 @@ pub(super) fn inspect(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(out.write_all(&text)?)
 }
 
-/// One bucket as Go's `MarshalIndent` has it, or on one line.
+/// Appends a bucket as JSON. With `pretty`, the layout is that of Go's `MarshalIndent`.
 fn node(text: &mut Vec<u8>, of: &Node, depth: usize, pretty: bool) -> std::io::Result<()> {
     let line = |text: &mut Vec<u8>, depth: usize| {
         if pretty {
@@ -221,7 +220,7 @@ fn node(text: &mut Vec<u8>, of: &Node, depth: usize, pretty: bool) -> std::io::R
     Ok(())
 }
 
-/// Shows how full the pages are, of the buckets whose names begin so.
+/// Shows page usage for the buckets whose names start with the given prefix.
 pub(super) fn stats(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), Fail> {
     let prefix = args.get(1).map(|prefix| prefix.as_bytes()).unwrap_or_default();
     let (count, stats) = with_database(&job.path, &job.opening, |db| {
@@ -287,17 +286,16 @@ pub(super) fn stats(job: &Job, args: &[OsString], out: &mut Output) -> Result<()
     Ok(())
 }
 
-/// As bbolt: in single precision, cut down to a whole number.
+/// Computes a percentage as bbolt does: in single precision, truncated to an integer.
 #[expect(
     clippy::cast_precision_loss,
     clippy::cast_possible_truncation,
-    reason = "the original's arithmetic, so that the last digit is the same"
+    reason = "bbolt's arithmetic, so that the last digit is the same"
 )]
 fn percent(part: u64, whole: u64) -> i64 {
     if whole == 0 { 0 } else { (part as f32 * 100.0 / whole as f32) as i64 }
 }
 
-/// Checks the structure.
 pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(), Fail> {
     let findings = if args.from_page == 0 {
         with_image(&job.path, &job.opening, |image, _| {
@@ -317,7 +315,7 @@ pub(super) fn check(job: &Job, args: &CheckArgs, out: &mut Output) -> Result<(),
             Ok(db::check_below(&tx, from).map_err(crate::inspect::OpenError::from)?)
         });
         match found {
-            // As bbolt, for which that is a finding.
+            // bbolt reports this error as a finding.
             Err(Fail::Message(text)) if job.name == Name::Bbolt => {
                 writeln!(out, "{text}\n1 errors found")?;
                 return Err(Fail::Found("invalid value".to_owned()));
@@ -389,14 +387,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hexadecimal_is_read_with_gos_words() {
+    fn hex_errors_match_go() {
         assert_eq!(unhex(b"00fFa1"), Ok(vec![0, 255, 0xa1]));
         assert_eq!(unhex(b"0"), Err("encoding/hex: odd length hex string".to_owned()));
         assert_eq!(unhex(b"0g"), Err("encoding/hex: invalid byte: U+0067 'g'".to_owned()));
     }
 
     #[test]
-    fn a_tree_is_go_indented_json() {
+    fn tree_is_indented_as_in_go() {
         let leaf = Node { name: b"a<".to_vec(), keys: 3, buckets: vec![] };
         let root = Node { name: b"root".to_vec(), keys: 0, buckets: vec![leaf] };
         let mut text = Vec::new();

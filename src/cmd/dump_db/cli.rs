@@ -360,7 +360,7 @@ impl From<BboltCommand> for Command {
 }
 
 impl Command {
-    /// Its name on the command line, and how many arguments it takes.
+    /// Returns the command's name and the number of arguments that it takes.
     pub(super) fn shape(&self) -> (&'static str, Arity) {
         match self {
             Self::ListBucket(_) => ("list-bucket", Arity::AtLeast(1)),
@@ -383,7 +383,6 @@ impl Command {
         }
     }
 
-    /// Its positional arguments.
     pub(super) fn args(&self) -> &[OsString] {
         match self {
             Self::ListBucket(Args { args })
@@ -407,7 +406,7 @@ impl Command {
     }
 }
 
-/// How many arguments a command takes, in cobra's words.
+/// The number of arguments that a command takes.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Arity {
     Exactly(usize),

@@ -1,4 +1,4 @@
-//! Bytes as bbolt's `--format` shows them.
+//! Formats bytes as bbolt's `--format` flag does.
 
 use sha2::{Digest, Sha256};
 
@@ -16,7 +16,7 @@ pub(super) enum Format {
 }
 
 impl Format {
-    /// In bbolt's words for what is none.
+    /// Parses a format name. The error uses bbolt's text.
     pub(super) fn named(name: &str) -> Result<Self, String> {
         Ok(match name {
             "auto" => Self::Auto,
@@ -28,7 +28,7 @@ impl Format {
         })
     }
 
-    /// Appends `bytes`. On a terminal, raw bytes that would act on it are escaped.
+    /// Appends `bytes`. On a terminal, unprintable bytes are escaped.
     pub(super) fn write(self, out: &mut Vec<u8>, bytes: &[u8], terminal: bool) {
         match self {
             Self::Auto if all_printable(bytes) => out.extend_from_slice(bytes),
@@ -46,7 +46,7 @@ impl Format {
     }
 }
 
-/// Appends bytes as they are, or escaped if a terminal would take them for commands.
+/// Appends bytes unchanged, except that unprintable bytes are escaped on a terminal.
 pub(super) fn raw(out: &mut Vec<u8>, bytes: &[u8], terminal: bool) {
     if terminal && !all_printable(bytes) {
         quote_open(out, bytes);
@@ -55,13 +55,13 @@ pub(super) fn raw(out: &mut Vec<u8>, bytes: &[u8], terminal: bool) {
     }
 }
 
-/// Whether the bytes are text without anything that does not print.
+/// Returns whether `bytes` is UTF-8 with only printable characters.
 pub(super) fn all_printable(bytes: &[u8]) -> bool {
     bytes.iter().all(|byte| matches!(byte, b' '..=b'~'))
         || std::str::from_utf8(bytes).is_ok_and(|text| text.chars().all(printable))
 }
 
-/// A key on a page: quoted if it prints, else in hexadecimal.
+/// Appends a key: quoted if it is printable, and otherwise in hexadecimal.
 pub(super) fn key(out: &mut Vec<u8>, bytes: &[u8]) {
     if all_printable(bytes) { quote(out, bytes) } else { hex(out, bytes) }
 }
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_format_is_bbolts() {
+    fn formats_match_bbolt() {
         for (name, bytes, want) in [
             ("auto", &b"plain"[..], "plain"),
             ("auto", b"a\nb", "610a62"),

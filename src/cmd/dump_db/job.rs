@@ -14,7 +14,7 @@ use crate::cmd::input::{self, Opened};
 use crate::cmd::quote::quote;
 use crate::inspect::{Opening, database_path, expect_database};
 
-/// The name that the tool was called by.
+/// The name under which the tool was started.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Name {
     Ours,
@@ -22,7 +22,7 @@ pub(super) enum Name {
     Bbolt,
 }
 
-/// Text, or one JSON object a line.
+/// The output format: text, or one JSON object per line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
     Text,
@@ -68,7 +68,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
         input = Some(opened);
     }
     let given = input.as_ref().map_or(given, |input| input.path());
-    // As bbolt, which opens what it is given.
+    // bbolt does not look for a database inside a directory.
     if name == Name::Bbolt
         && given.is_dir()
         && !matches!(command, Command::Version(_) | Command::Completion(_))
@@ -80,7 +80,7 @@ pub(super) fn prepare(name: Name, globals: &Globals, command: &Command) -> Resul
             _ => "invalid database".to_owned(),
         }));
     }
-    // As etcd-dump-db: what ends in "db" is a file, anything else a data directory.
+    // etcd-dump-db treats a path that ends in "db" as a file, and any other as a data directory.
     let path = match name {
         Name::EtcdDumpDb if !given.as_os_str().as_bytes().ends_with(b"db") => {
             given.join("member").join("snap").join("db")

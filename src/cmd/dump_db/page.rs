@@ -1,4 +1,4 @@
-//! `pages`, `page`, `page-item`, `dump`: the pages themselves.
+//! `pages`, `page`, `page-item` and `dump`: the commands that read individual pages.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -20,7 +20,7 @@ use crate::text::count;
 
 const RULE: &str = "===============================================";
 
-/// What bbolt calls the type that a header says.
+/// Returns bbolt's name for the page type.
 fn kind_name(header: &PageHeader) -> String {
     header.kind().map_or_else(|| format!("unknown<{:02x}>", header.flags), |kind| kind.to_string())
 }
@@ -87,7 +87,7 @@ fn column(text: &mut Vec<u8>, width: usize, write: impl FnOnce(&mut Vec<u8>)) {
     text.push(b' ');
 }
 
-/// A number that is given as `what`.
+/// Parses a numeric argument. `what` names it in the error.
 fn number(job: &Job, what: &str, text: &OsString) -> Result<u64, Fail> {
     go_flags::uint(text.as_bytes(), 10).map_err(|theirs| {
         job.fail(theirs, || {
@@ -96,21 +96,20 @@ fn number(job: &Job, what: &str, text: &OsString) -> Result<u64, Fail> {
     })
 }
 
-/// The page ids given behind the file; empty ones are passed over, as bbolt does.
+/// Parses the page IDs after the file name. Like bbolt, it skips empty arguments.
 fn page_ids(job: &Job, args: &[OsString]) -> Result<Vec<Pgid>, Fail> {
     let ids = args.iter().skip(1).filter(|id| !id.is_empty());
     ids.map(|id| number(job, "page id", id).map(Pgid)).collect()
 }
 
-/// Why a page cannot be shown, by our name in our words.
-fn told(job: &Job, reader: &Reader<'_>, id: Pgid, fail: Fail) -> Fail {
+/// In native mode, adds the page's location to a page error.
+fn with_location(job: &Job, reader: &Reader<'_>, id: Pgid, fail: Fail) -> Fail {
     match fail {
         Fail::Page(error) if job.is_ours() => error.placed(reader, id).into(),
         fail => fail,
     }
 }
 
-/// Shows pages.
 pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), Fail> {
     let ids = page_ids(job, &args.args)?;
     if ids.is_empty() && !args.all {
@@ -136,20 +135,19 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
             };
             let overflow = match (shown, job.form) {
                 (Ok(overflow), _) => overflow,
-                // As bbolt: said in the middle of the output, which goes on.
+                // bbolt prints the error to stdout and continues.
                 (Err(fail), _) if !job.is_ours() => {
                     writeln!(text, "Prining page {id} failed: {fail}. Continuing...")?;
                     0
                 }
                 (Err(fail), form) => {
-                    // No header of its own stands at the head of a page that was an overflow page of
-                    // one that is free now.
+                    // A former overflow page of a freed page has no header, which is not damage.
                     let headless = args.all && matches!(fail, Fail::Page(PageError::Id { .. }));
                     if reached.is_none() && headless {
                         reached = Some(reachable(&db.tx()).map_err(OpenError::from)?);
                     }
                     let free = headless && reached.as_ref().is_some_and(|tree| !tree.contains(id));
-                    let fail = job.display(told(job, reader, id, fail));
+                    let fail = job.display(with_location(job, reader, id, fail));
                     match form {
                         Form::Text if free => {
                             writeln!(text, "Page ID:    {id}\nFree page without a header\n")?;
@@ -158,7 +156,7 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
                             out.write_all(text)?;
                             text.clear();
                             out.flush()?;
-                            // Where stderr cannot be written, the exit code says it.
+                            // If stderr is unwritable, the exit code still reports the failure.
                             let _ = writeln!(std::io::stderr(), "ek-dump-db: {fail}");
                         }
                         Form::Json => {
@@ -179,7 +177,8 @@ pub(super) fn show(job: &Job, args: &PageArgs, out: &mut Output) -> Result<(), F
         };
         if args.all {
             let mut id = 0;
-            // One past the end of the file, to say that it ends; not up to an absurd mark.
+            // A damaged high-water mark can be huge. Stop one page past the end of the file, so
+            // that truncation is still reported.
             let hwm = db.tx().meta().hwm.0.min(reader.file_pages().saturating_add(1));
             while id < hwm {
                 if id > 0 && job.form == Form::Text {
@@ -217,7 +216,7 @@ fn fault(reader: &Reader<'_>, page: &Page<'_>) -> impl Fn(Fault) -> Fail {
     }
 }
 
-/// Appends a page as text; how many overflow pages it has.
+/// Appends a page as text, and returns its number of overflow pages.
 fn page_text(
     reader: &Reader<'_>,
     id: Pgid,
@@ -292,7 +291,7 @@ fn page_text(
     Ok(header.overflow.into())
 }
 
-/// Appends a page as one JSON object; how many overflow pages it has.
+/// Appends a page as one JSON object, and returns its number of overflow pages.
 fn page_json(reader: &Reader<'_>, id: Pgid, text: &mut Vec<u8>) -> Result<u64, Fail> {
     let page = read_page(reader, id)?;
     let (header, wrong) = (*page.header(), fault(reader, &page));
@@ -381,12 +380,12 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(
     }
     let format = job.format("format", &args.format)?;
     let terminal = out.is_terminal();
-    // As bbolt: cut to 16 bits.
+    // bbolt truncates the index to 16 bits.
     let item = if job.is_ours() { item } else { item & 0xffff };
     let index = usize::try_from(item).unwrap_or(usize::MAX);
     let text = with_database(&job.path, &job.opening, |db| {
-        let page =
-            read_page(db.reader(), id).map_err(|error| told(job, db.reader(), id, error.into()))?;
+        let page = read_page(db.reader(), id)
+            .map_err(|error| with_location(job, db.reader(), id, error.into()))?;
         let kind = kind_name(page.header());
         if page.is_leaf() && index >= page.count() || index >= page.count() && !job.is_ours() {
             let count = page.count();
@@ -440,8 +439,8 @@ pub(super) fn dump(job: &Job, args: &[OsString], out: &mut Output) -> Result<(),
                 writeln!(text, "{RULE}")?;
             }
             let page = db.physical_page(*id)?;
-            let (offset, bytes) =
-                page.ok_or_else(|| told(job, db.reader(), *id, PageError::PastEnd.into()))?;
+            let (offset, bytes) = page
+                .ok_or_else(|| with_location(job, db.reader(), *id, PageError::PastEnd.into()))?;
             match job.form {
                 Form::Text => hex_lines(&mut text, offset, &bytes),
                 Form::Json => {
@@ -460,7 +459,8 @@ pub(super) fn dump(job: &Job, args: &[OsString], out: &mut Output) -> Result<(),
     })
 }
 
-/// Appends lines of sixteen bytes; of equal ones the first, a star, and the page's last.
+/// Appends a hex dump with 16 bytes per line. Repeated lines become `*`, except for the last line
+/// of the page.
 fn hex_lines(text: &mut Vec<u8>, offset: u64, bytes: &[u8]) {
     let (lines, _) = bytes.as_chunks::<16>();
     let (mut before, mut skipped) = (None, false);

@@ -14,8 +14,7 @@ pub(super) fn raw(out: &mut Vec<u8>, row: &Row<'_>) {
     out.push(b'\n');
 }
 
-/// Appends the line of a decoded row of `bucket`. A row that is not what the bucket should hold is
-/// given as it stands, and the error back.
+/// Appends a decoded row of `bucket`. If decoding fails, appends the raw row and returns the error.
 pub(super) fn decoded(out: &mut Vec<u8>, bucket: &[u8], row: &Row<'_>) -> Result<(), String> {
     let record = match decode(bucket, row.key, row.value) {
         Ok(record) => record,
@@ -68,7 +67,7 @@ pub(super) fn decoded(out: &mut Vec<u8>, bucket: &[u8], row: &Row<'_>) -> Result
                     out.push(b' ');
                 }
                 let kind = match permission.perm_type {
-                    // As gogo: a zero is left out.
+                    // gogo/protobuf omits zero values.
                     0 => String::new(),
                     1 => "permType:WRITE ".to_owned(),
                     2 => "permType:READWRITE ".to_owned(),
@@ -150,7 +149,7 @@ pub(super) fn key_value(out: &mut Vec<u8>, row: RowKey, kv: &KeyValue<'_>) {
     out.extend_from_slice(b"]\n");
 }
 
-/// A field of bytes as gogo's compact text has it; nothing if it is empty.
+/// Appends a bytes field in the compact text format of gogo/protobuf, unless it is empty.
 fn proto_text(out: &mut Vec<u8>, name: &[u8], bytes: &[u8]) {
     if bytes.is_empty() {
         return;
@@ -174,7 +173,7 @@ fn proto_text(out: &mut Vec<u8>, name: &[u8], bytes: &[u8]) {
 /// Appends `"name":"base64"`.
 pub(super) fn json_bytes(out: &mut Vec<u8>, name: &str, bytes: &[u8]) {
     json_name(out, name);
-    // A vector takes every byte.
+    // Writing to a `Vec` cannot fail.
     let _ = go_json::bytes(out, bytes);
 }
 
@@ -193,10 +192,9 @@ pub(super) fn json_number(out: &mut Vec<u8>, name: &str, number: impl Into<i128>
     decimal(out, number);
 }
 
-/// Names of alarms by their numbers.
 const ALARMS: [&str; 3] = ["NONE", "NOSPACE", "CORRUPT"];
 
-/// Appends the name of an enum's value, or the number of one that has none.
+/// Appends the name of an enum value, or its number if the value is unknown.
 fn enum_name(out: &mut Vec<u8>, name: &str, names: &[&str], value: i32) {
     match usize::try_from(value).ok().and_then(|value| names.get(value)) {
         Some(known) => {
@@ -207,8 +205,8 @@ fn enum_name(out: &mut Vec<u8>, name: &str, names: &[&str], value: i32) {
     }
 }
 
-/// Appends a row as a JSON object on a line of its own; bytes are base64, as etcd's JSON has them. A row
-/// of an inline bucket has its `place`.
+/// Appends a row as one line of JSON. As in etcd's JSON, bytes are base64. `place` locates a row of
+/// an inline bucket.
 pub(super) fn json(
     out: &mut Vec<u8>,
     bucket: &[u8],
@@ -306,7 +304,7 @@ pub(super) fn json(
         }
         Record::ConfState(_) => {
             json_name(out, "conf_state");
-            // It has been decoded, so it is JSON.
+            // The value decoded successfully, so it is valid JSON.
             out.extend_from_slice(row.value.trim_ascii());
         }
         Record::Unknown => {
@@ -318,7 +316,7 @@ pub(super) fn json(
     Ok(())
 }
 
-/// Appends that a row is of an inline bucket, and where its value starts in the file.
+/// Appends the file offset of the row's value, if known, and `"inline":true`.
 fn json_inline(out: &mut Vec<u8>, byte: Option<u64>) {
     if let Some(byte) = byte {
         json_number(out, "byte", byte);

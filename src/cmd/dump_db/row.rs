@@ -16,35 +16,36 @@ use crate::inspect::db::{
 };
 use crate::inspect::{OpenError, with_database, with_steady_database};
 
-/// How many rows that do not decode are named one by one.
-const NAMED: usize = 20;
+/// The maximum number of undecodable rows that are reported individually.
+const MAX_REPORTED_ROWS: usize = 20;
 
-/// Rows that do not decode: they are printed as they stand and said here.
+/// The number of undecodable rows, and the errors of the first few. Such rows are printed raw.
 #[derive(Default)]
 struct Undecoded(Mutex<(u64, Vec<String>)>);
 
 impl Undecoded {
     fn add(&self, place: RowPlace, error: &str) {
-        let mut said = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
-        said.0 += 1;
-        if said.1.len() < NAMED {
+        let mut errors = self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        errors.0 += 1;
+        if errors.1.len() < MAX_REPORTED_ROWS {
             let RowPlace { page, element, byte, inline } = place;
             let byte = byte.map_or_else(String::new, |byte| format!("byte {byte}: "));
             let inline = if inline { ", inline" } else { "" };
-            said.1.push(format!("{byte}page {page}{inline}, element {element}: {error}"));
+            errors.1.push(format!("{byte}page {page}{inline}, element {element}: {error}"));
         }
     }
 
-    /// Of how many there are, and the first of them; none if there are none.
+    /// Returns the error summary, or `None` if every row decoded.
     fn end(self) -> Option<String> {
-        let (count, said) = self.0.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
-        let more = count.saturating_sub(said.len() as u64);
+        let (count, errors) =
+            self.0.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner);
+        let more = count.saturating_sub(errors.len() as u64);
         let more = if more > 0 { format!("\nand {more} more") } else { String::new() };
         let rows = if count == 1 { "row is" } else { "rows are" };
         (count > 0).then(|| {
             format!(
                 "{count} {rows} invalid for this bucket and shown raw:\n{}{more}",
-                said.join("\n")
+                errors.join("\n")
             )
         })
     }
@@ -92,26 +93,26 @@ pub(super) fn iterate(job: &Job, args: &IterateArgs, out: &mut Output) -> Result
     });
     match (undecoded.end(), walked) {
         (None, walked) => walked,
-        // Nobody is there to be told.
+        // The output is closed, so skip the summary.
         (_, Err(Fail::Write(error))) => Err(Fail::Write(error)),
-        (Some(said), walked) => {
+        (Some(errors), walked) => {
             let also = walked.err().map_or_else(String::new, |fail| format!("\n{fail}"));
-            Err(Fail::Found(format!("{}: {said}{also}", job.path.display())))
+            Err(Fail::Found(format!("{}: {errors}{also}", job.path.display())))
         }
     }
 }
 
-/// What the tree says of pages that a scan comes upon.
-struct Known {
+/// Uses the bucket tree to decide which problems in a page scan are damage.
+struct ScanClassifier {
     reached: Reached,
-    /// Leaves of bucket `key`; none if that cannot be told.
+    /// The leaves of bucket `key`, or `None` if they cannot be determined.
     rows: Option<BTreeSet<Pgid>>,
-    /// A leaf of another bucket, or one that was.
+    /// The latest page that was recognized as a current or former leaf of another bucket.
     other: Option<Pgid>,
     failed: u64,
 }
 
-impl Known {
+impl ScanClassifier {
     fn of(tx: &Tx<'_>) -> Result<Self, Fail> {
         let reached = reachable(tx).map_err(OpenError::from)?;
         let leaves = || tx.bucket(b"key").ok()??.parts().ok();
@@ -119,11 +120,12 @@ impl Known {
         Ok(Self { reached, rows, other: None, failed: 0 })
     }
 
-    /// What to say of it, and whether that is damage; none of a page that may well be so.
-    fn told(&mut self, reader: &Reader<'_>, scanned: Scanned<'_>) -> Option<String> {
-        let is_leaf_of_key = |known: &Self, page: Pgid| match &known.rows {
+    /// Describes a problem with `scanned`, and counts it if it is damage. Returns `None` for valid
+    /// rows and for problems that are expected in a sound file.
+    fn describe(&mut self, reader: &Reader<'_>, scanned: Scanned<'_>) -> Option<String> {
+        let is_leaf_of_key = |classifier: &Self, page: Pgid| match &classifier.rows {
             Some(rows) => rows.contains(&page),
-            None => known.reached.contains(page),
+            None => classifier.reached.contains(page),
         };
         let place = |byte: u64, place: &ScanPlace| {
             let ScanPlace { page, index, inline, .. } = place;
@@ -158,8 +160,7 @@ impl Known {
             Scanned::NoElement { page, error, .. } => {
                 (error.to_string(), is_leaf_of_key(self, page))
             }
-            // No header of its own stands at the head of a page that was an overflow page of one that
-            // is free now.
+            // A former overflow page of a freed page has no header, which is not damage.
             Scanned::NoPage { page, error: PageError::Id { .. } }
                 if !self.reached.contains(page) =>
             {
@@ -172,7 +173,7 @@ impl Known {
     }
 }
 
-/// The original's words for what is none of the rows that it lists.
+/// Returns etcd-dump-db's message for a scanned item that is not a valid row.
 fn complaint(scanned: Scanned<'_>) -> String {
     let shown = |key: &[u8]| {
         let mut digits = Vec::new();
@@ -206,13 +207,13 @@ fn complaint(scanned: Scanned<'_>) -> String {
                 }
                 other => other.to_string(),
             };
-            // The original's spelling.
+            // The misspelling is etcd-dump-db's.
             format!("Reading page {page} failed: {why}. Continuting...")
         }
     }
 }
 
-/// Lists what looks like a row of bucket `key` on any leaf of the file.
+/// Lists everything that looks like a row of bucket `key`, on any leaf page of the file.
 pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), Fail> {
     let printer = args.kubernetes.printer().map_err(failure)?;
     let given = args.args.get(1).map(|arg| arg.as_bytes()).unwrap_or_default();
@@ -223,8 +224,8 @@ pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), F
         let mut text = Vec::new();
         let mut errors = std::io::stderr().lock();
         let tx = db.tx();
-        let mut known = if job.is_ours() { Some(Known::of(&tx)?) } else { None };
-        // As text, what the original lists and no more.
+        let mut classifier = if job.is_ours() { Some(ScanClassifier::of(&tx)?) } else { None };
+        // Text output omits inline buckets, as etcd-dump-db does.
         let inline = job.form == Form::Json;
         if job.is_ours()
             && !inline
@@ -257,19 +258,19 @@ pub(super) fn scan(job: &Job, args: &ScanArgs, out: &mut Output) -> Result<(), F
                     return Ok(());
                 }
             }
-            let told = match &mut known {
-                Some(known) => known.told(db.reader(), scanned),
+            let message = match &mut classifier {
+                Some(classifier) => classifier.describe(db.reader(), scanned),
                 None => Some(complaint(scanned)),
             };
-            let Some(told) = told else { return Ok(()) };
-            // In the order in which they were met.
+            let Some(message) = message else { return Ok(()) };
+            // Flush stdout first, so that rows and errors stay in order.
             out.write_all(&text)?;
             text.clear();
             out.flush()?;
-            writeln!(errors, "{}", job.display(told)).map_err(Fail::Write)
+            writeln!(errors, "{}", job.display(message)).map_err(Fail::Write)
         })?;
         out.write_all(&text)?;
-        match known.map_or(0, |known| known.failed) {
+        match classifier.map_or(0, |classifier| classifier.failed) {
             0 => Ok(()),
             1 => Err(Fail::Found(format!("{}: 1 problem found", job.path.display()))),
             count => {
@@ -314,7 +315,7 @@ pub(super) fn hash(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(())
 }
 
-/// `%q` of a name, for messages.
+/// Quotes a name as Go's `%q` does.
 pub(super) fn quoted(bytes: &[u8]) -> String {
     let mut out = Vec::new();
     quote(&mut out, bytes);

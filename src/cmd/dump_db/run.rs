@@ -31,7 +31,7 @@ fn run(name: Name, line: &[OsString]) -> Exit {
         && let [only] = line
         && (only == "--version" || only == "-v")
     {
-        // As a bbolt 1.5.0 that was built from its tag.
+        // bbolt 1.5.0 prints this when it is built from its tag.
         let stdout = "bbolt version dev\n".to_owned();
         return print_usage(name, Said { stdout, stderr: String::new(), exit: Exit::Success });
     }
@@ -104,7 +104,7 @@ fn version(job: &Job, out: &mut Output) -> Result<(), Fail> {
     };
     let version = env!("CARGO_PKG_VERSION");
     match (job.name, job.form) {
-        // Scripts look for bbolt's number. There is no Go here, and none is claimed.
+        // Scripts match on bbolt's version number. There is no Go version to report.
         (Name::Bbolt, _) => {
             write!(
                 out,
@@ -122,10 +122,10 @@ fn version(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(())
 }
 
-/// Prints help or an error of the command line.
+/// Prints a help page or a usage error.
 fn print_usage(name: Name, usage: Said) -> Exit {
     let mut stdout = usage.stdout;
-    // As etcd-dump-db, whose main prints what cobra has already usage.
+    // etcd-dump-db prints the error again after cobra has printed it.
     if name == Name::EtcdDumpDb
         && usage.exit != Exit::Success
         && let Some(line) = usage.stderr.lines().next()

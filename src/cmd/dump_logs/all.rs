@@ -16,7 +16,7 @@ use super::normal::{Notes, conf_state_json, entry_types};
 use super::row::{self, Shape, Types};
 use super::{Paths, base, json, kubernetes, plain};
 
-/// What has become of an entry.
+/// The status of an entry in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum State {
     Committed,
@@ -85,7 +85,7 @@ pub(super) fn dump(
     if findings > 0 { Err(Failure::Damaged { findings }) } else { Ok(Exit::Success) }
 }
 
-/// Findings by the place they are shown at; those about a file as a whole at its first byte.
+/// Findings by file and offset. A finding about a whole file is at offset 0.
 struct Damage<'a>(BTreeMap<(&'a std::path::Path, u64), Vec<&'a Finding>>);
 
 impl<'a> Damage<'a> {
@@ -110,7 +110,7 @@ struct All<'a> {
     start: Option<u64>,
     only_entries: bool,
     json: bool,
-    /// etcd reads no further.
+    /// Whether the dump has passed the point where etcd stops reading.
     ended: bool,
     line: Vec<u8>,
 }
@@ -127,7 +127,7 @@ impl All<'_> {
         Ok(())
     }
 
-    /// What belongs to a place that was not come by: an empty file, a log without records.
+    /// Prints the findings whose position was never visited, such as those of an empty file.
     fn damage_left(&mut self, out: &mut dyn Write) -> Result<(), Failure> {
         for finding in std::mem::take(&mut self.damage.0).into_values().flatten() {
             self.finding(finding, out)?;
@@ -168,7 +168,7 @@ impl All<'_> {
     }
 
     fn record(&mut self, located: &Located<'_>, out: &mut dyn Write) -> Result<(), Failure> {
-        // What cannot be decoded is a finding of its own.
+        // An undecodable record is reported as a separate finding.
         let Ok(content) = Content::of(&located.record) else { return Ok(()) };
         let (mut state, mut shape) = (None, None);
         if let Content::Entry(entry) = &content {
@@ -207,7 +207,7 @@ impl All<'_> {
     }
 }
 
-/// Appends the columns after the place, and the end of the line.
+/// Appends the columns after the position, and a newline.
 fn text(
     out: &mut Vec<u8>,
     content: &Content<'_>,

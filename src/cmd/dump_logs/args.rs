@@ -18,7 +18,7 @@ use crate::cmd::input::InputArgs;
 use crate::cmd::{Exit, Voice};
 use crate::inspect::logs::{KeyFilter, Wanted};
 
-/// What entry types are shown if nobody says.
+/// The default of `--entry-type`.
 pub(super) const DEFAULT_TYPES: &str = "Normal,ConfigChange";
 
 /// Print the entries of an etcd write-ahead log
@@ -125,10 +125,10 @@ pub(super) enum Format {
     Json,
 }
 
-/// What was asked for, in either voice.
+/// The parsed options, in either mode.
 #[derive(Debug, Default)]
 pub(super) struct Options {
-    /// Without one there is a `wal_dir`.
+    /// If this is `None`, `wal_dir` is set.
     pub(super) data_dir: Option<PathBuf>,
     pub(super) wal_dir: Option<PathBuf>,
     pub(super) start_snap: Option<OsString>,
@@ -146,17 +146,16 @@ pub(super) struct Options {
     pub(super) no_mmap: bool,
     pub(super) input: InputArgs,
     pub(super) kubernetes: Option<KubernetesPrinter>,
-    /// Whether a person reads what is printed.
+    /// Whether stdout is a terminal.
     pub(super) terminal: bool,
 }
 
 impl Options {
-    /// The entry types to show.
     pub(super) fn types(&self) -> &[u8] {
         self.entry_type.as_deref().map_or(DEFAULT_TYPES.as_bytes(), OsStr::as_bytes)
     }
 
-    /// Whether entries are asked for wherever in the log they stand, and no start is given.
+    /// Returns whether to search the whole log, because a filter is set and no start is given.
     pub(super) fn anywhere(&self) -> bool {
         let filtered = self.from.is_some()
             || self.to.is_some()
@@ -167,11 +166,11 @@ impl Options {
         (filtered || self.data_dir.is_none()) && !start
     }
 
-    /// The entries that the filters of ours leave.
+    /// Returns the filter on indexes and keys.
     pub(super) fn wanted(&self) -> Wanted {
         let last = self.end_index.map(|end| end.saturating_sub(1));
         let to = [self.to, last].into_iter().flatten().min();
-        // An end of 0 leaves nothing: no entry has an index that low.
+        // An end of 0 selects nothing, because indexes start at 1.
         let indexes = (self.from.is_some() || to.is_some())
             .then(|| self.from.unwrap_or(1)..=to.unwrap_or(u64::MAX));
         let keys = match (&self.key, &self.prefix) {
@@ -183,10 +182,10 @@ impl Options {
     }
 }
 
-/// What the arguments came to.
+/// The result of parsing the command line.
 pub(super) enum Parsed {
     Options(Box<Options>),
-    /// Help, or a complaint: nothing to do.
+    /// A help page or a usage error to print.
     Said {
         stdout: String,
         stderr: String,
@@ -204,7 +203,7 @@ pub(super) fn parse(voice: Voice, name: &OsStr, args: &[OsString]) -> Parsed {
 fn parse_ours(args: &[OsString]) -> Parsed {
     let name = OsString::from("ek-dump-logs");
     let mut args: Vec<OsString> = args.iter().map(two_dashes).collect();
-    // As our other tools take these words, unless it is what a directory is called.
+    // Accept `help` and `version` as the other tools do, unless a file has that name.
     if let [word] = &mut args[..]
         && (word == "help" || word == "version")
         && !std::path::Path::new(word).exists()
@@ -266,21 +265,21 @@ fn parse_ours(args: &[OsString]) -> Parsed {
     Parsed::Options(Box::new(options))
 }
 
-/// A line that cannot be taken, as our other tools say it.
+/// Formats a usage error as the other tools do.
 fn complain(what: &str) -> Parsed {
     let stderr =
         format!("Error: {what}\n\nUsage: {USAGE_OURS}\n\nFor more, try 'ek-dump-logs --help'.\n");
     Parsed::Said { stdout: String::new(), stderr, exit: Exit::Error }
 }
 
-/// What clap has found, in the words that pflag has for it.
+/// Rewords a clap error in pflag's style.
 fn complaint(said: &clap::Error) -> String {
     let text = |kind| match said.get(kind) {
         Some(ContextValue::String(text)) => text.clone(),
         Some(ContextValue::Strings(texts)) => texts.join(", "),
         _ => String::new(),
     };
-    // `--start-index <INDEX>`
+    // Reduce `--start-index <INDEX>` to the flag name.
     let flags = |kind| {
         let names = text(kind);
         let bare = |word: &str| word.split(['=', '[', ',']).next().unwrap_or_default().to_owned();
@@ -321,14 +320,14 @@ fn complaint(said: &clap::Error) -> String {
     }
 }
 
-/// Whether flags are there that a raw dump has no use for.
+/// Returns whether a flag is set that does not apply to a raw dump.
 fn not_raw(options: &Options) -> bool {
     options.start_snap.is_some()
         || options.types() != DEFAULT_TYPES.as_bytes()
         || options.stream_decoder.is_some()
 }
 
-/// `-wal-dir=x` as `--wal-dir=x`; what is no long flag of ours stays.
+/// Converts `-wal-dir=x` to `--wal-dir=x`. Anything but a known long flag is unchanged.
 fn two_dashes(arg: &OsString) -> OsString {
     let bytes = arg.as_bytes();
     let name = bytes.split(|&byte| byte == b'=').next().unwrap_or_default();
@@ -342,7 +341,7 @@ fn two_dashes(arg: &OsString) -> OsString {
     }
 }
 
-/// How a flag of the original's parser is set.
+/// The value type of a flag in compatibility mode.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Text,
@@ -350,7 +349,8 @@ enum Kind {
     Bool,
 }
 
-/// Every flag by its name; -end-index is 3.7's, what follows is ours. None of those is in the usage.
+/// The flags of compatibility mode. `-end-index` comes from etcd 3.7, and the flags after it are
+/// etcdkit's. [`USAGE`] omits both.
 const FLAGS: [(&str, Kind); 15] = [
     ("entry-type", Kind::Text),
     ("raw", Kind::Bool),
@@ -369,7 +369,7 @@ const FLAGS: [(&str, Kind); 15] = [
     ("no-mmap", Kind::Bool),
 ];
 
-/// What the original prints about its flags, after `Usage of <name>:`.
+/// The flag list that follows `Usage of <name>:` in compatibility mode.
 const USAGE: &str = r#"  -entry-type string
     	Show only these comma-separated entry types:
     	ConfigChange, Normal, Request, InternalRaftRequest,
@@ -425,7 +425,7 @@ fn read_go_flags(args: &mut GoArgs<'_>, options: &mut Options) -> Result<Control
     Ok(ControlFlow::Continue(()))
 }
 
-/// What the original asks of its arguments as a whole.
+/// Applies etcd-dump-logs' checks on the combination of arguments.
 fn go_rules(options: &mut Options, rest: &[OsString]) -> Result<(), String> {
     let [data_dir] = rest else {
         let mut list = String::new();
@@ -436,7 +436,7 @@ fn go_rules(options: &mut Options, rest: &[OsString]) -> Result<(), String> {
         return Err(format!("Must provide data-dir argument (got [{list}])"));
     };
     options.data_dir = Some(data_dir.into());
-    // An empty value is none, to the original.
+    // etcd-dump-logs treats an empty value as unset.
     options.start_snap.take_if(|name| name.is_empty());
     options.stream_decoder.take_if(|command| command.is_empty());
     options.wal_dir.take_if(|folder| folder.as_os_str().is_empty());
@@ -451,7 +451,7 @@ fn go_rules(options: &mut Options, rest: &[OsString]) -> Result<(), String> {
     Ok(())
 }
 
-/// Sets a flag that has a value; the error is what Go says of the value.
+/// Sets a flag that takes a value. The error uses Go's text.
 fn set(options: &mut Options, flag: &str, value: &OsStr) -> Result<(), &'static str> {
     let text = || value.to_string_lossy().into_owned();
     let number = || {

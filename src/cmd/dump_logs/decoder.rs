@@ -22,11 +22,11 @@ use crate::cmd::compat::go_error;
 
 pub(super) struct Decoder {
     child: Child,
-    /// Lines for it. They are written beside the reading of its answers: one that answers while it
-    /// still reads would stop at a full pipe, and so would we.
+    /// Input lines for the child. Another thread writes them, because a child that replies before
+    /// it has read a whole line could otherwise deadlock on a full pipe.
     lines: SyncSender<Vec<u8>>,
     stdout: BufReader<ChildStdout>,
-    /// What it complains of, read as it comes: a full pipe would stop it.
+    /// Collects the child's stderr continuously, so that a full pipe cannot block the child.
     stderr: JoinHandle<Vec<u8>>,
     name: String,
 }
@@ -66,7 +66,7 @@ impl Decoder {
         let stderr = match collecting.and_then(|stderr| feeding.map(|_| stderr)) {
             Ok(stderr) => stderr,
             Err(error) => {
-                // It has not been given anything to do: what becomes of it tells nobody anything.
+                // The child has had no input, so its exit status does not matter.
                 let _ = child.kill();
                 let _ = child.wait();
                 return Err(failed(&error));
@@ -76,8 +76,8 @@ impl Decoder {
         Ok(Self { child, lines, stdout, stderr, name: shown })
     }
 
-    /// Prints every entry that `shape` gives one to. None if the child stopped answering: what
-    /// the original prints then has been printed, and nothing is to follow.
+    /// Prints each entry that `shape` selects, and returns their number. Returns `None` if the
+    /// child stops replying. The output is then complete, as in etcd-dump-logs.
     pub(super) fn run(
         &mut self,
         log: &Log,
@@ -86,7 +86,7 @@ impl Decoder {
         escape: bool,
         out: &mut dyn Write,
     ) -> Result<Option<u64>, Failure> {
-        // The row and, behind a line of its own, the data: blocks come with both.
+        // For each entry, the block holds the row's length, the row, and the line for the decoder.
         let rows = |entry: &Entry<'_>, _, block: &mut Vec<u8>| {
             let Some(shape) = shape(entry) else { return false };
             let start = block.len();
@@ -107,7 +107,7 @@ impl Decoder {
                 let (line, rest) = rest.split_at_checked(line + 1).unwrap_or((rest, &[]));
                 block = rest;
                 out.write_all(row)?;
-                // Somebody may want to see which one it is that is not answered.
+                // Flush, so that the row is visible if the decoder hangs on it.
                 out.flush()?;
                 if !self.ask(line, out)? {
                     ended = true;
@@ -122,9 +122,9 @@ impl Decoder {
         }
     }
 
-    /// Sends a line of data and prints the reply; false if there is none.
+    /// Sends a line and prints the reply. Returns `false` if there is no reply.
     fn ask(&mut self, line: &[u8], out: &mut dyn Write) -> Result<bool, Failure> {
-        // A child that no longer reads may still answer, or have ended: the reply tells.
+        // Ignore a send error. Reading the reply shows whether the child is still running.
         drop(self.lines.send(line.to_vec()));
         let mut reply = Vec::new();
         let read = self.stdout.by_ref().read_until(b'\n', &mut reply);
@@ -149,11 +149,11 @@ impl Decoder {
         Ok(true)
     }
 
-    /// Lets the child end, and passes on what it complained of.
+    /// Waits for the child to exit, and forwards its stderr.
     pub(super) fn finish(mut self, errors: &mut dyn Write) -> Result<(), Failure> {
-        // Its input ends when the last line has been written.
+        // Dropping the sender closes the child's stdin after the last line.
         drop(self.lines);
-        // What it still prints is read away, so that it can end.
+        // Drain stdout, so that the child cannot block on it.
         drop(std::io::copy(&mut self.stdout, &mut std::io::sink()));
         let status = self.child.wait();
         let said = self.stderr.join().unwrap_or_default();
@@ -180,7 +180,7 @@ impl Decoder {
     }
 }
 
-/// Writes lines as they come, until there are no more or nobody reads them.
+/// Writes lines to the child until the channel or the pipe closes.
 fn feed(mut stdin: ChildStdin, lines: &Receiver<Vec<u8>>) {
     while let Ok(line) = lines.recv() {
         if stdin.write_all(&line).is_err() {
@@ -191,7 +191,7 @@ fn feed(mut stdin: ChildStdin, lines: &Receiver<Vec<u8>>) {
 
 fn collect(mut stderr: ChildStderr) -> Vec<u8> {
     let mut said = Vec::new();
-    // What was read before an error is what there is.
+    // After an error, keep what was read.
     drop(stderr.read_to_end(&mut said));
     said
 }

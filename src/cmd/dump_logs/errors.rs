@@ -15,9 +15,9 @@ use crate::pb::wire::{Bad, What};
 
 /// Why a dump ended early.
 pub(super) enum Failure {
-    /// What we print goes nowhere.
+    /// Writing the output failed.
     Output(io::Error),
-    /// What is there is no data directory.
+    /// The path is not a data directory.
     What(DataDirError),
     Input(crate::input::Error),
     /// A single segment does not start with a record.
@@ -35,23 +35,23 @@ pub(super) enum Failure {
     StartNotFound {
         folder: PathBuf,
         index: u64,
-        /// What is wrong with the log, if that is known.
+        /// The first damage in the log, if any was found.
         why: Option<String>,
     },
-    /// The log begins, at index `first`, after the one that was asked for.
+    /// The log starts at index `first`, which is after the requested `index`.
     Before {
         folder: PathBuf,
         index: u64,
         first: u64,
     },
-    /// A segment cannot be opened; those before it have been shown.
+    /// A segment cannot be opened. The earlier segments have been printed.
     Unopened(DiskError),
-    /// The stream decoder, in the original's words and ours.
+    /// The stream decoder failed. There is a message for each mode.
     Decoder {
         original: String,
         ours: String,
     },
-    /// Damage was listed; there is no more to say of it.
+    /// The log is damaged, and the findings have already been printed.
     Damaged {
         findings: usize,
     },
@@ -72,7 +72,7 @@ impl Failure {
         }
     }
 
-    /// What goes to stderr.
+    /// Returns the message for stderr.
     pub(super) fn said(&self, voice: Voice) -> String {
         match voice {
             Voice::Original => self.original(),
@@ -90,10 +90,10 @@ impl Failure {
             Self::Input(_) | Self::NoRecord(_) => fatal(&self.ours().0),
             Self::What(error) => fatal(&error.to_string()),
             Self::SnapFolder { folder, source } => {
-                fatal(&format!("Failed loading snapshot: {}", go_folder_error(folder, source)))
+                fatal(&format!("Failed loading snapshot: {}", go_directory_error(folder, source)))
             }
             Self::Snap(error) => fatal(&format!("Failed loading snapshot: {}", go_snap(error))),
-            // Go opens a folder as it opens a file, and fails when it reads.
+            // Go can open a directory as a file, and fails only on the read.
             Self::Open(OpenError::Disk(DiskError::Directory { file })) => {
                 fatal(&format!("Failed reading WAL: read {}: is a directory", file.display()))
             }
@@ -106,7 +106,7 @@ impl Failure {
             }
             Self::Unopened(error) => fatal(&format!("Error: Reading failed: {}", go_disk(error))),
             Self::Read { error: ReadAllError::Payload { bad, kind, .. }, .. } => {
-                // pbutil.MustUnmarshal ends the original so; the trace of its stack is left out.
+                // etcd-dump-logs panics in `pbutil.MustUnmarshal`. The stack trace is omitted.
                 format!("panic: unmarshal should never fail ({})\n", go_payload(bad, *kind))
             }
             Self::Read { file, error } => {
@@ -118,7 +118,7 @@ impl Failure {
         }
     }
 
-    /// What is wrong, and what might help.
+    /// Returns the message and the hint for native mode.
     pub(super) fn ours(&self) -> (String, Option<&'static str>) {
         const DOCTOR: Option<&str> = Some("run `ekutl doctor` on the data directory");
         const AROUND: Option<&str> =
@@ -177,14 +177,15 @@ impl Failure {
     }
 }
 
-/// As Go's `log.Fatal` prints it: the date first. Unlike the original: in UTC.
+/// Formats a message as Go's `log.Fatal` does, but with the date in UTC.
 pub(super) fn fatal(message: &str) -> String {
     format!("{} {message}\n", log_date(SystemTime::now()))
 }
 
-/// What Go says of a folder that cannot be listed: what is none opens, as any file does.
-fn go_folder_error(folder: &Path, error: &io::Error) -> String {
-    let verb = if error.kind() == io::ErrorKind::NotADirectory && !through_a_file(folder) {
+/// Returns Go's error for a directory that cannot be listed. If the path is a file, Go opens it and
+/// then fails in `readdirent`.
+fn go_directory_error(folder: &Path, error: &io::Error) -> String {
+    let verb = if error.kind() == io::ErrorKind::NotADirectory && !ancestor_is_file(folder) {
         "readdirent"
     } else {
         "open"
@@ -192,12 +193,12 @@ fn go_folder_error(folder: &Path, error: &io::Error) -> String {
     format!("{verb} {}: {}", folder.display(), go_error(error))
 }
 
-/// Whether it is a name above that is no folder.
-fn through_a_file(path: &Path) -> bool {
+/// After `ENOTDIR`, returns whether the file is an ancestor of `path` rather than `path` itself.
+fn ancestor_is_file(path: &Path) -> bool {
     path.symlink_metadata().is_err()
 }
 
-/// What Go says of a file that cannot be opened, or of a folder when it is read.
+/// Returns Go's error for a file that cannot be opened or is a directory.
 pub(super) fn go_disk(error: &DiskError) -> String {
     match error {
         DiskError::Directory { file } => format!("read {}: is a directory", file.display()),
@@ -206,7 +207,6 @@ pub(super) fn go_disk(error: &DiskError) -> String {
     }
 }
 
-/// A path's error as `open <path>: <what>`.
 fn go_path_error(path: &Path, error: &io::Error) -> String {
     format!("open {}: {}", path.display(), go_error(error))
 }
@@ -227,7 +227,7 @@ fn go_open(error: &OpenError) -> String {
     match error {
         OpenError::Folder { folder, source } => select(format!(
             "readWALNames failed: [readWALNames] fileutil.ReadDir failed: {}",
-            go_folder_error(folder, source)
+            go_directory_error(folder, source)
         )),
         OpenError::NoSegment { .. } => {
             select("readWALNames failed: wal: file not found".to_owned())
@@ -261,7 +261,7 @@ fn go_read_all(file: &Path, error: &ReadAllError) -> String {
     }
 }
 
-/// A break as the original's decoder reports it.
+/// Returns the error of etcd's WAL decoder for `stop`.
 pub(super) fn go_break(file: &Path, stop: &Break) -> String {
     let place = format!("in file '{}' at position: {}", super::base(file), stop.at.offset);
     match &stop.kind {
@@ -291,7 +291,8 @@ pub(super) fn go_break(file: &Path, stop: &Break) -> String {
     }
 }
 
-/// What gogo says of a record's data; of a conf state in a snapshot record as if it were of the record.
+/// Returns gogo/protobuf's error for a record's payload. An error in a nested `ConfState` is
+/// attributed to the snapshot record.
 fn go_payload(bad: &Bad, kind: RecordKind) -> String {
     match kind {
         RecordKind::Metadata => go_bad(bad, "Metadata", &["NodeID", "ClusterID"]),
@@ -302,7 +303,7 @@ fn go_payload(bad: &Bad, kind: RecordKind) -> String {
     }
 }
 
-/// What gogo says of bytes that are no `message`, whose fields have these names from 1 on.
+/// Returns gogo/protobuf's error for an invalid `message`. `names` lists its fields from number 1.
 fn go_bad(bad: &Bad, message: &str, names: &[&str]) -> String {
     match bad.what {
         What::Ends => "unexpected EOF".to_owned(),
@@ -349,19 +350,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn errors_of_the_system_read_as_gos() {
+    fn os_errors_match_go() {
         let error = io::Error::from_raw_os_error(2);
         assert_eq!(go_error(&error), "no such file or directory");
-        // What is no folder is opened, and then cannot be listed.
+        // Go opens a file successfully, and then fails to list it.
         let error = io::Error::from_raw_os_error(20);
         for (path, verb) in [("/dev/null", "readdirent"), ("/dev/null/x", "open")] {
-            let said = go_folder_error(Path::new(path), &error);
+            let said = go_directory_error(Path::new(path), &error);
             assert_eq!(said, format!("{verb} {path}: not a directory"));
         }
     }
 
     #[test]
-    fn data_that_cannot_be_decoded_is_told_by_its_type() {
+    fn decode_errors_name_the_record_type() {
         let bad = |what| Bad { at: 0, what };
         for (kind, what, want) in [
             (

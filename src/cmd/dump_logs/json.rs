@@ -6,10 +6,10 @@
 //!   "request":{"header":{"ID":9},"put":{"key":"Zm9v","value":"YmFy"}}}
 //! ```
 //!
-//! Ids that etcd prints in hexadecimal are strings of it. An entry has one of `request`, `v2`,
-//! `conf_change` and `data` (base64, of what cannot be decoded, with the `entry_type`); `request` is
-//! null for the empty entry of a new leader. With --all there are `metadata`, `crc`, `state`,
-//! `snapshot`, `unknown` and `damage` besides.
+//! IDs that etcd prints in hexadecimal are hex strings. An entry has one of `request`, `v2`,
+//! `conf_change` and `data`. `data` is an undecodable payload in base64, and comes with
+//! `entry_type`. `request` is null for the empty entry of a new leader. `--all` adds the types
+//! `metadata`, `crc`, `state`, `snapshot`, `unknown` and `damage`.
 
 use std::io::Write;
 
@@ -32,7 +32,7 @@ pub(super) fn dump(
     out: &mut dyn Write,
     errors: &mut dyn Write,
 ) -> Result<Exit, Failure> {
-    // Notes of either voice go to stderr: stdout is JSON of ours.
+    // Send notes to stderr in both modes, so that stdout has only these objects.
     let opened = {
         let mut notes = Notes { voice: Voice::Ours, out, errors };
         open(options, paths, &mut notes, false)?
@@ -87,7 +87,7 @@ pub(super) fn dump(
     Ok(Exit::Success)
 }
 
-/// Appends a record as one object and the end of the line.
+/// Appends a record as one line of JSON.
 pub(super) fn record(
     out: &mut Vec<u8>,
     segment: &str,
@@ -137,7 +137,7 @@ pub(super) fn record(
     out.extend_from_slice(b"}\n");
 }
 
-/// Appends what is damaged as one object and the end of the line.
+/// Appends a finding as one line of JSON.
 pub(super) fn damage(
     out: &mut Vec<u8>,
     segment: &str,
@@ -183,7 +183,7 @@ fn body(out: &mut Vec<u8>, shape: Option<Shape>, entry: &Entry<'_>) {
             let (method, id) = (method(change.kind), change.node_id);
             let text = format!(r#","conf_change":{{"method":"{method}","id":"{id:x}","context":"#);
             out.extend_from_slice(text.as_bytes());
-            // The member is JSON already; what is not is a string.
+            // The context is normally a member in JSON. Anything else is printed as a string.
             match serde_json::from_slice::<serde_json::Value>(change.context) {
                 Ok(value) => out.extend_from_slice(value.to_string().as_bytes()),
                 Err(_) if change.context.is_empty() => out.extend_from_slice(b"null"),

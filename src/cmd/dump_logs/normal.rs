@@ -20,16 +20,16 @@ use super::errors::{Failure, fatal, go_snap};
 use super::row::{self, Shape, Types};
 use super::{Paths, kubernetes, voice_path, workers};
 
-/// A log opened at the start that was asked for, and read through once.
+/// A log that was opened at the requested start and scanned once.
 pub(super) struct Opened {
     pub(super) snapshot: Option<Snap>,
     pub(super) log: Log,
     pub(super) summary: Summary,
-    /// The index that its first segment was chosen by.
+    /// The index that selected the first segment.
     chosen_by: u64,
 }
 
-/// Notes on the way: the original has them as JSON on stdout, ours go to stderr.
+/// Prints warnings: as JSON on stdout in compatibility mode, and on stderr in native mode.
 pub(super) struct Notes<'a> {
     pub(super) voice: Voice,
     pub(super) out: &'a mut dyn Write,
@@ -79,7 +79,7 @@ impl Notes<'_> {
         Ok(())
     }
 
-    /// What a log does not hold, and where it was cut short.
+    /// Reports the entries that are missing from the log, and a torn tail.
     fn limits(&mut self, log: &Log, summary: &Summary) -> Result<(), Failure> {
         for absent in &summary.absent {
             let (first, last) = (absent.start(), absent.end());
@@ -100,7 +100,7 @@ impl Notes<'_> {
         Ok(())
     }
 
-    /// What the original's logger prints when a snapshot asked for by name cannot be read.
+    /// In compatibility mode, logs etcd's warning for an unreadable `-start-snap` file.
     fn named_snapshot(&mut self, path: &Path, error: &SnapError) -> Result<(), Failure> {
         if self.voice == Voice::Ours {
             return Ok(());
@@ -127,8 +127,8 @@ impl Notes<'_> {
     }
 }
 
-/// Finds the start, says what it is, and reads the log through. With `text`, the original's lines
-/// come at the moments the original prints them, so that they stand there when a later step fails.
+/// Finds the starting point and scans the log. With `text`, it prints the header lines at the same
+/// steps as etcd-dump-logs, so that they appear even if a later step fails.
 pub(super) fn open(
     options: &Options,
     paths: &Paths,
@@ -138,10 +138,10 @@ pub(super) fn open(
     if paths.is_segment {
         return open_segment(options, paths, notes, text);
     }
-    let ours = notes.voice == Voice::Ours;
-    if ours
+    let native = notes.voice == Voice::Ours;
+    if native
         && options.anywhere()
-        && let Some(opened) = from_the_first(options, paths, notes, text)?
+        && let Some(opened) = open_from_first_segment(options, paths, notes, text)?
     {
         return Ok(opened);
     }
@@ -162,8 +162,9 @@ pub(super) fn open(
     }
     let listing = paths.list_wal()?;
     notes.segments(&Log::ignored(&listing))?;
-    // What follows an index may begin with a segment; the original asks for one that holds it.
-    let after = u64::from(ours && options.start_index.is_some());
+    // Native mode needs only the entries after the index, which may start a new segment.
+    // etcd-dump-logs requires the segment that holds the index itself.
+    let after = u64::from(native && options.start_index.is_some());
     let chosen_by = start.index.saturating_add(after);
     let log = match Log::open(&listing, chosen_by, options.no_mmap) {
         Ok(log) => log,
@@ -175,8 +176,9 @@ pub(super) fn open(
         Err(error) => return Err(Failure::Open(error)),
     };
     let read = match options.start_index {
-        // Whether a snapshot stands there or not; the original takes the term of none for wanted.
-        Some(index) if ours => log.summarize_across(index),
+        // Native mode ignores a snapshot record at this index. etcd-dump-logs requires its term to
+        // be 0.
+        Some(index) if native => log.summarize_across(index),
         _ => log.summarize(start),
     };
     let summary = match read {
@@ -189,7 +191,7 @@ pub(super) fn open(
         return Err(Failure::StartNotFound { folder, index, why });
     }
     notes.limits(&log, &summary)?;
-    if ours && options.entry_type.is_some() && options.start_index.is_none() && start.index > 0 {
+    if native && options.entry_type.is_some() && options.start_index.is_none() && start.index > 0 {
         let index = start.index;
         writeln!(
             notes.errors,
@@ -226,16 +228,16 @@ fn open_segment(
     Ok(Opened { snapshot: None, log, summary, chosen_by })
 }
 
-/// Opens the log at its first segment: entries that are asked for by index or key may stand anywhere.
-/// None if it cannot be read from there, which is told; there is a snapshot to begin at.
-fn from_the_first(
+/// Opens the log at its first segment, because a filter can match entries anywhere. If that fails
+/// and there is a snapshot directory to fall back on, prints a note and returns `None`.
+fn open_from_first_segment(
     options: &Options,
     paths: &Paths,
     notes: &mut Notes<'_>,
     text: bool,
 ) -> Result<Option<Opened>, Failure> {
     let listing = paths.list_wal()?;
-    // A segment's name has the index that its first entry is to have.
+    // A segment's name holds the index of its first entry.
     let chosen_by = listing.segments.first().map_or(0, |(name, _)| name.index);
     let start = chosen_by.saturating_sub(1);
     let opened = Log::open(&listing, chosen_by, options.no_mmap).map_err(Failure::Open);
@@ -264,8 +266,8 @@ fn from_the_first(
 }
 
 impl Opened {
-    /// What is wrong with a log that etcd reads without a word, but for how it ends. Of what looks
-    /// wrong where a server may be writing, that which a second look finds as well.
+    /// Returns the damage that etcd does not report, apart from the torn tail. A running server may
+    /// be writing the log, so a finding counts only if a second scan confirms it.
     fn findings(&self, options: &Options, paths: &Paths) -> Vec<Finding> {
         let listing = paths.list_wal().ok();
         let head = listing.as_ref().and_then(|listing| listing.segments.first());
@@ -273,12 +275,12 @@ impl Opened {
         let torn = self.summary.torn.as_ref().map(|torn| (self.log.file(torn.at), torn.at.offset));
         let mut found = self.log.survey().findings;
         found.retain(|finding| {
-            // The record that such a log begins at stands in a segment before.
+            // If earlier segments were skipped, the snapshot record can be in one of them.
             let elsewhere = finding.fault == Fault::NoSnapshotRecord && !whole;
-            let told = finding.severity == Severity::Torn
+            let reported = finding.severity == Severity::Torn
                 && torn
                     .is_some_and(|(file, at)| (&*finding.file, finding.offset) == (file, Some(at)));
-            !(elsewhere || told)
+            !(elsewhere || reported)
         });
         if found.is_empty() {
             return found;
@@ -290,20 +292,20 @@ impl Opened {
         found
     }
 
-    /// Notes at the end what is wrong.
+    /// Prints the findings as notes after the dump.
     pub(super) fn note_findings(
         &self,
         options: &Options,
         paths: &Paths,
         errors: &mut dyn Write,
     ) -> Result<(), Failure> {
-        /// Notes that are read; beyond them, a number.
-        const NOTED: usize = 10;
+        /// Findings beyond this limit are only counted.
+        const MAX_NOTES: usize = 10;
         let found = self.findings(options, paths);
-        for finding in found.iter().take(NOTED) {
+        for finding in found.iter().take(MAX_NOTES) {
             writeln!(errors, "ek-dump-logs: note: {finding}")?;
         }
-        if let more @ 1.. = found.len().saturating_sub(NOTED) {
+        if let more @ 1.. = found.len().saturating_sub(MAX_NOTES) {
             writeln!(errors, "ek-dump-logs: note: {more} more findings; --all lists them")?;
         }
         Ok(())
@@ -319,7 +321,7 @@ fn find_start(
     paths: &Paths,
     notes: &mut Notes<'_>,
 ) -> Result<Option<Snap>, Failure> {
-    // Without a data directory `from_the_first` has read the log, or failed.
+    // Without a data directory, `open_from_first_segment` has already read the log or failed.
     let Some(folder) = &paths.snap else { return Ok(None) };
     if let Some(name) = &options.start_snap {
         let path = voice_path(notes.voice, folder.join(name));
@@ -353,7 +355,7 @@ fn snapshot_lines(out: &mut dyn Write, snapshot: Option<&Snap>) -> Result<(), Fa
     Ok(())
 }
 
-/// A `raftpb.ConfState` as Go's `encoding/json` writes it: empty lists are left out.
+/// Formats a `raftpb.ConfState` as Go's `encoding/json` does, without empty lists.
 pub(super) fn conf_state_json(state: &ConfState) -> String {
     let mut text = String::from("{");
     for (name, ids) in [
@@ -433,7 +435,8 @@ pub(super) fn dump(
     Ok(Exit::Success)
 }
 
-/// The entry types asked for; others are complained of and ignored, as the original does.
+/// Returns the requested entry types. Like etcd-dump-logs, it warns about unknown types and ignores
+/// them.
 pub(super) fn entry_types(
     options: &Options,
     voice: Voice,

@@ -50,7 +50,7 @@ pub(super) fn dump(
     for other in &others {
         say(format!("Warning: Ignoring not .wal file: {}", base(other)))?;
     }
-    // The original's has an end for its table only.
+    // etcd-dump-logs ignores `-end-index` in a raw dump.
     let end_index = options.end_index.filter(|_| voice == Voice::Ours);
     let (from, below) = (options.start_index.unwrap_or(0), end_index.unwrap_or(u64::MAX));
     let text = match voice {
@@ -73,7 +73,7 @@ pub(super) fn dump(
         };
         let what = go_break(raw.log.file(stop.at), &stop);
         match &stop.kind {
-            // As the original: the chain between segments is taken up, not compared.
+            // etcd-dump-logs adopts each segment's initial CRC without checking it.
             BreakKind::Chain { .. } => {}
             BreakKind::Crc { torn: None, .. } => {
                 if !std::mem::replace(&mut raw.desync, true) {
@@ -99,7 +99,7 @@ pub(super) fn dump(
         return Err(failure);
     }
     match unopened.filter(|_| reached_the_end) {
-        // It reads no further where it comes to one that is a folder, and is content.
+        // etcd-dump-logs stops at a segment that is a directory, but still succeeds.
         Some(error) if voice == Voice::Original => {
             out.flush()?;
             say(format!("Error: Reading failed: {}", go_disk(&error)))?;
@@ -115,15 +115,15 @@ pub(super) fn dump(
 struct Raw<'a> {
     log: &'a Log,
     from: u64,
-    /// Entries from here on are left out.
+    /// The first index to omit.
     below: u64,
     text: fn(&mut Vec<u8>, &'static Message, &[u8]),
-    /// A wrong checksum was reported, and no crc record came since.
+    /// Whether a checksum mismatch was reported since the last CRC record.
     desync: bool,
 }
 
 impl Raw<'_> {
-    /// Appends the record's line, if it gets one. What is returned goes to stderr.
+    /// Appends the record's line, unless it is filtered out. Returns any message for stderr.
     fn record(&mut self, located: &Located<'_>, out: &mut Vec<u8>) -> Option<String> {
         let record = &located.record;
         // Metadata and checksums have no index, and are always shown.
@@ -140,7 +140,7 @@ impl Raw<'_> {
             Ok(Content::Entry(entry)) => ("Entry", &RAFTPB_ENTRY, entry.index),
             Ok(Content::Snapshot(snapshot)) => ("Snapshot", &WALPB_SNAPSHOT, snapshot.index),
             Ok(Content::State(state)) => ("HardState", &RAFTPB_HARDSTATE, state.commit()),
-            // Unlike the original, which panics here.
+            // etcd-dump-logs panics here.
             Err(bad) => {
                 let (file, offset) = (base(self.log.file(located.at)), located.at.offset);
                 return Some(format!(

@@ -11,20 +11,20 @@ use crate::pb::wire::{self, Wire};
 
 use crate::calendar::moment;
 
-/// What an entry is to the original.
+/// The kinds of entry that etcd-dump-logs distinguishes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Shape {
     ConfigChange,
-    /// An `InternalRaftRequest`; a leader's empty entry is one without fields.
+    /// An `InternalRaftRequest`. A new leader's empty entry is a request without fields.
     Request,
     /// A bare request of the v2 API.
     V2,
-    /// A normal entry that is neither.
+    /// A normal entry that decodes as neither kind of request.
     Unknown,
 }
 
 impl Shape {
-    /// None for what the original never shows: entries of type ConfChangeV2 and beyond.
+    /// Returns `None` for `ConfChangeV2` and later entry types, which etcd-dump-logs never shows.
     pub(super) fn of(entry: &Entry<'_>) -> Option<Self> {
         match entry.kind {
             EntryKind::ConfChange => Some(Self::ConfigChange),
@@ -44,12 +44,12 @@ enum Filter {
     With(u32),
 }
 
-/// The entry types asked for.
+/// The requested entry types.
 #[derive(Debug, Clone)]
 pub(super) struct Types(Vec<Filter>);
 
 impl Types {
-    /// Reads the flag; the second list is of words that are no entry type.
+    /// Parses the flag. Also returns the names that are not entry types.
     pub(super) fn parse(flag: &[u8]) -> (Self, Vec<&[u8]>) {
         let (mut filters, mut unknown) = (Vec::new(), Vec::new());
         for word in flag.split(|&byte| byte == b',') {
@@ -106,8 +106,8 @@ fn has_field(bytes: &[u8], number: u32) -> bool {
     false
 }
 
-/// Appends `term index type body`, tabs between, without the end of the line. With `escape` what a
-/// terminal would act on is escaped.
+/// Appends the tab-separated term, index, type and body, without a newline. `escape` escapes
+/// terminal control characters.
 pub(super) fn write(out: &mut Vec<u8>, shape: Shape, entry: &Entry<'_>, escape: bool) {
     padded(out, entry.term, 4);
     out.push(b'\t');
@@ -116,7 +116,7 @@ pub(super) fn write(out: &mut Vec<u8>, shape: Shape, entry: &Entry<'_>, escape: 
     body(out, shape, entry, escape);
 }
 
-/// Appends `type body`, a tab between.
+/// Appends the tab-separated type and body.
 pub(super) fn body(out: &mut Vec<u8>, shape: Shape, entry: &Entry<'_>, escape: bool) {
     match shape {
         Shape::ConfigChange => conf_change(out, entry.data()),
@@ -140,7 +140,7 @@ fn padded(out: &mut Vec<u8>, number: u64, width: usize) {
     }
 }
 
-/// What the original calls the kinds of membership changes.
+/// Returns etcd's name for a kind of membership change.
 pub(super) fn method(kind: ConfChangeType) -> String {
     match kind {
         ConfChangeType::AddNode => "ConfChangeAddNode".to_owned(),
@@ -201,7 +201,7 @@ fn v2(out: &mut Vec<u8>, data: &[u8], escape: bool) {
         }
         method => {
             out.extend_from_slice(b"method=");
-            // As the original: the only text of a row that is not quoted.
+            // etcd-dump-logs quotes every string in the row except the method.
             if escape {
                 out.extend_from_slice(method.escape_ascii().to_string().as_bytes());
             } else {
@@ -217,7 +217,7 @@ fn v2(out: &mut Vec<u8>, data: &[u8], escape: bool) {
     }
 }
 
-/// Quotes all of a text, or of a long one its two ends.
+/// Appends `text` in quotes. For a long text, appends only its start and end.
 fn excerpt(out: &mut Vec<u8>, text: &[u8], before: usize, after: usize) {
     match (text.get(..before), text.len().checked_sub(after).and_then(|at| text.get(at..))) {
         (Some(head), Some(tail)) if before + after <= text.len() => {
@@ -229,7 +229,7 @@ fn excerpt(out: &mut Vec<u8>, text: &[u8], before: usize, after: usize) {
     }
 }
 
-/// A time of so many nanoseconds after 1970 as Go prints it in UTC.
+/// Formats a Unix time in nanoseconds as Go does in UTC.
 fn go_time(nanoseconds: i64) -> String {
     let (second, nano) =
         (nanoseconds.div_euclid(1_000_000_000), nanoseconds.rem_euclid(1_000_000_000));
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_are_lines() {
+    fn entries_print_as_lines() {
         assert_eq!(row(0, b""), "   2\t         5\tnorm\t");
         assert_eq!(row(0, &[0x22, 3, 0x0a, 1, b'k']), "   2\t         5\tnorm\tput:<key:\"k\" > ");
         assert_eq!(row(0, &[0xff; 9]), "   2\t         5\tnorm\t???");
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn v2_requests_are_excerpts() {
+    fn long_v2_requests_are_shortened() {
         let request = |method: &str, path: &str, value: &str, time: &[u8]| {
             let mut data = vec![0x08, 0x81, 0x01];
             for (tag, text) in [(0x12, method), (0x1a, path), (0x22, value)] {
@@ -304,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn times_are_gos() {
+    fn times_match_go() {
         for (nanoseconds, want) in [
             (0, "1970-01-01 00:00:00 +0000 UTC"),
             (1_700_000_000_120_000_000, "2023-11-14 22:13:20.12 +0000 UTC"),
@@ -315,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn entry_types_select() {
+    fn entry_types_filter_entries() {
         let put = [0x22, 3, 0x0a, 1, b'k'];
         let entry = Entry { kind: EntryKind::Normal, term: 1, index: 1, data: Some(&put) };
         for (flag, wanted) in [

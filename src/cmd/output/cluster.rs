@@ -9,12 +9,12 @@ use crate::pb::etcdserverpb::{
     AlarmMember, AlarmResponse, AlarmType, DowngradeResponse, MoveLeaderResponse, ResponseHeader,
 };
 
-/// `NOSPACE`, or the number if this version knows no name.
+/// Returns a name such as `NOSPACE`, or the number of an unknown alarm.
 fn alarm_name(alarm: i32) -> String {
     AlarmType::try_from(alarm).map_or(alarm.to_string(), |alarm| alarm.as_str_name().to_owned())
 }
 
-/// Protobuf's text form: what is zero is left out.
+/// Formats an alarm in protobuf's text format, which omits zero values.
 fn alarm_text(member: &AlarmMember) -> String {
     let mut words = Vec::new();
     if member.member_id != 0 {

@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_that_changed() {
+    fn changed_lines_are_marked() {
         assert_eq!(diff(b"a\nb\nc", b"a\nx\nc"), " a\n-b\n+x\n c\n");
         assert_eq!(diff(b"", b"a"), "+a\n");
         assert_eq!(diff(b"a", b"a"), " (the same value)\n");
@@ -105,9 +105,8 @@ mod tests {
     }
 
     proptest! {
-        /// Taking the `-` and the `+` lines apart gives the old and the new value.
         #[test]
-        fn both_values_are_in_it(a in prop::collection::vec("[a-c]{1,2}", 0..12), b in prop::collection::vec("[a-c]{1,2}", 0..12)) {
+        fn diff_reconstructs_both_values(a in prop::collection::vec("[a-c]{1,2}", 0..12), b in prop::collection::vec("[a-c]{1,2}", 0..12)) {
             let old: Vec<&str> = a.iter().map(String::as_str).collect();
             let new: Vec<&str> = b.iter().map(String::as_str).collect();
             let lines = compare(&old, &new);

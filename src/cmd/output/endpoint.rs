@@ -8,14 +8,14 @@ use crate::pb::etcdserverpb::{HashKvResponse, StatusResponse};
 
 const FORMATS: &[Format] = &[Format::Simple, Format::Json, Format::Fields, Format::Table];
 
-/// Whether an endpoint can commit.
+/// The result of an endpoint's health check.
 #[derive(Debug)]
 pub struct Health {
     pub endpoint: String,
     pub healthy: bool,
-    /// None if no client could be made.
+    /// The duration of the check, or `None` if no client could be created.
     pub took: Option<GoDuration>,
-    /// Empty for a healthy one.
+    /// The error message. Empty if the endpoint is healthy.
     pub error: String,
 }
 
@@ -24,20 +24,20 @@ impl Health {
         self.took.map(|took| took.to_string()).unwrap_or_default()
     }
 
-    /// What is said of an unhealthy one; on stderr.
+    /// Returns the line for stderr about an unhealthy endpoint.
     pub fn complaint(&self) -> String {
         format!("{} is unhealthy: failed to commit proposal: {}\n", self.endpoint, self.error)
     }
 }
 
-/// In the order in which they answered.
+/// Health check results, in the order of their arrival.
 #[derive(Debug)]
 pub struct Healths(pub Vec<Health>);
 
 impl Show for Healths {
     const FORMATS: &'static [Format] = FORMATS;
 
-    /// The healthy ones; the command complains about the others.
+    /// Prints the healthy endpoints. The command reports the others on stderr.
     fn simple(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         for each in self.0.iter().filter(|each| each.error.is_empty()) {
             let (name, took) = (&each.endpoint, each.took());
@@ -85,7 +85,7 @@ fn draw_health(list: &Healths, draw: table::Draw, out: &mut dyn Write) -> io::Re
     draw(out, &["endpoint", "health", "took", "error"], &rows)
 }
 
-/// Go's encoder writes a list that was never made as `null`.
+/// Writes a JSON list. An empty list is `null`, as Go encodes a nil slice.
 fn list<T>(
     out: &mut dyn Write,
     items: &[T],
@@ -94,7 +94,7 @@ fn list<T>(
     if items.is_empty() { out.write_all(b"null") } else { json::list(out, items, each) }
 }
 
-/// What a member says of itself.
+/// The status of one endpoint.
 #[derive(Debug)]
 pub struct Status {
     pub endpoint: String,
@@ -123,8 +123,8 @@ const STATUS_HEADINGS: [&str; 16] = [
     "downgrade enabled",
 ];
 
-/// Sizes come signed; Go converts them, and so a negative one is huge.
-#[expect(clippy::cast_sign_loss, reason = "as the original converts")]
+/// Formats a size. As in etcdctl, a negative size wraps to a huge one.
+#[expect(clippy::cast_sign_loss, reason = "etcdctl casts the same way")]
 fn size(bytes: i64) -> String {
     humanize(bytes as u64)
 }
@@ -133,7 +133,7 @@ fn status_row(each: &Status) -> Vec<String> {
     let response = &each.response;
     let member = response.header.unwrap_or_default().member_id;
     let downgrade = response.downgrade_info.clone().unwrap_or_default();
-    // Unlike etcd: a size of 0 is not divided by; etcdctl crashes.
+    // etcdctl divides by zero and crashes if the size is 0.
     let used = match response.db_size {
         0 => 100,
         total => i128::from(response.db_size_in_use) * 100 / i128::from(total),

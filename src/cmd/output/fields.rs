@@ -6,12 +6,12 @@ use super::super::quote::quote;
 use super::Look;
 use crate::pb::etcdserverpb::ResponseHeader;
 
-/// A number, a word, anything that prints plainly.
+/// Writes a field with an unquoted value.
 pub fn plain(out: &mut dyn Write, name: &str, value: impl std::fmt::Display) -> io::Result<()> {
     writeln!(out, "\"{name}\" : {value}")
 }
 
-/// Bytes, quoted as Go quotes.
+/// Writes a field whose value is quoted as by Go's `%q`.
 pub fn quoted(out: &mut dyn Write, name: &str, value: &[u8]) -> io::Result<()> {
     let mut text = Vec::with_capacity(value.len() + name.len() + 8);
     text.extend_from_slice(b"\"");
@@ -22,12 +22,12 @@ pub fn quoted(out: &mut dyn Write, name: &str, value: &[u8]) -> io::Result<()> {
     out.write_all(&text)
 }
 
-/// A member's or cluster's id: decimal, or bare hex with `--hex`.
+/// Writes a member or cluster ID: in decimal, or in unpadded hex with `--hex`.
 pub fn id(out: &mut dyn Write, name: &str, id: u64, look: &Look) -> io::Result<()> {
     if look.hex { plain(out, name, format_args!("{id:x}")) } else { plain(out, name, id) }
 }
 
-/// A lease's id: decimal, or sixteen digits of hex with `--hex`.
+/// Writes a lease ID: in decimal, or as 16 hex digits with `--hex`.
 pub fn lease(out: &mut dyn Write, name: &str, id: i64, look: &Look) -> io::Result<()> {
     if look.hex {
         plain(out, name, format_args!("{}", lease_hex(id)))
@@ -36,12 +36,12 @@ pub fn lease(out: &mut dyn Write, name: &str, id: i64, look: &Look) -> io::Resul
     }
 }
 
-/// Go's `%016x` of a signed number: the minus sign counts.
+/// Formats a lease ID as Go's `%016x` does. A minus sign counts toward the width.
 pub fn lease_hex(id: i64) -> String {
     if id < 0 { format!("-{:015x}", id.unsigned_abs()) } else { format!("{id:016x}") }
 }
 
-/// The block that opens every answer; a missing header prints as zeros.
+/// Writes the fields of a response header. A missing header prints as zeros.
 pub fn header(header: Option<&ResponseHeader>, look: &Look, out: &mut dyn Write) -> io::Result<()> {
     let header = header.copied().unwrap_or_default();
     id(out, "ClusterID", header.cluster_id, look)?;

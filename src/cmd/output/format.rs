@@ -64,11 +64,11 @@ impl Format {
 #[derive(Debug, Clone, Copy)]
 pub struct Look {
     pub format: Format,
-    /// `--hex`: keys and values, or ids, by format.
+    /// `--hex`. Depending on the format, it applies to keys and values or to IDs.
     pub hex: bool,
     /// `--print-value-only`.
     pub value_only: bool,
-    /// `--keys-only`: no values were asked for, and none is shown as empty.
+    /// `--keys-only`. Values are omitted rather than shown as empty.
     pub keys_only: bool,
 }
 
@@ -77,16 +77,16 @@ pub struct Look {
 pub enum ShowError {
     #[error("{} not supported as output format", .0.name())]
     Unsupported(Format),
-    /// etcd's client wraps this answer in a type that it cannot marshal; with Go's name for it.
+    /// etcdctl cannot encode this response as protobuf. Holds Go's description of the response.
     #[error("marshal unsupported for type {0}")]
     Unmarshalled(String),
     #[error(transparent)]
     Io(#[from] io::Error),
 }
 
-/// The formats that nearly every answer has.
+/// The formats that nearly every response supports.
 pub const COMMON: &[Format] = &[Format::Simple, Format::Json, Format::Protobuf];
-/// And those that have fields too.
+/// [`COMMON`] plus the `fields` format.
 pub const WITH_FIELDS: &[Format] =
     &[Format::Simple, Format::Json, Format::Fields, Format::Protobuf];
 
@@ -103,12 +103,12 @@ pub trait Show {
 
     fn json(&self, look: &Look, out: &mut dyn Write) -> io::Result<()>;
 
-    /// Only called if `FORMATS` has it.
+    /// Writes the `fields` format. Called only if `FORMATS` lists it.
     fn fields(&self, _look: &Look, _out: &mut dyn Write) -> io::Result<()> {
         unreachable!("fields are not among the formats")
     }
 
-    /// Only called if `FORMATS` has it.
+    /// Writes the `table` format. Called only if `FORMATS` lists it.
     fn table(&self, _out: &mut dyn Write) -> io::Result<()> {
         unreachable!("a table is not among the formats")
     }
@@ -118,12 +118,12 @@ pub trait Show {
         self.table(out)
     }
 
-    /// Only called if `OURS` has it.
+    /// Writes the `raw` format. Called only if `OURS` lists it.
     fn raw(&self, _out: &mut dyn Write) -> io::Result<()> {
         unreachable!("raw is not among the formats")
     }
 
-    /// Only called if `FORMATS` has it.
+    /// Returns the protobuf encoding. Called only if `FORMATS` lists it.
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
         Err(ShowError::Unsupported(Format::Protobuf))
     }
@@ -140,7 +140,7 @@ impl Look {
         Self { format, hex: false, value_only: false, keys_only: false }
     }
 
-    /// Writes `answer` as asked; a json line ends in a newline, a protobuf message does not.
+    /// Writes `answer` in the selected format. JSON ends with a newline, and protobuf does not.
     pub fn show<T: Show>(&self, answer: &T, out: &mut dyn Write) -> Result<(), ShowError> {
         self.allows::<T>()?;
         match self.format {

@@ -1,12 +1,13 @@
-//! Json as Go's `encoding/json` writes it: no spaces, `omitempty`, bytes in base64, 64-bit numbers bare.
+//! Writes JSON as Go's `encoding/json` does: compact, with `omitempty`, bytes in base64, and
+//! unquoted 64-bit numbers.
 
 use std::io::{self, Write};
 
 use crate::pb::base64;
 use crate::pb::etcdserverpb::ResponseHeader;
 
-/// An object being written. Its methods leave out what is zero or empty, as protobuf's tags say;
-/// those named `always_` do not, as etcd's own structs.
+/// A JSON object that is being written. Its methods omit zero and empty values, as `omitempty`
+/// does, except for the `always_` methods.
 pub struct Object<'w> {
     out: &'w mut dyn Write,
     empty: bool,
@@ -28,7 +29,7 @@ impl<'w> Object<'w> {
         self.out.write_all(b"}")
     }
 
-    /// Starts a member, and hands out where its value goes.
+    /// Writes a member's name, and returns the writer for its value.
     pub fn member(&mut self, name: &str) -> io::Result<&mut dyn Write> {
         self.out.write_all(if self.empty { b"\"" } else { b",\"" })?;
         self.empty = false;
@@ -37,7 +38,7 @@ impl<'w> Object<'w> {
         Ok(self.out)
     }
 
-    /// Where a value that `member` has begun goes on.
+    /// Returns the writer, to continue a value that `member` started.
     pub fn value(&mut self) -> &mut dyn Write {
         self.out
     }
@@ -86,7 +87,7 @@ impl<'w> Object<'w> {
         object(self.member(name)?, fill)
     }
 
-    /// A list, left out if it is empty.
+    /// Writes a list member, unless the list is empty.
     pub fn list<T>(
         &mut self,
         name: &str,
@@ -101,7 +102,7 @@ impl<'w> Object<'w> {
     }
 }
 
-/// `{..}` with the members that `fill` writes.
+/// Writes an object with the members that `fill` adds.
 pub fn object(
     out: &mut dyn Write,
     fill: impl FnOnce(&mut Object<'_>) -> io::Result<()>,
@@ -127,15 +128,15 @@ pub fn list<T>(
     out.write_all(b"]")
 }
 
-/// A string of base64.
+/// Writes bytes as a base64 string.
 pub fn bytes(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
     out.write_all(b"\"")?;
     base64::write(out, value)?;
     out.write_all(b"\"")
 }
 
-/// A string with Go's escapes: also `<`, `>`, `&`, U+2028 and U+2029; what is not UTF-8 becomes
-/// `\ufffd`.
+/// Writes a string. Like Go, it also escapes `<`, `>`, `&`, U+2028 and U+2029, and replaces invalid
+/// UTF-8 with `\ufffd`.
 pub fn text(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
     out.write_all(b"\"")?;
     for chunk in value.utf8_chunks() {
@@ -162,7 +163,7 @@ pub fn text(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
             written = at + character.len_utf8();
         }
         out.write_all(&valid.as_bytes()[written..])?;
-        // Go replaces every byte that begins no character by itself.
+        // Go writes one replacement character per invalid byte.
         for _ in chunk.invalid() {
             out.write_all(b"\\ufffd")?;
         }
@@ -170,7 +171,7 @@ pub fn text(out: &mut dyn Write, value: &[u8]) -> io::Result<()> {
     out.write_all(b"\"")
 }
 
-/// The members of a header.
+/// Writes the fields of a response header into `object`.
 pub fn header(header: &ResponseHeader, object: &mut Object<'_>) -> io::Result<()> {
     object.uint("cluster_id", header.cluster_id)?;
     object.uint("member_id", header.member_id)?;
@@ -181,7 +182,7 @@ pub fn header(header: &ResponseHeader, object: &mut Object<'_>) -> io::Result<()
 #[cfg(test)]
 mod tests {
     #[test]
-    fn strings_as_go_escapes_them() {
+    fn string_escapes_match_go() {
         for (text, json) in [
             (&b"a"[..], r#""a""#),
             (b"<a>&\"\\/", r#""\u003ca\u003e\u0026\"\\/""#),

@@ -12,7 +12,7 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::mvccpb::{Event, KeyValue};
 
-/// Key line and value line.
+/// Writes the key and the value on separate lines.
 pub fn simple_pair(pair: &KeyValue, look: &Look, out: &mut dyn Write) -> io::Result<()> {
     if !look.value_only {
         simple_bytes(&pair.key, look.hex, out)?;
@@ -20,7 +20,7 @@ pub fn simple_pair(pair: &KeyValue, look: &Look, out: &mut dyn Write) -> io::Res
     simple_bytes(&pair.value, look.hex, out)
 }
 
-/// Bytes as they are, or `\xNN` each, and a newline.
+/// Writes one line of bytes: unchanged, or as `\xNN` escapes with `hex`.
 fn simple_bytes(bytes: &[u8], hex: bool, out: &mut dyn Write) -> io::Result<()> {
     if hex {
         let mut text = String::with_capacity(bytes.len() * 4);
@@ -37,7 +37,7 @@ fn simple_bytes(bytes: &[u8], hex: bool, out: &mut dyn Write) -> io::Result<()> 
     out.write_all(b"\n")
 }
 
-/// The members of a pair.
+/// Writes a pair as a JSON object.
 pub fn json_pair(pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
     json::object(out, |object| {
         object.bytes("key", &pair.key)?;
@@ -49,7 +49,7 @@ pub fn json_pair(pair: &KeyValue, out: &mut dyn Write) -> io::Result<()> {
     })
 }
 
-/// Six lines, their names behind `prefix`.
+/// Writes the six fields of a pair. Each name starts with `prefix`.
 pub fn fields_pair(
     prefix: &str,
     pair: &KeyValue,
@@ -88,11 +88,10 @@ fn json_header(header: Option<&ResponseHeader>, object: &mut json::Object<'_>) -
     }
 }
 
-/// Headings of a table of pairs.
 pub(super) const PAIR_HEADINGS: &[&str] =
     &["key", "value", "create revision", "mod revision", "version", "lease"];
 
-/// A row of it. What does not fit a line is cut, and says so.
+/// Returns a table row for [`PAIR_HEADINGS`]. Long keys and values are visibly truncated.
 pub(super) fn pair_row(pair: &KeyValue) -> Vec<String> {
     vec![
         cell(&pair.key),
@@ -104,7 +103,7 @@ pub(super) fn pair_row(pair: &KeyValue) -> Vec<String> {
     ]
 }
 
-/// Bytes for a cell: what a terminal would act on is escaped.
+/// Escapes and truncates bytes for a table cell.
 fn cell(bytes: &[u8]) -> String {
     const WIDTH: usize = 64;
     let mut quoted = Vec::new();
@@ -278,7 +277,7 @@ impl Show for TxnResponse {
     }
 }
 
-/// `PUT` or `DELETE`.
+/// Returns `PUT` or `DELETE`.
 pub fn event_name(event: &Event) -> &'static str {
     event.r#type().as_str_name()
 }
@@ -298,7 +297,7 @@ impl Show for WatchResponse {
         Ok(())
     }
 
-    /// Go's own struct: upper-case names, nothing left out.
+    /// etcdctl encodes clientv3's struct, which has capitalized names and omits no fields.
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
             match &self.header {
@@ -341,7 +340,7 @@ impl Show for WatchResponse {
         Ok(())
     }
 
-    /// Without the watch's id and the reason, which etcd's client does not pass on.
+    /// Omits the watch ID and the cancel reason, which etcd's client does not pass on.
     fn protobuf(&self) -> Result<Vec<u8>, ShowError> {
         let kept = WatchResponse {
             watch_id: 0,

@@ -17,7 +17,7 @@ fn header_bytes(header: Option<&ResponseHeader>) -> Result<Vec<u8>, ShowError> {
     Ok(header.map(Message::encode_to_vec).unwrap_or_default())
 }
 
-/// The header's members, not in an object of their own.
+/// Writes the header's fields directly into `object`, without nesting.
 fn inlined(header: Option<&ResponseHeader>, object: &mut json::Object<'_>) -> io::Result<()> {
     header.map_or(Ok(()), |header| json::header(header, object))
 }
@@ -57,7 +57,7 @@ pub struct Revoked {
 }
 
 impl Revoked {
-    /// Why etcdctl shows no protobuf of it: Go's name for the type, and its text.
+    /// Returns the Go type and value that etcdctl prints in its error for `-w protobuf`.
     pub fn unmarshalled(response: &LeaseRevokeResponse) -> String {
         let header = response.header.unwrap_or_default();
         let mut fields = Vec::new();
@@ -123,7 +123,7 @@ impl Show for LeaseKeepAliveResponse {
     }
 }
 
-/// What is left of a lease, and whether its keys were asked for.
+/// A lease's remaining time, and whether its keys were requested.
 #[derive(Debug)]
 pub struct TimeToLive {
     pub response: LeaseTimeToLiveResponse,

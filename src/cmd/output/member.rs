@@ -24,8 +24,8 @@ fn json_member(member: &Member, look: &Look, out: &mut dyn Write) -> io::Result<
     })
 }
 
-/// Header, the member that was added if any, and all members. With `--hex` ids are strings of hex
-/// and nothing at this level is left out, as etcd's own structs for it have it.
+/// Writes the header, any added member, and all members as JSON. With `--hex`, IDs are hex strings
+/// and no top-level field is omitted, as in etcdctl.
 fn json_answer(
     header: Option<&ResponseHeader>,
     added: Option<Option<&Member>>,
@@ -79,16 +79,16 @@ impl Show for MemberAddResponse {
     }
 }
 
-/// An answer that changed the member of an id: `Member <id> <what> cluster <id>`.
+/// The response to a membership change. It prints as `Member <id> <what> cluster <id>`.
 #[derive(Debug)]
 pub struct Changed<M> {
     pub id: u64,
     pub response: M,
 }
 
-/// What `Changed` needs of each of its answers.
+/// A response type that [`Changed`] can print.
 pub trait Change: Message {
-    /// `removed from`, `updated in`, `promoted in`.
+    /// The verb phrase: `removed from`, `updated in` or `promoted in`.
     const WHAT: &'static str;
 
     fn parts(&self) -> (Option<&ResponseHeader>, &[Member]);
@@ -136,7 +136,7 @@ impl<M: Change> Show for Changed<M> {
     }
 }
 
-/// A row of the list: id, status, name, addresses, whether a learner.
+/// Returns a member's ID, status, name, peer URLs, client URLs and learner flag.
 fn row(member: &Member) -> Vec<String> {
     vec![
         format!("{:x}", member.id),

@@ -5,25 +5,26 @@ use std::io::{self, Write};
 use super::{Format, Look, Show, ShowError, fields, json};
 use crate::pb::etcdserverpb::ResponseHeader;
 
-/// A message whose simple form is a line that the command knows, such as `User u1 created`. A line
-/// with a key in it is bytes.
+/// A response whose `simple` format is one line that the command supplies, such as `User u1
+/// created`. `L` is bytes if the line contains a key.
 #[derive(Debug)]
 pub struct Note<'a, M, L = String> {
     pub line: L,
     pub message: &'a M,
 }
 
-/// A message with etcd's header and a json form.
+/// A response that has a header and a JSON form.
 pub trait Headed: prost::Message {
     fn header(&self) -> Option<&ResponseHeader>;
 
-    /// What follows the header in json; nothing for most.
+    /// Writes the JSON members after the header. By default there are none.
     fn members(&self, _object: &mut json::Object<'_>) -> io::Result<()> {
         Ok(())
     }
 }
 
-/// Whether a note has fields: those of roles and users do, those of the cluster do not.
+/// The formats of a [`Note`]. Role and user responses support `fields`, and cluster responses do
+/// not.
 pub trait Noted: Headed {
     const FORMATS: &'static [Format];
 }
@@ -49,7 +50,7 @@ impl<M: Noted, L: AsRef<[u8]>> Show for Note<'_, M, L> {
     }
 }
 
-/// `{"header":{..},..}`.
+/// Writes a response as a JSON object, with the header first.
 pub(super) fn headed<M: Headed>(message: &M, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
     let mut object = json::Object::open(out)?;
     if let Some(header) = message.header() {

@@ -69,14 +69,14 @@ impl Show for AuthStatusResponse {
     }
 }
 
-/// A role and what it may do.
+/// A role and its permissions.
 #[derive(Debug)]
 pub struct RoleView<'a> {
     pub role: &'a str,
     pub response: &'a AuthRoleGetResponse,
 }
 
-/// The key, or the range; a range that is all keys of a prefix says so.
+/// Writes a permission's key or range, and marks a range that is a prefix.
 fn write_range(permission: &Permission, out: &mut dyn Write) -> io::Result<()> {
     let Permission { key, range_end: end, .. } = permission;
     out.write_all(b"\t")?;
@@ -101,7 +101,7 @@ fn write_range(permission: &Permission, out: &mut dyn Write) -> io::Result<()> {
     out.write_all(b"\n")
 }
 
-/// The first key behind every key that begins with `prefix`; `\0`, no end, if there is none.
+/// Returns the range end for `prefix`, or `\0` if the range has no upper bound.
 pub fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     crate::client::prefix_end(prefix).to_vec()
 }
@@ -146,7 +146,7 @@ impl Show for RoleView<'_> {
         for permission in &self.response.perm {
             let kind = Type::try_from(permission.perm_type)
                 .map_or(permission.perm_type.to_string(), |kind| kind.as_str_name().to_owned());
-            // Two spaces: as etcd.
+            // etcdctl prints two spaces here.
             fields::plain(out, "PermType", format_args!(" {kind}"))?;
             fields::quoted(out, "Key", &permission.key)?;
             fields::quoted(out, "RangeEnd", &permission.range_end)?;
@@ -189,7 +189,7 @@ impl Show for AuthRoleListResponse {
     }
 }
 
-/// A user and the roles it has.
+/// A user and their roles.
 #[derive(Debug)]
 pub struct UserView<'a> {
     pub user: &'a str,

@@ -9,15 +9,15 @@ use serde_json::{Map, Value};
 
 use super::{Look, yaml};
 
-/// Members that hold bytes in base64, or a list of such.
+/// The JSON members that hold base64, or a list of base64 strings.
 const BYTES: [&str; 4] = ["key", "value", "range_end", "keys"];
-/// Members that are ids.
+/// The JSON members that hold IDs.
 const IDS: [&str; 7] =
     ["cluster_id", "member_id", "leader", "lease", "lease_id", "id", "target_id"];
-/// The one list that an answer is about: ndjson has a line for each of its items.
+/// The JSON members that hold a response's main list. NDJSON has one line per item.
 const LISTS: [&str; 6] = ["kvs", "members", "leases", "events", "alarms", "perm"];
 
-/// An answer's json in our terms.
+/// Converts etcdctl's JSON to the readable form that NDJSON and YAML use.
 pub(super) fn plain(json: &[u8], look: &Look) -> io::Result<Value> {
     let value = serde_json::from_slice(json).map_err(io::Error::other)?;
     Ok(of_value(value, look))
@@ -73,7 +73,7 @@ fn of_members(members: Map<String, Value>, look: &Look) -> Map<String, Value> {
             }
         }
     }
-    // An empty value is left out of etcd's json; here it is there.
+    // etcd's JSON omits an empty value, so add it back.
     let has_value = is_pair && !look.keys_only;
     if has_value && !out.contains_key("value") && !out.contains_key("value_b64") {
         out.insert("value".to_owned(), "".into());
@@ -81,7 +81,7 @@ fn of_members(members: Map<String, Value>, look: &Look) -> Map<String, Value> {
     out
 }
 
-/// `memberID` and `granted-ttl` as `member_id` and `granted_ttl`.
+/// Converts a name such as `memberID` or `granted-ttl` to snake case.
 fn snake(name: &str) -> String {
     let mut out = String::with_capacity(name.len() + 4);
     let bytes = name.as_bytes();
@@ -90,8 +90,8 @@ fn snake(name: &str) -> String {
         let lower = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_lowercase);
         match byte {
             b'-' => out.push('_'),
-            // A word begins behind a lower-case letter, or with the last of several capitals;
-            // but `URLs` is one word.
+            // A word starts after a lowercase letter, or at the last of several capitals. `URLs` is
+            // one word.
             _ if byte.is_ascii_uppercase() => {
                 let word = at > 0
                     && (lower(at - 1) || (upper(at - 1) && lower(at + 1) && at + 2 < bytes.len()));
@@ -113,7 +113,7 @@ fn text_or_base64(name: &str, base64: String) -> (String, String) {
     }
 }
 
-/// A list is text if all of it is.
+/// Decodes a list of base64 strings, but only if every item is valid UTF-8.
 fn all_text_or_base64(name: &str, items: Vec<Value>) -> (String, Value) {
     let decoded: Option<Vec<Value>> = items
         .iter()
@@ -136,8 +136,8 @@ fn hex(number: &serde_json::Number) -> String {
     }
 }
 
-/// A line for each item of the answer's list; an answer without one is one line, if it is no list by
-/// its kind.
+/// Writes one line per item of the response's list. A response without a list is one line, unless
+/// `is_list` is set and it has only a header.
 pub(super) fn write_lines(value: Value, is_list: bool, out: &mut dyn Write) -> io::Result<()> {
     let line = |value: &Value, out: &mut dyn Write| writeln!(out, "{value}");
     match value {
@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_for_each_key() {
+    fn ndjson_has_one_line_per_key() {
         let answer = range(&[(b"foo", b"b\"ar\n", 0x694d_5765_fc71_500b), (b"\xff", b"", 0)]);
         assert_eq!(
             shown(Format::Ndjson, &answer),
@@ -219,7 +219,7 @@ mod tests {
              \"value\":\"\"}\n"
         );
         assert_eq!(shown(Format::Ndjson, &range(&[])), "");
-        // What is no list has a line, if only with the header.
+        // A response that is not a list prints a line even if it has only a header.
         let header = range(&[]).header;
         let put = PutResponse { header, prev_kv: None };
         let line = "{\"header\":{\"cluster_id\":\"ffffffffffffffff\",\"member_id\":\"1\",\"revision\":9,\"raft_term\":2}}\n";
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_was_not_asked_for_is_not_an_empty_one() {
+    fn keys_only_omits_the_value() {
         let answer = range(&[(b"foo", b"", 0)]);
         let mut out = Vec::new();
         Look { keys_only: true, ..Look::of(Format::Ndjson) }.show(&answer, &mut out).unwrap();
@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn yaml_for_people_that_reads_back() {
+    fn yaml_is_readable_and_round_trips() {
         let answer = range(&[(b"/a/b", b"true", 5), (b"k: #", b"", 0)]);
         let text = shown(Format::Yaml, &answer);
         assert_eq!(
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_of_one_kind() {
+    fn names_are_snake_case() {
         for (name, snaked) in [
             ("ID", "id"),
             ("memberID", "member_id"),
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn text_that_yaml_would_take_for_something_else_is_quoted() {
+    fn ambiguous_yaml_strings_are_quoted() {
         for (text, yaml) in [
             ("plain/path-1.x", "plain/path-1.x"),
             ("yes", "\"yes\""),

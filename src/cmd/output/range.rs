@@ -9,17 +9,18 @@ use super::{Format, Look, fields, json, plain, table};
 use crate::pb::etcdserverpb::{RangeResponse, ResponseHeader};
 use crate::pb::mvccpb::KeyValue;
 
-/// Writes one range. `begin`, any number of `pairs`, `end`.
+/// Writes a range incrementally. Call `begin`, then `pairs` for each page, and then `end`.
 #[derive(Debug)]
 pub struct RangeWriter {
     look: Look,
     any: bool,
-    /// A table is drawn at the end, when its widths are known: it alone is kept in memory.
+    /// The buffered table rows. Only a table is buffered, because its column widths depend on all
+    /// rows.
     rows: Vec<Vec<String>>,
 }
 
 impl RangeWriter {
-    /// `look` has to be one that a range can be shown in.
+    /// Starts the output. `look` must have a format that ranges support.
     pub fn begin(
         look: Look,
         header: Option<&ResponseHeader>,
@@ -88,7 +89,7 @@ impl RangeWriter {
         }
     }
 
-    /// What stands behind the pairs.
+    /// Writes the fields that follow the pairs.
     pub fn end(self, more: bool, count: i64, out: &mut dyn Write) -> io::Result<()> {
         match self.look.format {
             Format::Json => {
@@ -148,9 +149,8 @@ fn encoded(answer: &RangeResponse, look: Look) -> io::Result<Vec<u8>> {
 mod tests {
     use super::*;
 
-    /// In pages it is what it is at once, in every format.
     #[test]
-    fn pages_make_the_same_bytes() {
+    fn paged_output_equals_unpaged_output() {
         let pair = |number: i64| KeyValue {
             key: format!("k{number}").into(),
             value: if number == 2 { "".into() } else { format!("v{number}\n").into() },

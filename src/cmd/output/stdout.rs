@@ -5,7 +5,7 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use super::Format;
 use crate::kubernetes::contains_binary_object;
 
-/// Stdout, buffered, with the knowledge whether a person reads it.
+/// Buffered stdout that knows whether it is a terminal.
 #[derive(Debug)]
 pub struct Output {
     out: BufWriter<io::StdoutLock<'static>>,
@@ -27,7 +27,7 @@ impl Output {
         }
     }
 
-    /// Whether a person reads this.
+    /// Returns whether stdout is a terminal.
     pub fn is_terminal(&self) -> bool {
         self.terminal
     }

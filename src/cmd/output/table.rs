@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_table_of_hashes() {
+    fn hash_table_has_the_expected_layout() {
         let rows = [vec!["127.0.0.1:21021".into(), "3803496965".into(), "9154".into()]];
         assert_eq!(
             drawn(&["endpoint", "hash", "hash_revision"], &rows),

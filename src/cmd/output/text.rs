@@ -20,7 +20,7 @@ pub fn legible(text: &str) -> Cow<'_, str> {
     Cow::Owned(out)
 }
 
-/// Bytes as text, with what a terminal would act on escaped.
+/// Converts bytes to text, and escapes anything unprintable.
 pub(crate) fn printable_bytes(bytes: &[u8]) -> String {
     match std::str::from_utf8(bytes) {
         // Backslashes are escaped too, so that different bytes never print alike.
@@ -41,7 +41,7 @@ pub fn humanize(bytes: u64) -> String {
     }
     #[expect(clippy::cast_precision_loss, reason = "as the original rounds")]
     let size = bytes as f64;
-    // By multiplication: logarithms would be all that `ekctl` loads libm for.
+    // Avoid logarithms, which would be the only reason for `ekctl` to load libm.
     let (mut unit, mut one) = (0, 1.0);
     while size >= one * 1000.0 && unit + 1 < UNITS.len() {
         (unit, one) = (unit + 1, one * 1000.0);
@@ -56,13 +56,13 @@ mod tests {
     use super::{humanize, legible};
 
     #[test]
-    fn what_a_terminal_would_obey_is_escaped() {
+    fn control_characters_are_escaped() {
         assert_eq!(legible("a\tb\nü"), "a\tb\nü");
         assert_eq!(legible("a\x1b[2J\r\u{9b}b"), "a\\u{1b}[2J\\r\\u{9b}b");
     }
 
     #[test]
-    fn sizes_for_people() {
+    fn sizes_use_decimal_units() {
         for (bytes, text) in [
             (0, "0 B"),
             (9, "9 B"),

@@ -21,7 +21,7 @@ use tracing::{Event, Level, Metadata, Subscriber};
 use super::flags::Values;
 use crate::cmd::compat::{go_error, zap};
 
-/// How a line is written.
+/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
     Json,
@@ -29,7 +29,6 @@ pub(super) enum Form {
     Text,
 }
 
-/// Where lines go.
 #[derive(Debug)]
 enum Output {
     Stderr,
@@ -50,7 +49,7 @@ pub(super) fn outputs(values: &Values) -> BTreeSet<&str> {
     values.text("log-outputs").split(',').collect()
 }
 
-/// Events of this target are etcd's `fatal`.
+/// The `tracing` target for events that are logged at etcd's `fatal` level.
 pub(super) const FATAL: &str = "etcdkit::fatal";
 
 impl Log {
@@ -187,7 +186,6 @@ struct Line {
 }
 
 impl Line {
-    /// The whole line.
     fn text(&self, level: &str, caller: Option<(&str, u32)>, at: SystemTime) -> String {
         let stamp = zap::stamp(at);
         // As in zap: the last directory and the file name.
@@ -291,7 +289,7 @@ mod tests {
     use std::time::{Duration, UNIX_EPOCH};
 
     #[test]
-    fn levels_and_formats_are_as_zap_reads_them() {
+    fn levels_and_formats_parse_as_in_zap() {
         let of = |line: &str| Log::new(&Values::from_line(line), true);
         for (level, min_level) in [
             ("INFO", Level::INFO),
@@ -322,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_in_each_form() {
+    fn each_format_renders_a_line() {
         let line = |form| {
             let mut line = Line { form, message: String::new(), fields: String::new() };
             line.put("message", "a \"b\"\n");

@@ -32,14 +32,14 @@ pub(super) enum Failure {
     Damaged(String),
     /// The path is the wrong kind of file or directory.
     What(DataDirError),
-    /// No such file.
+    /// The input's metadata cannot be read, usually because the file does not exist.
     Stat {
         path: PathBuf,
         source: io::Error,
     },
     Status(StatusError),
     History(HistoryError),
-    /// `verify` has no answer.
+    /// `verify` could not check the input.
     CannotTell(VerifyError),
     Restore(RestoreError),
     /// The log could not be replayed.
@@ -203,7 +203,7 @@ impl Failure {
             Self::Args(_) => Exit::BadArgs,
             Self::UnknownFormat | Self::Unknown(_) | Self::Format(_) => Exit::Unsupported,
             Self::CannotTell(_) => Exit::CannotTell,
-            // As etcdutl, which panics where it cannot get the lock.
+            // etcdutl panics if it cannot get the lock.
             Self::History(error) if voice == Voice::Original && is_locked(error) => {
                 Exit::BadConnection
             }
@@ -287,7 +287,7 @@ fn restore_message(error: &RestoreError, voice: Voice) -> String {
     }
 }
 
-/// As Go prints a slice of bytes.
+/// Formats bytes as Go prints a `[]byte`: `[1 2 3]`.
 fn go_bytes(bytes: &[u8]) -> String {
     let numbers: Vec<String> = bytes.iter().map(ToString::to_string).collect();
     format!("[{}]", numbers.join(" "))
@@ -317,7 +317,7 @@ fn etcdutl_message(error: &HistoryError) -> String {
             format!("error during bucket key iteration, name: \"key\" err: {inner}")
         }
         HistoryError::Open(OpenError::Bolt(BoltError::NoMeta { file, .. })) => {
-            // As bbolt: one page that is no database is too small to be one.
+            // bbolt reports an invalid one-page file as too small.
             let length = std::fs::metadata(file).map_or(0, |found| found.len());
             let small = (4096..8192).contains(&length);
             if small { "file size too small 4096" } else { "invalid database" }.to_owned()

@@ -174,7 +174,7 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
     let created = between("CreateRev", args.min_create_rev, args.max_create_rev)?;
     let modified = between("ModRev", args.min_mod_rev, args.max_mod_rev)?;
     if no_key {
-        // A server's answer, and its exit code.
+        // Use the error and exit code that a server would cause.
         return Err(Failure::Refused(errors::EMPTY_KEY.into()));
     }
     let request = GetRequest {
@@ -192,8 +192,8 @@ fn request(args: &GetArgs) -> Result<(GetRequest, &OsString), Failure> {
 }
 
 fn keys_of(args: &GetArgs, key: &[u8]) -> Keys {
-    // As etcdctl: from the first key there can be. A restore that lifts the revision leaves a row
-    // without a key, which is not shown.
+    // As in etcdctl, an empty key starts at `\0`. This also hides the row with an empty key that a
+    // restore with `--bump-revision` leaves.
     if key.is_empty() {
         Keys::From(vec![0])
     } else if args.prefix {
@@ -205,7 +205,7 @@ fn keys_of(args: &GetArgs, key: &[u8]) -> Keys {
     }
 }
 
-/// As etcdctl: only values above 0 filter.
+/// Builds a revision filter. As in etcdctl, a bound applies only if it is positive.
 fn between(name: &str, least: i64, most: i64) -> Result<Between, Failure> {
     if most > 0 && least > most {
         let text = format!("getMin{name}(={least}) > getMax{name}(={most})");

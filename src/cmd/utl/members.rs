@@ -45,7 +45,7 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Fai
     Ok(if report.damaged { Exit::Error } else { Exit::Success })
 }
 
-/// What a source calls a member.
+/// Returns a member's role according to `source`.
 fn role(source: &Membership, id: u64) -> &'static str {
     match source.members.get(&id) {
         Some(facts) if facts.is_learner => "learner",
@@ -58,13 +58,13 @@ fn role(source: &Membership, id: u64) -> &'static str {
 
 impl MembersReport {
     fn rows(&self) -> Vec<Vec<String>> {
-        // Names and addresses are whatever somebody has published.
+        // Members choose their own names and URLs, so escape them.
         let row = |id: u64| {
             let mut row = vec![format!("{id:x}")];
             for (_, source) in self.sources() {
                 row.push(source.as_ref().map_or("?", |source| role(source, id)).to_owned());
             }
-            // Names and addresses as the first source has them that knows any.
+            // Take each name or URL list from the first source that has one.
             let known = |what: &dyn Fn(&MemberFacts) -> Option<String>| {
                 let sources = self.sources();
                 let facts = sources.iter().filter_map(|(_, source)| {
@@ -123,7 +123,7 @@ impl Show for MembersReport {
 
     fn json(&self, _look: &Look, out: &mut dyn Write) -> io::Result<()> {
         json::object(out, |object| {
-            // Unknown is left out: 0 would be a number like any other.
+            // Omit unknown IDs, because 0 would look like a real ID.
             if let Some(Metadata { cluster_id, node_id }) = self.writer {
                 object.always_uint("cluster_id", cluster_id)?;
                 object.always_uint("member_id", node_id)?;

@@ -128,7 +128,7 @@ fn target(text: &[u8]) -> Result<Version, Failure> {
             quoted(text)
         )));
     }
-    // What stands behind a + or a - is no number, and takes the third one with it.
+    // In semver, `+` or `-` starts a suffix, which swallows the appended patch number.
     if let Some(at) = text.iter().position(|byte| matches!(byte, b'+' | b'-')) {
         let left = String::from_utf8_lossy(&text[..at]);
         return wrong(format!("{left} is not in dotted-tri format"));
@@ -156,7 +156,7 @@ mod tests {
     use super::target;
 
     #[test]
-    fn versions_in_semvers_words() {
+    fn version_errors_match_go_semver() {
         for (text, said) in [
             ("3", r#"wrong target version format, expected "X.Y", got "3""#),
             ("3.6.0", r#"wrong target version format, expected "X.Y", got "3.6.0""#),

@@ -116,7 +116,7 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failu
 fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Failure> {
     if (args.bump_revision > 0) != args.mark_compacted {
         let text = match (context.voice, args.mark_compacted) {
-            // As etcdutl, whose flag is called --bump-revision.
+            // etcdutl's message misnames `--bump-revision`.
             (Voice::Original, _) => "--mark-compacted required if --revision-bump > 0",
             (Voice::Ours, true) => "--mark-compacted requires a --bump-revision above 0",
             (Voice::Ours, false) => "--bump-revision requires --mark-compacted",

@@ -59,7 +59,7 @@ fn status(args: &StatusArgs, context: &mut Context) -> Result<(), Failure> {
     let look = context.look()?;
     let mut opening = context.opening.clone();
     if context.voice == Voice::Original {
-        // As etcdutl: here it waits for a writer without end, whatever --timeout says.
+        // etcdutl ignores `--timeout` here, and waits for the lock forever.
         opening.timeout = Some(Duration::ZERO);
     }
     let progress = Progress::until_done(context.voice, "checking and hashing");

@@ -27,7 +27,7 @@ pub(super) struct VerifyArgs {
     args: Vec<OsString>,
 }
 
-/// Findings printed unless all are asked for.
+/// The maximum number of findings to print without `--all`.
 pub(super) const PRINTED: usize = 200;
 
 pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Failure> {
@@ -79,7 +79,7 @@ pub(super) fn run(args: &VerifyArgs, context: &mut Context) -> Result<Exit, Fail
     Ok(exit)
 }
 
-/// A report, and how much of it to print.
+/// A report, and whether to print all of its findings.
 struct Answer {
     report: Report,
     all: bool,
@@ -116,12 +116,11 @@ fn unread(files: usize) -> String {
     text::count(files as u64, "file")
 }
 
-/// Before figures that may be too low.
-fn in_part(exact: bool) -> &'static str {
-    if exact { "" } else { " (in part: as far as it can be read)" }
+/// Returns the label for figures that may be too low because of damage.
+fn partial_label(exact: bool) -> &'static str {
+    if exact { "" } else { " (partially read)" }
 }
 
-/// A number, or a dash.
 fn or_dash<T: ToString>(number: Option<T>) -> String {
     number.map_or_else(|| "-".to_owned(), |number| number.to_string())
 }
@@ -171,7 +170,7 @@ impl Show for Answer {
             writeln!(out, "... and {more} more; use --all to print them")?;
         }
         if let Some(facts) = &report.database {
-            writeln!(out, "database{}: {}", in_part(facts.exact), database(facts))?;
+            writeln!(out, "database{}: {}", partial_label(facts.exact), database(facts))?;
         }
         if report.kind == Kind::Snapshot
             && let Some(trailer) = report.database.as_ref().and_then(|facts| facts.trailer)
@@ -179,7 +178,7 @@ impl Show for Answer {
             writeln!(out, "sha256: {}", hex::encode(trailer))?;
         }
         if let Some(facts) = &report.log {
-            writeln!(out, "log{}: {}", in_part(facts.exact), log(facts))?;
+            writeln!(out, "log{}: {}", partial_label(facts.exact), log(facts))?;
         }
         if report.live {
             writeln!(out, "in use: another process has it open for writing")?;

@@ -4,20 +4,20 @@ use clap::{Command, CommandFactory, FromArgMatches};
 
 /// A tool's tree of commands.
 pub trait Tree: CommandFactory + FromArgMatches {
-    /// The root with its own flags, and below it every command at least by name and description.
+    /// Returns the root with its flags, and at least the name and description of each subcommand.
     fn outline() -> Command {
         Self::command()
     }
 
-    /// One of the commands below the root with all that it has; none if the outline has it all.
+    /// Returns the full definition of a subcommand, or `None` if the outline is already complete.
     fn in_full(name: &str) -> Option<Command> {
         let _ = name;
         None
     }
 }
 
-/// An enum of commands as `clap::Subcommand` derives it, which can also make each by itself. A line
-/// is `"name" Variant(Args)`, its description above it and further settings behind it.
+/// Defines a `clap::Subcommand` enum whose commands can also be built one at a time. Each entry is
+/// a one-line doc comment, then `"name" Variant(Args)`, then optional `clap::Command` calls.
 macro_rules! commands {
     (
         $(#[$meta:meta])*
@@ -34,19 +34,19 @@ macro_rules! commands {
         }
 
         impl $Enum {
-            /// Every command by name and description.
+            /// Returns every command without its flags.
             fn outlines() -> impl Iterator<Item = ::clap::Command> {
                 [$(
                     ::clap::Command::new($name).about($about.trim_start())$(.$setting($value))*,
                 )*].into_iter()
             }
 
-            /// A command with its flags and what is below it.
+            /// Returns one command with its flags and subcommands.
             fn in_full(name: &str) -> Option<::clap::Command> {
                 match name {
                     $($name => {
-                        // Once before the flags, whose heading it may be, and once behind them, for
-                        // they bring a description.
+                        // Apply the settings twice. A help heading must precede the flags, and
+                        // `augment_args` can overwrite the description.
                         let command = ::clap::Command::new($name)$(.$setting($value))*;
                         let command = <$Args as ::clap::Args>::augment_args(command);
                         Some(command.about($about.trim_start()).long_about(None)$(.$setting($value))*)

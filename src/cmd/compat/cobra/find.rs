@@ -9,7 +9,7 @@ use super::Grammar;
 use super::pflag::{BEYOND, Flag, Flags, Kind};
 use crate::cmd::compat::go_flags::quoted;
 
-/// The commands from the root to the one meant, and the words that are left.
+/// The path from the root to the selected command, and the remaining arguments.
 #[derive(Debug)]
 pub(super) struct Found<'c> {
     pub(super) path: Vec<&'c Command>,
@@ -23,7 +23,7 @@ impl<'c> Found<'c> {
 }
 
 impl<'c> Grammar<'c> {
-    /// The command that `words` name, or cobra's error if the root has no such command.
+    /// Returns the command that `words` name, or cobra's error if the root has no such command.
     pub(super) fn find(&self, words: &[OsString]) -> Result<Found<'c>, String> {
         let mut found = Found { path: vec![self.root], words: words.to_vec() };
         loop {
@@ -41,13 +41,13 @@ impl<'c> Grammar<'c> {
         }
     }
 
-    /// The name of the command below the root that `words` mean.
+    /// Returns the name of the top-level command that `words` select.
     pub(super) fn first(&self, words: &[OsString]) -> Option<&'c str> {
         let name = first_name(words, &self.known(&[self.root]))?;
         self.child(self.root, words.get(name)?).map(Command::get_name)
     }
 
-    /// The flags that are known while the command is looked for.
+    /// Returns the flags that cobra recognizes while it searches for the command.
     fn known(&self, path: &[&'c Command]) -> Flags<'c> {
         let mut flags = Flags::of(path, self.beyond(), false);
         if path.len() == 1 && self.style.root_has_help {
@@ -56,7 +56,7 @@ impl<'c> Grammar<'c> {
         flags
     }
 
-    /// The subcommands that this voice knows, in the order they were declared.
+    /// Returns the subcommands that exist in this mode, in declaration order.
     pub(super) fn children(&self, command: &'c Command) -> impl Iterator<Item = &'c Command> {
         let beyond = self.beyond();
         command
@@ -121,8 +121,8 @@ impl<'c> Grammar<'c> {
     }
 }
 
-/// Whether cobra takes the word behind `word` for its value.
-fn eats_next(word: &[u8], flags: &Flags<'_>) -> bool {
+/// Returns whether cobra treats the argument after `word` as its value.
+fn consumes_next(word: &[u8], flags: &Flags<'_>) -> bool {
     let switch = |flag: Option<&Flag<'_>>| flag.is_some_and(|flag| flag.kind == Kind::Bool);
     if word.contains(&b'=') {
         return false;
@@ -134,7 +134,7 @@ fn eats_next(word: &[u8], flags: &Flags<'_>) -> bool {
     }
 }
 
-/// The place of the first word that is neither a flag nor a flag's value.
+/// Returns the index of the first argument that is neither a flag nor a flag's value.
 fn first_name(words: &[OsString], flags: &Flags<'_>) -> Option<usize> {
     let mut at = 0;
     while let Some(word) = words.get(at) {
@@ -142,8 +142,8 @@ fn first_name(words: &[OsString], flags: &Flags<'_>) -> Option<usize> {
         if word == b"--" {
             return None;
         }
-        if eats_next(word, flags) {
-            // As cobra: with one word left it is not looked at, whatever it is.
+        if consumes_next(word, flags) {
+            // Cobra stops searching if only the flag's value remains.
             if words.len() - at <= 2 {
                 return None;
             }
@@ -158,14 +158,14 @@ fn first_name(words: &[OsString], flags: &Flags<'_>) -> Option<usize> {
     None
 }
 
-/// Takes out the first `name` that is neither a flag nor a flag's value.
+/// Removes the first `name` that is neither a flag nor a flag's value.
 fn remove_name(words: &mut Vec<OsString>, name: &OsStr, flags: &Flags<'_>) {
     let mut at = 0;
     while let Some(word) = words.get(at) {
         if word == "--" {
             return;
         }
-        if eats_next(word.as_bytes(), flags) {
+        if consumes_next(word.as_bytes(), flags) {
             at += 2;
             continue;
         }

@@ -74,7 +74,7 @@ impl<'c> Grammar<'c> {
         Ok((found.path, parsed, inherited))
     }
 
-    /// Cobra's own check of the arguments, for the commands that have one.
+    /// Checks the number of arguments, for the commands where cobra does.
     fn count_args(&self, path: &[&'c Command], args: &[OsString]) -> Result<(), String> {
         let name = path[path.len() - 1].get_name();
         let Some((_, count)) = self.style.exact_args.iter().find(|(each, _)| *each == name) else {
@@ -175,7 +175,7 @@ impl<'c> Grammar<'c> {
     }
 }
 
-/// Go's `%#q`: back quotes where the text allows them.
+/// Formats `text` as Go's `%#q` does: in backquotes if possible.
 fn backquote(text: &str) -> String {
     let plain = !text.contains('`') && text.chars().all(|c| c == '\t' || !c.is_control());
     if plain { format!("`{text}`") } else { go_flags::quoted(text.as_bytes()) }

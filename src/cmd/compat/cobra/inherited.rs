@@ -7,7 +7,7 @@ use super::pflag::{self, Flags, Given, Parsed, given};
 /// The flags that a command inherits, and the values set so far.
 #[derive(Debug, Clone, Default)]
 pub struct Inherited {
-    /// Given on the line.
+    /// The inherited flags that have been set.
     pub given: Vec<Given>,
     flags: Vec<OwnedFlag>,
     command: String,
@@ -80,7 +80,7 @@ impl Inherited {
         self.given.iter().any(|given| given.name == name)
     }
 
-    /// Name and value, as Go prints the value, of every flag.
+    /// Returns the name and value of every flag. Values are formatted as Go prints them.
     pub fn values(&self) -> impl Iterator<Item = (&str, String)> {
         self.flags.iter().map(|flag| {
             let given = self.given.iter().find(|given| given.name == flag.name);
@@ -99,7 +99,7 @@ impl Inherited {
         })
     }
 
-    /// The line for a clap parser of these flags alone.
+    /// Returns the flags that have been set, as arguments for clap.
     pub fn canonical(&self) -> Vec<OsString> {
         self.given.iter().flat_map(Given::canonical).collect()
     }

@@ -9,7 +9,7 @@ use super::placeholders::max_arguments;
 use super::{Grammar, Inherited, Style, Tree, is_completion_request};
 use crate::cmd::{Exit, Voice};
 
-/// What to print instead of running a command.
+/// A help page or usage error, which is printed instead of running a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Said {
     pub stdout: String,
@@ -21,11 +21,11 @@ pub struct Said {
 #[derive(Debug)]
 pub struct Line<C> {
     pub args: C,
-    /// Flags declared by commands above the one that runs: those that variables can set.
+    /// The flags of the parent commands. Environment variables can set only these.
     pub inherited: Inherited,
-    /// How many positional arguments stand before `--`.
+    /// The number of positional arguments before `--`, if it is present.
     pub dash: Option<usize>,
-    /// Every flag that the line gave.
+    /// Every flag on the command line.
     pub given: Vec<Given>,
 }
 
@@ -70,7 +70,7 @@ pub(crate) fn read_with_surplus<C: Tree>(
             let surplus = parsed.args.into_iter().skip(limit.unwrap_or(usize::MAX)).collect();
             Ok((Line { args, inherited, dash: parsed.dash, given: parsed.given }, surplus))
         }
-        // A rule that only clap knows.
+        // The line violates a constraint that only clap checks.
         Err(error) => {
             let text = error.render().to_string();
             let line = text.lines().next().unwrap_or_default();
@@ -81,15 +81,15 @@ pub(crate) fn read_with_surplus<C: Tree>(
 
 /// Builds only the part of the command tree that `words` need.
 fn tree<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Command {
-    let whole = || with_help(C::command());
+    let full_tree = || with_help(C::command());
     if is_completion_request(words) {
-        return whole();
+        return full_tree();
     }
     let outline = with_help(C::outline());
     let name = Grammar { root: &outline, voice, style }.first(words).map(str::to_owned);
     match name {
-        // It may be asked about any other.
-        Some(name) if name == "help" => whole(),
+        // `help` can describe any command.
+        Some(name) if name == "help" => full_tree(),
         Some(name) => match C::in_full(&name) {
             Some(full) => outline.mut_subcommand(name, |_| full),
             None => outline,
@@ -98,7 +98,7 @@ fn tree<C: Tree>(words: &[OsString], voice: Voice, style: &Style) -> Command {
         None if voice == Voice::Ours
             && (Grammar { root: &outline, voice, style }).find(words).is_err() =>
         {
-            whole()
+            full_tree()
         }
         None => outline,
     }
@@ -145,13 +145,13 @@ pub fn wrong<C: CommandFactory>(name: &str, error: &str, voice: Voice, style: &S
     }
 }
 
-/// Every flag of the root, a line each: what `etcdctl options` lists.
+/// Lists the global flags for `etcdctl options`, one per line.
 pub fn root_flags<C: CommandFactory>(voice: Voice, style: &Style) -> String {
     Grammar { root: &C::command(), voice, style }.root_flags()
 }
 
-/// Reads one line of a prompt by the definition of a single command, `name` left out.
-/// The error is pflag's text.
+/// Parses the arguments of one interactive command, without its name. Also returns the number of
+/// positional arguments before `--`. Errors use pflag's text.
 pub fn read_flags<A: clap::Args>(words: &[OsString]) -> Result<(A, Option<usize>), String> {
     let command = A::augment_args(Command::new("line").no_binary_name(true));
     let flags = Flags::of(&[&command], false, false);
@@ -164,7 +164,7 @@ pub fn read_flags<A: clap::Args>(words: &[OsString]) -> Result<(A, Option<usize>
     Ok((args, parsed.dash))
 }
 
-/// The root with cobra's `help` command, last as cobra adds it.
+/// Adds the `help` command. As in cobra, it comes last.
 pub(crate) fn with_help(root: Command) -> Command {
     let help =
         Command::new("help").about("Show the help of a command").override_usage("help [command]");

@@ -7,11 +7,11 @@ use super::pflag::{Flag, Flags, Kind};
 use crate::cmd::Voice;
 use crate::cmd::compat::go_flags::quoted;
 
-/// Names are padded to this at least.
+/// The minimum width of the column of command names.
 const NAME_WIDTH: usize = 11;
 
 impl<'c> Grammar<'c> {
-    /// `etcdctl lease grant`.
+    /// Returns the full name of a command, such as `etcdctl lease grant`.
     pub(super) fn path_name(&self, path: &[&'c Command]) -> String {
         let mut text = self.style.name.to_owned();
         for command in &path[1..] {
@@ -21,7 +21,7 @@ impl<'c> Grammar<'c> {
         text
     }
 
-    /// Every flag of a command in help, its own `--help` too.
+    /// Returns the flags for a command's help page, including `--help`.
     pub(super) fn all_flags(&self, path: &[&'c Command]) -> Flags<'c> {
         let mut flags = Flags::of(path, self.beyond(), self.style.hides_globals && !self.beyond());
         if flags.find(b"help").is_none() {
@@ -33,12 +33,13 @@ impl<'c> Grammar<'c> {
         flags
     }
 
-    /// What follows an error about flags, and the larger part of help. Ends with a newline.
+    /// Returns the usage text, which follows flag errors and is part of the help page. It ends with
+    /// a newline.
     pub(super) fn usage(&self, path: &[&'c Command]) -> String {
         self.usage_of(path, true)
     }
 
-    /// `with_help`: with its own `--help`, which cobra gives a command when it runs.
+    /// Like `usage`, but can omit `--help`, which cobra adds only to the command that runs.
     pub(super) fn usage_of(&self, path: &[&'c Command], with_help: bool) -> String {
         let command = path[path.len() - 1];
         let name = self.path_name(path);
@@ -104,7 +105,6 @@ impl<'c> Grammar<'c> {
         }
     }
 
-    /// The page that `--help` shows.
     pub(super) fn help(&self, path: &[&'c Command]) -> String {
         let command = path[path.len() - 1];
         let mut text = String::new();
@@ -121,7 +121,7 @@ impl<'c> Grammar<'c> {
         text
     }
 
-    /// Every flag of the root: what `etcdctl options` lists.
+    /// Lists the global flags for `etcdctl options`.
     pub(super) fn root_flags(&self) -> String {
         let mut root = self.root.clone();
         if self.voice == Voice::Ours {
@@ -131,13 +131,13 @@ impl<'c> Grammar<'c> {
     }
 }
 
-/// The usage that the definition gives, without clap's `Usage: `.
+/// Returns the command's usage line without clap's `Usage: ` prefix.
 pub(super) fn usage_line(command: &Command) -> String {
     let text = command.clone().render_usage().to_string();
     text.strip_prefix("Usage: ").unwrap_or(&text).to_owned()
 }
 
-/// One line a flag, by name, descriptions in one column.
+/// Formats one line per flag, sorted by name, with aligned descriptions.
 pub(super) fn flag_usages(mut flags: Vec<&Flag<'_>>) -> String {
     flags.sort_by_key(|flag| flag.name);
     let rows: Vec<(String, String)> = flags.into_iter().map(flag_row).collect();
@@ -152,7 +152,7 @@ fn flag_row(flag: &Flag<'_>) -> (String, String) {
     };
     let help = flag.help();
     let (mut word, mut right) = (flag.kind.word().to_owned(), help.clone());
-    // As pflag: a name in back quotes stands for the type.
+    // As in pflag, a backquoted name in the description replaces the type name.
     if let Some((before, rest)) = help.split_once('`')
         && let Some((name, after)) = rest.split_once('`')
     {

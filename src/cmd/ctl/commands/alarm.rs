@@ -1,4 +1,4 @@
-//! `alarm`: list and disarm.
+//! `alarm`: lists and clears alarms.
 
 use std::ffi::OsString;
 
@@ -32,7 +32,7 @@ pub struct AlarmArgs {
     pub args: Vec<OsString>,
 }
 
-/// Every alarm of every member.
+/// Returns the request that lists all alarms of all members.
 pub(crate) fn every() -> AlarmRequest {
     AlarmRequest { action: AlarmAction::Get as i32, member_id: 0, alarm: AlarmType::None as i32 }
 }
@@ -51,18 +51,18 @@ pub(crate) fn run(args: &Alarm, context: &mut Context) -> Result<(), Failure> {
     let client = session.by(context.deadline());
     let response = session.block_on(async {
         let list = session.call("Maintenance/Alarm", client.alarm(every())).await?;
-        if disarm { lift(&session, &client, list).await } else { Ok(list) }
+        if disarm { clear(&session, &client, list).await } else { Ok(list) }
     })?;
     context.show(&session.look, &response)
 }
 
-/// Lifts the alarms one by one; what was lifted, without a header, as clientv3 puts it together.
-async fn lift(
+/// Clears the alarms one at a time and returns them. As in clientv3, the response has no header.
+async fn clear(
     session: &Session,
     client: &Client,
     list: AlarmResponse,
 ) -> Result<AlarmResponse, Failure> {
-    let mut lifted = AlarmResponse::default();
+    let mut cleared = AlarmResponse::default();
     for alarm in list.alarms {
         let request = AlarmRequest {
             action: AlarmAction::Deactivate as i32,
@@ -70,7 +70,7 @@ async fn lift(
             alarm: alarm.alarm,
         };
         let response = session.call("Maintenance/Alarm", client.alarm(request)).await?;
-        lifted.alarms.extend(response.alarms);
+        cleared.alarms.extend(response.alarms);
     }
-    Ok(lifted)
+    Ok(cleared)
 }

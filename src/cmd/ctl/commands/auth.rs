@@ -1,4 +1,4 @@
-//! `auth`: switch authentication on and off.
+//! `auth`: turns authentication on and off.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -61,7 +61,8 @@ fn status(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.look, &answer)
 }
 
-/// As etcd: a missing role `root` is made and granted to the user `root`, and the call repeated.
+/// Enables authentication. Like etcdctl, it creates and grants the `root` role if the user `root`
+/// lacks it, and then retries.
 fn enable(args: &AuthArgs, context: &mut Context) -> Result<(), Failure> {
     no_args(args, "enable")?;
     let session = context.connect()?;

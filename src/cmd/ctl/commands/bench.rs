@@ -57,7 +57,7 @@ pub enum BenchCommand {
     Stm(stm::StmArgs),
 }
 
-/// What every kind of load takes.
+/// The flags that every benchmark accepts.
 #[derive(Debug, clap::Args)]
 pub struct Shared {
     /// Concurrent clients, each with one request in flight

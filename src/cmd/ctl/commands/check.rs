@@ -74,7 +74,7 @@ pub struct DatascaleArgs {
     pub args: Vec<OsString>,
 }
 
-/// Cleaning up takes no longer than this, as in etcd.
+/// etcdctl's time limit for the cleanup.
 const CLEANUP: Duration = Duration::from_secs(30);
 
 pub(crate) fn run(command: &CheckCommand, context: &mut Context) -> Result<(), Failure> {
@@ -85,7 +85,7 @@ pub(crate) fn run(command: &CheckCommand, context: &mut Context) -> Result<(), F
     }
 }
 
-/// The model of a load, by its long or short name: 0 to 3.
+/// Returns the index, from 0 to 3, of the workload size with this long or short name.
 fn model(name: &str) -> Result<usize, Failure> {
     match name {
         "s" | "small" => Ok(0),
@@ -98,7 +98,7 @@ fn model(name: &str) -> Result<usize, Failure> {
     }
 }
 
-/// A connection for each of `count` clients, as etcd's check makes them.
+/// Creates `count` clients. As in etcdctl, each has its own connection.
 fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>), Failure> {
     let setup = context.configure()?;
     let session = setup.connect(&setup.globals.endpoints)?;
@@ -110,13 +110,13 @@ fn clients(count: usize, context: &mut Context) -> Result<(Session, Vec<Client>)
     Ok((session, clients))
 }
 
-/// A key under `prefix`, `size` bytes long behind it: a random number and zeros.
+/// Returns `prefix` followed by `size` bytes: a random number padded with zeros.
 fn random_key(prefix: &[u8], size: usize) -> bytes::Bytes {
     let number = super::bench::keys::key(fastrand::u64(..i64::MAX.unsigned_abs()), size);
     [prefix, &number].concat().into()
 }
 
-/// Whether there are keys under the prefix; then nothing may be written there and deleted again.
+/// Returns whether the prefix has keys. The cleanup would delete them, so the check must not run.
 fn is_used(prefix: &[u8], session: &Session) -> Result<bool, Failure> {
     let request = RangeRequest {
         key: key_of(prefix),
@@ -129,7 +129,7 @@ fn is_used(prefix: &[u8], session: &Session) -> Result<bool, Failure> {
     Ok(!found.kvs.is_empty())
 }
 
-/// A prefix as a key: the empty one begins with the smallest key.
+/// Returns the start of a prefix's range. The empty prefix starts at `\0`.
 fn key_of(prefix: &[u8]) -> bytes::Bytes {
     if prefix.is_empty() { bytes::Bytes::from_static(b"\0") } else { prefix.to_vec().into() }
 }
@@ -149,7 +149,7 @@ fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<()
     Ok(())
 }
 
-/// Every endpoint of the client, one after the other.
+/// Defragments each endpoint in turn.
 fn defragment(session: &Session, context: &mut Context) -> Result<(), Failure> {
     for endpoint in session.client.endpoints() {
         let mut name = Vec::new();
@@ -164,7 +164,7 @@ fn defragment(session: &Session, context: &mut Context) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Says which requests failed; whether none did.
+/// Prints the request errors. Returns `true` if there were none.
 fn no_errors(samples: &Samples, out: &mut dyn Write) -> io::Result<bool> {
     if samples.errors.is_empty() {
         return Ok(true);

@@ -1,4 +1,4 @@
-//! `downgrade`: let the cluster go back one minor version.
+//! `downgrade`: prepares the cluster for the previous minor version.
 
 use std::ffi::OsString;
 
@@ -41,7 +41,7 @@ pub(crate) fn run(command: &DowngradeCommand, context: &mut Context) -> Result<(
     let (name, action, version) = match command {
         DowngradeCommand::Validate(args) => ("validate", DowngradeAction::Validate, target(args)?),
         DowngradeCommand::Enable(args) => ("enable", DowngradeAction::Enable, target(args)?),
-        // As etcd: whatever stands behind `cancel` is ignored.
+        // Like etcdctl, ignore any arguments after `cancel`.
         DowngradeCommand::Cancel(_) => ("cancel", DowngradeAction::Cancel, String::new()),
     };
     let setup = context.configure()?;

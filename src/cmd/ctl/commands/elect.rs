@@ -41,7 +41,7 @@ pub(crate) fn run(args: &ElectArgs, context: &mut Context) -> Result<(), Failure
     }
 }
 
-/// Shows the leader and every one after, until a signal.
+/// Prints the current leader and each successor, until a signal arrives.
 async fn observe(name: &[u8], session: &Session, context: &mut Context) -> Result<(), Failure> {
     let mut stop = Stop::listen()?;
     let mut observer = Observer::new(&session.client, name);
@@ -69,7 +69,7 @@ async fn stand(
     let lease = lease_in_order(TTL, None, session).await?;
     let mut stop = Stop::listen()?;
     let result = lead(name, proposal, &lease, &mut stop, session, context).await;
-    // Unlike etcd, which lets it run out: ours leaves nothing behind.
+    // Native mode revokes the lease. etcdctl lets it expire.
     if session.voice == Voice::Ours && !matches!(result, Err(Failure::Quiet(_))) {
         let closed = stop.giving_back(lease.close()).await?;
         if let (Ok(()), Err(error)) = (&result, closed) {
@@ -94,7 +94,7 @@ async fn lead(
             elected.map_err(|error| failed(&error, session))?;
         }
         () = stop.wanted() => {
-            // The lease takes the key away if this fails.
+            // If this fails, the key is deleted when the lease ends.
             let _ = stop.giving_back(election.resign()).await?;
             return Err(Failure::error("context canceled"));
         }

@@ -1,4 +1,4 @@
-//! `endpoint`: health, status and hash of every endpoint.
+//! `endpoint`: shows the health, status or hash of each endpoint.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -66,7 +66,7 @@ pub struct HashkvArgs {
 
 pub(crate) fn run(args: &Endpoint, context: &mut Context) -> Result<(), Failure> {
     let mut setup = context.configure()?;
-    // Only here does a variable set a flag that is not global.
+    // `--cluster` is the only non-global flag that an environment variable can set.
     let cluster = args.cluster
         || setup.inherited.values().any(|(name, value)| name == "cluster" && value == "true");
     match &args.command {
@@ -76,7 +76,7 @@ pub(crate) fn run(args: &Endpoint, context: &mut Context) -> Result<(), Failure>
     }
 }
 
-/// What one endpoint's check came to: the two calls, and how long the first took.
+/// The result of one endpoint's health check. `took` covers only the read.
 struct Checked {
     at: usize,
     took: GoDuration,
@@ -84,12 +84,12 @@ struct Checked {
     alarms: Option<Result<AlarmResponse, client::Error>>,
 }
 
-/// A read that needs a quorum, then the alarms.
+/// Sends a linearizable read, and lists the alarms if the endpoint is healthy.
 async fn check(at: usize, client: Client) -> Checked {
     let began = Instant::now();
     let key = RangeRequest { key: b"health"[..].into(), ..RangeRequest::default() };
     let commit = match client.range(key).await {
-        // Being refused takes a committed proposal too.
+        // A permission error also proves that the cluster has a quorum.
         Err(error) if error.is_text("permission denied") => Err(error),
         result => result.map(|_| ()),
     };
@@ -125,7 +125,7 @@ fn health(setup: &mut Setup, cluster: bool, context: &mut Context) -> Result<(),
             checks.spawn(check(at, session.client.by((Instant::now() + session.timeout()).into())));
         }
         while let Some(checked) = checks.join_next().await {
-            // A check that panicked has said so already; nothing else ends one early.
+            // A join error can only be a panic, which has already been printed.
             let Ok(mut checked) = checked else { continue };
             if let Err(error) = checked.commit {
                 checked.commit = Err(sessions[checked.at].explained(error).await);
@@ -228,7 +228,7 @@ fn hashkv(
     }
     context.show(&setup.look, &Hashes(list))?;
     match setup.voice {
-        // As etcdctl, which says the last one twice.
+        // etcdctl prints the last error twice.
         Voice::Original => last,
         Voice::Ours => last.map_err(|_| Failure::Quiet(Exit::Error)),
     }

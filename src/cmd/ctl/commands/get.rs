@@ -80,7 +80,7 @@ pub struct GetArgs {
     pub args: Vec<OsString>,
 }
 
-/// Prefix, end or neither, as `get`, `del` and the like take it.
+/// Returns the key and range end that the arguments, `--prefix` and `--from-key` select.
 pub(crate) fn range_of(
     args: &[OsString],
     prefix: bool,
@@ -116,8 +116,8 @@ pub(crate) fn exclude(prefix: bool, from_key: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Whether `--consistency` asks for a serializable read. etcdctl names the value of `get`'s flag in its
-/// complaint, whichever command was called: `shown`.
+/// Returns whether `--consistency` requests a serializable read. The error quotes `shown`, because
+/// etcdctl always quotes the value of `get`'s flag, even in other commands.
 pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Failure> {
     match consistency {
         "s" => Ok(true),
@@ -133,7 +133,7 @@ pub(crate) fn serializable(consistency: &str, shown: &str) -> Result<bool, Failu
 }
 
 impl GetArgs {
-    /// The request, or what is wrong with the arguments, in the order in which etcdctl looks.
+    /// Builds the request. Arguments are validated in the same order as in etcdctl.
     pub(crate) fn request(&self) -> Result<RangeRequest, Failure> {
         if self.args.is_empty() {
             return Err(Failure::args(
@@ -165,7 +165,8 @@ impl GetArgs {
             "VERSION" => SortTarget::Version,
             _ => return Err(bad("target", &self.sort_by)),
         };
-        // Keys come in order by themselves; asked to sort, a server reads the whole range first.
+        // Keys are already in ascending order. An explicit sort makes the server read the whole
+        // range first.
         let order = match (target, order) {
             (SortTarget::Key, SortOrder::Ascend) => SortOrder::None,
             (_, order) => order,
@@ -198,7 +199,7 @@ impl GetArgs {
         })
     }
 
-    /// Formats that some of the flags go with.
+    /// Rejects flags that the output format does not support.
     fn check_format(&self, look: Look, voice: Voice) -> Result<(), Failure> {
         let Look { format, hex, .. } = look;
         if self.count_only && format != Format::Fields {
@@ -296,7 +297,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
         return deleted::show(&request, &args.look(session.look), &session, context);
     }
     if session.voice == Voice::Ours {
-        // One stream, as etcdctl has it; a server that has none gives pages.
+        // Use one stream, as etcdctl does. Fall back to `Range` if the server lacks it.
         if args.stream {
             let client = session.by(context.deadline());
             let streamed = stream(&client, &request);
@@ -312,7 +313,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
             }
         }
         if !args.no_paging && paged::can_page(&request) {
-            // Each call has the whole time: how many there are is not known beforehand.
+            // The number of pages is unknown, so each request gets the full timeout.
             let client = session.client.within(session.timeout());
             let look = args.look(session.look);
             let pages = paged::show(request, args.page_size, look, &client, &session, context);
@@ -332,7 +333,7 @@ fn read(args: &GetArgs, context: &mut Context) -> Result<(), Failure> {
     args.show(&response, &session, context)
 }
 
-/// The same range by `RangeStream`: chunks, put together.
+/// Reads the range with `RangeStream`, and merges the chunks.
 async fn stream(client: &Client, request: &RangeRequest) -> Result<RangeResponse, client::Error> {
     let mut messages = client.range_stream(request);
     let mut all = RangeResponse::default();

@@ -1,4 +1,4 @@
-//! `lock`: hold a named lock, for a command or until a signal.
+//! `lock`: holds a named lock while a command runs, or until a signal arrives.
 
 pub(crate) mod list;
 
@@ -22,7 +22,7 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 const DEADLINE_SLACK: Duration = Duration::from_millis(10);
 
-/// How long beyond `--wait` it may take to leave the queue, and to ask who holds the lock.
+/// The extra time after `--wait` for leaving the queue and looking up the holder.
 const CLEANUP_GRACE: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
@@ -43,7 +43,7 @@ pub(crate) fn run(args: &LockArgs, context: &mut Context) -> Result<(), Failure>
             "lock takes a lock name argument and an optional command to execute",
         ));
     };
-    // A lock that has this name is still had by `lock -- ls`.
+    // `lock -- ls` still takes a lock named `ls`.
     let after_dash = context.words.windows(2).any(|pair| pair[0] == "--" && pair[1] == "ls");
     if context.voice == Voice::Ours && name == "ls" && !after_dash {
         return list::run(command, context);
@@ -68,10 +68,10 @@ async fn hold(
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Failure> {
-    // Without a wait each step still has the time of a command.
+    // With `--wait 0s`, the requests still get the command timeout.
     let time = |wait: GoDuration| if wait.0 == 0 { session.timeout() } else { wait.wait() };
     let by = args.wait.map(|wait| Instant::now() + time(wait));
-    // As clientv3: one that is no time is its default.
+    // Like clientv3, use the default if the TTL is not positive.
     let ttl = if args.ttl > 0 { args.ttl } else { TTL };
     if args.ttl <= 0 {
         session.warn(
@@ -81,22 +81,22 @@ async fn hold(
         );
     }
     let lease = lease_in_order(ttl, by, session).await.map_err(|failure| match by {
-        // Nobody has been found to hold it: that is another exit code. A server that counts down as
-        // we do may be a moment early.
+        // No holder was seen, so this is not a conflict. The server enforces the same deadline and
+        // may reach it slightly earlier.
         Some(by) if by <= Instant::now() + DEADLINE_SLACK => failure
             .saying(|text| format!("not locked within {}: {text}", args.wait.unwrap_or_default())),
         _ => failure,
     })?;
     let mut stop = Stop::listen()?;
     let result = with_lease(args, by, command, &lease, &mut stop, session, context).await;
-    // Unlike etcd, which lets it run out: ours leaves nothing behind.
+    // Native mode revokes the lease. etcdctl lets it expire.
     if session.voice == Voice::Ours && !matches!(result, Err(Failure::Quiet(_))) {
         if !command.is_empty() {
-            // Signals of before were the command's.
+            // Discard earlier signals, which were meant for the command.
             stop = Stop::listen()?;
         }
         let close = stop.giving_back(lease.close());
-        // A wait that is over is over here as well: the lease expires by itself.
+        // After `--wait` has elapsed, limit the cleanup too. The lease expires anyway.
         let closed = match by.filter(|by| *by <= Instant::now()) {
             Some(by) if result.is_err() => {
                 timeout_at(by + CLEANUP_GRACE, close).await.unwrap_or(Ok(Ok(())))
@@ -105,7 +105,7 @@ async fn hold(
         };
         match closed {
             Ok(Err(error)) if result.is_ok() => left_to_expire(&error),
-            // How the command ended is what counts.
+            // If a command ran, its exit status takes precedence.
             Err(failure) if command.is_empty() => return Err(failure),
             _ => {}
         }
@@ -136,7 +136,7 @@ async fn with_lease(
             locked => locked.map_err(|error| unlocked(&error, session))?,
         },
         () = stop.wanted() => {
-            // The lease takes the key away if this fails.
+            // If this fails, the key is deleted when the lease ends.
             let _ = stop.giving_back(mutex.unlock()).await?;
             return Err(Failure::error("context canceled"));
         }
@@ -155,7 +155,7 @@ async fn with_lease(
         ];
         context.out.flush()?;
         let ended = run_watching(command, &variables, lease, session).await;
-        // Signals of before were the command's as well.
+        // Discard earlier signals, which were meant for the command.
         let mut stop = Stop::listen()?;
         let unlocked = stop.giving_back(unlock(&mut mutex, session)).await?;
         return match ended {
@@ -183,7 +183,7 @@ async fn with_lease(
     }
 }
 
-/// Runs the command; in our voice says at once if the lock is lost under it.
+/// Runs the command. Native mode warns immediately if the lock is lost meanwhile.
 async fn run_watching(
     command: &[OsString],
     variables: &[(&'static str, OsString)],
@@ -213,7 +213,7 @@ async fn unlock(mutex: &mut Mutex, session: &Session) -> Result<(), Failure> {
     mutex.unlock().await.map(|_| ()).map_err(|error| unlocked(&error, session))
 }
 
-/// Why there is no lock.
+/// Converts a mutex error to a command failure.
 fn unlocked(error: &RecipeError, session: &Session) -> Failure {
     match error {
         RecipeError::Call(error) => session.failed("KV/Txn", error),
@@ -221,7 +221,7 @@ fn unlocked(error: &RecipeError, session: &Session) -> Failure {
     }
 }
 
-/// Who has it instead; where nobody can tell, it is no conflict.
+/// Builds the error for an expired `--wait`. It is a conflict only if the holder can be identified.
 async fn timeout_failure(args: &LockArgs, over: Instant, session: &Session) -> Failure {
     let text = format!("not locked within {}", args.wait.unwrap_or_default());
     match list::holder(args.args[0].as_bytes(), &session.by((over + CLEANUP_GRACE).into())).await {

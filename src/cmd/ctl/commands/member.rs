@@ -132,7 +132,7 @@ fn member_of(args: &[OsString], voice: Voice) -> Result<MemberRef, Failure> {
         .map_err(|error| Failure::args(format!("bad member ID arg ({error}), expecting ID in Hex")))
 }
 
-/// The URLs of `--peer-urls`; checking them comes when the client is there, as in etcdctl.
+/// Splits `--peer-urls`. As in etcdctl, the URLs are validated only after connecting.
 fn urls_of(list: &str) -> Result<Vec<String>, Failure> {
     if list.is_empty() {
         return Err(Failure::args("member peer urls not provided"));
@@ -140,7 +140,7 @@ fn urls_of(list: &str) -> Result<Vec<String>, Failure> {
     Ok(list.split(',').map(ToOwned::to_owned).collect())
 }
 
-/// What etcd's client refuses to send.
+/// Rejects the peer URLs that etcd's client rejects.
 fn check_urls(urls: &[String]) -> Result<(), Failure> {
     let check = |url: &String| PeerUrl::parse(url).map(drop);
     urls.iter().try_for_each(check).map_err(|error| Failure::error(error.to_string()))

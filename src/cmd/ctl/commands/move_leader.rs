@@ -1,4 +1,4 @@
-//! `move-leader`: hand leadership to another member.
+//! `move-leader`: transfers leadership to another member.
 
 use std::ffi::OsString;
 use std::time::Instant;
@@ -27,7 +27,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
     let setup = context.configure()?;
     setup.can_show::<Note<'_, MoveLeaderResponse>>()?;
     let endpoints = &setup.globals.endpoints;
-    // One deadline for all of it, which the variable counts for too.
+    // Unlike `Context::deadline`, this honors the environment variable in both modes.
     let by = Instant::now() + setup.globals.command_timeout.wait();
     if setup.voice == Voice::Ours {
         let session = setup.connect(endpoints)?;
@@ -53,7 +53,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
 }
 
 impl Context {
-    /// Asks `leader`, which the calls of `client` go to, to make way for the other.
+    /// Transfers leadership from `leader` to `target`. `client` must be connected to the leader.
     fn hand_over(
         &mut self,
         session: &Session,
@@ -79,7 +79,7 @@ async fn find(session: &Session, by: Instant) -> Result<(String, u64), Failure> 
         asked.spawn(async move { (client.status().await, endpoint) });
     }
     let (mut failures, mut leaderless, mut follower) = (Vec::new(), false, None);
-    // One that panicked has said so already; nothing else ends one early.
+    // A join error can only be a panic, which has already been printed.
     while let Some(Ok((status, endpoint))) = asked.join_next().await {
         match status {
             Ok(status) if status.leader == 0 => leaderless = true,

@@ -94,7 +94,7 @@ pub(crate) fn run(command: &RoleCommand, context: &mut Context) -> Result<(), Fa
     }
 }
 
-/// The one argument of most commands here.
+/// Returns the role name, which must be the only argument.
 fn name(args: &RoleArgs, command: &str) -> Result<String, Failure> {
     match &args.args[..] {
         [name] => text(name),
@@ -130,7 +130,7 @@ fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
     show(&role, &session, context)
 }
 
-/// Asks for a role and shows it; `user get --detail` does too.
+/// Fetches and prints a role.
 pub(crate) fn show(role: &str, session: &Session, context: &mut Context) -> Result<(), Failure> {
     let client = session.patient();
     let request = AuthRoleGetRequest { role: role.to_owned() };
@@ -149,7 +149,7 @@ fn list(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
 }
 
 fn grant(args: &GrantArgs, context: &mut Context) -> Result<(), Failure> {
-    // As etcd: what stands behind the end key is ignored.
+    // Like etcdctl, ignore any arguments after the end key.
     let [role, kind, keys @ ..] = &args.args[..] else { return Err(grant_arity()) };
     if keys.is_empty() {
         return Err(grant_arity());
@@ -204,7 +204,7 @@ fn revoke(args: &RevokeArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.look, &Note { line, message: &answer })
 }
 
-/// What is said of a permission that is gone; the key as it was typed.
+/// Returns the message for a revoked permission. `key` is the key as the user typed it.
 fn revoked(role: &str, key: &[u8], end: &[u8]) -> Vec<u8> {
     let of = format!(" is revoked from role {role}");
     match end {
@@ -220,7 +220,7 @@ fn revoke_arity() -> Failure {
     )
 }
 
-/// Key and end that a permission is about. An empty key stands for the smallest one.
+/// Returns the key and range end of a permission. An empty key means the smallest key.
 fn range(keys: &[OsString], prefix: bool, from_key: bool) -> Result<(Vec<u8>, Vec<u8>), Failure> {
     const BOTH: &str = "--from-key and --prefix flags are mutually exclusive";
     let key = keys[0].as_bytes();
@@ -228,7 +228,7 @@ fn range(keys: &[OsString], prefix: bool, from_key: bool) -> Result<(Vec<u8>, Ve
         if prefix && from_key {
             return Err(Failure::args(BOTH));
         }
-        // As etcd: an end key behind an empty key is ignored.
+        // Like etcdctl, ignore an end key after an empty key.
         let end = if prefix || from_key { vec![0] } else { Vec::new() };
         return Ok((vec![0], end));
     }
@@ -252,14 +252,13 @@ fn range(keys: &[OsString], prefix: bool, from_key: bool) -> Result<(Vec<u8>, Ve
 mod tests {
     use super::*;
 
-    /// Key and end, or the error's text.
     fn ranged(keys: &[&str], prefix: bool, from_key: bool) -> Result<(Vec<u8>, Vec<u8>), String> {
         let keys: Vec<OsString> = keys.iter().map(OsString::from).collect();
         range(&keys, prefix, from_key).map_err(|failure| format!("{failure:?}"))
     }
 
     #[test]
-    fn the_keys_of_a_permission() {
+    fn permission_ranges_match_etcdctl() {
         for (keys, prefix, from_key, key, end) in [
             (&["k"][..], false, false, &b"k"[..], &b""[..]),
             (&["a", "b"], false, false, b"a", b"b"),
@@ -269,7 +268,7 @@ mod tests {
             (&[""], false, false, b"\0", b""),
             (&[""], true, false, b"\0", b"\0"),
             (&[""], false, true, b"\0", b"\0"),
-            // As etcd: the end is ignored.
+            // The end key is ignored, as in etcdctl.
             (&["", "z"], true, false, b"\0", b"\0"),
             (&["", "z"], false, false, b"\0", b""),
         ] {

@@ -64,7 +64,7 @@ pub struct MovedArgs {
     pub args: Vec<OsString>,
 }
 
-/// Points to the tool that has the command.
+/// Returns an error that refers the user to `ekutl`.
 fn moved(name: &str) -> Failure {
     Failure::args(format!(
         "`snapshot {name}` works on files, not on a cluster\nhint: run \

@@ -109,7 +109,7 @@ pub(crate) fn run(command: &UserCommand, context: &mut Context) -> Result<(), Fa
     }
 }
 
-/// The one argument of most commands here.
+/// Returns the user name, which must be the only argument.
 fn name(args: &[OsString], command: &str) -> Result<String, Failure> {
     match args {
         [name] => text(name),
@@ -148,7 +148,7 @@ fn add(args: &UserAddArgs, context: &mut Context) -> Result<(), Failure> {
     context.show(&session.look, &Note { line, message: &answer })
 }
 
-/// Asks twice on the terminal, or takes the first word of stdin.
+/// Prompts twice for a password, or reads the first word of stdin.
 fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result<String, Failure> {
     if !interactive {
         let unreadable =
@@ -183,10 +183,10 @@ fn unasked(failure: Failure) -> Failure {
     failure.exiting(crate::cmd::Exit::BadArgs).saying(words)
 }
 
-/// As Go's `Scanf("%s")`: spaces are skipped, an end of line is not, and the next space ends it.
+/// Reads a word as Go's `Scanf("%s")` does. It skips leading spaces, but not newlines.
 fn first_word(input: &mut impl Read) -> io::Result<String> {
     let mut word = Vec::new();
-    // Byte by byte: what follows is somebody else's.
+    // Read one byte at a time, to leave the remaining input for other readers.
     let mut byte = [0];
     while input.read(&mut byte)? > 0 {
         match byte[0] {
@@ -224,7 +224,7 @@ fn get(args: &UserGetArgs, context: &mut Context) -> Result<(), Failure> {
     if !args.detail {
         return context.show(&session.look, &UserView { user: &name, response: &answer });
     }
-    // As etcd: the user in plain text, the roles in the format that was asked for.
+    // As in etcdctl, the user is plain text and only the roles use the requested format.
     writeln!(context.out, "User: {name}")?;
     for role in &answer.roles {
         context.out.write_all(b"\n")?;

@@ -1,4 +1,4 @@
-//! `watch`: events as they happen, printed or handed to a command.
+//! `watch`: prints events as they happen, and optionally runs a command for each.
 
 use std::convert::Infallible;
 use std::ffi::OsString;
@@ -54,7 +54,7 @@ pub struct WatchArgs {
     pub args: Vec<OsString>,
 }
 
-/// How often it is asked whether an event could come at all; the first time after `--command-timeout`.
+/// The interval between checks for a reachable leader. The first is after `--command-timeout`.
 const LEADER_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 
 const KEY: &str = "ETCDCTL_WATCH_KEY";
@@ -70,7 +70,7 @@ pub(crate) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         warn_ignored(&args.args, context.voice);
         return interactive(args, &named, context);
     }
-    // The name that we were called by cannot be a `watch` of the line.
+    // Use a fixed program name, so that it cannot be mistaken for the `watch` command.
     let argv: Vec<OsString> =
         std::iter::once(OsString::from("etcdctl")).chain(context.words.iter().cloned()).collect();
     let (keys, command) =
@@ -126,7 +126,7 @@ impl WatchArgs {
         keys
     }
 
-    /// What is to be watched: of more than two keys the first counts, as in etcdctl.
+    /// Builds the request. As in etcdctl, only the first key is used if there are more than two.
     fn request(&self, keys: &[OsString]) -> Result<WatchCreateRequest, &'static str> {
         let mut key = keys.first().ok_or("bad number of arguments")?.clone().into_vec();
         let mut range_end = Vec::new();
@@ -154,21 +154,21 @@ impl WatchArgs {
     }
 }
 
-/// What a watch has to say, and the word to it that it may go on.
+/// A response to print, and the channel that lets its watch continue afterwards.
 struct Message {
     response: Result<WatchResponse, WatchError>,
     printed: oneshot::Sender<()>,
 }
 
-/// The command of a watch failed: the program is to end.
+/// A failure of the user's command, which ends the program.
 struct CommandFailed(String);
 
-/// The watches under way, each a task; they print one after another.
+/// The active watches, one task each. Their output is serialized through a channel.
 struct Watches {
     tasks: JoinSet<Result<(), CommandFailed>>,
     sender: mpsc::Sender<Message>,
     messages: mpsc::Receiver<Message>,
-    /// Rung to ask for progress.
+    /// Notified to request a progress notification.
     progress: Arc<Notify>,
     /// Kubernetes formats print a deleted object, which only the previous pair holds.
     needs_prev_kv: bool,
@@ -232,7 +232,8 @@ impl Watches {
         });
     }
 
-    /// Prints what comes next. Some if the watch that said it is over, and whether a server ended it.
+    /// Prints the next response. If that ends its watch, returns `Some` with whether the server
+    /// canceled the watch.
     async fn print_next(
         &mut self,
         session: &Session,
@@ -245,7 +246,7 @@ impl Watches {
                 let over = over.map(|error| !matches!(error, WatchError::Failed(_)));
                 print(response, session, context)?;
                 context.out.flush()?;
-                // The task may have been ended since.
+                // The task may have been aborted.
                 let _ = printed.send(());
                 Ok(over)
             }
@@ -261,8 +262,8 @@ impl Watches {
     }
 }
 
-/// Says on stderr, in our voice, when no endpoint with a leader answers: a watch is silent then, as it is
-/// where nothing happens.
+/// In native mode, warns when no reachable endpoint has a leader. Without the warning, a stalled
+/// watch looks like an idle one.
 async fn monitor_leader(session: &Session) -> Infallible {
     if session.voice == Voice::Original {
         return std::future::pending().await;
@@ -287,8 +288,8 @@ async fn monitor_leader(session: &Session) -> Infallible {
     }
 }
 
-/// After a gap in history: says so, hands over every key as it is now, as if it had been put, and watches
-/// from there on. Keys that were deleted in the gap are not heard of.
+/// Recovers from a compaction: prints a note, delivers every current key as a put, and watches from
+/// that revision. Deletions in the gap are not reported.
 async fn resynchronize(
     client: &Client,
     request: &WatchCreateRequest,
@@ -334,11 +335,11 @@ async fn resynchronize(
     Ok(client.watch(request).await)
 }
 
-/// Hands a message over, and waits until it is printed.
+/// Sends a response to the printer, and waits until it is printed.
 async fn deliver(sender: &mpsc::Sender<Message>, response: Result<WatchResponse, WatchError>) {
     let (printed, done) = oneshot::channel();
     if sender.send(Message { response, printed }).await.is_ok() {
-        // No word means that the program ends.
+        // The channel closes only when the program is exiting.
         let _ = done.await;
     }
 }
@@ -371,7 +372,7 @@ fn print(
             }
             complain(&format!("{}\n", bracketed("watch was canceled", &why)));
             match error {
-                // As clientv3: of a watch that was refused nothing is handed on but that.
+                // For a rejected watch, clientv3 reports only that it was canceled.
                 WatchError::Canceled { reply, .. }
                     if session.voice == Voice::Original && reply.created =>
                 {
@@ -404,11 +405,11 @@ fn print(
     context.show(&session.look, &response)
 }
 
-/// Why a watch is over, in the voice's words.
+/// Returns the message that explains why a watch ended.
 fn reason(error: &WatchError, voice: Voice) -> String {
     match (error, voice) {
         (WatchError::Compacted { .. }, Voice::Original) => errors::COMPACTED.to_owned(),
-        // The reason as the server gave it; a refusal has its code in it already.
+        // Use the server's text, which already includes the status code of a rejection.
         (WatchError::Canceled { reply, .. }, Voice::Original)
             if !reply.cancel_reason.is_empty() =>
         {
@@ -420,7 +421,7 @@ fn reason(error: &WatchError, voice: Voice) -> String {
     }
 }
 
-/// Runs the command for each event, one after another.
+/// Runs the command once per event, sequentially.
 async fn run_command(command: &[OsString], response: WatchResponse) -> Result<(), CommandFailed> {
     let revision = response.header.unwrap_or_default().revision;
     for event in response.events {
@@ -445,7 +446,7 @@ fn variables(revision: i64, event: &Event) -> [(&'static str, OsString); 4] {
     ]
 }
 
-/// Takes watches from stdin, a line each, until it ends.
+/// Reads watch commands from stdin, one per line, until the input ends.
 fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result<(), Failure> {
     let session = connect(args, context)?;
     let mut lines = lines()?;
@@ -468,7 +469,7 @@ fn interactive(args: &WatchArgs, named: &Named, context: &mut Context) -> Result
     })
 }
 
-/// The lines of stdin, read by a thread of their own: a terminal may keep it waiting.
+/// Reads lines from stdin on another thread, because reads can block.
 fn lines() -> Result<mpsc::Receiver<Vec<u8>>, Failure> {
     let (sender, lines) = mpsc::channel(1);
     let read = move || {
@@ -491,7 +492,7 @@ fn lines() -> Result<mpsc::Receiver<Vec<u8>>, Failure> {
     Ok(lines)
 }
 
-/// Does what a line says, or says what is wrong with it.
+/// Runs one interactive command, or reports why it is invalid.
 fn run_line(
     line: &[u8],
     named: &Named,

@@ -3,8 +3,8 @@
 //! ```text
 //!  12 / 60 [-------->__________________________] 20.00% 1 p/s
 //! ```
-//! A frame five times a second, as wide as the terminal; a carriage return leads each there. In a
-//! pipe a frame is 100 wide, and frames follow each other with nothing between.
+//! The bar is redrawn five times per second. On a terminal, each frame starts with a carriage
+//! return and fills the width. In a pipe, frames are 100 columns wide and have no separator.
 
 use std::cell::{Cell, RefCell};
 use std::io::{self, IsTerminal, Write};
@@ -12,21 +12,20 @@ use std::os::fd::AsFd;
 use std::time::{Duration, Instant};
 
 const EVERY: Duration = Duration::from_millis(200);
-/// A speed is taken over this long at least.
+/// The minimum interval for one speed sample.
 const SPEED_OVER: Duration = Duration::from_millis(500);
-/// The weight of the newest speed in the running mean.
+/// The weight of the newest sample in the moving average.
 const DECAY: f64 = 2.0 / 31.0;
 const WIDTH_IN_A_PIPE: usize = 100;
 
-/// The speed shown: a running mean that weighs new values more.
+/// An exponentially weighted moving average of the speed.
 #[derive(Debug, Clone, Copy)]
 struct Speed {
-    /// None before the first frame.
+    /// The time and count at the last sample. `None` before the first frame.
     since: Option<(Instant, u64)>,
     mean: f64,
 }
 
-/// How far a thing has got.
 #[derive(Debug)]
 pub(in super::super) struct Bar {
     total: u64,
@@ -55,7 +54,7 @@ impl Bar {
         self.current.set(self.current.get() + more);
     }
 
-    /// Draws while `work` goes on.
+    /// Redraws the bar until `work` completes.
     pub(in super::super) async fn during<T>(&self, work: impl Future<Output = T>) -> T {
         let mut work = std::pin::pin!(work);
         let mut tick = tokio::time::interval_at((self.began + EVERY).into(), EVERY);
@@ -69,7 +68,7 @@ impl Bar {
         }
     }
 
-    /// The last frame.
+    /// Draws the final frame.
     pub(in super::super) fn finish(&self) {
         self.draw(true);
     }
@@ -86,7 +85,7 @@ impl Bar {
                 text.push('\n');
             }
         }
-        // A bar that nobody can see is no reason to stop.
+        // A failure to draw must not stop the check.
         let _ = io::stderr().write_all(text.as_bytes());
     }
 
@@ -130,7 +129,7 @@ impl Bar {
     }
 }
 
-/// `[--->____]` in `room` columns; what is done is rounded up, and has no head when all is done.
+/// Draws `[--->____]` in `room` columns. Progress is rounded up, and a complete bar has no `>`.
 fn bar(share: f64, room: usize, complete: bool) -> String {
     let Some(inside) = room.checked_sub(2).filter(|inside| *inside > 0) else {
         return "[]"[..room.min(2)].to_owned();
@@ -151,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn frames_as_etcdctl_draws_them() {
+    fn frames_match_etcdctl() {
         let bar = Bar { terminal: false, ..Bar::new(60) };
         let start = bar.began;
         let at = |millis| start + Duration::from_millis(millis);
@@ -169,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bar_fits_any_room() {
+    fn bar_fits_any_width() {
         for room in 0..200 {
             for share in [0.0, 0.001, 0.5, 1.0, 7.0] {
                 assert_eq!(bar(share, room, false).len(), room);

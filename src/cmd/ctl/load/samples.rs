@@ -17,7 +17,7 @@ const SIGNIFICANT_DIGITS: u8 = 3;
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(in super::super) struct Second {
     pub(in super::super) requests: u64,
-    /// Seconds, of all requests together.
+    /// The total latency, in seconds.
     pub(in super::super) sum: f64,
     pub(in super::super) fastest: f64,
     pub(in super::super) slowest: f64,
@@ -44,8 +44,8 @@ fn seconds(nanos: u64) -> f64 {
     nanos as f64 / 1e9
 }
 
-/// What failures are counted by. What differs from one to the next, as the time that was waited, is not
-/// in it: the map must not grow with the number of requests.
+/// Returns the text by which errors are grouped. It omits details that vary, such as the time
+/// waited, so that the map does not grow with the number of requests.
 fn text(error: &client::Error, voice: Voice) -> String {
     match (error, voice) {
         (_, Voice::Original) => error.upstream_text(),
@@ -59,7 +59,7 @@ fn text(error: &client::Error, voice: Voice) -> String {
 }
 
 impl Samples {
-    /// Nothing measured yet; the clock runs.
+    /// Starts the clock.
     pub(in super::super) fn begin() -> Self {
         let now = Instant::now();
         Self {
@@ -78,12 +78,12 @@ impl Samples {
         }
     }
 
-    /// The same, whose failures are told in this voice.
+    /// Like `begin`, but formats errors for the mode `voice`.
     pub(in super::super) fn begin_in(voice: Voice) -> Self {
         Self { voice, ..Self::begin() }
     }
 
-    /// One request. Those that failed are counted by their text, and their times are not.
+    /// Records a request. A failure is counted by its message, and its latency is not recorded.
     pub(in super::super) fn add(
         &mut self,
         began: Instant,
@@ -97,7 +97,7 @@ impl Samples {
         self.ended = self.ended.max(ended);
     }
 
-    /// A request that took `latency` and ended at `ended`.
+    /// Records a successful request.
     pub(in super::super) fn add_latency(&mut self, latency: Duration, ended: Instant) {
         let nanos = u64::try_from(latency.as_nanos()).unwrap_or(u64::MAX);
         self.latencies.saturating_record(nanos);
@@ -120,17 +120,17 @@ impl Samples {
         row.sum += took;
     }
 
-    /// Ends the time that rates are counted over.
+    /// Stops the clock.
     pub(in super::super) fn end(&mut self) {
         self.ended = Instant::now();
     }
 
-    /// From the beginning to the last request.
+    /// Returns the time from the start to the last request, or to the call of `end`.
     pub(in super::super) fn time(&self) -> Duration {
         self.ended - self.began
     }
 
-    /// Requests a second that went well.
+    /// Returns the successful requests per second.
     pub(in super::super) fn rate(&self) -> f64 {
         let time = self.time().as_secs_f64();
         if time > 0.0 { self.count() / time } else { 0.0 }
@@ -141,7 +141,8 @@ impl Samples {
         self.requests as f64
     }
 
-    /// In seconds, as all below; 0 without requests.
+    /// Returns the mean latency. Like the other statistics, it is in seconds, and 0 without
+    /// requests.
     pub(in super::super) fn mean(&self) -> f64 {
         if self.requests == 0 { 0.0 } else { self.sum / self.count() }
     }
@@ -151,7 +152,7 @@ impl Samples {
             return 0.0;
         }
         let mean = self.mean();
-        // Rounding may leave a hair below zero.
+        // Rounding can make the variance slightly negative.
         (self.squares / self.count() - mean * mean).max(0.0).sqrt()
     }
 
@@ -163,7 +164,7 @@ impl Samples {
         seconds(self.slowest)
     }
 
-    /// What `percent` of all requests were not slower than.
+    /// Returns the latency that `percent` of the requests did not exceed.
     pub(in super::super) fn percentile(&self, percent: f64) -> f64 {
         if self.requests == 0 {
             return 0.0;
@@ -174,7 +175,7 @@ impl Samples {
         seconds(nanos.clamp(self.fastest, self.slowest))
     }
 
-    /// Counts between bounds that grow evenly on a logarithmic scale: (not slower than, requests).
+    /// Returns `(upper bound, count)` for buckets on a logarithmic scale.
     pub(in super::super) fn histogram(&self, rows: u32) -> Vec<(f64, u64)> {
         if self.requests == 0 {
             return Vec::new();
@@ -211,7 +212,7 @@ mod tests {
     }
 
     proptest! {
-        /// Percentiles agree with a sorted list to the width of a bucket.
+        /// The tolerance is the width of one bucket.
         #[test]
         fn percentiles_agree_with_sorting(mut all in prop::collection::vec(1u64..10_000_000, 1..300), percent in 1u32..=100) {
             let samples = of(&all);
@@ -233,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_measured_is_nothing_divided_by() {
+    fn empty_samples_do_not_divide_by_zero() {
         let samples = Samples::begin();
         assert_eq!((samples.mean(), samples.stddev(), samples.percentile(99.0)), (0.0, 0.0, 0.0));
         assert!(samples.histogram(10).is_empty());

@@ -3,16 +3,16 @@
 use std::cell::Cell;
 use std::time::{Duration, Instant};
 
-/// How far behind the rate a late start may be made up for. A timer of tokio's is a millisecond
-/// coarse; without this a fast rate would never be reached.
+/// The maximum lag that is made up for with a burst. Tokio's timers have a resolution of 1 ms, so
+/// high rates are unreachable without bursts.
 const CATCH_UP: Duration = Duration::from_millis(10);
 
-/// Requests to be made. One thread shares it.
+/// The request schedule that the workers on one thread share.
 #[derive(Debug)]
 pub(in super::super) struct Turns {
     total: u64,
     given: Cell<u64>,
-    /// Between two requests; none for as fast as they go.
+    /// The interval between requests, or `None` if the rate is unlimited.
     every: Option<Duration>,
     free: Cell<Instant>,
     until: Option<Instant>,
@@ -20,7 +20,7 @@ pub(in super::super) struct Turns {
 }
 
 impl Turns {
-    /// `total` requests at most `rate` a second; 0 is no limit.
+    /// Allows `total` requests, at up to `rate` per second. A rate of 0 is unlimited.
     pub(in super::super) fn new(total: u64, rate: u64) -> Self {
         Self {
             total,
@@ -33,12 +33,12 @@ impl Turns {
         }
     }
 
-    /// As many as there is time for.
+    /// Allows requests until `time` has passed.
     pub(in super::super) fn for_time(time: Duration, rate: u64) -> Self {
         Self { until: Some(Instant::now() + time), ..Self::new(u64::MAX, rate) }
     }
 
-    /// The next request's number, from 0, once its time has come. None when all were given.
+    /// Waits for the next slot and returns its zero-based number, or `None` at the end.
     pub(in super::super) async fn next(&self) -> Option<u64> {
         let turn = self.given.get();
         if turn >= self.total || self.is_over() {
@@ -60,18 +60,16 @@ impl Turns {
         self.stopped.get() || self.until.is_some_and(|until| Instant::now() >= until)
     }
 
-    /// Gives no more.
     pub(in super::super) fn stop(&self) {
         self.stopped.set(true);
     }
 
-    /// Whether it was told to.
     pub(in super::super) fn stopped(&self) -> bool {
         self.stopped.get()
     }
 }
 
-/// When a request may start that asks at `now`, and when the one behind it may.
+/// Returns the start time of a request that is ready at `now`, and the next free slot.
 fn slot(free: Instant, now: Instant, every: Duration) -> (Instant, Instant) {
     let oldest = now.checked_sub(CATCH_UP).unwrap_or(now);
     let at = free.max(oldest);
@@ -83,20 +81,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn requests_keep_their_distance_and_make_up_for_little() {
+    fn slots_are_spaced_and_catch_up_is_bounded() {
         let start = Instant::now() + Duration::from_secs(1);
         let every = Duration::from_millis(5);
         let (at, free) = slot(start, start, every);
         assert_eq!((at, free), (start, start + every));
-        // Asked early: it waits for its slot.
+        // An early request waits for its slot.
         assert_eq!(slot(free, start, every).0, free);
-        // Asked late by more than is made up for.
+        // A late request catches up by at most `CATCH_UP`.
         let late = start + Duration::from_secs(1);
         assert_eq!(slot(free, late, every).0, late - CATCH_UP);
     }
 
     #[test]
-    fn a_total_is_kept() {
+    fn turns_stop_at_the_total() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build().unwrap();
         runtime.block_on(async {
             let turns = Turns::new(3, 0);

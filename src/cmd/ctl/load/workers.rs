@@ -10,8 +10,7 @@ use tokio::task::LocalSet;
 use super::{Samples, Turns};
 use crate::client::{self, Client};
 
-/// Lets each of `clients` make requests one after the other until the turns are used up. Must run
-/// inside a `LocalSet`.
+/// Runs one worker per client until `turns` is exhausted. Must be called inside a `LocalSet`.
 pub(in crate::cmd::ctl) async fn drive<F>(
     clients: &[Client],
     turns: &Rc<Turns>,
@@ -42,7 +41,7 @@ pub(in crate::cmd::ctl) async fn drive<F>(
     }
 }
 
-/// Runs work whose tasks stay on this thread.
+/// Runs `work` in a `LocalSet`.
 pub(in crate::cmd::ctl) async fn locally<T>(work: impl Future<Output = T>) -> T {
     LocalSet::new().run_until(work).await
 }

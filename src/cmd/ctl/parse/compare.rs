@@ -9,12 +9,12 @@ use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::Compare;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 
-/// Why a line is no comparison.
+/// An error from parsing a comparison.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum CompareError {
-    /// In etcdctl's words.
+    /// A malformed line, with etcdctl's message.
     Line(String),
-    /// An operator that etcdctl panics at.
+    /// An unknown operator, which makes etcdctl panic.
     Operator { line: String, operator: String },
 }
 
@@ -37,7 +37,7 @@ impl CompareError {
     }
 }
 
-/// What `Sscanf` got before it stopped.
+/// The fields that `Sscanf` parses before it stops.
 #[derive(Debug, Default)]
 struct Scanned {
     key: Vec<u8>,
@@ -54,7 +54,7 @@ fn spaces(text: &[u8]) -> usize {
         .unwrap_or(text.len())
 }
 
-/// A quoted string at the front, and its length.
+/// Parses a leading quoted string. Returns its value and its length in `text`.
 fn quoted_string(text: &[u8]) -> Option<(Vec<u8>, usize)> {
     let quote = *text.first()?;
     let mut at = 1;
@@ -114,7 +114,7 @@ pub(crate) fn parse_in(line: &[u8], voice: Voice) -> Result<Compare, Failure> {
     Err(Failure::with(Exit::InvalidInput, text))
 }
 
-/// The comparison that a line (trimmed) stands for.
+/// Parses a trimmed line.
 pub(crate) fn parse(line: &[u8]) -> Result<Compare, CompareError> {
     let shown = String::from_utf8_lossy(line).into_owned();
     let Some(paren) = line.iter().position(|byte| *byte == b'(') else {
@@ -138,7 +138,7 @@ pub(crate) fn parse(line: &[u8]) -> Result<Compare, CompareError> {
         "c" | "create" => (CompareTarget::Create, TargetUnion::CreateRevision(number(10)?)),
         "m" | "mod" => (CompareTarget::Mod, TargetUnion::ModRevision(number(10)?)),
         "val" | "value" => (CompareTarget::Value, TargetUnion::Value(value.clone().into())),
-        // Unlike etcd: a lease can be compared, as etcd 3.8 has it; 3.7 panics.
+        // etcdctl 3.7 panics on a lease comparison. This follows etcd 3.8, which supports it.
         "lease" => (CompareTarget::Lease, TargetUnion::Lease(number(16)?)),
         _ => {
             return Err(CompareError::Line(format!(
@@ -170,7 +170,7 @@ mod tests {
     use crate::cmd::quote::quote;
 
     #[test]
-    fn comparisons_that_are_right() {
+    fn valid_comparisons_parse() {
         let parsed = parse(br#"val( "a b") != "c" and so on"#).unwrap();
         assert_eq!(&parsed.key[..], b"a b");
         assert_eq!(parsed.result, CompareResult::NotEqual as i32);
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn and_those_that_are_wrong() {
+    fn invalid_comparisons_are_rejected() {
         for (line, text) in [
             ("foo", "malformed comparison: foo"),
             (r#"ver("foo") = 3"#, r#"malformed comparison: ver("foo") = 3; got ver("foo") = """#),
@@ -204,9 +204,8 @@ mod tests {
     }
 
     proptest! {
-        /// Any key and value that Go can quote can be compared.
         #[test]
-        fn any_key_and_value(key in prop::collection::vec(any::<u8>(), 0..16), value in prop::collection::vec(any::<u8>(), 0..16)) {
+        fn any_quoted_key_and_value_parse(key in prop::collection::vec(any::<u8>(), 0..16), value in prop::collection::vec(any::<u8>(), 0..16)) {
             let mut line = b"value(".to_vec();
             quote(&mut line, &key);
             line.extend_from_slice(b") = ");
@@ -217,7 +216,7 @@ mod tests {
         }
 
         #[test]
-        fn any_line_is_an_answer(line in prop::collection::vec(any::<u8>(), 0..48)) {
+        fn parsing_never_panics(line in prop::collection::vec(any::<u8>(), 0..48)) {
             let _ = parse(&line);
         }
     }

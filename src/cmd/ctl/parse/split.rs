@@ -6,15 +6,15 @@
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt;
 
-/// What Go says of a wrong escape.
+/// Go's error for an invalid escape.
 const BAD_SYNTAX: &str = "invalid syntax";
 
-/// Space as Go's regular expressions know it.
+/// Matches `\s` of Go's regular expressions.
 fn is_space(byte: u8) -> bool {
     matches!(byte, b' ' | b'\t' | b'\n' | b'\r' | 0x0c)
 }
 
-/// Without white space around it, by Go's `strings.TrimSpace`.
+/// Trims whitespace as Go's `strings.TrimSpace` does.
 pub(crate) fn trim(line: &[u8]) -> &[u8] {
     let mut line = line;
     while let Some((rest, true)) = first_char(line).map(|(c, len)| (&line[len..], white(c))) {
@@ -32,7 +32,7 @@ fn white(character: char) -> bool {
     character.is_whitespace()
 }
 
-/// The first character and its length; U+FFFD for a byte that begins none.
+/// Returns the first character and its length. An invalid byte decodes as U+FFFD.
 fn first_char(bytes: &[u8]) -> Option<(char, usize)> {
     let end = bytes.len().min(4);
     if bytes.is_empty() {
@@ -56,7 +56,7 @@ fn last_char(bytes: &[u8]) -> Option<(char, usize)> {
         .map_or(Some(('\u{fffd}', 1)), |c| Some((c, c.len_utf8())))
 }
 
-/// The words of a line.
+/// Splits a line into arguments.
 pub(crate) fn words(line: &[u8]) -> Result<Vec<OsString>, &'static str> {
     split_line(line, false)
 }
@@ -99,7 +99,7 @@ fn split_line(line: &[u8], strict: bool) -> Result<Vec<OsString>, &'static str> 
     Ok(words)
 }
 
-/// The length of the double-quoted string at the front, if its end is there.
+/// Returns the length of the leading double-quoted string, or `None` if it is not closed.
 fn closed(text: &[u8]) -> Option<usize> {
     let mut at = 1;
     loop {
@@ -112,8 +112,8 @@ fn closed(text: &[u8]) -> Option<usize> {
     }
 }
 
-/// The bytes that a quoted string of Go stands for, in double or back quotes. A byte that is not
-/// UTF-8 becomes U+FFFD, as when Go scans it.
+/// Decodes a Go string literal in double quotes or backquotes. As in Go's scanner, invalid UTF-8
+/// becomes U+FFFD.
 pub(crate) fn unquote(quoted: &[u8]) -> Option<Vec<u8>> {
     let (quote, rest) = quoted.split_first()?;
     let text = by_byte(rest.strip_suffix(&[*quote])?);
@@ -124,7 +124,7 @@ pub(crate) fn unquote(quoted: &[u8]) -> Option<Vec<u8>> {
     }
 }
 
-/// As text, with one U+FFFD for each wrong byte, not one for each run of them.
+/// Decodes UTF-8 with one U+FFFD per invalid byte. `from_utf8_lossy` can merge several.
 fn by_byte(bytes: &[u8]) -> String {
     let mut text = String::new();
     for chunk in bytes.utf8_chunks() {
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn words_of_every_kind() {
+    fn all_quoting_styles_are_split() {
         for (line, expected) in [
             ("put k v", &["put", "k", "v"][..]),
             (r#"put "a b" 'c "d'"#, &["put", "a b", "c \"d"]),
@@ -217,9 +217,8 @@ mod tests {
     }
 
     proptest! {
-        /// What Go quotes, a line can hold, and the words come back.
         #[test]
-        fn quoted_words_come_back(words in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..12), 0..6)) {
+        fn quoted_arguments_round_trip(words in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..12), 0..6)) {
             let mut line = Vec::new();
             for word in &words {
                 quote(&mut line, word);
@@ -230,9 +229,8 @@ mod tests {
             prop_assert_eq!(back, words);
         }
 
-        /// Any line at all is split or refused.
         #[test]
-        fn any_line_ends(line in prop::collection::vec(any::<u8>(), 0..64)) {
+        fn splitting_never_panics(line in prop::collection::vec(any::<u8>(), 0..64)) {
             let _ = super::words(&line);
             let _ = trim(&line);
         }

@@ -12,7 +12,7 @@ use crate::pb::etcdserverpb::{
     Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest,
 };
 
-/// What help says of such files.
+/// The description of the file format in `txn --help`.
 pub(crate) const EXAMPLE: &str = "\
 Format of --file:
 
@@ -28,7 +28,7 @@ Format of --file:
 
 For binary data, use key_b64, value_b64 and range_end_b64 with base64 text.";
 
-/// Transactions within transactions; etcd itself sets no limit, a file of ours has one.
+/// The maximum depth of nested transactions in a file. etcd itself has no such limit.
 const MAX_NESTING: usize = 16;
 
 #[derive(Debug, Default, Deserialize)]
@@ -107,7 +107,6 @@ struct Range {
     prev_kv: bool,
 }
 
-/// The transaction that a text describes, or what is wrong with it.
 pub(crate) fn parse(text: &str) -> Result<TxnRequest, String> {
     let txn: Txn = crate::cmd::config::yaml(text)?;
     if txn.compare.is_empty() && txn.success.is_empty() && txn.failure.is_empty() {
@@ -116,7 +115,7 @@ pub(crate) fn parse(text: &str) -> Result<TxnRequest, String> {
     txn.request(0)
 }
 
-/// Text, or base64; not both.
+/// Returns a field that is given either as text or as base64.
 fn bytes(
     name: &str,
     text: Option<String>,
@@ -137,13 +136,13 @@ fn key(text: Option<String>, base64: Option<String>) -> Result<Bytes, String> {
     bytes("key", text, base64)?.ok_or_else(|| "a key is missing".to_owned())
 }
 
-/// Hex, as it stands in the file: digits that could be a number of YAML are hex all the same.
+/// Parses a lease ID. It is hexadecimal even if it looks like a YAML number.
 fn lease(id: Option<String>) -> Result<i64, String> {
     let Some(text) = id else { return Ok(0) };
     lease_id(text.as_bytes()).map_err(|_| format!("lease: {text:?} is not a lease ID in hex"))
 }
 
-/// The two ends of a range as a file gives it. No key has no name: what begins with that is every key.
+/// Returns the key and range end. An empty key with `prefix` or `from_key` selects all keys.
 fn span(
     key: Bytes,
     end: Option<Bytes>,
@@ -312,7 +311,7 @@ failure:
         assert_eq!((&delete.key[..], &delete.range_end[..]), (&b"\0"[..], &b"\0"[..]));
         assert!(matches!(&txn.failure[1].request, Some(Request::RequestTxn(_))));
         assert!(parse("{\"success\": [{\"get\": {\"key\": \"k\"}}]}").is_ok());
-        // The example of the help is one.
+        // The example in the help must parse.
         let example: Vec<_> = EXAMPLE.lines().filter_map(|line| line.strip_prefix("  ")).collect();
         let example = example.join("\n").replace("[...]", "[]");
         assert_eq!(parse(&example).unwrap().failure.len(), 2);
@@ -326,14 +325,14 @@ failure:
     }
 
     #[test]
-    fn digits_of_a_lease_are_hex() {
+    fn lease_ids_are_hex() {
         let txn = parse("success:\n- put: {key: k, value: v, lease: 1234}\n").unwrap();
         let Some(Request::RequestPut(put)) = &txn.success[0].request else { panic!() };
         assert_eq!(put.lease, 0x1234);
     }
 
     #[test]
-    fn what_is_wrong_is_said_with_its_place() {
+    fn errors_name_their_position() {
         for (text, error) in [
             ("compare:\n- {key: k}\n", "compare[0]: set exactly one of version"),
             (
@@ -369,7 +368,7 @@ failure:
     }
 
     #[test]
-    fn nesting_has_an_end() {
+    fn nesting_is_limited() {
         let mut text = "{\"success\":[]}".to_owned();
         for _ in 0..MAX_NESTING + 2 {
             text = format!("{{\"success\":[{{\"txn\":{text}}}]}}");

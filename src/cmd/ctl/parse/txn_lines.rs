@@ -23,7 +23,7 @@ const LAYOUT_HINT: &str = "hint: write the comparisons, the success requests and
 /// etcdctl's buffer size. There, a `put` without a value reads the input beyond the buffer.
 const BUFFER_SIZE: usize = 4096;
 
-/// A request line, by the flags of the commands of that name.
+/// One request of a transaction. It takes the flags of `get`, `put` or `del`.
 #[derive(Debug, clap::Parser)]
 #[command(name = "")]
 struct Line {
@@ -43,7 +43,7 @@ enum LineRequest {
     Del(del::DelArgs),
 }
 
-/// As the nameless root that etcdctl makes for each line.
+/// etcdctl parses each line with an unnamed root command.
 const STYLE: Style = Style {
     name: "",
     our_name: "",

@@ -5,14 +5,14 @@
 
 use std::ffi::{OsStr, OsString};
 
-/// Keys, and the command.
+/// The keys to watch and the command to run.
 pub(crate) type Split = (Vec<OsString>, Vec<OsString>);
 
 const FEW: &str = "bad number of arguments";
 const CONFLICT: &str = "bad number of arguments (found conflicting environment key)";
 const NO_COMMAND: &str = "bad number of arguments (found separator --, but no commands)";
 
-/// What the environment names to watch.
+/// The key and range end from `ETCDCTL_WATCH_KEY` and `ETCDCTL_WATCH_RANGE_END`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Named {
     pub(crate) key: Option<OsString>,
@@ -20,7 +20,7 @@ pub(crate) struct Named {
 }
 
 impl Named {
-    /// The key and the end come before what the line has.
+    /// Prepends the key and range end to `args`.
     pub(crate) fn before(&self, args: &[OsString]) -> Vec<OsString> {
         let Some(key) = &self.key else { return args.to_vec() };
         let mut all = vec![key.clone()];
@@ -30,8 +30,8 @@ impl Named {
     }
 }
 
-/// Of a command line. `argv` has every word, the program's name first; `args` are the arguments that
-/// are left when the flags are taken out.
+/// Splits a command line. `argv` is the whole line with the program name, and `args` has only the
+/// positional arguments.
 pub(crate) fn of_command(
     argv: &[OsString],
     args: &[OsString],
@@ -46,8 +46,8 @@ pub(crate) fn of_command(
         Some(at) if at + 1 == raw.len() => return Err(NO_COMMAND),
         None if raw.is_empty() && named.key.is_none() => return Err(FEW),
         Some(at) if named.key.is_some() => {
-            // From the end, the arguments are the command; one that comes where the separator stands
-            // is a key, and there is one already.
+            // Match the command's arguments from the end. Any other argument is a key, which
+            // conflicts with the key from the environment.
             let mut end = raw.len();
             for arg in args.iter().rev() {
                 if end > 0 && *arg == raw[end - 1] {
@@ -67,8 +67,8 @@ pub(crate) fn of_command(
     }
 }
 
-/// Of a line typed at `watch -i`: `words` are all behind `watch`, flags too, `args` those that are left
-/// when the flags are taken out.
+/// Splits a line of `watch -i`. `words` is everything after `watch`, and `args` has only the
+/// positional arguments.
 pub(crate) fn of_line(
     words: &[OsString],
     args: &[OsString],
@@ -88,7 +88,7 @@ pub(crate) fn of_line(
     }
 }
 
-/// Whether a line ends in `--`, which is said before its flags are looked at.
+/// Rejects a line that ends in `--`. etcdctl checks this before it parses the flags.
 pub(crate) fn ends_in_separator(words: &[OsString]) -> Result<(), &'static str> {
     match words.iter().position(|word| word == "--") {
         Some(at) if at + 1 == words.len() => Err(NO_COMMAND),
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_and_command() {
+    fn keys_are_split_from_the_command() {
         for (argv, args, key, end, keys, command) in [
             ("etcdctl watch foo", "foo", "", "", "foo", ""),
             ("etcdctl watch foo bar", "foo bar", "", "", "foo bar", ""),
@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_refused() {
+    fn invalid_arguments_are_rejected() {
         for (argv, args, key, error) in [
             ("etcdctl watch", "", "", FEW),
             ("etcdctl watch k --", "k", "", NO_COMMAND),

@@ -32,7 +32,7 @@ pub(super) fn retry_logger(
     }))
 }
 
-/// The line that etcd's retry interceptor logs for a failed attempt.
+/// Logs a failed attempt as etcd's retry interceptor does.
 pub(super) fn log_attempt(
     logger: &str,
     target: &str,
@@ -69,7 +69,7 @@ pub(super) fn log_attempt(
     .write();
 }
 
-/// An endpoint's text without scheme and path, as the target of a Go connection shows it.
+/// Strips the scheme and path from an endpoint, as Go does for the dial target.
 fn host_of(endpoint: &str) -> &str {
     if is_unix(endpoint) {
         let rest = endpoint.split_once(':').map_or(endpoint, |(_, rest)| rest);

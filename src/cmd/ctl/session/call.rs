@@ -22,7 +22,7 @@ pub(crate) struct Session {
     pub(crate) look: Look,
     pub(crate) globals: Globals,
     pub(crate) client: Client,
-    /// The name that its log lines carry.
+    /// The logger name in log lines.
     pub(super) logger: &'static str,
     pub(super) logs_in: bool,
     /// The number of attempts logged for the current request.
@@ -140,7 +140,7 @@ impl Session {
                 let at_once = self.timeout().as_millis() < 3
                     || matches!(error, client::Error::Deadline { after, .. }
                     if after.as_millis() < 3);
-                // A server that took the request and does not answer it.
+                // Find a connected endpoint, which received the request but did not respond.
                 let asked = self
                     .client
                     .endpoints()

@@ -120,7 +120,7 @@ impl Context {
         Ok(())
     }
 
-    /// Reads the environment and checks what a client will need.
+    /// Applies the environment and the saved context, and validates the connection settings.
     pub(crate) fn configure(&mut self) -> Result<Setup, Failure> {
         self.configure_knowing(&[])
     }
@@ -231,7 +231,7 @@ impl Context {
                 fields: &[("environment-variable", Field::Text(text))],
             }
             .write(),
-            // The variable every script of etcd 3 sets, and empty ones, mean nothing wrong.
+            // Many scripts set `ETCDCTL_API`. It is harmless, and so are empty variables.
             (VariableIssue::Unrecognized(text), Voice::Ours) => {
                 let (name, value) = text.split_once('=').unwrap_or((text, ""));
                 if name != "ETCDCTL_API" && !value.is_empty() {
@@ -353,7 +353,7 @@ fn discover(globals: &mut Globals, tls: &mut Tls) -> Result<(), Failure> {
             }
             secure
         });
-        // Whoever can forge records could name a host of another domain.
+        // Verify the requested domain, because forged SRV records could name any host.
         tls.server_name = Some(domain.clone());
     }
     if !found.is_empty() {

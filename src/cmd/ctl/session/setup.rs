@@ -24,7 +24,7 @@ use crate::tls::{self, PemFile};
 pub(crate) struct Setup {
     pub(crate) voice: Voice,
     pub(crate) globals: Globals,
-    /// The inherited flags, those set by variables among them.
+    /// The inherited flags, including those that variables set.
     pub(crate) inherited: Inherited,
     pub(crate) look: Look,
     pub(super) tls: Tls,
@@ -118,7 +118,7 @@ impl Setup {
         if !cluster {
             return Ok(self.globals.endpoints.clone());
         }
-        // As etcdctl: limits on messages are for the calls, not for the list of members.
+        // As in etcdctl, the message size limits do not apply to the member list.
         let mut lists = self.clone();
         (lists.globals.max_recv_bytes, lists.globals.max_request_bytes) = (0, 0);
         let session = lists.anonymous(&self.globals.endpoints, runtime, "etcd-client")?;
@@ -132,7 +132,7 @@ impl Setup {
             })
         })?;
         if self.voice == Voice::Original && context.asked_for_password {
-            // As etcdctl: each client is made from the flags anew. Scripts feed both answers.
+            // etcdctl prompts again for the next client, and scripts supply both answers.
             self.identity = context.identity(&self.globals)?;
         }
         Ok(list.members.into_iter().flat_map(|member| member.client_ur_ls).collect())
@@ -172,7 +172,7 @@ impl Setup {
             endpoints: endpoints.iter().map(secured).collect(),
             tls: Tls { required: self.tls.required || required, ..self.tls.clone() },
             identity: self.identity.clone(),
-            // As clientv3: without a time there are no pings.
+            // As in clientv3, a keepalive time of zero disables pings.
             keepalive: (!globals.keepalive_time.wait().is_zero()).then(|| Keepalive {
                 interval: globals.keepalive_time.wait(),
                 timeout: globals.keepalive_timeout.wait(),
@@ -195,7 +195,8 @@ impl Setup {
         endpoints.first().is_some_and(|first| Endpoint::parse(first, self.tls.is_set()).tls)
     }
 
-    /// Reads the files of TLS as etcdctl does before it connects, whether an endpoint uses them or not.
+    /// Validates the TLS files before connecting. Like etcdctl, it does so even if no endpoint uses
+    /// TLS.
     fn check_files(&self) -> Result<(), Failure> {
         let Tls { ca, cert, key, .. } = &self.tls;
         let text = |path: &Option<PathBuf>| {

@@ -21,7 +21,7 @@ pub(crate) enum Kind {
     State,
     /// `exit` or `proxy`.
     Fallback,
-    /// Stages of the v2 store's deprecation.
+    /// A deprecation stage of the v2 store.
     Stages,
 }
 

@@ -44,7 +44,7 @@ pub(super) fn check(values: &Values) -> Result<(), String> {
     Ok(())
 }
 
-/// `--log-rotation-config-json`.
+/// The value of `--log-rotation-config-json`.
 #[derive(serde::Deserialize, Default)]
 #[serde(default)]
 struct Rotation {

@@ -383,7 +383,7 @@ fn counts_of_what_is_damaged_are_marked_as_partial() {
     place.change("data/member/snap/db", |bytes| bytes.truncate(40_000));
     place.change(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes[3090] ^= 1);
     let (text, json) = verify(&place, "data");
-    for line in ["database (in part: as far as it can be read): ", "log (in part: "] {
+    for line in ["database (partially read): ", "log (partially read): "] {
         assert!(text.contains(line), "{text}");
     }
     assert_eq!(

@@ -98,7 +98,6 @@ impl Harness {
         }
     }
 
-    /// A finished load, ready to be shown.
     pub(super) fn load(&self, name: &str, samples: Samples) -> Load {
         Load {
             name: name.to_owned(),

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use crate::cmd::ctl::failure::Failure;
 
-/// `size` bytes that begin with `number` as Go's `binary.PutVarint` writes it.
+/// Returns a key of `size` bytes that starts with `number`, encoded as by Go's `binary.PutVarint`.
 pub(crate) fn key(number: u64, size: usize) -> Bytes {
     let mut key = Vec::with_capacity(size);
     prost::encoding::encode_varint(number << 1, &mut key);
@@ -12,7 +12,7 @@ pub(crate) fn key(number: u64, size: usize) -> Bytes {
     key.into()
 }
 
-/// Checks that `size` bytes tell `space` keys apart.
+/// Checks that `size` bytes can encode `space` distinct keys.
 pub(super) fn check(size: u64, space: u64) -> Result<usize, Failure> {
     if space == 0 || space > 1 << 62 {
         return Err(Failure::args(format!("expected positive --key-space-size, got ({space})")));
@@ -27,7 +27,7 @@ pub(super) fn check(size: u64, space: u64) -> Result<usize, Failure> {
     Ok(usize::try_from(size).unwrap_or(usize::MAX))
 }
 
-/// Random bytes, so that nothing on the way compresses them.
+/// Returns random bytes, so that compression cannot affect the results.
 pub(super) fn random(size: u64) -> Bytes {
     std::iter::repeat_with(|| fastrand::u8(..)).take(usize::try_from(size).unwrap_or(0)).collect()
 }
@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_as_go_writes_them() {
+    fn keys_are_go_varints() {
         for (number, front) in
             [(0, &[0][..]), (1, &[2]), (63, &[126]), (64, &[128, 1]), (300, &[0xd8, 4])]
         {
@@ -48,7 +48,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_told_apart() {
+    fn key_size_must_fit_the_key_space() {
         for (size, space, fits) in
             [(1, 64, true), (1, 65, false), (2, 8192, true), (2, 8193, false)]
         {

@@ -1,4 +1,4 @@
-//! `bench lease-keepalive`.
+//! `bench lease-keepalive`: measures lease renewals.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -9,7 +9,7 @@ use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::pb::etcdserverpb::{LeaseGrantRequest, LeaseRevokeRequest};
 
-/// Long enough that no lease expires between two renewals of its own.
+/// The TTL in seconds. It is long enough that no lease expires between renewals.
 const TTL: i64 = 100;
 
 #[derive(Debug, clap::Args)]
@@ -37,7 +37,7 @@ pub(super) fn run(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure
             }
             let free = Rc::new(RefCell::new(leases.clone()));
             let load = async move |client: &Client, _turn: u64| {
-                // As many leases as clients, and a client renews one at a time.
+                // There is one lease per client, and each client renews one at a time.
                 let lease = free.borrow_mut().pop().expect("a lease for each client");
                 let kept = client.keep_alive_once(lease).await;
                 free.borrow_mut().push(lease);

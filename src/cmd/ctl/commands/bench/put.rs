@@ -1,4 +1,4 @@
-//! `bench put`.
+//! `bench put`: measures writes.
 
 use std::time::Duration;
 
@@ -71,7 +71,7 @@ pub(super) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> 
     if args.check_hashkv { hash(&harness, context) } else { Ok(()) }
 }
 
-/// Compacts every so often; comes back only with a failure.
+/// Compacts periodically. Returns only on failure.
 async fn compact(harness: &Harness, every: Duration, delta: i64) -> Failure {
     let client = &harness.session.client;
     let client = client.within(Duration::from_secs(5));
@@ -92,7 +92,7 @@ async fn compact(harness: &Harness, every: Duration, delta: i64) -> Failure {
     }
 }
 
-/// Hash, size and the time that the hash took, of the first endpoint.
+/// Prints the first endpoint's hash, the time taken to compute it, and the database size.
 fn hash(harness: &Harness, context: &mut Context) -> Result<(), Failure> {
     use std::io::Write;
     let endpoint = harness.session.client.endpoints().swap_remove(0);
@@ -106,7 +106,7 @@ fn hash(harness: &Harness, context: &mut Context) -> Result<(), Failure> {
     let status =
         harness.session.block_on(harness.session.call("Maintenance/Status", client.status()))?;
     let size = humanize(u64::try_from(status.db_size).unwrap_or_default());
-    // Behind a report that is json it would spoil it.
+    // Keep this text out of JSON output.
     let text = format!(
         "\nhash of all keys\n  endpoint  {endpoint}\n  hash      {}\n  took      {took}\n  db size   {size}\n",
         hash.hash

@@ -1,4 +1,4 @@
-//! `bench range`.
+//! `bench range`: measures reads.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
@@ -12,7 +12,7 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::output::permission::prefix_end;
 use crate::pb::etcdserverpb::RangeRequest;
 
-/// Keys a page, as Kubernetes' watch cache asks for them.
+/// The page size that the Kubernetes watch cache uses.
 const PAGE: i64 = 10_000;
 
 #[derive(Debug, clap::Args)]
@@ -50,7 +50,7 @@ pub struct RangeArgs {
     pub args: Vec<OsString>,
 }
 
-/// `l` or `s`; whether a read may be answered by a member alone.
+/// Parses `--consistency`: `s` is serializable and `l` is linearizable.
 pub(super) fn serializable(consistency: &str) -> Result<bool, Failure> {
     match consistency {
         "l" => Ok(false),
@@ -111,7 +111,7 @@ pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Failure
     run_single("range", &args.shared, (args.total, args.rate), context, load)
 }
 
-/// All pages of a range, at the revision of the first.
+/// Reads all pages of a range at the revision of the first page.
 async fn pages(client: &Client, mut request: RangeRequest) -> Result<(), client::Error> {
     loop {
         let reply = client.range(request.clone()).await?;

@@ -8,34 +8,33 @@ use serde_json::{Value, json};
 use crate::cmd::ctl::load::{Samples, Second};
 use crate::cmd::output::{Format, Look, Show};
 
-/// The shares of requests that are reported.
 const PERCENTILES: [f64; 9] = [10.0, 25.0, 50.0, 75.0, 90.0, 95.0, 99.0, 99.9, 99.99];
-/// Rows of the histogram.
+/// The number of histogram rows.
 const ROWS: u32 = 12;
-/// Columns of a histogram's longest bar, and of the plot over time at most.
+/// The maximum width of a histogram bar and of the throughput plot.
 const COLUMNS: usize = 48;
-/// Lines of the plot over time.
+/// The height of the throughput plot.
 const LINES: usize = 6;
 
-/// One kind of request, measured.
+/// The measurements for one kind of request.
 #[derive(Debug)]
 pub(super) struct Load {
     pub(super) name: String,
     pub(super) clients: usize,
     pub(super) connections: usize,
-    /// Of this process, over `wall`.
+    /// The CPU time that this process used during `wall`.
     pub(super) cpu: Duration,
     pub(super) wall: Duration,
     pub(super) samples: Samples,
 }
 
-/// What one run measured.
+/// The results of one benchmark run.
 #[derive(Debug)]
 pub(super) struct Loads {
     pub(super) loads: Vec<Load>,
-    /// A line for every second.
+    /// Whether to report each second separately.
     pub(super) sample: bool,
-    /// All digits.
+    /// Whether to print unrounded values.
     pub(super) precise: bool,
 }
 
@@ -128,7 +127,7 @@ impl Loads {
         if self.precise { value.to_string() } else { format!("{value:.1}") }
     }
 
-    /// Seconds in the unit that reads best, three digits of them.
+    /// Formats a time in s, ms or µs, with three significant digits.
     fn time(&self, seconds: f64) -> String {
         let (value, unit) = match seconds {
             _ if self.precise => return format!("{seconds} s"),
@@ -157,7 +156,7 @@ impl Loads {
     }
 }
 
-/// A bar of blocks, eight steps a column.
+/// Draws a bar of block characters, with eight steps per column.
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
@@ -174,7 +173,7 @@ fn eighths(count: u64, most: u64, columns: usize) -> String {
     format!("{}{}", "█".repeat(steps / 8), PARTS[steps % 8])
 }
 
-/// Throughput over time in columns of text. The last second is rarely a whole one, and left out.
+/// Plots throughput over time. Omits the last second, which is usually incomplete.
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
@@ -215,7 +214,7 @@ fn mean(second: &Second) -> f64 {
     if second.requests == 0 { 0.0 } else { second.sum / requests }
 }
 
-/// Seconds of CPU for each request, failed ones included.
+/// Returns the CPU seconds per request, including failed requests.
 fn cpu_per_request(load: &Load) -> Option<f64> {
     let all = load.samples.requests + load.samples.errors.values().sum::<u64>();
     #[expect(clippy::cast_precision_loss, reason = "exact up to 2^53 requests")]
@@ -294,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn a_report_for_people() {
+    fn text_report_has_the_expected_layout() {
         let mut out = Vec::new();
         let loads = Loads { loads: vec![load()], sample: true, precise: false };
         look(Format::Simple).show(&loads, &mut out).unwrap();
@@ -311,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn a_report_for_programs() {
+    fn json_report_has_the_expected_fields() {
         let mut out = Vec::new();
         let loads = Loads { loads: vec![load()], sample: false, precise: false };
         look(Format::Json).show(&loads, &mut out).unwrap();

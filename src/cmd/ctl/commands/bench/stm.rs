@@ -1,4 +1,4 @@
-//! `bench stm`.
+//! `bench stm`: measures read-modify-write transactions.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -15,9 +15,9 @@ use crate::cmd::ctl::session::{Context, complain};
 use crate::cmd::output::Format;
 use crate::pb::v3lockpb::{LockRequest, UnlockRequest};
 
-/// The lock that lockers take turns on, named as etcd's tool names it.
+/// The lock name that etcd's benchmark uses.
 const LOCK: &[u8] = b"stmlock";
-/// Seconds that a locker's lease lasts.
+/// The TTL of the lock's lease, in seconds.
 const TTL: i64 = 60;
 const KEY_SIZE: usize = 16;
 
@@ -51,13 +51,13 @@ pub struct StmArgs {
     pub total: u64,
 }
 
-/// What is held around a transaction.
+/// The kind of lock that is held around each transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Locker {
     Nothing,
-    /// The recipe of the client.
+    /// The client-side mutex.
     Client,
-    /// The lock service of a member.
+    /// The server's lock service.
     Server,
 }
 
@@ -149,10 +149,10 @@ pub(super) fn run(args: &StmArgs, context: &mut Context) -> Result<(), Failure> 
     Ok(())
 }
 
-/// `count` different keys out of `space`.
+/// Returns `count` distinct random keys from a key space of size `space`.
 fn choose(space: u64, count: u64) -> Vec<Bytes> {
     let mut numbers = BTreeSet::new();
-    // The rarer of the two is drawn, so that drawing nearly all of them ends.
+    // Draw the chosen or the excluded keys, whichever are fewer, to limit collisions.
     let few = count.min(space - count);
     while (numbers.len() as u64) < few {
         numbers.insert(fastrand::u64(..space));
@@ -164,7 +164,6 @@ fn choose(space: u64, count: u64) -> Vec<Bytes> {
     }
 }
 
-/// Does `work` while holding the lock.
 async fn locked(
     locker: Locker,
     session: Option<&Session>,
@@ -174,9 +173,9 @@ async fn locked(
     match (locker, session) {
         (Locker::Client, Some(session)) => {
             let mut mutex = Mutex::new(session, LOCK);
-            mutex.lock().await.map_err(call_of)?;
+            mutex.lock().await.map_err(to_client_error)?;
             let result = work.await;
-            mutex.unlock().await.map_err(call_of)?;
+            mutex.unlock().await.map_err(to_client_error)?;
             result
         }
         (Locker::Server, Some(session)) => {
@@ -190,8 +189,7 @@ async fn locked(
     }
 }
 
-/// The failed call of a recipe; what else may go wrong has no call to blame.
-fn call_of(error: RecipeError) -> Error {
+fn to_client_error(error: RecipeError) -> Error {
     match error {
         RecipeError::Call(error) => error,
         other => Error::Reply {
@@ -207,7 +205,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_are_different_and_as_many_as_asked_for() {
+    fn chosen_keys_are_distinct_and_complete() {
         for (space, count) in [(1, 1), (5, 0), (10, 3), (10, 9), (10, 10)] {
             let keys = choose(space, count);
             let different: BTreeSet<_> = keys.iter().collect();

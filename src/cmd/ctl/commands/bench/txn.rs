@@ -1,4 +1,4 @@
-//! `bench txn-put` and `bench txn-mixed`.
+//! `bench txn-put` and `bench txn-mixed`: measure transactions.
 
 use std::cell::RefCell;
 use std::ffi::OsString;
@@ -72,7 +72,7 @@ pub struct TxnMixedArgs {
     /// Reads per write
     #[arg(long, value_name = "float", default_value = "1")]
     pub rw_ratio: String,
-    /// A key, as etcd's usage line has it; that tool does not look at it either.
+    /// Accepted and ignored, as in etcd's benchmark.
     #[arg(hide = true)]
     pub args: Vec<OsString>,
 }
@@ -114,7 +114,7 @@ pub(super) fn run_mixed(args: &TxnMixedArgs, context: &mut Context) -> Result<()
             )));
         }
     };
-    // An infinite ratio is reads alone.
+    // An infinite ratio means only reads.
     let reads = if ratio.is_finite() { ratio / (1.0 + ratio) } else { 1.0 };
     let serializable = serializable(&args.consistency)?;
     let read = RangeRequest {

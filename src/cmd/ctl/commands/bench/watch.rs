@@ -1,8 +1,8 @@
-//! `bench watch` and `bench watch-latency`.
+//! `bench watch` and `bench watch-latency`: measure event delivery.
 //!
 //! ```text
 //!  puts, each with its number and time as value ──▶ server ──▶ watchers on streams
-//!                                             latency: event came - put went ──┘
+//!                                             latency: received - sent ────────┘
 //! ```
 
 use std::cell::{Cell, RefCell};
@@ -19,7 +19,7 @@ use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, complain};
 use crate::pb::etcdserverpb::{PutRequest, RangeRequest, WatchCreateRequest};
 
-/// Events that have not come this long after the last one will not come.
+/// How long to wait for the next event before giving up on the rest.
 const EVENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, clap::Args)]
@@ -79,11 +79,11 @@ pub struct LatencyArgs {
     pub val_size: u64,
 }
 
-/// What watchers share.
+/// The event measurements, which all watchers share.
 #[derive(Debug)]
 struct Arrivals {
     samples: Rc<RefCell<Samples>>,
-    /// Counted from the answer to the put, for those that ask.
+    /// Latencies measured from the put's response, if requested.
     after: Option<Rc<RefCell<Samples>>>,
     began: Instant,
     /// When each put was answered.
@@ -92,7 +92,7 @@ struct Arrivals {
     last: Cell<Instant>,
 }
 
-/// A value of `size` bytes that begins with the put's number and time.
+/// Builds a value from the put's number, its send time and the padding `rest`.
 fn stamp(number: u64, at: Duration, rest: &Bytes) -> Bytes {
     let mut value = BytesMut::with_capacity(16 + rest.len());
     value.put_u64(number);
@@ -101,7 +101,7 @@ fn stamp(number: u64, at: Duration, rest: &Bytes) -> Bytes {
     value.freeze()
 }
 
-/// Number and time of a put, from its value.
+/// Decodes the number and send time that [`stamp`] wrote.
 fn stamped(value: &[u8]) -> Option<(usize, Duration)> {
     let (number, rest) = value.split_first_chunk::<8>()?;
     let (at, _) = rest.split_first_chunk::<8>()?;
@@ -123,7 +123,7 @@ impl Arrivals {
     }
 
     fn event(&self, value: &[u8]) {
-        // An event of somebody else's put is none of ours.
+        // Ignore values that are too short to come from this benchmark.
         let Some((number, sent)) = stamped(value) else { return };
         let now = Instant::now();
         let latency = now.saturating_duration_since(self.began + sent);
@@ -137,7 +137,7 @@ impl Arrivals {
         self.last.set(now);
     }
 
-    /// Takes events until the watch is over.
+    /// Records events until the watch ends.
     async fn receive(self: Rc<Self>, mut watcher: Watcher) -> Option<WatchError> {
         loop {
             match watcher.next().await {
@@ -152,7 +152,7 @@ impl Arrivals {
         }
     }
 
-    /// Until `total` events have come, or none comes any more.
+    /// Waits until `total` events have arrived, or [`EVENT_TIMEOUT`] passes without one.
     async fn all(&self, total: u64) {
         while self.came.get() < total && self.last.get().elapsed() < EVENT_TIMEOUT {
             tokio::time::sleep(Duration::from_millis(5)).await;
@@ -160,7 +160,7 @@ impl Arrivals {
     }
 }
 
-/// The revision behind which watches begin: none has to ask for its own.
+/// Returns the current revision. Watches start after it, so that none has to fetch its own.
 async fn revision(harness: &Harness) -> Result<i64, Failure> {
     let request = RangeRequest { key: "foo".into(), limit: 1, ..Default::default() };
     let found = harness.session.call("KV/Range", harness.session.client.range(request)).await?;
@@ -171,15 +171,14 @@ fn failed(error: &WatchError) -> Failure {
     Failure::error(error.to_string())
 }
 
-/// A handle for each stream, on the connections in turn.
+/// Returns one client per watch stream, spread evenly over the connections.
 fn streams(harness: &Harness, count: u64) -> Vec<Client> {
     let count = u32::try_from(count).unwrap_or(u32::MAX);
     let clients = harness.clients.iter().take(harness.connections).cycle();
     (0..count).zip(clients).map(|(number, client)| client.watch_stream(number)).collect()
 }
 
-/// As a call's error, for those that count them.
-fn call_of(error: WatchError) -> Error {
+fn to_client_error(error: WatchError) -> Error {
     match error {
         WatchError::Failed(error) => error,
         other => Error::Reply {
@@ -207,7 +206,7 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         let per_stream = args.watch_per_stream;
         let watchers = Rc::new(RefCell::new(Vec::new()));
         let (into, watched) = (watchers.clone(), keys.clone());
-        // A worker a stream; each makes its share of the watches.
+        // There is one worker per stream, and each creates part of the watches.
         let made = Rc::new(RefCell::new(Samples::begin()));
         let total = args.streams * per_stream;
         let turns = Rc::new(Turns::new(total, 0));
@@ -215,7 +214,7 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
             let at = usize::try_from(turn % watched.len() as u64).unwrap_or(0);
             let key = watched[at].clone();
             let request = WatchCreateRequest { key, start_revision, ..Default::default() };
-            let watcher = client.watch(request).await.map_err(call_of)?;
+            let watcher = client.watch(request).await.map_err(to_client_error)?;
             into.borrow_mut().push(watcher);
             Ok(())
         };
@@ -224,7 +223,7 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
         let made = made.replace(Samples::begin());
         let watchers = watchers.take();
 
-        // Watch n is on key n mod keys; so is put n, and keys may be equal to one another.
+        // Watch n and put n both use key `n % keys.len()`. Random keys can repeat.
         let counts: Vec<u64> = keys
             .iter()
             .map(|key| {
@@ -246,12 +245,12 @@ pub(super) fn run(args: &WatchArgs, context: &mut Context) -> Result<(), Failure
     harness.show(&args.shared, loads, context)
 }
 
-/// How many of 0..total are `at` modulo `keys`.
+/// Counts the numbers in `0..total` that equal `at` modulo `keys`.
 fn share(total: u64, keys: u64, at: u64) -> u64 {
     total / keys + u64::from(at < total % keys)
 }
 
-/// Puts, while the watchers take in what comes of it. Latencies of the puts come back.
+/// Sends the puts while the watchers receive their events. Returns the latencies of the puts.
 async fn put_all(
     harness: &Harness,
     arrivals: &Rc<Arrivals>,
@@ -346,7 +345,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_carries_its_put() {
+    fn stamp_round_trips() {
         let value = stamp(7, Duration::from_micros(5), &Bytes::from_static(b"rest"));
         assert_eq!(stamped(&value), Some((7, Duration::from_micros(5))));
         assert_eq!(value.len(), 20);

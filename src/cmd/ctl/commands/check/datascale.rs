@@ -1,4 +1,4 @@
-//! `check datascale`: how much memory a member takes for a given number of keys.
+//! `check datascale`: measures how much memory a member needs for a number of keys.
 
 use std::cell::RefCell;
 use std::io::Write;
@@ -18,7 +18,7 @@ use crate::cmd::quote::quote;
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::PutRequest;
 
-/// Keys and clients of each model.
+/// The number of keys and of clients for each workload size.
 const MODELS: [(u64, usize); 4] =
     [(10_000, 50), (100_000, 200), (1_000_000, 500), (3_000_000, 1000)];
 const KEY_SIZE: usize = 512;
@@ -75,11 +75,11 @@ fn used(prefix: &[u8], voice: Voice) -> String {
     let mut quoted = Vec::new();
     quote(&mut quoted, prefix);
     let (quoted, prefix) = (String::from_utf8_lossy(&quoted), String::from_utf8_lossy(prefix));
-    // Without the quotes around the command that `check perf` has: as etcd.
+    // etcdctl quotes the command in `check perf`, but not here.
     format!("prefix {quoted} has keys. Delete with {tool} del --prefix {prefix} first")
 }
 
-/// What the first endpoint's process holds in memory, in bytes.
+/// Returns the resident memory of the first endpoint's process, in bytes.
 fn memory(session: &Session, when: &str, context: &mut Context) -> Result<f64, Failure> {
     let endpoint = session.client.endpoints().swap_remove(0);
     let client = session.client.at(&endpoint);
@@ -96,7 +96,7 @@ fn memory(session: &Session, when: &str, context: &mut Context) -> Result<f64, F
     Err(Failure::Quiet(Exit::Error))
 }
 
-/// The value of the metric on a page of them.
+/// Extracts [`METRIC`] from a metrics page.
 fn resident(page: &str) -> Result<f64, String> {
     let value = page.lines().find_map(|line| line.strip_prefix(METRIC)).map(str::trim);
     match value {

@@ -13,9 +13,9 @@ use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, Look, Show};
 use crate::maintain::{Pace, Probe, measure};
 
-/// etcd's advice: 99 of 100 syncs take less than this.
+/// etcd's recommended limit for the 99th percentile of sync latency.
 const GOOD: Duration = Duration::from_millis(10);
-/// Above this, heartbeats and elections suffer: it is the default heartbeat interval.
+/// etcd's default heartbeat interval. Slower syncs can cause leader elections.
 const BAD: Duration = Duration::from_millis(100);
 
 #[derive(Debug, clap::Args)]
@@ -34,7 +34,6 @@ pub struct DiskArgs {
     pub time: GoDuration,
 }
 
-/// How a disk did.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Verdict {
     Good,
@@ -79,7 +78,7 @@ pub(super) fn run(args: &DiskArgs, context: &mut Context) -> Result<(), Failure>
     }
 }
 
-/// Runs `work` on a thread of its own, and tells it when an interrupt comes, so that it cleans up.
+/// Runs `work` on another thread. An interrupt sets its flag, so that it can clean up.
 fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<T, Failure> {
     let stopped = AtomicBool::new(false);
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -91,7 +90,7 @@ fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<
         let stopped = &stopped;
         let measure = move || {
             let result = work(stopped);
-            // Nobody waits for it if the runtime has failed.
+            // The receiver is gone if the runtime failed.
             let _ = done.send(());
             result
         };
@@ -231,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn the_verdict_is_on_99_of_100_syncs() {
+    fn verdict_uses_the_99th_percentile() {
         for (millis, verdict) in
             [(1, Verdict::Good), (9, Verdict::Good), (20, Verdict::Slow), (150, Verdict::TooSlow)]
         {
@@ -240,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn a_report() {
+    fn report_has_the_expected_layout() {
         let mut out = Vec::new();
         let look = Look::of(Format::Simple);
         look.show(&report(Duration::from_millis(2)), &mut out).unwrap();

@@ -1,4 +1,4 @@
-//! `check perf`: a minute of puts at a steady rate, and whether the cluster keeps up.
+//! `check perf`: tests whether the cluster sustains a steady write rate for one minute.
 
 use std::cell::RefCell;
 use std::io::{self, Write};
@@ -20,12 +20,12 @@ use crate::cmd::quote::quote;
 use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::PutRequest;
 
-/// Puts a second and clients of each model.
+/// The puts per second and the number of clients for each workload size.
 const MODELS: [(u64, usize); 4] = [(150, 50), (1000, 200), (8000, 500), (15000, 1000)];
 const SECONDS: u64 = 60;
 const KEY_SIZE: usize = 256;
 const VALUE: &[u8] = &[0; 1024];
-/// In seconds: what the slowest request and the standard deviation must not pass.
+/// The limits, in seconds, for the slowest request and for the standard deviation.
 const SLOWEST: f64 = 0.5;
 const STDDEV: f64 = 0.1;
 
@@ -75,7 +75,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure>
     }
 }
 
-/// Runs the load, counting seconds on the bar; an interrupt ends it early. Whether one did.
+/// Runs the load and advances the bar each second. Returns whether an interrupt ended it early.
 async fn until_interrupt(load: impl Future<Output = ()>, bar: &Bar, turns: &Turns) -> bool {
     let mut load = std::pin::pin!(load);
     let second = Duration::from_secs(1);
@@ -104,12 +104,12 @@ fn used(prefix: &[u8], voice: Voice) -> String {
     format!("prefix {quoted} has keys. Delete with '{tool} del --prefix {prefix}' first")
 }
 
-/// Says how the cluster did by each measure, and whether it passes.
+/// Prints the result of each criterion. Returns whether all passed.
 #[expect(
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
     clippy::cast_precision_loss,
-    reason = "rates far below 2^53, as the original prints them"
+    reason = "rates far below 2^53, formatted as etcdctl does"
 )]
 fn judge(samples: &Samples, limit: u64, out: &mut dyn Write) -> io::Result<bool> {
     let mut passed = no_errors(samples, out)?;
@@ -146,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn verdicts() {
+    fn each_criterion_is_graded() {
         let samples = |latencies: &[u64]| {
             let mut samples = Samples::begin();
             let began = Instant::now();

@@ -9,7 +9,7 @@ use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, Look, Show, json, table};
 
-/// These commands read no environment and call no cluster; the format is checked all the same.
+/// Prints `answer`. These commands never call `configure`, so the format is validated here.
 pub(super) fn show<T: Show>(answer: &T, context: &mut Context) -> Result<(), Failure> {
     let format =
         Format::named_by_us(&context.globals.write_out).ok_or_else(Failure::unknown_format)?;
@@ -94,7 +94,7 @@ impl Show for Details<'_> {
         json::object(out, |object| {
             object.always_text("name", self.name)?;
             for (key, value) in self.rows() {
-                // The values are json already.
+                // The values are already JSON.
                 object.member(&key)?.write_all(value.as_bytes())?;
             }
             Ok(())

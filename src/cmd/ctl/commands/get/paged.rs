@@ -22,17 +22,17 @@ use crate::cmd::output::{Look, RangeWriter};
 use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse, RangeStreamResponse, ResponseHeader};
 
-/// Bytes that a small range may have: a stream of more is given up and begun anew.
+/// The most to buffer from the first stream. A longer stream is restarted at a fixed revision.
 const MAX_BUFFERED_BYTES: usize = 64 << 10;
 
-/// How long the end of a small range is waited for once its revision is known.
+/// How long to wait for the first stream to end once the revision is known.
 const SMALL_RANGE_WAIT: Duration = Duration::from_millis(50);
 
-/// Whether the order of the whole is the order of its pages.
+/// Returns whether `request` can be read in pages, which requires ascending key order.
 pub(crate) fn can_page(request: &RangeRequest) -> bool {
     let in_order = request.sort_order() == SortOrder::None
         || (request.sort_target() == SortTarget::Key && request.sort_order() == SortOrder::Ascend);
-    // With these a page of none does not mean that there is no more.
+    // With a revision filter, an empty page does not mark the end of the range.
     let filtered = request.min_mod_revision > 0
         || request.max_mod_revision > 0
         || request.min_create_revision > 0
@@ -44,24 +44,24 @@ pub(crate) fn can_page(request: &RangeRequest) -> bool {
         && !request.range_end.is_empty()
 }
 
-/// What stands behind the pairs of a range.
+/// The response fields that are printed after the pairs.
 #[derive(Clone, Copy, Debug, Default)]
 struct End {
     more: bool,
     count: i64,
 }
 
-/// Where pairs go as they come.
+/// Prints pairs as they arrive.
 struct PagePrinter<'a> {
     look: Look,
     session: &'a Session,
     context: &'a mut Context,
-    /// Since the first of them.
+    /// Created when the first page arrives.
     writer: Option<RangeWriter>,
 }
 
 impl PagePrinter<'_> {
-    /// `header` counts at the first call.
+    /// Prints a page. Only the first call uses `header`.
     fn pairs(
         &mut self,
         header: Option<&ResponseHeader>,
@@ -89,7 +89,6 @@ impl PagePrinter<'_> {
     }
 }
 
-/// Reads and shows the range.
 pub(crate) async fn show(
     request: RangeRequest,
     page_size: u64,
@@ -100,7 +99,7 @@ pub(crate) async fn show(
 ) -> Result<(), Failure> {
     let request = RangeRequest { limit: request.limit.max(0), ..request };
     let mut shown = PagePrinter { look, session, context, writer: None };
-    // A page size asks for pages.
+    // An explicit page size disables streaming.
     let page_size = i64::try_from(page_size).ok().filter(|size| *size > 0);
     let begun = match page_size {
         None => StreamStart::of(&request, client).await,
@@ -120,13 +119,14 @@ pub(crate) async fn show(
     shown.end(end)
 }
 
-/// How a stream begins.
+/// The outcome of the first attempt to stream a range.
 enum StreamStart {
-    /// And was at its end before its revision was known.
+    /// The range was small, and these are all of its chunks.
     Whole(Vec<RangeResponse>),
+    /// The stream was restarted at a fixed revision.
     Pinned(Box<Stream>),
-    /// By an old server, a proxy, a member that may not: pages are had there, or are refused in
-    /// better words.
+    /// The server or a proxy rejected the stream. Paged requests either work or give a clearer
+    /// error.
     Refused,
 }
 
@@ -135,15 +135,15 @@ impl StreamStart {
         let mut messages = client.range_stream(request);
         let point = RangeRequest { range_end: Bytes::new(), keys_only: true, ..request.clone() };
         let mut point = pin!(client.range_with_member(&point));
-        let mut told = None;
+        let mut point_result = None;
         let mut chunks = Vec::new();
         let whole = {
             let mut reading = pin!(read_to_end(&mut messages, &mut chunks));
             loop {
                 tokio::select! {
-                    answer = &mut point, if told.is_none() => told = Some(answer),
+                    answer = &mut point, if point_result.is_none() => point_result = Some(answer),
                     whole = &mut reading => break whole,
-                    () = sleep(SMALL_RANGE_WAIT), if told.is_some() => break Ok(false),
+                    () = sleep(SMALL_RANGE_WAIT), if point_result.is_some() => break Ok(false),
                 }
             }
         };
@@ -155,10 +155,10 @@ impl StreamStart {
             }
             Err(error) => return Err(error),
         }
-        // The server is not to go on with it.
+        // Cancel the first stream on the server.
         drop(messages);
-        let (RangeResponse { header, .. }, there) = match told {
-            Some(told) => told?,
+        let (RangeResponse { header, .. }, member) = match point_result {
+            Some(point_result) => point_result?,
             None => point.await?,
         };
         let revision = match request.revision {
@@ -166,20 +166,19 @@ impl StreamStart {
             revision => revision,
         };
         let range = RangeRequest { revision, ..request.clone() };
-        // That member need not ask the others again.
-        let messages = there.range_stream(&RangeRequest { serializable: true, ..range.clone() });
-        let client = if request.serializable { there } else { client.clone() };
+        // This member already has the revision, so a serializable read is enough.
+        let messages = member.range_stream(&RangeRequest { serializable: true, ..range.clone() });
+        let client = if request.serializable { member } else { client.clone() };
         Ok(Self::Pinned(Box::new(Stream { header, range, messages, client })))
     }
 }
 
-/// Whether it may go better at another time.
 fn is_transient(code: Code) -> bool {
     matches!(code, Code::Unavailable | Code::DeadlineExceeded)
 }
 
-/// Reads a stream to its last chunk, the one with a header. False if it breaks half-way, or if that is
-/// not near; an error if nothing came.
+/// Reads a stream up to its last chunk, which has the header. Returns `false` if the stream breaks
+/// or exceeds [`MAX_BUFFERED_BYTES`]. Fails only if no chunk arrived.
 async fn read_to_end(
     messages: &mut Messages<RangeStreamResponse>,
     chunks: &mut Vec<RangeResponse>,
@@ -202,17 +201,15 @@ async fn read_to_end(
 
 /// A range that is streamed at a revision.
 struct Stream {
-    /// Of the point read that told the revision.
+    /// The header of the point read that fetched the revision.
     header: Option<ResponseHeader>,
-    /// The range, at that revision.
     range: RangeRequest,
     messages: Messages<RangeStreamResponse>,
-    /// For what a stream does not give.
+    /// Reads the remaining pages if the stream breaks.
     client: Client,
 }
 
 impl Stream {
-    /// Shows what comes.
     async fn show(mut self, shown: &mut PagePrinter<'_>) -> Result<End, Failure> {
         let mut end = End::default();
         let mut last: Option<Bytes> = None;
@@ -224,12 +221,12 @@ impl Stream {
                     let Some(chunk) = message.range_response else { continue };
                     shown.pairs(self.header.as_ref(), &chunk)?;
                     taken += i64::try_from(chunk.kvs.len()).unwrap_or(i64::MAX);
-                    // Of the last.
+                    // Only the last chunk's values are final.
                     end = End { more: chunk.more, count: chunk.count };
-                    // A copy: the room of this chunk is the next one's.
+                    // Copy the key, so that the chunk's buffer can be reused.
                     last = chunk.kvs.last().map(|pair| pair.key.to_vec().into()).or(last);
                 }
-                // Pages go on where it broke off.
+                // Continue with paged requests after the last key.
                 Err(_) => {
                     let limit = self.range.limit;
                     if limit > 0 && taken >= limit {
@@ -273,7 +270,7 @@ async fn pages(
             }
         };
         shown.pairs(page.header.as_ref(), &page)?;
-        // The first counts all.
+        // Only the first page counts the whole range.
         end = End { more: page.more, count: if first { page.count } else { end.count } };
         first = false;
     }
@@ -296,7 +293,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_in_the_order_of_keys_is_paged() {
+    fn only_ranges_in_key_order_are_paged() {
         let range =
             RangeRequest { key: "a".into(), range_end: "b".into(), ..RangeRequest::default() };
         assert!(can_page(&range));

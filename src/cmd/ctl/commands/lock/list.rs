@@ -1,4 +1,4 @@
-//! `lock ls`: who holds which lock, and who waits.
+//! `lock ls`: lists the holder and the waiters of each lock.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -14,15 +14,15 @@ use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
 
-/// One contender for a lock.
+/// A client that holds a lock or waits for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Contender {
     name: Vec<u8>,
     lease: i64,
-    /// Its place in the queue; 0 holds the lock.
+    /// The position in the queue. Position 0 holds the lock.
     place: usize,
     since: i64,
-    /// Seconds that its lease has left; below 0 it has expired just now.
+    /// The remaining seconds of the lease. Negative if it has just expired.
     left: i64,
     proposal: Vec<u8>,
 }
@@ -50,7 +50,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Failur
         while let Some(page) = session.call("KV/Range", pages.next()).await? {
             found.extend(page.kvs.into_iter().filter_map(contender));
         }
-        in_order(&mut found);
+        sort_into_queues(&mut found);
         for each in &mut found {
             let request = LeaseTimeToLiveRequest { id: each.lease, keys: false };
             let lease = client.lease_time_to_live(request);
@@ -61,7 +61,7 @@ pub(crate) fn run(args: &[OsString], context: &mut Context) -> Result<(), Failur
     context.show(&session.look, &Contenders(found))
 }
 
-/// The lease that holds the lock of this name, if one does.
+/// Returns the lease that holds the lock `name`, if any.
 pub(crate) async fn holder(name: &[u8], client: &Client) -> Result<Option<i64>, Error> {
     let prefix = [name, b"/"].concat();
     let range_end = prefix_end(&prefix).into();
@@ -76,7 +76,7 @@ pub(crate) async fn holder(name: &[u8], client: &Client) -> Result<Option<i64>, 
     Ok(client.range(request).await?.kvs.first().map(|pair| pair.lease))
 }
 
-/// A key that is named after its own lease is one that `lock` or `elect` made.
+/// Recognizes a key of `lock` or `elect`, which ends in the ID of its own lease.
 fn contender(pair: KeyValue) -> Option<Contender> {
     let slash = pair.key.iter().rposition(|byte| *byte == b'/')?;
     let own = pair.lease != 0 && pair.key[slash + 1..] == *format!("{:x}", pair.lease).as_bytes();
@@ -90,8 +90,8 @@ fn contender(pair: KeyValue) -> Option<Contender> {
     })
 }
 
-/// By name, and by age within one: the oldest holds it.
-fn in_order(contenders: &mut [Contender]) {
+/// Sorts by lock name and then by age, and assigns the queue positions.
+fn sort_into_queues(contenders: &mut [Contender]) {
     contenders.sort_by(|a, b| (&a.name, a.since).cmp(&(&b.name, b.since)));
     let mut place = 0;
     for at in 1..contenders.len() {
@@ -179,12 +179,12 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_holds_it() {
+    fn oldest_contender_holds_the_lock() {
         let mut found: Vec<_> = [pair("a/3", 3, 9), pair("b/4", 4, 8), pair("a/5", 5, 7)]
             .into_iter()
             .filter_map(contender)
             .collect();
-        in_order(&mut found);
+        sort_into_queues(&mut found);
         let places: Vec<_> = found.iter().map(|each| (each.lease, each.state())).collect();
         assert_eq!(
             places,
