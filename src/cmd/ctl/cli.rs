@@ -1,4 +1,7 @@
-//! The root commands of `ekctl`, with their help and examples.
+//! The top-level commands of `ekctl`, with their summaries.
+//!
+//! Put the rest of a command's help on its argument type, unless that type is shared.
+//! The root help page takes its examples from the first three commands, so those must be here too.
 
 use std::ffi::OsString;
 
@@ -10,7 +13,6 @@ use super::commands::{
     make_mirror, member, move_leader, put, revert, role, snapshot, top, tree, txn, user, watch,
 };
 use super::globals::Globals;
-use super::parse::txn_file;
 use crate::cmd::compat::cobra::{BEYOND, Here, Style, Tree, commands};
 
 const ABOUT: &str = "Read and write keys, and manage an etcd cluster";
@@ -59,57 +61,19 @@ commands! {
                 "  ekctl del /app/ --prefix --dry-run",
             ));
         /// Compare keys, then run requests atomically
-        "txn" Txn(txn::TxnArgs)
-            .override_usage("txn [options]")
-            .long_about(concat!(
-                "Compare keys, then run requests atomically\n\n",
-                "The transaction is read from stdin. It has three sections, each ended by a blank line:\n",
-                "the comparisons, the requests to run if all are true, and the requests to run otherwise.\n",
-                "A comparison tests value, version, create, mod or lease with =, !=, < or >.\n",
-                "A request is a get, put or del command line.",
-            ))
-            .after_help(txn_file::EXAMPLE)
-            .after_long_help(concat!(
-                "  printf 'version(\"owner\") = \"0\"\\n\\nput owner me\\n\\nget owner\\n' | ekctl txn\n",
-                "  ekctl txn --file claim.yaml",
-            ));
+        "txn" Txn(txn::TxnArgs);
         /// Discard the history before a revision
-        "compaction" Compaction(compaction::CompactionArgs)
-            .override_usage("compaction [options] <revision>")
-            .long_about(concat!(
-                "Discard the history before a revision\n\n",
-                "Compaction frees space inside the database file. Run defrag afterwards to shrink the file.",
-            ))
-            .after_long_help("  ekctl compaction 1200 --physical");
+        "compaction" Compaction(compaction::CompactionArgs);
         /// List or clear alarms
         "alarm" Alarm(alarm::Alarm);
         /// Release free space in members' database files
-        "defrag" Defrag(defrag::DefragArgs)
-            .override_usage("defrag")
-            .after_long_help("  ekctl defrag --cluster --command-timeout 5m");
+        "defrag" Defrag(defrag::DefragArgs);
         /// Show the health, status or hash of each endpoint
         "endpoint" Endpoint(endpoint::Endpoint);
         /// Make another member the leader
-        "move-leader" MoveLeader(move_leader::MoveLeaderArgs)
-            .override_usage("move-leader <member>")
-            .long_about(concat!(
-                "Make another member the leader\n\n",
-                "ekctl accepts a name or an ID, and finds the current leader by itself. etcdctl needs an ID,\n",
-                "and the leader among its endpoints.",
-            ))
-            .after_long_help("  ekctl move-leader 8211f1d0f64f3269");
+        "move-leader" MoveLeader(move_leader::MoveLeaderArgs);
         /// Print changes to keys as they happen
-        "watch" Watch(watch::WatchArgs)
-            .override_usage("watch [options] [key] [range_end] [-- command...]")
-            .long_about(concat!(
-                "Print changes to keys as they happen\n\n",
-                "A command after -- runs once per event. It receives ETCD_WATCH_KEY, ETCD_WATCH_VALUE,\n",
-                "ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION in its environment.",
-            ))
-            .after_long_help(concat!(
-                "  ekctl watch /app/ --prefix\n",
-                "  ekctl watch /app/config -- ./reload.sh",
-            ));
+        "watch" Watch(watch::WatchArgs);
         /// Show the client and API versions
         "version" Version(Ignored)
             .override_usage("version")
@@ -119,36 +83,16 @@ commands! {
         /// List or change the members of the cluster
         "member" Member(member::Member);
         /// Back up a member's database
-        "snapshot" Snapshot(snapshot::Snapshot)
-            .after_long_help(snapshot::EXAMPLES);
+        "snapshot" Snapshot(snapshot::Snapshot);
         /// Back up continuously, to a directory or S3
         "backup" Backup(backup::BackupArgs)
             .next_help_heading(BEYOND);
         /// Copy keys to another cluster and keep them in sync
-        "make-mirror" MakeMirror(make_mirror::MirrorArgs)
-            .override_usage("make-mirror [options] <destination>")
-            .after_long_help("  ekctl make-mirror standby:2379 --prefix /app/");
+        "make-mirror" MakeMirror(make_mirror::MirrorArgs);
         /// Hold a lock until interrupted, or while a command runs
-        "lock" Lock(lock::LockArgs)
-            .override_usage("lock [options] <name> [command...]")
-            .long_about(concat!(
-                "Hold a lock until interrupted, or while a command runs\n\n",
-                "The command receives ETCD_LOCK_KEY and ETCD_LOCK_REV in its environment.",
-            ))
-            .after_help(
-                "`lock ls [prefix]` lists holders and waiters. `lock -- ls` takes a lock named ls."
-            )
-            .after_long_help(concat!(
-                "  ekctl lock deploy --wait 30s -- ./deploy.sh\n",
-                "  ekctl lock ls",
-            ));
+        "lock" Lock(lock::LockArgs);
         /// Campaign in an election, or follow its leader
-        "elect" Elect(elect::ElectArgs)
-            .override_usage("elect [options] <election> [proposal]")
-            .after_long_help(concat!(
-                "  ekctl elect scheduler web-1\n",
-                "  ekctl elect scheduler --listen",
-            ));
+        "elect" Elect(elect::ElectArgs);
         /// Turn authentication on or off
         "auth" Auth(auth::Auth);
         /// Manage users and their roles

@@ -1,4 +1,4 @@
-//! The commands, global flags and help text of `ekutl`.
+//! The commands and global flags of `ekutl`.
 
 use std::ffi::OsString;
 
@@ -55,13 +55,9 @@ pub(super) const GLOBAL_VALUE_FLAGS: &[&str] = &[
     "--max-archive-entries",
 ];
 
+// A doc comment on a variant would replace the description on its argument type.
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum Command {
-    /// Show the status of a snapshot, or restore it
-    #[command(
-        override_usage = "snapshot <subcommand>",
-        after_long_help = "  ekutl snapshot status backup.db"
-    )]
     Snapshot(snapshot::Snapshot),
     /// List, restore, verify or prune a continuous backup
     #[command(
@@ -73,69 +69,16 @@ pub(super) enum Command {
             ekutl get /app/color '/var/backups/etcd@2m ago'"
     )]
     Backup(super::backup::BackupArgs),
-    /// Shrink the database of a stopped member by removing free pages
-    #[command(
-        override_usage = "defrag",
-        after_long_help = "  ekutl defrag /var/lib/etcd\n  ekutl defrag --data-dir /var/lib/etcd"
-    )]
     Defrag(defrag::DefragArgs),
-    /// Compute the key history hash that members use to compare their data
-    #[command(
-        override_usage = "hashkv <filename>",
-        after_long_help = "  ekutl hashkv /var/lib/etcd --rev 1200"
-    )]
     Hashkv(hashkv::HashkvArgs),
-    /// Change the storage version of a stopped member
-    #[command(
-        override_usage = "migrate",
-        after_long_help = "  ekutl migrate --data-dir /var/lib/etcd --target-version 3.6 --dry-run"
-    )]
     Migrate(migrate::MigrateArgs),
-    /// Compare the membership in the database, the .snap file and the WAL
-    ///
-    /// etcd 3.4 and 3.5 load members from the newest .snap file and the WAL. Later versions load
-    /// them from the database. A difference that a WAL entry explains is not reported.
-    ///
-    /// For a snapshot or database file, lists the members that the file records.
-    #[command(
-        override_usage = "members <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
-        after_long_help = "  ekutl members /var/lib/etcd\n  ekutl members backup.db"
-    )]
+    #[command(next_help_heading = cobra::BEYOND)]
     Members(members::MembersArgs),
-    /// Print a raft .snap file, or list those of a data directory
-    ///
-    /// A .snap file holds the membership and the v2 store. It has no v3 keys. If a file is damaged,
-    /// the command prints what still decodes and exits with code 1.
-    #[command(
-        override_usage = "snap [options] <file|dir>",
-        next_help_heading = cobra::BEYOND,
-        after_long_help = "  ekutl snap /var/lib/etcd\n  \
-            ekutl snap 0000000000000002-00000000000002ca.snap -w json"
-    )]
+    #[command(next_help_heading = cobra::BEYOND)]
     Snap(snap::SnapArgs),
-    /// Check a snapshot, data directory, .wal or .snap file for damage
-    ///
-    /// The exit code is 0 if the input is sound or only torn by a crash, 1 if it is damaged, and 2
-    /// if it could not be checked.
-    #[command(
-        override_usage = "verify [options] <path>",
-        next_help_heading = cobra::BEYOND,
-        after_long_help = "  ekutl verify backup.db.gz\n  \
-            ekutl verify /var/lib/etcd -w json"
-    )]
+    #[command(next_help_heading = cobra::BEYOND)]
     Verify(verify::VerifyArgs),
-    /// Read keys from a snapshot or data directory
-    ///
-    /// The arguments are those of `ekctl get`, followed by the input. A data directory can have
-    /// newer writes in its WAL than in its database. --replay includes them.
-    #[command(
-        override_usage = "get [options] <key> [range_end] <file|data-dir>",
-        next_help_heading = cobra::BEYOND,
-        after_long_help = "  ekutl get /app/ --prefix --keys-only backup.db\n  \
-            ekutl get /app/logo -w raw backup.db > logo.png\n  \
-            ekutl get /registry/pods/default/web -w k8s-yaml backup.db"
-    )]
+    #[command(next_help_heading = cobra::BEYOND)]
     Get(get::GetArgs),
     #[command(flatten)]
     Analysis(analysis::Command),

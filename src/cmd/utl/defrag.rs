@@ -13,7 +13,12 @@ use super::{Context, Failure, Voice};
 use crate::cmd::compat::go_flags::GoDuration;
 use crate::maintain::{self, OnDisk, Storage};
 
+/// Shrink the database of a stopped member by removing free pages
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "defrag",
+    after_long_help = "  ekutl defrag /var/lib/etcd\n  ekutl defrag --data-dir /var/lib/etcd"
+)]
 pub(super) struct DefragArgs {
     /// Data directory of a stopped member
     #[arg(long, value_name = "string", required = true, value_hint = clap::ValueHint::DirPath)]

@@ -17,7 +17,17 @@ use print::{Origin, Printer};
 
 use crate::pb::errors;
 
+/// Read keys from a snapshot or data directory
+///
+/// The arguments are those of `ekctl get`, followed by the input. A data directory can have
+/// newer writes in its WAL than in its database. --replay includes them.
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "get [options] <key> [range_end] <file|data-dir>",
+    after_long_help = "  ekutl get /app/ --prefix --keys-only backup.db\n  \
+        ekutl get /app/logo -w raw backup.db > logo.png\n  \
+        ekutl get /registry/pods/default/web -w k8s-yaml backup.db"
+)]
 pub(super) struct GetArgs {
     /// Sort direction: ASCEND or DESCEND
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]

@@ -10,7 +10,12 @@ use super::super::output::{Format, Look, Show, table};
 use super::{Context, Failure};
 use crate::inspect::{self, HashKvReport};
 
+/// Compute the key history hash that members use to compare their data
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "hashkv <filename>",
+    after_long_help = "  ekutl hashkv /var/lib/etcd --rev 1200"
+)]
 pub(super) struct HashkvArgs {
     /// Hash the history up to this revision instead of the latest
     #[arg(

@@ -9,7 +9,17 @@ use super::{Context, Exit, Failure};
 use crate::inspect::logs::Metadata;
 use crate::inspect::{self, MemberFacts, MembersReport, Membership};
 
+/// Compare the membership in the database, the .snap file and the WAL
+///
+/// etcd 3.4 and 3.5 load members from the newest .snap file and the WAL. Later versions load
+/// them from the database. A difference that a WAL entry explains is not reported.
+///
+/// For a snapshot or database file, lists the members that the file records.
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "members <file|data-dir>",
+    after_long_help = "  ekutl members /var/lib/etcd\n  ekutl members backup.db"
+)]
 pub(super) struct MembersArgs {
     /// WAL directory, if it is outside the data directory
     #[arg(long, value_name = "string")]

@@ -16,7 +16,12 @@ use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::{int, quoted};
 use crate::maintain::{self, MigrateError, OLDEST, OnDisk, Plan, Storage, Version};
 
+/// Change the storage version of a stopped member
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "migrate",
+    after_long_help = "  ekutl migrate --data-dir /var/lib/etcd --target-version 3.6 --dry-run"
+)]
 pub(super) struct MigrateArgs {
     /// Data directory of a stopped member
     #[arg(

@@ -11,7 +11,16 @@ use crate::cmd::output::{Format, Look, Show, humanize, legible, table};
 use crate::inspect::snap::{FileStatus, Member, Node, SnapFile, SnapListing, SnapReport};
 use crate::inspect::{self, OpenError, PathKind};
 
+/// Print a raft .snap file, or list those of a data directory
+///
+/// A .snap file holds the membership and the v2 store. It has no v3 keys. If a file is damaged,
+/// the command prints what still decodes and exits with code 1.
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "snap [options] <file|dir>",
+    after_long_help = "  ekutl snap /var/lib/etcd\n  \
+        ekutl snap 0000000000000002-00000000000002ca.snap -w json"
+)]
 pub(super) struct SnapArgs {
     /// Print only the raw payload, which is the v2 store as JSON
     #[arg(long)]

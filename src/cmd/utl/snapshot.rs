@@ -11,7 +11,12 @@ use super::super::output::{Format, Look, Show, humanize, json, table};
 use super::{Context, Failure, Voice, restore};
 use crate::inspect::{self, Status};
 
+/// Show the status of a snapshot, or restore it
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "snapshot <subcommand>",
+    after_long_help = "  ekutl snapshot status backup.db"
+)]
 pub(super) struct Snapshot {
     #[command(subcommand)]
     command: Command,

@@ -11,8 +11,17 @@ use crate::cmd::{Exit, Progress};
 use crate::inspect::verify::{As, DatabaseFacts, Kind, LogFacts, Place, Report, Severity, verify};
 use crate::text;
 
+/// Check a snapshot, data directory, .wal or .snap file for damage
+///
+/// The exit code is 0 if the input is sound or only torn by a crash, 1 if it is damaged, and 2
+/// if it could not be checked.
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = cobra::BEYOND)]
+#[command(
+    override_usage = "verify [options] <path>",
+    after_long_help = "  ekutl verify backup.db.gz\n  \
+        ekutl verify /var/lib/etcd -w json"
+)]
 pub(super) struct VerifyArgs {
     /// Override file type detection: db or snapshot
     #[arg(long = "as", value_name = "string")]

@@ -49,7 +49,7 @@ macro_rules! commands {
                         // `augment_args` can overwrite the description.
                         let command = ::clap::Command::new($name)$(.$setting($value))*;
                         let command = <$Args as ::clap::Args>::augment_args(command);
-                        Some(command.about($about.trim_start()).long_about(None)$(.$setting($value))*)
+                        Some(command.about($about.trim_start())$(.$setting($value))*)
                     })*
                     _ => None,
                 }

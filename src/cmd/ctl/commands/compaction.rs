@@ -10,6 +10,14 @@ use crate::cmd::ctl::session::Context;
 use crate::pb::etcdserverpb::CompactionRequest;
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "compaction [options] <revision>",
+    long_about = concat!(
+        "Discard the history before a revision\n\n",
+        "Compaction frees space inside the database file. Run defrag afterwards to shrink the file.",
+    ),
+    after_long_help = "  ekctl compaction 1200 --physical"
+)]
 pub struct CompactionArgs {
     /// Return only after the old revisions are deleted from the database
     #[arg(long)]

@@ -17,6 +17,10 @@ use crate::cmd::output::humanize;
 use crate::cmd::{Exit, Voice};
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "defrag",
+    after_long_help = "  ekctl defrag --cluster --command-timeout 5m"
+)]
 pub struct DefragArgs {
     /// Defragment every member of the cluster, one at a time
     #[arg(long)]

@@ -12,6 +12,13 @@ use crate::cmd::ctl::session::{Context, Session};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "elect [options] <election> [proposal]",
+    after_long_help = concat!(
+        "  ekctl elect scheduler web-1\n",
+        "  ekctl elect scheduler --listen",
+    )
+)]
 pub struct ElectArgs {
     /// Print each new leader instead of campaigning
     #[arg(long, short = 'l')]

@@ -26,6 +26,18 @@ const DEADLINE_SLACK: Duration = Duration::from_millis(10);
 const CLEANUP_GRACE: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "lock [options] <name> [command...]",
+    long_about = concat!(
+        "Hold a lock until interrupted, or while a command runs\n\n",
+        "The command receives ETCD_LOCK_KEY and ETCD_LOCK_REV in its environment.",
+    ),
+    after_help = "`lock ls [prefix]` lists holders and waiters. `lock -- ls` takes a lock named ls.",
+    after_long_help = concat!(
+        "  ekctl lock deploy --wait 30s -- ./deploy.sh\n",
+        "  ekctl lock ls",
+    )
+)]
 pub struct LockArgs {
     /// Seconds until the lock is released if this process dies
     #[arg(long, value_name = "int", default_value = "10")]

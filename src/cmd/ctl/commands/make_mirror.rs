@@ -15,6 +15,10 @@ use crate::cmd::{Exit, Voice};
 use crate::pb::errors;
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "make-mirror [options] <destination>",
+    after_long_help = "  ekctl make-mirror standby:2379 --prefix /app/"
+)]
 pub struct MirrorArgs {
     /// Copy only the keys that start with this prefix
     #[arg(long, value_name = "string", default_value = "", hide_default_value = true)]

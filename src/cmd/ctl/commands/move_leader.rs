@@ -14,6 +14,15 @@ use crate::cmd::output::Note;
 use crate::pb::etcdserverpb::{MoveLeaderRequest, MoveLeaderResponse};
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "move-leader <member>",
+    long_about = concat!(
+        "Make another member the leader\n\n",
+        "ekctl accepts a name or an ID, and finds the current leader by itself. etcdctl needs an ID,\n",
+        "and the leader among its endpoints.",
+    ),
+    after_long_help = "  ekctl move-leader 8211f1d0f64f3269"
+)]
 pub struct MoveLeaderArgs {
     #[arg(hide = true)]
     pub args: Vec<OsString>,

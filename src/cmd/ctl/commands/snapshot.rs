@@ -18,13 +18,14 @@ use crate::cmd::input::environment;
 use crate::cmd::output::humanize;
 use crate::cmd::{Exit, Progress, Voice};
 
-pub(crate) const EXAMPLES: &str = "  ekctl snapshot save backup.db
+const EXAMPLES: &str = "  ekctl snapshot save backup.db
   ekctl snapshot save backup.db.zst --compress zstd
   ekctl snapshot save s3://backups/etcd.db.gz --compress auto
   # Stream to another program without a local file
   ekctl snapshot save - --compress gzip | ssh backups 'cat > etcd.db.gz'";
 
 #[derive(Debug, clap::Args)]
+#[command(after_long_help = EXAMPLES)]
 pub struct Snapshot {
     #[command(subcommand)]
     pub command: SnapshotCommand,

@@ -14,6 +14,21 @@ use crate::cmd::{Exit, Voice, config};
 use crate::pb::etcdserverpb::TxnResponse;
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "txn [options]",
+    long_about = concat!(
+        "Compare keys, then run requests atomically\n\n",
+        "The transaction is read from stdin. It has three sections, each ended by a blank line:\n",
+        "the comparisons, the requests to run if all are true, and the requests to run otherwise.\n",
+        "A comparison tests value, version, create, mod or lease with =, !=, < or >.\n",
+        "A request is a get, put or del command line.",
+    ),
+    after_help = txn_file::EXAMPLE,
+    after_long_help = concat!(
+        "  printf 'version(\"owner\") = \"0\"\\n\\nput owner me\\n\\nget owner\\n' | ekctl txn\n",
+        "  ekctl txn --file claim.yaml",
+    )
+)]
 pub struct TxnArgs {
     /// Print a prompt before each section
     #[arg(long, short = 'i')]

@@ -29,6 +29,18 @@ use crate::pb::etcdserverpb::{RangeRequest, ResponseHeader, WatchCreateRequest, 
 use crate::pb::mvccpb::{Event, event::EventType};
 
 #[derive(Debug, clap::Args)]
+#[command(
+    override_usage = "watch [options] [key] [range_end] [-- command...]",
+    long_about = concat!(
+        "Print changes to keys as they happen\n\n",
+        "A command after -- runs once per event. It receives ETCD_WATCH_KEY, ETCD_WATCH_VALUE,\n",
+        "ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION in its environment.",
+    ),
+    after_long_help = concat!(
+        "  ekctl watch /app/ --prefix\n",
+        "  ekctl watch /app/config -- ./reload.sh",
+    )
+)]
 pub struct WatchArgs {
     /// Read watch and progress commands from stdin
     #[arg(long, short = 'i')]
