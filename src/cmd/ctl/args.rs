@@ -42,7 +42,7 @@ pub(crate) const TTL: i64 = 60;
 
 /// Grants a lease whose ID increases with time, as server-chosen IDs do. Lock keys contain the
 /// lease ID, so they sort in order of arrival.
-pub(crate) async fn lease_in_order(
+pub(crate) async fn grant_ordered_lease(
     ttl: i64,
     by: Option<Instant>,
     session: &Session,
@@ -56,7 +56,7 @@ pub(crate) async fn lease_in_order(
     loop {
         let sent = Instant::now();
         let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let request = LeaseGrantRequest { ttl, id: id_in_order(since, fastrand::u64(..)) };
+        let request = LeaseGrantRequest { ttl, id: ordered_lease_id(since, fastrand::u64(..)) };
         match granting.lease_grant(request).await {
             Ok(lease) => return Ok(Lease::adopt(&client, lease.id, lease.ttl, sent)),
             // Another client or a retry of this request took the ID. Try a new one.
@@ -69,7 +69,7 @@ pub(crate) async fn lease_in_order(
 }
 
 /// Reports a failed revocation, unless the lease no longer exists.
-pub(crate) fn left_to_expire(error: &client::Error) {
+pub(crate) fn report_failed_revoke(error: &client::Error) {
     if !error.is_text("requested lease not found") {
         complain(&format!(
             "note: could not revoke the lease, so it will expire on its own: {error}\n"
@@ -79,7 +79,7 @@ pub(crate) fn left_to_expire(error: &client::Error) {
 
 /// Builds an ID from 41 bits of milliseconds and 22 random bits. It is never 0, which would ask the
 /// server to choose.
-fn id_in_order(since: Duration, random: u64) -> i64 {
+fn ordered_lease_id(since: Duration, random: u64) -> i64 {
     const RANDOM: u32 = 22;
     #[expect(clippy::cast_possible_truncation, reason = "cut to 41 bits")]
     let millis = since.as_millis() as u64 & ((1 << 41) - 1);
@@ -114,7 +114,7 @@ impl Stop {
     }
 
     /// Runs the cleanup `work`. Another signal aborts it.
-    pub(crate) async fn giving_back<T>(
+    pub(crate) async fn clean_up<T>(
         &mut self,
         work: impl Future<Output = T>,
     ) -> Result<T, Failure> {
@@ -133,9 +133,9 @@ mod tests {
     #[test]
     fn ids_grow_with_time_and_are_never_zero() {
         let at = |millis| Duration::from_millis(millis);
-        assert_eq!(id_in_order(Duration::ZERO, 0), 1);
-        assert!(id_in_order(at(5), u64::MAX) < id_in_order(at(6), 0));
-        assert!(id_in_order(Duration::from_secs(1 << 40), u64::MAX) > 0);
+        assert_eq!(ordered_lease_id(Duration::ZERO, 0), 1);
+        assert!(ordered_lease_id(at(5), u64::MAX) < ordered_lease_id(at(6), 0));
+        assert!(ordered_lease_id(Duration::from_secs(1 << 40), u64::MAX) > 0);
     }
 
     #[test]

@@ -40,7 +40,7 @@ pub(super) fn run(
 }
 
 /// Like [`run`], but on another thread, so that leases are still renewed.
-pub(super) async fn run_aside(
+pub(super) async fn run_in_background(
     words: &[OsString],
     variables: &[(&'static str, OsString)],
     keep_existing: bool,

@@ -80,7 +80,7 @@ pub(super) fn dump(
             }
         }
     })?;
-    all.damage_left(out)?;
+    all.remaining_damage(out)?;
     let findings = report.findings.iter().filter(|f| f.severity == Severity::Damaged).count();
     if findings > 0 { Err(Failure::Damaged { findings }) } else { Ok(Exit::Success) }
 }
@@ -128,7 +128,7 @@ impl All<'_> {
     }
 
     /// Prints the findings whose position was never visited, such as those of an empty file.
-    fn damage_left(&mut self, out: &mut dyn Write) -> Result<(), Failure> {
+    fn remaining_damage(&mut self, out: &mut dyn Write) -> Result<(), Failure> {
         for finding in std::mem::take(&mut self.damage.0).into_values().flatten() {
             self.finding(finding, out)?;
         }

@@ -27,7 +27,7 @@ pub(super) const DEFAULT_TYPES: &str = "Normal,ConfigChange";
 /// .snap file unless a flag selects other entries.
 #[derive(Debug, Parser)]
 #[command(name = "ek-dump-logs", version, disable_version_flag = true)]
-#[command(override_usage = USAGE_OURS, after_help = EXAMPLES)]
+#[command(override_usage = NATIVE_USAGE, after_help = EXAMPLES)]
 // Shared flags carry a heading that only the cobra-style tools interpret.
 #[command(mut_args = |arg| arg.help_heading(None::<&str>))]
 pub struct Cli {
@@ -107,7 +107,7 @@ Examples:
   ek-dump-logs --all -w json 0000000000000003-0000000000001a2b.wal
   source <(ek-dump-logs completion bash)";
 
-const USAGE_OURS: &str =
+const NATIVE_USAGE: &str =
     "ek-dump-logs [OPTIONS] <DATA_DIR|FILE>\n       ek-dump-logs [OPTIONS] --wal-dir <DIR>";
 
 fn uint(text: &str) -> Result<u64, String> {
@@ -195,14 +195,14 @@ pub(super) enum Parsed {
 
 pub(super) fn parse(voice: Voice, name: &OsStr, args: &[OsString]) -> Parsed {
     match voice {
-        Voice::Ours => parse_ours(args),
+        Voice::Ours => parse_native(args),
         Voice::Original => parse_go(&name.to_string_lossy(), args),
     }
 }
 
-fn parse_ours(args: &[OsString]) -> Parsed {
+fn parse_native(args: &[OsString]) -> Parsed {
     let name = OsString::from("ek-dump-logs");
-    let mut args: Vec<OsString> = args.iter().map(two_dashes).collect();
+    let mut args: Vec<OsString> = args.iter().map(with_two_dashes).collect();
     // Accept `help` and `version` as the other tools do, unless a file has that name.
     if let [word] = &mut args[..]
         && (word == "help" || word == "version")
@@ -211,8 +211,8 @@ fn parse_ours(args: &[OsString]) -> Parsed {
         let flag = OsString::from("--");
         *word = [flag.as_os_str(), word.as_os_str()].into_iter().collect();
     }
-    let two_dashes = std::iter::once(name).chain(args);
-    let cli = match Cli::try_parse_from(two_dashes) {
+    let with_two_dashes = std::iter::once(name).chain(args);
+    let cli = match Cli::try_parse_from(with_two_dashes) {
         Ok(cli) => cli,
         Err(said) => {
             if said.use_stderr() {
@@ -257,7 +257,7 @@ fn parse_ours(args: &[OsString]) -> Parsed {
     if options.start_snap.is_some() && options.start_index.is_some() {
         return complain("--start-snap and --start-index cannot be used together");
     }
-    if options.raw && not_raw(&options) {
+    if options.raw && conflicts_with_raw(&options) {
         return complain(
             "--raw cannot be used with --start-snap, --entry-type or --stream-decoder",
         );
@@ -268,7 +268,7 @@ fn parse_ours(args: &[OsString]) -> Parsed {
 /// Formats a usage error as the other tools do.
 fn complain(what: &str) -> Parsed {
     let stderr =
-        format!("Error: {what}\n\nUsage: {USAGE_OURS}\n\nFor more, try 'ek-dump-logs --help'.\n");
+        format!("Error: {what}\n\nUsage: {NATIVE_USAGE}\n\nFor more, try 'ek-dump-logs --help'.\n");
     Parsed::Said { stdout: String::new(), stderr, exit: Exit::Error }
 }
 
@@ -321,14 +321,14 @@ fn complaint(said: &clap::Error) -> String {
 }
 
 /// Returns whether a flag is set that does not apply to a raw dump.
-fn not_raw(options: &Options) -> bool {
+fn conflicts_with_raw(options: &Options) -> bool {
     options.start_snap.is_some()
         || options.types() != DEFAULT_TYPES.as_bytes()
         || options.stream_decoder.is_some()
 }
 
 /// Converts `-wal-dir=x` to `--wal-dir=x`. Anything but a known long flag is unchanged.
-fn two_dashes(arg: &OsString) -> OsString {
+fn with_two_dashes(arg: &OsString) -> OsString {
     let bytes = arg.as_bytes();
     let name = bytes.split(|&byte| byte == b'=').next().unwrap_or_default();
     match name {
@@ -401,7 +401,7 @@ fn parse_go(name: &str, args: &[OsString]) -> Parsed {
         Ok(ControlFlow::Break(())) => return usage(String::new(), Exit::Success),
         Err(message) => return usage(message + "\n", Exit::CannotTell),
     }
-    match go_rules(&mut options, args.0) {
+    match check_go_args(&mut options, args.0) {
         Ok(()) => Parsed::Options(Box::new(options)),
         Err(complaint) => {
             let stderr = super::errors::fatal(&complaint);
@@ -426,7 +426,7 @@ fn read_go_flags(args: &mut GoArgs<'_>, options: &mut Options) -> Result<Control
 }
 
 /// Applies etcd-dump-logs' checks on the combination of arguments.
-fn go_rules(options: &mut Options, rest: &[OsString]) -> Result<(), String> {
+fn check_go_args(options: &mut Options, rest: &[OsString]) -> Result<(), String> {
     let [data_dir] = rest else {
         let mut list = String::new();
         for (place, arg) in rest.iter().enumerate() {
@@ -443,7 +443,7 @@ fn go_rules(options: &mut Options, rest: &[OsString]) -> Result<(), String> {
     if options.start_snap.is_some() && options.start_index.is_some_and(|index| index != 0) {
         return Err("start-snap and start-index flags cannot be used together.".to_owned());
     }
-    if options.raw && not_raw(options) {
+    if options.raw && conflicts_with_raw(options) {
         let what =
             "Flags --entry-type, --stream-decoder, --entrytype not supported in the RAW mode.";
         return Err(what.to_owned());

@@ -159,7 +159,7 @@ impl Failure {
                 ),
                 Some("use --from 1 instead to show every retained entry"),
             ),
-            Self::Read { file, error } => (our_read_all(file, error), AROUND),
+            Self::Read { file, error } => (native_read_error(file, error), AROUND),
             Self::StartNotFound { folder, index, why } => {
                 let folder = folder.display();
                 let what = format!("{folder}: the WAL has no snapshot record at index {index}");
@@ -323,7 +323,7 @@ fn go_bad(bad: &Bad, message: &str, names: &[&str]) -> String {
     }
 }
 
-fn our_read_all(file: &Path, error: &ReadAllError) -> String {
+fn native_read_error(file: &Path, error: &ReadAllError) -> String {
     let (at, what) = match error {
         ReadAllError::Break(stop) => (stop.at, describe(&stop.kind)),
         ReadAllError::Gap { at, index, start, entries, .. } => {

@@ -27,7 +27,7 @@ impl<'c> Grammar<'c> {
     pub(super) fn find(&self, words: &[OsString]) -> Result<Found<'c>, String> {
         let mut found = Found { path: vec![self.root], words: words.to_vec() };
         loop {
-            let flags = self.known(&found.path);
+            let flags = self.known_flags(&found.path);
             let Some(name) = first_name(&found.words, &flags) else { return Ok(found) };
             let Some(next) = self.child(found.command(), &found.words[name]) else {
                 if found.path.len() == 1 && self.root.has_subcommands() {
@@ -43,12 +43,12 @@ impl<'c> Grammar<'c> {
 
     /// Returns the name of the top-level command that `words` select.
     pub(super) fn first(&self, words: &[OsString]) -> Option<&'c str> {
-        let name = first_name(words, &self.known(&[self.root]))?;
+        let name = first_name(words, &self.known_flags(&[self.root]))?;
         self.child(self.root, words.get(name)?).map(Command::get_name)
     }
 
     /// Returns the flags that cobra recognizes while it searches for the command.
-    fn known(&self, path: &[&'c Command]) -> Flags<'c> {
+    fn known_flags(&self, path: &[&'c Command]) -> Flags<'c> {
         let mut flags = Flags::of(path, self.beyond(), false);
         if path.len() == 1 && self.style.root_has_help {
             flags.0.push(Flag::help_for("", true));

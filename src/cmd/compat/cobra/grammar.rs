@@ -49,15 +49,15 @@ impl<'c> Grammar<'c> {
             // For an unknown subcommand cobra prints help and exits 0, which hides typos in scripts.
             if let (Voice::Ours, Some(word)) = (self.voice, parsed.args.first()) {
                 let error = self.unknown(&found.path, word);
-                return Err(self.wrong_line(&found.path, error.trim_end()));
+                return Err(self.usage_error(&found.path, error.trim_end()));
             }
             return Err(self.page(&found.path, Detail::Short));
         }
         if self.beyond() {
             data_dir::normalize(found.command(), &flags, &mut parsed);
         }
-        self.count_args(&found.path, &parsed.args)
-            .map_err(|error| self.wrong_line(&found.path, &error))?;
+        self.check_arg_count(&found.path, &parsed.args)
+            .map_err(|error| self.usage_error(&found.path, &error))?;
         let missing: Vec<_> = flags
             .0
             .iter()
@@ -68,14 +68,14 @@ impl<'c> Grammar<'c> {
             .collect();
         if !missing.is_empty() {
             let text = format!("required flag(s) {} not set", missing.join(", "));
-            return Err(self.wrong_line(&found.path, &text));
+            return Err(self.usage_error(&found.path, &text));
         }
         let inherited = Inherited::new(self.our_path(&found.path), &flags, &parsed);
         Ok((found.path, parsed, inherited))
     }
 
     /// Checks the number of arguments, for the commands where cobra does.
-    fn count_args(&self, path: &[&'c Command], args: &[OsString]) -> Result<(), String> {
+    fn check_arg_count(&self, path: &[&'c Command], args: &[OsString]) -> Result<(), String> {
         let name = path[path.len() - 1].get_name();
         let Some((_, count)) = self.style.exact_args.iter().find(|(each, _)| *each == name) else {
             return Ok(());
@@ -121,11 +121,11 @@ impl<'c> Grammar<'c> {
         if self.beyond() {
             lines.extend(self.flag_hints(path, error));
         }
-        self.wrong_line(path, &lines.join("\n"))
+        self.usage_error(path, &lines.join("\n"))
     }
 
     /// Formats `error` with the usage of the command.
-    pub(super) fn wrong_line(&self, path: &[&'c Command], error: &str) -> Said {
+    pub(super) fn usage_error(&self, path: &[&'c Command], error: &str) -> Said {
         let stderr = match self.voice {
             Voice::Original if self.style.keeps_errors => format!("{}\n", self.usage(path)),
             Voice::Original => {

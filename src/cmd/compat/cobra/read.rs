@@ -74,7 +74,7 @@ pub(crate) fn read_with_surplus<C: Tree>(
         Err(error) => {
             let text = error.render().to_string();
             let line = text.lines().next().unwrap_or_default();
-            Err(reject(grammar.wrong_line(&path, line.strip_prefix("error: ").unwrap_or(line))))
+            Err(reject(grammar.usage_error(&path, line.strip_prefix("error: ").unwrap_or(line))))
         }
     }
 }
@@ -140,7 +140,7 @@ pub fn wrong<C: CommandFactory>(name: &str, error: &str, voice: Voice, style: &S
     let root = C::command();
     let grammar = Grammar { root: &root, voice, style };
     match root.find_subcommand(name) {
-        Some(command) => grammar.wrong_line(&[&root, command], error),
+        Some(command) => grammar.usage_error(&[&root, command], error),
         None => grammar.no_command(error),
     }
 }

@@ -144,9 +144,8 @@ impl BulkArgs {
 fn apply(plan: &Plan, session: &Session, summary: &mut Summary) -> Result<(), Failure> {
     let (client, progress) = (session.patient(), Progress::until_done(session.voice, "writing"));
     let update = |done, total| progress.update(done, total);
-    let applied = session.block_on(async {
-        Stop::listen()?.giving_back(plan.apply(&client, summary, &update)).await
-    });
+    let applied = session
+        .block_on(async { Stop::listen()?.clean_up(plan.apply(&client, summary, &update)).await });
     applied?.map_err(|error| explain(error, session))
 }
 

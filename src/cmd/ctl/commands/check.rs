@@ -75,7 +75,7 @@ pub struct DatascaleArgs {
 }
 
 /// etcdctl's time limit for the cleanup.
-const CLEANUP: Duration = Duration::from_secs(30);
+const CLEANUP_TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) fn run(command: &CheckCommand, context: &mut Context) -> Result<(), Failure> {
     match command {
@@ -142,7 +142,7 @@ fn delete_all(prefix: &[u8]) -> DeleteRangeRequest {
 fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<(), Failure> {
     writeln!(context.out, "Compacting with revision {revision}")?;
     context.out.flush()?;
-    let client = session.client.within(CLEANUP);
+    let client = session.client.within(CLEANUP_TIMEOUT);
     let request = CompactionRequest { revision, physical: true };
     session.block_on(session.call("KV/Compact", client.compact(request)))?;
     writeln!(context.out, "Compacted with revision {revision}")?;
@@ -157,7 +157,7 @@ fn defragment(session: &Session, context: &mut Context) -> Result<(), Failure> {
         let name = String::from_utf8_lossy(&name);
         writeln!(context.out, "Defragmenting {name}")?;
         context.out.flush()?;
-        let client = session.client.at(&endpoint).within(CLEANUP);
+        let client = session.client.at(&endpoint).within(CLEANUP_TIMEOUT);
         session.block_on(session.call("Maintenance/Defragment", client.defragment()))?;
         writeln!(context.out, "Defragmented {name}")?;
     }

@@ -118,7 +118,7 @@ fn save(change: Change, session: &Session) -> Result<(), Failure> {
     session.block_on(async {
         let (mut writer, mut done) = (Writer::new(&client), |it: Change| action = it.action());
         let write = session.call("KV/Txn", writer.write(vec![change], &mut done));
-        Stop::listen()?.giving_back(write).await?
+        Stop::listen()?.clean_up(write).await?
     })?;
     match action {
         Action::Modified | Action::Expired => Err(Failure::with(

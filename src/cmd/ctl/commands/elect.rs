@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use crate::client::{Election, Observer, RecipeError, Session as Lease};
 use crate::cmd::Voice;
-use crate::cmd::ctl::args::{Stop, TTL, lease_in_order, left_to_expire};
+use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, report_failed_revoke};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
@@ -73,14 +73,14 @@ async fn stand(
     session: &Session,
     context: &mut Context,
 ) -> Result<(), Failure> {
-    let lease = lease_in_order(TTL, None, session).await?;
+    let lease = grant_ordered_lease(TTL, None, session).await?;
     let mut stop = Stop::listen()?;
     let result = lead(name, proposal, &lease, &mut stop, session, context).await;
     // Native mode revokes the lease. etcdctl lets it expire.
     if session.voice == Voice::Ours && !matches!(result, Err(Failure::Quiet(_))) {
-        let closed = stop.giving_back(lease.close()).await?;
+        let closed = stop.clean_up(lease.close()).await?;
         if let (Ok(()), Err(error)) = (&result, closed) {
-            left_to_expire(&error);
+            report_failed_revoke(&error);
         }
     }
     result
@@ -102,7 +102,7 @@ async fn lead(
         }
         () = stop.wanted() => {
             // If this fails, the key is deleted when the lease ends.
-            let _ = stop.giving_back(election.resign()).await?;
+            let _ = stop.clean_up(election.resign()).await?;
             return Err(Failure::error("context canceled"));
         }
     }
@@ -113,7 +113,7 @@ async fn lead(
     tokio::select! {
         biased;
         () = stop.wanted() => {
-            let resigned = stop.giving_back(election.resign()).await?;
+            let resigned = stop.clean_up(election.resign()).await?;
             resigned.map_err(|error| failed(&error, session))
         }
         gone = lease.gone() => Err(match session.voice {

@@ -12,7 +12,7 @@ use tokio::time::{Instant, timeout_at};
 use crate::client::{Mutex, RecipeError, Session as Lease};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags::GoDuration;
-use crate::cmd::ctl::args::{Stop, TTL, lease_in_order, left_to_expire};
+use crate::cmd::ctl::args::{Stop, TTL, grant_ordered_lease, report_failed_revoke};
 use crate::cmd::ctl::exec;
 use crate::cmd::ctl::failure::{Failure, words};
 use crate::cmd::ctl::log::Field;
@@ -92,7 +92,7 @@ async fn hold(
             &[("current-session-ttl", Field::Number(TTL.unsigned_abs()))],
         );
     }
-    let lease = lease_in_order(ttl, by, session).await.map_err(|failure| match by {
+    let lease = grant_ordered_lease(ttl, by, session).await.map_err(|failure| match by {
         // No holder was seen, so this is not a conflict. The server enforces the same deadline and
         // may reach it slightly earlier.
         Some(by) if by <= Instant::now() + DEADLINE_SLACK => failure
@@ -107,7 +107,7 @@ async fn hold(
             // Discard earlier signals, which were meant for the command.
             stop = Stop::listen()?;
         }
-        let close = stop.giving_back(lease.close());
+        let close = stop.clean_up(lease.close());
         // After `--wait` has elapsed, limit the cleanup too. The lease expires anyway.
         let closed = match by.filter(|by| *by <= Instant::now()) {
             Some(by) if result.is_err() => {
@@ -116,7 +116,7 @@ async fn hold(
             _ => close.await,
         };
         match closed {
-            Ok(Err(error)) if result.is_ok() => left_to_expire(&error),
+            Ok(Err(error)) if result.is_ok() => report_failed_revoke(&error),
             // If a command ran, its exit status takes precedence.
             Err(failure) if command.is_empty() => return Err(failure),
             _ => {}
@@ -145,15 +145,15 @@ async fn with_lease(
             }
         } => match locked {
             Err(RecipeError::Locked) => return Err(timeout_failure(args, Instant::now(), session).await),
-            locked => locked.map_err(|error| unlocked(&error, session))?,
+            locked => locked.map_err(|error| lock_failure(&error, session))?,
         },
         () = stop.wanted() => {
             // If this fails, the key is deleted when the lease ends.
-            let _ = stop.giving_back(mutex.unlock()).await?;
+            let _ = stop.clean_up(mutex.unlock()).await?;
             return Err(Failure::error("context canceled"));
         }
         by = limit(by) => {
-            if let Ok(left) = timeout_at(by + CLEANUP_GRACE, stop.giving_back(mutex.unlock())).await {
+            if let Ok(left) = timeout_at(by + CLEANUP_GRACE, stop.clean_up(mutex.unlock())).await {
                 let _ = left?;
             }
             return Err(timeout_failure(args, by, session).await);
@@ -169,7 +169,7 @@ async fn with_lease(
         let ended = run_watching(command, &variables, lease, session).await;
         // Discard earlier signals, which were meant for the command.
         let mut stop = Stop::listen()?;
-        let unlocked = stop.giving_back(unlock(&mut mutex, session)).await?;
+        let unlocked = stop.clean_up(unlock(&mut mutex, session)).await?;
         return match ended {
             Err(ended) => {
                 let exit = ended.code().map_or(Exit::Error, Exit::Status);
@@ -187,7 +187,7 @@ async fn with_lease(
     context.out.flush()?;
     tokio::select! {
         biased;
-        () = stop.wanted() => stop.giving_back(unlock(&mut mutex, session)).await?,
+        () = stop.wanted() => stop.clean_up(unlock(&mut mutex, session)).await?,
         gone = lease.gone() => Err(match session.voice {
             Voice::Original => Failure::error("session expired"),
             Voice::Ours => Failure::error(format!("lost the lock: {gone}")),
@@ -202,7 +202,7 @@ async fn run_watching(
     lease: &Lease,
     session: &Session,
 ) -> Result<(), exec::Ended> {
-    let mut running = std::pin::pin!(exec::run_aside(command, variables, true));
+    let mut running = std::pin::pin!(exec::run_in_background(command, variables, true));
     tokio::select! {
         biased;
         ended = &mut running => return ended,
@@ -222,11 +222,11 @@ async fn limit(by: Option<Instant>) -> Instant {
 }
 
 async fn unlock(mutex: &mut Mutex, session: &Session) -> Result<(), Failure> {
-    mutex.unlock().await.map(|_| ()).map_err(|error| unlocked(&error, session))
+    mutex.unlock().await.map(|_| ()).map_err(|error| lock_failure(&error, session))
 }
 
 /// Converts a mutex error to a command failure.
-fn unlocked(error: &RecipeError, session: &Session) -> Failure {
+fn lock_failure(error: &RecipeError, session: &Session) -> Failure {
     match error {
         RecipeError::Call(error) => session.failed("KV/Txn", error),
         other => Failure::error(other.to_string()),

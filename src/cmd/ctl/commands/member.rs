@@ -133,7 +133,7 @@ fn member_of(args: &[OsString], voice: Voice) -> Result<MemberRef, Failure> {
 }
 
 /// Splits `--peer-urls`. As in etcdctl, the URLs are validated only after connecting.
-fn urls_of(list: &str) -> Result<Vec<String>, Failure> {
+fn split_urls(list: &str) -> Result<Vec<String>, Failure> {
     if list.is_empty() {
         return Err(Failure::args("member peer urls not provided"));
     }
@@ -160,7 +160,7 @@ fn add(args: &AddArgs, context: &mut Context) -> Result<(), Failure> {
             return Err(Failure::args(text));
         }
     };
-    let peer_ur_ls = urls_of(&args.peer_urls)?;
+    let peer_ur_ls = split_urls(&args.peer_urls)?;
     let change = Change::new("Cluster/MemberAdd", "added", args.wait)?;
     let setup = context.configure()?;
     setup.can_show::<MemberAddResponse>()?;
@@ -215,7 +215,7 @@ fn remove(args: &MemberArgs, context: &mut Context) -> Result<(), Failure> {
 
 fn update(args: &UpdateArgs, context: &mut Context) -> Result<(), Failure> {
     let member = member_of(&args.args, context.voice)?;
-    let peer_ur_ls = urls_of(&args.peer_urls)?;
+    let peer_ur_ls = split_urls(&args.peer_urls)?;
     let setup = context.configure()?;
     setup.can_show::<Changed<MemberUpdateResponse>>()?;
     let session = setup.connect(&setup.globals.endpoints)?;

@@ -44,7 +44,7 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
         // The search may have spent the whole timeout on a dead endpoint.
         let client = session.client.within(session.timeout()).at(&endpoint);
         session.client.set_endpoints(&[endpoint]);
-        return context.hand_over(&session, &client, leader, &target);
+        return context.transfer_leadership(&session, &client, leader, &target);
     }
     let runtime = runtime()?;
     for endpoint in endpoints {
@@ -56,14 +56,14 @@ pub(crate) fn run(args: &MoveLeaderArgs, context: &mut Context) -> Result<(), Fa
         if status.header.unwrap_or_default().member_id != leader {
             continue;
         }
-        return context.hand_over(&session, &client, leader, &target);
+        return context.transfer_leadership(&session, &client, leader, &target);
     }
     Err(Failure::args(format!("no leader endpoint given at [{}]", endpoints.join(" "))))
 }
 
 impl Context {
     /// Transfers leadership from `leader` to `target`. `client` must be connected to the leader.
-    fn hand_over(
+    fn transfer_leadership(
         &mut self,
         session: &Session,
         client: &Client,

@@ -8,7 +8,7 @@ use super::lease::parse_ttl;
 use crate::client::{Client, Outcome};
 use crate::cmd::compat::cobra::BEYOND;
 use crate::cmd::compat::go_flags;
-use crate::cmd::ctl::args::left_to_expire;
+use crate::cmd::ctl::args::report_failed_revoke;
 use crate::cmd::ctl::conditional::{self, Condition};
 use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::session::{Context, Session, complain};
@@ -131,7 +131,7 @@ pub(crate) fn run(args: &PutArgs, context: &mut Context) -> Result<(), Failure> 
         && is_rejected
         && let Err(error) = session.block_on(client.lease_revoke(LeaseRevokeRequest { id }))
     {
-        left_to_expire(&error);
+        report_failed_revoke(&error);
     }
     context.show(&session.look, &response?)
 }

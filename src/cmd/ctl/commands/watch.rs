@@ -438,7 +438,7 @@ async fn run_command(command: &[OsString], response: WatchResponse) -> Result<()
     let revision = response.header.unwrap_or_default().revision;
     for event in response.events {
         let (words, variables) = (command.to_vec(), variables(revision, &event));
-        let text = match exec::run_aside(&words, &variables, false).await {
+        let text = match exec::run_in_background(&words, &variables, false).await {
             Ok(()) => continue,
             Err(ended) => ended.to_string(),
         };

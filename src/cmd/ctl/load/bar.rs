@@ -11,9 +11,9 @@ use std::io::{self, IsTerminal, Write};
 use std::os::fd::AsFd;
 use std::time::{Duration, Instant};
 
-const EVERY: Duration = Duration::from_millis(200);
+const FRAME_INTERVAL: Duration = Duration::from_millis(200);
 /// The minimum interval for one speed sample.
-const SPEED_OVER: Duration = Duration::from_millis(500);
+const SPEED_WINDOW: Duration = Duration::from_millis(500);
 /// The weight of the newest sample in the moving average.
 const DECAY: f64 = 2.0 / 31.0;
 const WIDTH_IN_A_PIPE: usize = 100;
@@ -57,7 +57,8 @@ impl Bar {
     /// Redraws the bar until `work` completes.
     pub(in super::super) async fn during<T>(&self, work: impl Future<Output = T>) -> T {
         let mut work = std::pin::pin!(work);
-        let mut tick = tokio::time::interval_at((self.began + EVERY).into(), EVERY);
+        let mut tick =
+            tokio::time::interval_at((self.began + FRAME_INTERVAL).into(), FRAME_INTERVAL);
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
         loop {
             tokio::select! {
@@ -98,8 +99,8 @@ impl Bar {
         let share = if total == 0 { 0.0 } else { current as f64 / total as f64 };
         let before = format!("{current} / {total} ");
         let after = format!(" {:.2}% {speed}", share * 100.0);
-        let room = width.saturating_sub(before.len() + after.len());
-        let bar = bar(share, room, finished && current >= total);
+        let width = width.saturating_sub(before.len() + after.len());
+        let bar = bar(share, width, finished && current >= total);
         format!("{before}{bar}{after}")
     }
 
@@ -116,7 +117,7 @@ impl Bar {
             return if time > 0.0 { current as f64 / time } else { 0.0 };
         }
         let time = now - since;
-        if time >= SPEED_OVER {
+        if time >= SPEED_WINDOW {
             let latest = (current - from) as f64 / time.as_secs_f64();
             speed.mean = if speed.mean == 0.0 {
                 latest
@@ -129,10 +130,10 @@ impl Bar {
     }
 }
 
-/// Draws `[--->____]` in `room` columns. Progress is rounded up, and a complete bar has no `>`.
-fn bar(share: f64, room: usize, complete: bool) -> String {
-    let Some(inside) = room.checked_sub(2).filter(|inside| *inside > 0) else {
-        return "[]"[..room.min(2)].to_owned();
+/// Draws `[--->____]` in `width` columns. Progress is rounded up, and a complete bar has no `>`.
+fn bar(share: f64, width: usize, complete: bool) -> String {
+    let Some(inside) = width.checked_sub(2).filter(|inside| *inside > 0) else {
+        return "[]"[..width.min(2)].to_owned();
     };
     #[expect(
         clippy::cast_possible_truncation,
@@ -169,9 +170,9 @@ mod tests {
 
     #[test]
     fn bar_fits_any_width() {
-        for room in 0..200 {
+        for width in 0..200 {
             for share in [0.0, 0.001, 0.5, 1.0, 7.0] {
-                assert_eq!(bar(share, room, false).len(), room);
+                assert_eq!(bar(share, width, false).len(), width);
             }
         }
     }

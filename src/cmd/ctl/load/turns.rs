@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 /// The maximum lag that is made up for with a burst. Tokio's timers have a resolution of 1 ms, so
 /// high rates are unreachable without bursts.
-const CATCH_UP: Duration = Duration::from_millis(10);
+const MAX_CATCH_UP: Duration = Duration::from_millis(10);
 
 /// The request schedule that the workers on one thread share.
 #[derive(Debug)]
@@ -13,7 +13,7 @@ pub(in super::super) struct Turns {
     total: u64,
     given: Cell<u64>,
     /// The interval between requests, or `None` if the rate is unlimited.
-    every: Option<Duration>,
+    interval: Option<Duration>,
     free: Cell<Instant>,
     until: Option<Instant>,
     stopped: Cell<bool>,
@@ -25,7 +25,7 @@ impl Turns {
         Self {
             total,
             given: Cell::new(0),
-            every: (rate > 0)
+            interval: (rate > 0)
                 .then(|| Duration::from_secs(1) / u32::try_from(rate).unwrap_or(u32::MAX)),
             free: Cell::new(Instant::now()),
             until: None,
@@ -45,8 +45,8 @@ impl Turns {
             return None;
         }
         self.given.set(turn + 1);
-        if let Some(every) = self.every {
-            let (at, free) = slot(self.free.get(), Instant::now(), every);
+        if let Some(interval) = self.interval {
+            let (at, free) = slot(self.free.get(), Instant::now(), interval);
             self.free.set(free);
             tokio::time::sleep_until(at.into()).await;
             if self.is_over() {
@@ -70,10 +70,10 @@ impl Turns {
 }
 
 /// Returns the start time of a request that is ready at `now`, and the next free slot.
-fn slot(free: Instant, now: Instant, every: Duration) -> (Instant, Instant) {
-    let oldest = now.checked_sub(CATCH_UP).unwrap_or(now);
+fn slot(free: Instant, now: Instant, interval: Duration) -> (Instant, Instant) {
+    let oldest = now.checked_sub(MAX_CATCH_UP).unwrap_or(now);
     let at = free.max(oldest);
-    (at, at + every)
+    (at, at + interval)
 }
 
 #[cfg(test)]
@@ -83,14 +83,14 @@ mod tests {
     #[test]
     fn slots_are_spaced_and_catch_up_is_bounded() {
         let start = Instant::now() + Duration::from_secs(1);
-        let every = Duration::from_millis(5);
-        let (at, free) = slot(start, start, every);
-        assert_eq!((at, free), (start, start + every));
+        let interval = Duration::from_millis(5);
+        let (at, free) = slot(start, start, interval);
+        assert_eq!((at, free), (start, start + interval));
         // An early request waits for its slot.
-        assert_eq!(slot(free, start, every).0, free);
-        // A late request catches up by at most `CATCH_UP`.
+        assert_eq!(slot(free, start, interval).0, free);
+        // A late request catches up by at most `MAX_CATCH_UP`.
         let late = start + Duration::from_secs(1);
-        assert_eq!(slot(free, late, every).0, late - CATCH_UP);
+        assert_eq!(slot(free, late, interval).0, late - MAX_CATCH_UP);
     }
 
     #[test]

@@ -116,7 +116,7 @@ fn closed(text: &[u8]) -> Option<usize> {
 /// becomes U+FFFD.
 pub(crate) fn unquote(quoted: &[u8]) -> Option<Vec<u8>> {
     let (quote, rest) = quoted.split_first()?;
-    let text = by_byte(rest.strip_suffix(&[*quote])?);
+    let text = decode_lossy(rest.strip_suffix(&[*quote])?);
     match quote {
         b'`' => (!text.contains('`')).then(|| text.replace('\r', "").into_bytes()),
         b'"' => escapes(&text),
@@ -125,7 +125,7 @@ pub(crate) fn unquote(quoted: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Decodes UTF-8 with one U+FFFD per invalid byte. `from_utf8_lossy` can merge several.
-fn by_byte(bytes: &[u8]) -> String {
+fn decode_lossy(bytes: &[u8]) -> String {
     let mut text = String::new();
     for chunk in bytes.utf8_chunks() {
         text.push_str(chunk.valid());

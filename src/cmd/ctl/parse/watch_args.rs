@@ -8,7 +8,7 @@ use std::ffi::{OsStr, OsString};
 /// The keys to watch and the command to run.
 pub(crate) type Split = (Vec<OsString>, Vec<OsString>);
 
-const FEW: &str = "bad number of arguments";
+const TOO_FEW: &str = "bad number of arguments";
 const CONFLICT: &str = "bad number of arguments (found conflicting environment key)";
 const NO_COMMAND: &str = "bad number of arguments (found separator --, but no commands)";
 
@@ -44,7 +44,7 @@ pub(crate) fn of_command(
     let separator = raw.iter().position(|word| word == "--");
     match separator {
         Some(at) if at + 1 == raw.len() => return Err(NO_COMMAND),
-        None if raw.is_empty() && named.key.is_none() => return Err(FEW),
+        None if raw.is_empty() && named.key.is_none() => return Err(TOO_FEW),
         Some(at) if named.key.is_some() => {
             // Match the command's arguments from the end. Any other argument is a key, which
             // conflicts with the key from the environment.
@@ -76,7 +76,7 @@ pub(crate) fn of_line(
 ) -> Result<Split, &'static str> {
     let separator = words.iter().position(|word| word == "--");
     if separator.is_none() && named.key.is_none() && args.is_empty() {
-        return Err(FEW);
+        return Err(TOO_FEW);
     }
     if separator.is_none() && named.key.is_some() && !args.is_empty() {
         return Err(CONFLICT);
@@ -98,7 +98,7 @@ pub(crate) fn ends_in_separator(words: &[OsString]) -> Result<(), &'static str> 
 
 fn cut(mut all: Vec<OsString>, command: &[OsString]) -> Result<Split, &'static str> {
     let first: &OsStr = &command[0];
-    let end = all.iter().rposition(|arg| arg == first).ok_or(FEW)?;
+    let end = all.iter().rposition(|arg| arg == first).ok_or(TOO_FEW)?;
     all.truncate(end);
     Ok((all, command.to_vec()))
 }
@@ -143,7 +143,7 @@ mod tests {
     #[test]
     fn invalid_arguments_are_rejected() {
         for (argv, args, key, error) in [
-            ("etcdctl watch", "", "", FEW),
+            ("etcdctl watch", "", "", TOO_FEW),
             ("etcdctl watch k --", "k", "", NO_COMMAND),
             ("etcdctl watch foo", "foo", "k", CONFLICT),
             ("etcdctl watch foo -- echo 1", "foo echo 1", "k", CONFLICT),

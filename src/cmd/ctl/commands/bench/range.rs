@@ -13,7 +13,7 @@ use crate::cmd::output::permission::prefix_end;
 use crate::pb::etcdserverpb::RangeRequest;
 
 /// The page size that the Kubernetes watch cache uses.
-const PAGE: i64 = 10_000;
+const PAGE_SIZE: i64 = 10_000;
 
 #[derive(Debug, clap::Args)]
 pub struct RangeArgs {
@@ -90,7 +90,7 @@ pub(super) fn run(args: &RangeArgs, context: &mut Context) -> Result<(), Failure
     let request = RangeRequest {
         key,
         range_end,
-        limit: if args.paginate { PAGE } else { args.limit },
+        limit: if args.paginate { PAGE_SIZE } else { args.limit },
         serializable,
         count_only: args.count_only,
         keys_only: args.keys_only,

@@ -14,9 +14,9 @@ use crate::cmd::output::{Format, Look, Show};
 use crate::maintain::{Pace, Probe, measure};
 
 /// etcd's recommended limit for the 99th percentile of sync latency.
-const GOOD: Duration = Duration::from_millis(10);
+const RECOMMENDED_LATENCY: Duration = Duration::from_millis(10);
 /// etcd's default heartbeat interval. Slower syncs can cause leader elections.
-const BAD: Duration = Duration::from_millis(100);
+const MAX_LATENCY: Duration = Duration::from_millis(100);
 
 #[derive(Debug, clap::Args)]
 pub struct DiskArgs {
@@ -125,9 +125,9 @@ impl Report {
 
     fn verdict(&self) -> Verdict {
         let p99 = self.syncs.percentile(99.0);
-        if p99 < GOOD.as_secs_f64() {
+        if p99 < RECOMMENDED_LATENCY.as_secs_f64() {
             Verdict::Good
-        } else if p99 < BAD.as_secs_f64() {
+        } else if p99 < MAX_LATENCY.as_secs_f64() {
             Verdict::Slow
         } else {
             Verdict::TooSlow
@@ -168,7 +168,7 @@ impl Show for Report {
         let (write, sync) = (self.writes.slowest(), self.syncs.slowest());
         writeln!(out, "  slowest {:>6.3} ms  {:>7.3} ms\n", millis(write), millis(sync))?;
         let p99 = millis(self.syncs.percentile(99.0));
-        let (good, bad) = (GOOD.as_millis(), BAD.as_millis());
+        let (good, bad) = (RECOMMENDED_LATENCY.as_millis(), MAX_LATENCY.as_millis());
         match self.verdict() {
             Verdict::Good => writeln!(
                 out,

@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::{
-    CLEANUP, PerfArgs, clients, compact, defragment, delete_all, is_used, model, no_errors,
+    CLEANUP_TIMEOUT, PerfArgs, clients, compact, defragment, delete_all, is_used, model, no_errors,
     random_key,
 };
 use crate::client::Client;
@@ -26,8 +26,8 @@ const SECONDS: u64 = 60;
 const KEY_SIZE: usize = 256;
 const VALUE: &[u8] = &[0; 1024];
 /// The limits, in seconds, for the slowest request and for the standard deviation.
-const SLOWEST: f64 = 0.5;
-const STDDEV: f64 = 0.1;
+const MAX_LATENCY: f64 = 0.5;
+const MAX_STDDEV: f64 = 0.1;
 
 pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure> {
     let (limit, count) = MODELS[model(&args.load)?];
@@ -54,7 +54,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure>
         bar.finish();
     }
 
-    let client = session.client.within(CLEANUP);
+    let client = session.client.within(CLEANUP_TIMEOUT);
     match session.block_on(client.delete_range(delete_all(&prefix))) {
         Ok(deleted) if args.auto_compact => {
             compact(deleted.header.unwrap_or_default().revision, &session, context)?;
@@ -68,7 +68,7 @@ pub(super) fn run(args: &PerfArgs, context: &mut Context) -> Result<(), Failure>
     if args.auto_defrag {
         defragment(&session, context)?;
     }
-    if judge(&samples.borrow(), limit, &mut context.out)? {
+    if grade(&samples.borrow(), limit, &mut context.out)? {
         Ok(())
     } else {
         Err(Failure::Quiet(Exit::Error))
@@ -111,7 +111,7 @@ fn used(prefix: &[u8], voice: Voice) -> String {
     clippy::cast_precision_loss,
     reason = "rates far below 2^53, formatted as etcdctl does"
 )]
-fn judge(samples: &Samples, limit: u64, out: &mut dyn Write) -> io::Result<bool> {
+fn grade(samples: &Samples, limit: u64, out: &mut dyn Write) -> io::Result<bool> {
     let mut passed = no_errors(samples, out)?;
     let rate = samples.rate();
     let shown = rate as u64 + 1;
@@ -122,14 +122,14 @@ fn judge(samples: &Samples, limit: u64, out: &mut dyn Write) -> io::Result<bool>
         passed = false;
     }
     let slowest = samples.slowest();
-    if slowest > SLOWEST {
+    if slowest > MAX_LATENCY {
         writeln!(out, "Slowest request took too long: {slowest:.6}s")?;
         passed = false;
     } else {
         writeln!(out, "PASS: Slowest request took {slowest:.6}s")?;
     }
     let stddev = samples.stddev();
-    if stddev > STDDEV {
+    if stddev > MAX_STDDEV {
         writeln!(out, "Stddev too high: {stddev:.6}s")?;
         passed = false;
     } else {
@@ -156,7 +156,7 @@ mod tests {
             samples
         };
         let mut out = Vec::new();
-        assert!(judge(&samples(&[2; 150]), 150, &mut out).unwrap());
+        assert!(grade(&samples(&[2; 150]), 150, &mut out).unwrap());
         let text = String::from_utf8(out).unwrap();
         assert!(
             text.ends_with(
@@ -167,7 +167,7 @@ mod tests {
         let mut out = Vec::new();
         let mut bad = samples(&[1, 700]);
         bad.errors.insert("etcdserver: too many requests".to_owned(), 3);
-        assert!(!judge(&bad, 150, &mut out).unwrap());
+        assert!(!grade(&bad, 150, &mut out).unwrap());
         assert_eq!(
             String::from_utf8(out).unwrap(),
             "FAIL: too many errors\nFAIL: ERROR(etcdserver: too many requests) -> 3\n\
