@@ -125,12 +125,10 @@ pub(super) fn text_of(file: &OsStr) -> Result<String, String> {
     }
 }
 
-/// Checks that a file can be opened for reading.
 pub(super) fn readable(path: &std::path::Path) -> std::io::Result<()> {
     std::fs::File::open(path).map(|_| ())
 }
 
-/// Removes a leading UTF-8 byte order mark.
 pub(super) fn strip_bom(bytes: &[u8]) -> &[u8] {
     bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes)
 }

@@ -1,6 +1,5 @@
 //! Formats numbers without `fmt`, which is too slow for dumps of millions of rows.
 
-/// Appends a number in decimal.
 pub(super) fn decimal(out: &mut Vec<u8>, number: impl Into<i128>) {
     let number = number.into();
     if number < 0 {

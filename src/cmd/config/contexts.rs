@@ -29,10 +29,8 @@ use crate::cmd::compat::cobra::Inherited;
 use crate::cmd::output::yaml;
 use crate::maintain::AtomicFile;
 
-/// The size limit of the configuration file.
 const MAX_FILE_SIZE: u64 = 1 << 20;
 
-/// An error from reading, writing or applying a context.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ContextError {
     #[error("cannot locate the configuration file\nhint: set HOME or XDG_CONFIG_HOME")]
@@ -69,7 +67,6 @@ fn known(names: &[String]) -> String {
     }
 }
 
-/// The contents of the configuration file.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Contexts {
@@ -303,7 +300,6 @@ impl ClusterContext {
     }
 }
 
-/// Quotes a CSV field if necessary.
 fn csv(item: &str) -> String {
     if item.contains([',', '"', '\n', '\r']) {
         format!("\"{}\"", item.replace('"', "\"\""))
@@ -312,7 +308,6 @@ fn csv(item: &str) -> String {
     }
 }
 
-/// The flags that select a cluster.
 const CLUSTER_FLAGS: [&str; 2] = ["endpoints", "discovery-srv"];
 
 fn values(flags: &Inherited, flag: &str) -> Vec<String> {

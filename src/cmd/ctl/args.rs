@@ -28,7 +28,6 @@ pub(crate) fn warn_ignored(arguments: &[OsString], voice: Voice) {
     }
 }
 
-/// Describes arguments that are ignored.
 pub(crate) fn ignored_message(arguments: &[OsString]) -> String {
     let list: Vec<_> = arguments.iter().map(|arg| quoted(arg.as_encoded_bytes())).collect();
     format!(

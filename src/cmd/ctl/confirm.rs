@@ -32,7 +32,6 @@ pub(super) fn preview(items: impl Iterator<Item = String>, total: u64) -> String
     lines.concat()
 }
 
-/// Returns whether the user answers yes.
 pub(super) fn confirm(question: &str) -> Result<bool, Failure> {
     complain(&format!("{question} [y/N] "));
     let mut answer = String::new();

@@ -123,7 +123,6 @@ fn dispatch(command: &Command, context: &mut Context) -> Result<(), Failure> {
     }
 }
 
-/// Prints a help page or a usage error.
 pub(crate) fn say(said: &Said) -> Exit {
     let written = io::stdout().write_all(said.stdout.as_bytes());
     complain(&said.stderr);

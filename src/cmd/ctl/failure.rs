@@ -7,7 +7,6 @@ use super::super::{Exit, Voice};
 use crate::client::{self, Cause, Code, Outcome};
 use crate::pb::errors;
 
-/// A failed command.
 #[derive(Debug)]
 pub(crate) enum Failure {
     /// A message that is printed as `Error: <text>`.
@@ -28,7 +27,6 @@ impl Failure {
         Self::with(Exit::Error, text)
     }
 
-    /// Reports an unknown value of `--write-out`.
     pub(crate) fn unknown_format() -> Self {
         Self::with(Exit::Unsupported, "unsupported output format")
     }
@@ -113,7 +111,6 @@ pub(crate) fn bracketed(sentence: &str, text: &str) -> String {
 /// Separates a message from its hint.
 const HINT: &str = "\nhint: ";
 
-/// The hint for a member without a leader.
 pub(crate) const NO_LEADER: &str = "a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`";
 
 /// Names the etcd release that added an unimplemented method.
@@ -127,7 +124,6 @@ fn version_hint(text: &str) -> Option<&'static str> {
     CALLS.iter().find(|(name, _)| text.contains(name)).map(|(_, version_hint)| *version_hint)
 }
 
-/// Returns the usual fix for an error, if there is one.
 fn hint(error: &client::Error) -> Option<&'static str> {
     let text = error.status().map(|status| status.message.as_str()).unwrap_or_default();
     match text {

@@ -33,7 +33,6 @@ const CLIENT_LEVEL: &str = "ETCD_CLIENT_DEBUG";
 /// The log levels in ascending severity.
 const LEVELS: [&str; 7] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"];
 
-/// Returns the index of a level in `LEVELS`.
 fn level_of(text: &str) -> Option<usize> {
     match text.to_ascii_lowercase().as_str() {
         "" => Some(1),

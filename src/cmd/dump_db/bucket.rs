@@ -19,7 +19,6 @@ use crate::inspect::db::{
 };
 use crate::inspect::{with_database, with_image, with_steady_database};
 
-/// Lists the top-level buckets.
 pub(super) fn list(job: &Job, out: &mut Output) -> Result<(), Fail> {
     let names = with_database(&job.path, &job.opening, |db| {
         let buckets = db::buckets(&db.tx())?;
@@ -173,7 +172,6 @@ pub(super) fn info(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(writeln!(out, "{all}")?)
 }
 
-/// Shows the tree of buckets.
 pub(super) fn inspect(job: &Job, out: &mut Output) -> Result<(), Fail> {
     let root = with_database(&job.path, &job.opening, |db| {
         structure(&db.tx().root(), b"root").map_err(Fail::from)

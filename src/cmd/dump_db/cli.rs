@@ -406,7 +406,6 @@ impl Command {
     }
 }
 
-/// The number of arguments that a command takes.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Arity {
     Exactly(usize),

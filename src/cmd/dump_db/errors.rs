@@ -15,7 +15,6 @@ use crate::input::{self, Input};
 use crate::inspect::OpenError;
 use crate::inspect::db::{BoltError, PageError};
 
-/// Why a command failed.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Fail {
     #[error(transparent)]
@@ -45,7 +44,6 @@ pub(super) fn failure(text: impl Into<String>) -> Fail {
     Fail::Message(text.into())
 }
 
-/// Prints an error and returns the exit code.
 pub(super) fn report(
     name: Name,
     command: &Command,
@@ -106,7 +104,6 @@ fn hint(command: &Command, fail: &Fail, input: Option<&Input>) -> Option<String>
     }
 }
 
-/// Returns the upstream tool's message if it has one.
 fn upstream_message(command: &Command, fail: &Fail) -> String {
     let text = match fail {
         Fail::Open(error) if error.is_timeout() => "timeout".to_owned(),

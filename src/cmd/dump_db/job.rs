@@ -34,7 +34,6 @@ pub(super) struct Job {
     pub(super) name: Name,
     pub(super) form: Form,
     pub(super) opening: Opening,
-    /// The database file.
     pub(super) path: PathBuf,
     /// `None` in compatibility mode, which unpacks nothing.
     pub(super) input: Option<Opened>,
@@ -147,7 +146,6 @@ impl Job {
         self.fail(theirs, || format!("{}: {}", self.path.display(), ours()))
     }
 
-    /// Parses the value of a format flag.
     pub(super) fn format(&self, flag: &str, name: &str) -> Result<Format, Fail> {
         Format::named(name).map_err(|theirs| {
             self.fail(theirs, || {

@@ -370,7 +370,6 @@ fn meta_json(text: &mut Vec<u8>, meta: &Meta) {
     json_number(text, "checksum", meta.checksum);
 }
 
-/// Shows one item of a leaf.
 pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(), Fail> {
     let [_, page, item] = args.args.as_slice() else { return Ok(()) };
     let id = Pgid(number(job, "page id", page)?);
@@ -426,7 +425,6 @@ pub(super) fn item(job: &Job, args: &PageItemArgs, out: &mut Output) -> Result<(
     Ok(out.write_all(&text)?)
 }
 
-/// Shows pages in hexadecimal.
 pub(super) fn dump(job: &Job, args: &[OsString], out: &mut Output) -> Result<(), Fail> {
     let ids = page_ids(job, args)?;
     if ids.is_empty() {

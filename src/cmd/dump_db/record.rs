@@ -5,7 +5,6 @@ use crate::cmd::output::json as go_json;
 use crate::cmd::quote::quote;
 use crate::inspect::db::{KeyValue, Record, Row, RowKey, RowPlace, ScanPlace, decode};
 
-/// Appends the line of a row that is not decoded.
 pub(super) fn raw(out: &mut Vec<u8>, row: &Row<'_>) {
     out.extend_from_slice(b"key=");
     quote(out, row.key);

@@ -297,7 +297,6 @@ fn line(form: Form, text: &mut Vec<u8>, place: &ScanPlace, row: RowKey, kv: &Key
     }
 }
 
-/// Shows the hash of the whole database.
 pub(super) fn hash(job: &Job, out: &mut Output) -> Result<(), Fail> {
     let hash =
         with_database(&job.path, &job.opening, |db| database_hash(&db.tx()).map_err(Fail::from))?;

@@ -122,7 +122,6 @@ fn version(job: &Job, out: &mut Output) -> Result<(), Fail> {
     Ok(())
 }
 
-/// Prints a help page or a usage error.
 fn print_usage(name: Name, usage: Said) -> Exit {
     let mut stdout = usage.stdout;
     // etcd-dump-db prints the error again after cobra has printed it.

@@ -182,7 +182,6 @@ impl Options {
     }
 }
 
-/// The result of parsing the command line.
 pub(super) enum Parsed {
     Options(Box<Options>),
     /// A help page or a usage error to print.

@@ -87,7 +87,6 @@ pub(super) fn dump(
     Ok(Exit::Success)
 }
 
-/// Appends a record as one line of JSON.
 pub(super) fn record(
     out: &mut Vec<u8>,
     segment: &str,
@@ -137,7 +136,6 @@ pub(super) fn record(
     out.extend_from_slice(b"}\n");
 }
 
-/// Appends a finding as one line of JSON.
 pub(super) fn damage(
     out: &mut Vec<u8>,
     segment: &str,

@@ -50,7 +50,6 @@ pub(super) fn voice_path(voice: Voice, path: PathBuf) -> PathBuf {
     if voice == Voice::Ours { path } else { inspect::clean(&path) }
 }
 
-/// Returns the last component of a path.
 pub(super) fn base(path: &Path) -> String {
     path.file_name().unwrap_or(path.as_os_str()).to_string_lossy().into_owned()
 }

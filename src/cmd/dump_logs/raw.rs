@@ -111,7 +111,6 @@ pub(super) fn dump(
     Ok(Exit::Success)
 }
 
-/// The state of a raw dump between records.
 struct Raw<'a> {
     log: &'a Log,
     from: u64,

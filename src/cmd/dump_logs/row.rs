@@ -44,7 +44,6 @@ enum Filter {
     With(u32),
 }
 
-/// The requested entry types.
 #[derive(Debug, Clone)]
 pub(super) struct Types(Vec<Filter>);
 

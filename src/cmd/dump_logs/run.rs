@@ -67,7 +67,6 @@ pub fn run(args: &[OsString]) -> Exit {
     exit
 }
 
-/// Prints an error and returns the exit code.
 fn report_failure(failure: Failure, voice: Voice, errors: &mut dyn Write) -> Exit {
     match failure {
         // Exit as if killed by SIGPIPE.

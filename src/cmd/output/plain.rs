@@ -11,7 +11,6 @@ use super::{Look, yaml};
 
 /// The JSON members that hold base64, or a list of base64 strings.
 const BYTES: [&str; 4] = ["key", "value", "range_end", "keys"];
-/// The JSON members that hold IDs.
 const IDS: [&str; 7] =
     ["cluster_id", "member_id", "leader", "lease", "lease_id", "id", "target_id"];
 /// The JSON members that hold a response's main list. NDJSON has one line per item.
@@ -162,7 +161,6 @@ fn is_header_alone(members: &Map<String, Value>) -> bool {
     members.len() == 1 && members.get("header").is_some_and(|h| h.get("revision").is_some())
 }
 
-/// Writes one YAML document.
 pub(super) fn write_yaml(value: &Value, out: &mut dyn Write) -> io::Result<()> {
     write!(out, "---\n{}", yaml::to_compact_string(value)?)
 }

@@ -124,7 +124,6 @@ impl RangeWriter {
     }
 }
 
-/// Writes the result of `--count-only`.
 pub(crate) fn write_count(
     count: i64,
     header: Option<&ResponseHeader>,

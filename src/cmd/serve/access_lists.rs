@@ -10,7 +10,6 @@ use super::flags::Values;
 pub(super) const ALLOWED_CN: &str = "client-cert-allowed-cn";
 pub(super) const ALLOWED_HOSTNAME: &str = "client-cert-allowed-hostname";
 
-/// The flags that hold an access list.
 pub(super) const ACCESS_LISTS: [&str; 5] =
     ["client-crl-file", ALLOWED_CN, ALLOWED_HOSTNAME, "host-whitelist", "cors"];
 

@@ -13,7 +13,6 @@ const PREFIX: &str = "ETCD_";
 /// The value of an unknown variable is not logged if its name contains one of these.
 const SECRET_MARKERS: [&str; 6] = ["PASS", "SECRET", "TOKEN", "KEY", "USER", "AUTH"];
 
-/// Returns the variable of a flag.
 pub(super) fn variable(flag: &str) -> String {
     format!("{PREFIX}{}", flag.to_uppercase().replace('-', "_"))
 }

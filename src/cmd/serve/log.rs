@@ -21,7 +21,6 @@ use tracing::{Event, Level, Metadata, Subscriber};
 use super::flags::Values;
 use crate::cmd::compat::{go_error, zap};
 
-/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
     Json,
@@ -168,7 +167,6 @@ impl Subscriber for Log {
     fn exit(&self, _: &span::Id) {}
 }
 
-/// Escapes the characters that could control a terminal.
 pub(super) fn escape_controls(text: &str) -> String {
     text.chars().fold(String::new(), |mut escaped, c| {
         match c {

@@ -86,7 +86,6 @@ impl Context {
         Format::named(&self.write_out).map(Look::of).ok_or(Failure::UnknownFormat)
     }
 
-    /// Prints a result on stdout.
     pub(super) fn show<T: Show>(&mut self, look: &Look, answer: &T) -> Result<(), Failure> {
         let json = matches!(look.format, Format::Json | Format::Ndjson);
         let mut out = Renaming::new(&mut self.out, self.inputs.get_mut(), json);

@@ -55,7 +55,6 @@ pub(super) fn run(args: &MembersArgs, context: &mut Context) -> Result<Exit, Fai
     Ok(if report.damaged { Exit::Error } else { Exit::Success })
 }
 
-/// Returns a member's role according to `source`.
 fn role(source: &Membership, id: u64) -> &'static str {
     match source.members.get(&id) {
         Some(facts) if facts.is_learner => "learner",

@@ -112,7 +112,6 @@ pub(super) fn run(args: &RestoreArgs, context: &mut Context) -> Result<(), Failu
     restore_members(args, Path::new(file), vec![plan], context)
 }
 
-/// Rejects invalid combinations of flags.
 fn check_flags(args: &RestoreArgs, context: &Context) -> Result<(), Failure> {
     if (args.bump_revision > 0) != args.mark_compacted {
         let text = match (context.voice, args.mark_compacted) {

@@ -115,7 +115,6 @@ impl<'c> Grammar<'c> {
         Said { stdout: String::new(), stderr, exit: Exit::Error }
     }
 
-    /// Reports a flag that did not parse.
     fn flag_error(&self, path: &[&'c Command], error: &str) -> Said {
         let mut lines = vec![error.to_owned()];
         if self.beyond() {
@@ -124,7 +123,6 @@ impl<'c> Grammar<'c> {
         self.usage_error(path, &lines.join("\n"))
     }
 
-    /// Formats `error` with the usage of the command.
     pub(super) fn usage_error(&self, path: &[&'c Command], error: &str) -> Said {
         let stderr = match self.voice {
             Voice::Original if self.style.keeps_errors => format!("{}\n", self.usage(path)),
@@ -145,7 +143,6 @@ impl<'c> Grammar<'c> {
         Said { stdout: String::new(), stderr, exit: Exit::Error }
     }
 
-    /// Returns the help page of a command.
     fn page(&self, path: &[&'c Command], detail: Detail) -> Said {
         let stdout = match self.voice {
             Voice::Original => self.help(path),

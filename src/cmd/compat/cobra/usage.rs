@@ -7,7 +7,6 @@ use super::pflag::{Flag, Flags, Kind};
 use crate::cmd::Voice;
 use crate::cmd::compat::go_flags::quoted;
 
-/// The minimum width of the column of command names.
 const NAME_WIDTH: usize = 11;
 
 impl<'c> Grammar<'c> {

@@ -104,7 +104,6 @@ impl Serialize for Changes<'_> {
     }
 }
 
-/// Converts an error to a message with a hint.
 pub(crate) fn explain(error: EditError, session: &Session) -> Failure {
     let (exit, hint) = match error {
         EditError::Rpc(error) => {

@@ -149,7 +149,6 @@ fn compact(revision: i64, session: &Session, context: &mut Context) -> Result<()
     Ok(())
 }
 
-/// Defragments each endpoint in turn.
 fn defragment(session: &Session, context: &mut Context) -> Result<(), Failure> {
     for endpoint in session.client.endpoints() {
         let mut name = Vec::new();

@@ -199,7 +199,6 @@ impl GetArgs {
         })
     }
 
-    /// Rejects flags that the output format does not support.
     fn check_format(&self, look: Look, voice: Voice) -> Result<(), Failure> {
         let Look { format, hex, .. } = look;
         if self.count_only && format != Format::Fields {

@@ -225,7 +225,6 @@ async fn unlock(mutex: &mut Mutex, session: &Session) -> Result<(), Failure> {
     mutex.unlock().await.map(|_| ()).map_err(|error| lock_failure(&error, session))
 }
 
-/// Converts a mutex error to a command failure.
 fn lock_failure(error: &RecipeError, session: &Session) -> Failure {
     match error {
         RecipeError::Call(error) => session.failed("KV/Txn", error),

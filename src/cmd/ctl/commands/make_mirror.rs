@@ -57,7 +57,6 @@ pub struct MirrorArgs {
     pub args: Vec<OsString>,
 }
 
-/// How often the count of mirrored operations is printed.
 const REPORT_INTERVAL: Duration = Duration::from_secs(30);
 
 pub(crate) fn run(args: &MirrorArgs, context: &mut Context) -> Result<(), Failure> {

@@ -94,7 +94,6 @@ pub(crate) fn run(command: &RoleCommand, context: &mut Context) -> Result<(), Fa
     }
 }
 
-/// Returns the role name, which must be the only argument.
 fn name(args: &RoleArgs, command: &str) -> Result<String, Failure> {
     match &args.args[..] {
         [name] => text(name),
@@ -130,7 +129,6 @@ fn get(args: &RoleArgs, context: &mut Context) -> Result<(), Failure> {
     show(&role, &session, context)
 }
 
-/// Fetches and prints a role.
 pub(crate) fn show(role: &str, session: &Session, context: &mut Context) -> Result<(), Failure> {
     let client = session.patient();
     let request = AuthRoleGetRequest { role: role.to_owned() };

@@ -65,7 +65,6 @@ pub struct MovedArgs {
     pub args: Vec<OsString>,
 }
 
-/// Returns an error that refers the user to `ekutl`.
 fn moved(name: &str) -> Failure {
     Failure::args(format!(
         "`snapshot {name}` works on files, not on a cluster\nhint: run \

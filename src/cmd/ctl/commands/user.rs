@@ -109,7 +109,6 @@ pub(crate) fn run(command: &UserCommand, context: &mut Context) -> Result<(), Fa
     }
 }
 
-/// Returns the user name, which must be the only argument.
 fn name(args: &[OsString], command: &str) -> Result<String, Failure> {
     match args {
         [name] => text(name),

@@ -417,7 +417,6 @@ fn print(
     context.show(&session.look, &response)
 }
 
-/// Returns the message that explains why a watch ended.
 fn reason(error: &WatchError, voice: Voice) -> String {
     match (error, voice) {
         (WatchError::Compacted { .. }, Voice::Original) => errors::COMPACTED.to_owned(),
@@ -433,7 +432,6 @@ fn reason(error: &WatchError, voice: Voice) -> String {
     }
 }
 
-/// Runs the command once per event, sequentially.
 async fn run_command(command: &[OsString], response: WatchResponse) -> Result<(), CommandFailed> {
     let revision = response.header.unwrap_or_default().revision;
     for event in response.events {

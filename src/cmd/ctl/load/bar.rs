@@ -69,7 +69,6 @@ impl Bar {
         }
     }
 
-    /// Draws the final frame.
     pub(in super::super) fn finish(&self) {
         self.draw(true);
     }

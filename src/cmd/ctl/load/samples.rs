@@ -10,7 +10,6 @@ use hdrhistogram::Histogram;
 use crate::client::{self, Cause};
 use crate::cmd::Voice;
 
-/// The precision of recorded latencies.
 const SIGNIFICANT_DIGITS: u8 = 3;
 
 /// Requests that ended in one second of the load.
@@ -23,7 +22,6 @@ pub(in super::super) struct Second {
     pub(in super::super) slowest: f64,
 }
 
-/// The measurements of a load.
 #[derive(Debug)]
 pub(in super::super) struct Samples {
     began: Instant,

@@ -41,7 +41,6 @@ pub(in crate::cmd::ctl) async fn drive<F>(
     }
 }
 
-/// Runs `work` in a `LocalSet`.
 pub(in crate::cmd::ctl) async fn locally<T>(work: impl Future<Output = T>) -> T {
     LocalSet::new().run_until(work).await
 }

@@ -9,7 +9,6 @@ use crate::cmd::{Exit, Voice};
 use crate::pb::etcdserverpb::Compare;
 use crate::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUnion};
 
-/// An error from parsing a comparison.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum CompareError {
     /// A malformed line, with etcdctl's message.

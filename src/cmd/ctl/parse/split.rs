@@ -56,7 +56,6 @@ fn last_char(bytes: &[u8]) -> Option<(char, usize)> {
         .map_or(Some(('\u{fffd}', 1)), |c| Some((c, c.len_utf8())))
 }
 
-/// Splits a line into arguments.
 pub(crate) fn words(line: &[u8]) -> Result<Vec<OsString>, &'static str> {
     split_line(line, false)
 }

@@ -61,7 +61,6 @@ const STYLE: Style = Style {
     here: &[],
 };
 
-/// Reads one transaction.
 pub(crate) struct TxnReader<R> {
     input: BufReader<R>,
     voice: Voice,

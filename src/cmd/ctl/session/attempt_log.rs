@@ -6,7 +6,6 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use crate::client::{Cause, Peer, Retried, RetryCallback};
 use crate::cmd::ctl::log::{Field, LogLine, client_warns};
 
-/// The name of clientv3's default logger.
 pub(super) const DEFAULT_LOGGER: &str = "etcd-client";
 
 /// Returns clientv3's dial target, which holds a client address and the first endpoint.

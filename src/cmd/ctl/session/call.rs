@@ -22,7 +22,6 @@ pub(crate) struct Session {
     pub(crate) look: Look,
     pub(crate) globals: Globals,
     pub(crate) client: Client,
-    /// The logger name in log lines.
     pub(super) logger: &'static str,
     pub(super) logs_in: bool,
     /// The number of attempts logged for the current request.
@@ -31,7 +30,6 @@ pub(crate) struct Session {
 }
 
 impl Session {
-    /// Runs `work` to completion.
     pub(crate) fn block_on<F: Future>(&self, work: F) -> F::Output {
         self.runtime.block_on(work)
     }

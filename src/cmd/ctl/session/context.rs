@@ -19,7 +19,6 @@ use crate::cmd::ctl::log::{Field, LogLine};
 use crate::cmd::output::{Format, Look, Output, Show};
 use crate::cmd::{Exit, Voice, password};
 
-/// The prefix of environment variables.
 const PREFIX: &str = "ETCDCTL";
 
 /// What every command receives: the mode, the global flags and stdout.
@@ -334,7 +333,6 @@ impl Context {
         setup.connect(&setup.globals.endpoints)
     }
 
-    /// Prints a response.
     pub(crate) fn show<T: Show>(&mut self, look: &Look, answer: &T) -> Result<(), Failure> {
         Ok(look.show(answer, &mut self.out)?)
     }

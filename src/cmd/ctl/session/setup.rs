@@ -230,7 +230,6 @@ impl Setup {
         ca.as_ref().map(read).transpose().map(|_| ())
     }
 
-    /// Converts an error from creating a client.
     pub(crate) fn creation_failure(&self, error: &client::Error) -> Failure {
         let text = match (error, self.voice) {
             (client::Error::Config(client::ConfigError::NoEndpoints), Voice::Original) => {
@@ -254,7 +253,6 @@ impl Setup {
     }
 }
 
-/// Returns the `https://` form of an `http://` URL.
 fn upgrade_to_https(endpoint: &str) -> Option<String> {
     let (scheme, rest) = endpoint.trim().split_once("://")?;
     scheme.eq_ignore_ascii_case("http").then(|| format!("https://{rest}"))

@@ -161,7 +161,6 @@ impl Values {
             .collect()
     }
 
-    /// Whether a feature gate is enabled.
     pub(crate) fn gate(&self, name: &str) -> bool {
         FEATURES.iter().any(|gate| gate.name == name && gate.is_open(&self.gates()))
     }

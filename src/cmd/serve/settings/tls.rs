@@ -29,7 +29,6 @@ enum Identity {
     Mutual { hosts: Vec<String>, years: u64 },
 }
 
-/// Whether any flag asks for TLS.
 pub(super) fn is_requested(values: &Values) -> bool {
     ["cert-file", "key-file", "trusted-ca-file"].iter().any(|flag| values.path(flag).is_some())
         || values.boolean("auto-tls")

@@ -74,7 +74,6 @@ impl SourceArgs {
     }
 }
 
-/// Returns the value of `--out`.
 pub(super) fn required_out(out: Option<&Path>) -> Result<&Path, Failure> {
     out.filter(|path| path.file_name().is_some() && *path != Path::new("-"))
         .ok_or_else(|| Failure::Args("--out must name the snapshot file to create".into()))

@@ -135,7 +135,6 @@ fn progress(samples: &Samples, total: u64) {
     complain(&format!("\r\x1b[K{done} of {total}  {rate}/s{errors}"));
 }
 
-/// Returns the CPU time that this process has used.
 fn cpu_time() -> Duration {
     let time = rustix::time::clock_gettime(rustix::time::ClockId::ProcessCPUTime);
     Duration::new(

@@ -9,7 +9,6 @@ use crate::cmd::ctl::load::{Samples, Second};
 use crate::cmd::output::{Format, Look, Show};
 
 const PERCENTILES: [f64; 9] = [10.0, 25.0, 50.0, 75.0, 90.0, 95.0, 99.0, 99.9, 99.99];
-/// The number of histogram rows.
 const ROWS: u32 = 12;
 /// The maximum width of a histogram bar and of the throughput plot.
 const COLUMNS: usize = 48;
@@ -28,7 +27,6 @@ pub(super) struct Load {
     pub(super) samples: Samples,
 }
 
-/// The results of one benchmark run.
 #[derive(Debug)]
 pub(super) struct Loads {
     pub(super) loads: Vec<Load>,

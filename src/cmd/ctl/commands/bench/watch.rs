@@ -137,7 +137,6 @@ impl Arrivals {
         self.last.set(now);
     }
 
-    /// Records events until the watch ends.
     async fn receive(self: Rc<Self>, mut watcher: Watcher) -> Option<WatchError> {
         loop {
             match watcher.next().await {
