@@ -2,12 +2,12 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use crate::calendar::moment;
+use crate::calendar::date_time;
 
 /// Formats a time such as `2026/11/29 17:55:40`. It is in UTC, whereas Go uses local time.
 pub(crate) fn log_date(now: SystemTime) -> String {
     let seconds = now.duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
-    let ((year, month, day), hour, minute, second) = moment(seconds.cast_signed());
+    let ((year, month, day), hour, minute, second) = date_time(seconds.cast_signed());
     format!("{year:04}/{month:02}/{day:02} {hour:02}:{minute:02}:{second:02}")
 }
 

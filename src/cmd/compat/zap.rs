@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use crate::calendar::moment;
+use crate::calendar::date_time;
 
 /// Formats a time such as `2026-01-02T15:04:05.000000Z`. Using UTC avoids loading time zone data.
 pub(crate) fn stamp(at: SystemTime) -> String {
     let since = at.duration_since(UNIX_EPOCH).unwrap_or_default();
-    let ((year, month, day), hour, minute, second) = moment(since.as_secs().cast_signed());
+    let ((year, month, day), hour, minute, second) = date_time(since.as_secs().cast_signed());
     let micros = since.subsec_micros();
     format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{micros:06}Z")
 }

@@ -53,12 +53,12 @@ impl Failure {
     pub(crate) fn hint(self, voice: Voice, hint: &str) -> Self {
         match voice {
             Voice::Original => self,
-            Voice::Ours => self.saying(|text| format!("{text}{HINT}{hint}")),
+            Voice::Ours => self.map_message(|text| format!("{text}{HINT}{hint}")),
         }
     }
 
     /// Replaces the exit code of a failure that has a message.
-    pub(crate) fn exiting(self, exit: Exit) -> Self {
+    pub(crate) fn with_exit(self, exit: Exit) -> Self {
         match self {
             Self::Said { text, .. } => Self::Said { exit, text },
             other => other,
@@ -66,7 +66,7 @@ impl Failure {
     }
 
     /// Rewrites the message.
-    pub(crate) fn saying(self, words: impl FnOnce(String) -> String) -> Self {
+    pub(crate) fn map_message(self, words: impl FnOnce(String) -> String) -> Self {
         match self {
             Self::Said { exit, text } => Self::Said { exit, text: words(text) },
             other => other,

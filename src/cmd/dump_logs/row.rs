@@ -9,7 +9,7 @@ use crate::pb::fields::{ETCDSERVERPB_INTERNALRAFTREQUEST as REQUEST, ETCDSERVERP
 use crate::pb::text;
 use crate::pb::wire::{self, Wire};
 
-use crate::calendar::moment;
+use crate::calendar::date_time;
 
 /// The kinds of entry that etcd-dump-logs distinguishes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -232,7 +232,7 @@ fn excerpt(out: &mut Vec<u8>, text: &[u8], before: usize, after: usize) {
 fn go_time(nanoseconds: i64) -> String {
     let (second, nano) =
         (nanoseconds.div_euclid(1_000_000_000), nanoseconds.rem_euclid(1_000_000_000));
-    let ((year, month, day), hour, minute, second) = moment(second);
+    let ((year, month, day), hour, minute, second) = date_time(second);
     let mut fraction = if nano == 0 { String::new() } else { format!(".{nano:09}") };
     fraction.truncate(fraction.trim_end_matches('0').len());
     format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}{fraction} +0000 UTC")

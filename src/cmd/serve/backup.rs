@@ -71,7 +71,7 @@ impl Backup {
     /// Replaces the temporary paths in `error`, which are gone by the time it is read.
     pub(super) fn explain(&self, error: Error, input: &Input, overlay: &Path) -> Error {
         // A full disk is not the backup's fault.
-        if server::of_writing(&error) {
+        if server::is_write_error(&error) {
             return error;
         }
         let message = replace_overlay_path(&error.to_string(), overlay, input.path());

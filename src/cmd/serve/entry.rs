@@ -153,7 +153,7 @@ fn report_failure(failure: &Error, plain: bool, as_etcd: bool) {
             return tracing::error!(
                 target: log::FATAL,
                 limit,
-                recommended_limit = server::OWN_FILES,
+                recommended_limit = server::RESERVED_FILES,
                 error,
                 "file descriptor limit of etcd process is too low; please set higher"
             );

@@ -16,7 +16,7 @@ pub(super) enum Error {
     Bind { address: Address, source: io::Error },
     #[error(
         "the open file limit is {limit}, and the server needs more than {}; raise it with `ulimit -n`",
-        server::OWN_FILES
+        server::RESERVED_FILES
     )]
     FileLimit { limit: u64 },
     #[error("cannot start a thread: {0}")]

@@ -22,7 +22,9 @@ use super::{child, data_dir, sockets};
 use crate::cmd::{Progress, Voice};
 use crate::input::Input;
 use crate::server::auth::start_with_auth;
-use crate::server::{self, Door, Life, Listen, Node, Running, Serving, Socket, VERSION};
+use crate::server::{
+    self, Listen, ListenerKind, Node, RunState, Running, Serving, Socket, VERSION,
+};
 
 pub(super) struct Plan<'a> {
     pub(super) settings: Settings,
@@ -45,7 +47,7 @@ pub(super) enum Ended {
 pub(super) fn run(plan: Plan<'_>, signals: SigSet) -> Result<Ended, Error> {
     let started = Instant::now();
     let limit = server::file_limit();
-    if limit <= server::OWN_FILES {
+    if limit <= server::RESERVED_FILES {
         return Err(Error::FileLimit { limit });
     }
     let Plan { mut settings, command, quiet, voice, on_ready } = plan;
@@ -110,7 +112,7 @@ fn bind(settings: &mut Settings) -> Result<(Vec<Socket>, String), Error> {
     let (mut bound, mut urls) = (Vec::new(), Vec::new());
     for listener in &mut settings.listeners {
         bound.push(sockets::bind(listener, settings.reuse_port)?);
-        if matches!(listener.kind, Door::Client | Door::Grpc) {
+        if matches!(listener.kind, ListenerKind::Client | ListenerKind::Grpc) {
             urls.push(sockets::local_url(listener));
         }
     }
@@ -249,8 +251,8 @@ fn wait_for_signal(serving: &Serving, events: &Receiver<Event>) -> Result<Ended,
 
 fn failure(serving: &Serving) -> Error {
     let reason = match serving.node().life() {
-        Life::Failed(reason) => reason.to_string(),
-        Life::Serving | Life::Stopping => "no reason was recorded".to_owned(),
+        RunState::Failed(reason) => reason.to_string(),
+        RunState::Serving | RunState::Stopping => "no reason was recorded".to_owned(),
     };
     Error::Server(server::Error::Failed { reason })
 }
@@ -258,7 +260,7 @@ fn failure(serving: &Serving) -> Error {
 fn watch_for_failure(node: Node, events: Sender<Event>) -> std::io::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().build()?;
     let watch = move || {
-        if let Life::Failed(_) = runtime.block_on(node.ended()) {
+        if let RunState::Failed(_) = runtime.block_on(node.ended()) {
             // The receiver is gone if a signal came first.
             let _ = events.send(Event::ServerFailed);
         }

@@ -4,7 +4,7 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 
 use super::error::Error;
 use super::settings::Listener;
-use crate::server::{Address, Door, Listen, ServerBuilder, Socket, TlsListener};
+use crate::server::{Address, Listen, ListenerKind, ServerBuilder, Socket, TlsListener};
 
 /// Binds a listener, and replaces its port 0 with the port that the system chose.
 pub(super) fn bind(listener: &mut Listener, reuse_port: bool) -> Result<Socket, Error> {
@@ -58,10 +58,10 @@ pub(super) fn local_url(listener: &Listener) -> String {
 /// Logs etcd's lines for a listener that is bound to `address`. Test harnesses wait for them.
 pub(super) fn announce(listener: &Listener, address: &Address) {
     let traffic = match listener.kind {
-        Door::Client => "grpc+http",
-        Door::Grpc => "grpc",
-        Door::Http => "http",
-        Door::Metrics => {
+        ListenerKind::Client => "grpc+http",
+        ListenerKind::Grpc => "grpc",
+        ListenerKind::Http => "http",
+        ListenerKind::Metrics => {
             let address = format!("{}://{address}", listener.scheme());
             return tracing::info!(address, "serving metrics");
         }
@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     fn listener(address: Address, tls: bool) -> Listener {
-        Listener { kind: Door::Client, address, plaintext: !tls, tls }
+        Listener { kind: ListenerKind::Client, address, plaintext: !tls, tls }
     }
 
     #[test]

@@ -14,7 +14,7 @@ use super::etcd_log::log;
 use super::{Context, Failure, Voice};
 use crate::cmd::compat::cobra;
 use crate::cmd::compat::go_flags::{int, quoted};
-use crate::maintain::{self, MigrateError, OLDEST, OnDisk, Plan, Storage, Version};
+use crate::maintain::{self, MigrateError, OLDEST_TARGET_VERSION, OnDisk, Plan, Storage, Version};
 
 /// Change the storage version of a stopped member
 #[derive(Debug, clap::Args)]
@@ -89,7 +89,7 @@ fn log_as_etcdutl(Plan { target, steps, obstacles, .. }: &Plan) {
     if let Some(obstacle) = obstacles.first() {
         let error = json!({ "error": obstacle.to_string() });
         log("info", "normal migrate failed, trying with force", &error);
-        if (target.major, target.minor) == OLDEST {
+        if (target.major, target.minor) == OLDEST_TARGET_VERSION {
             log("warn", "forcefully cleared storage version", &Value::Null);
         } else {
             log("warn", "forcefully set storage version", &version);
@@ -146,8 +146,8 @@ fn target(text: &[u8]) -> Result<Version, Failure> {
         };
     }
     let version = Version::new(numbers[0], numbers[1], 0);
-    if (version.major, version.minor) < OLDEST {
-        let (major, minor) = OLDEST;
+    if (version.major, version.minor) < OLDEST_TARGET_VERSION {
+        let (major, minor) = OLDEST_TARGET_VERSION;
         return Err(Failure::Args(format!(
             "target version \"{}.{}\" not supported. Minimal \"{major}.{minor}\"",
             version.major, version.minor

@@ -69,7 +69,7 @@ impl Source<'_> {
     /// Applies the WAL in memory, and reports every write that may be missing or wrong.
     pub(super) fn replay(self, purpose: Purpose, context: &Context) -> Result<Replayed, Failure> {
         let wait = context.opening.timeout.filter(|_| purpose != Purpose::Restore);
-        let opening = store::Opening { no_mmap: context.opening.no_mmap, wait };
+        let opening = store::ReplayOptions { no_mmap: context.opening.no_mmap, wait };
         let progress = Progress::until_done(context.voice, "replaying the WAL");
         let replayed = match store::replay(self.path, self.wal_dir, opening) {
             Err(ReplayError::Disk(DiskError::Locked { file }))
@@ -106,7 +106,7 @@ impl Source<'_> {
     fn replay_live(
         self,
         database: &Path,
-        opening: store::Opening,
+        opening: store::ReplayOptions,
         context: &Context,
     ) -> Result<Replayed, Failure> {
         let mut attempt = 1;

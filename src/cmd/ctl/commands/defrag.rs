@@ -102,7 +102,7 @@ fn run_rolling(
     let client = session.client.within(session.timeout());
     let plan = session.block_on(RollingDefrag::plan(client, endpoints, args.cluster, condition));
     let mut rolling = plan.map_err(|error| {
-        explain(error, &session).saying(|text| format!("nothing was defragmented: {text}"))
+        explain(error, &session).map_message(|text| format!("nothing was defragmented: {text}"))
     })?;
     let size = |bytes: i64| humanize(bytes.try_into().unwrap_or(0));
     while let Some((endpoint, step)) =

@@ -41,7 +41,7 @@ pub struct DoctorArgs {
 pub(in crate::cmd::ctl) fn run(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
     check(args, context).map_err(|failure| match failure {
         Failure::Said { exit: Exit::Error, .. } if args.strict_exit => {
-            failure.exiting(Exit::CannotTell)
+            failure.with_exit(Exit::CannotTell)
         }
         failure => failure,
     })
@@ -61,7 +61,7 @@ fn check(args: &DoctorArgs, context: &mut Context) -> Result<(), Failure> {
         SurveyOptions { compare_hashes: !args.skip_hash, metrics_urls: &args.metrics_urls };
     let survey = session.call("Maintenance/Status", doctor::survey(&client, options));
     let survey = session.block_on(survey).map_err(|failure| {
-        let failure = failure.exiting(Exit::BadConnection);
+        let failure = failure.with_exit(Exit::BadConnection);
         if setup.globals.user.is_empty() {
             return failure.hint(
                 setup.voice,

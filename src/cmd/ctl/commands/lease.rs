@@ -138,7 +138,7 @@ fn grant(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
         session.call("Lease/LeaseGrant", client.lease_grant(LeaseGrantRequest { ttl, id: 0 }));
     let response = session
         .block_on(call)
-        .map_err(|failure| failure.saying(|text| bracketed("failed to grant lease", &text)))?;
+        .map_err(|failure| failure.map_message(|text| bracketed("failed to grant lease", &text)))?;
     context.show(&session.look, &response)
 }
 
@@ -149,9 +149,9 @@ fn revoke(args: &LeaseArgs, context: &mut Context) -> Result<(), Failure> {
     let session = setup.connect(&setup.globals.endpoints)?;
     let client = session.by(context.deadline());
     let call = session.call("Lease/LeaseRevoke", client.lease_revoke(LeaseRevokeRequest { id }));
-    let response = session
-        .block_on(call)
-        .map_err(|failure| failure.saying(|text| bracketed("failed to revoke lease", &text)))?;
+    let response = session.block_on(call).map_err(|failure| {
+        failure.map_message(|text| bracketed("failed to revoke lease", &text))
+    })?;
     if session.look.format == Format::Protobuf {
         // etcdctl fails here too, because its response type is not a protobuf message.
         return Err(Failure::with(Exit::Unsupported, Revoked::unmarshalled(&response)));
@@ -169,7 +169,7 @@ fn time_to_live(args: &TimetoliveArgs, context: &mut Context) -> Result<(), Fail
     let client = session.patient();
     let call = session.call("Lease/LeaseTimeToLive", client.lease_time_to_live(request));
     let response =
-        session.block_on(call).map_err(|failure| failure.exiting(Exit::BadConnection))?;
+        session.block_on(call).map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     context.show(&session.look, &TimeToLive { response, keys: args.keys })
 }
 
@@ -180,7 +180,7 @@ fn list(context: &mut Context) -> Result<(), Failure> {
     let client = session.patient();
     let response = session
         .block_on(session.call("Lease/LeaseLeases", client.lease_leases()))
-        .map_err(|failure| failure.exiting(Exit::BadConnection))?;
+        .map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     context.show(&session.look, &response)
 }
 

@@ -95,8 +95,9 @@ async fn hold(
     let lease = grant_ordered_lease(ttl, by, session).await.map_err(|failure| match by {
         // No holder was seen, so this is not a conflict. The server enforces the same deadline and
         // may reach it slightly earlier.
-        Some(by) if by <= Instant::now() + DEADLINE_SLACK => failure
-            .saying(|text| format!("not locked within {}: {text}", args.wait.unwrap_or_default())),
+        Some(by) if by <= Instant::now() + DEADLINE_SLACK => failure.map_message(|text| {
+            format!("not locked within {}: {text}", args.wait.unwrap_or_default())
+        }),
         _ => failure,
     })?;
     let mut stop = Stop::listen()?;

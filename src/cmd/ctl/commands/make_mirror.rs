@@ -150,7 +150,7 @@ fn explain(error: MirrorError, source: &Session, destination: &Session) -> Failu
     let native = source.voice == Voice::Ours;
     match error {
         MirrorError::Read(error @ client::Error::Login(_)) => {
-            source.failed("Auth/Authenticate", &error).exiting(Exit::BadConnection)
+            source.failed("Auth/Authenticate", &error).with_exit(Exit::BadConnection)
         }
         MirrorError::Read(error) => source.failed("KV/Range", &error),
         MirrorError::Watch(WatchError::Compacted { .. }) if !native => {

@@ -301,7 +301,7 @@ impl Change {
                 }
             })
         }));
-        result.map_err(|failure| match failure.saying(|text| prefix + &text) {
+        result.map_err(|failure| match failure.map_message(|text| prefix + &text) {
             failure if failure.text().contains(errors::UNHEALTHY) => failure.hint(
                 session.voice,
                 "if a member is down, start it or remove it first (`ekctl doctor` prints the \

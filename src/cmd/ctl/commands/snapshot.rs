@@ -111,7 +111,7 @@ fn save(args: &SaveArgs, context: &mut Context) -> Result<(), Failure> {
     setup.check()?;
     let endpoints = &setup.globals.endpoints;
     let runtime = runtime()?;
-    let interrupted = |failure: Failure| failure.exiting(Exit::Interrupted);
+    let interrupted = |failure: Failure| failure.with_exit(Exit::Interrupted);
     if endpoints.len() != 1 && setup.voice == Voice::Original {
         let list = endpoints.join(" ");
         return Err(Failure::with(

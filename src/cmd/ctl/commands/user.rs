@@ -179,7 +179,7 @@ fn read_password(name: &str, interactive: bool, context: &mut Context) -> Result
 
 fn unasked(failure: Failure) -> Failure {
     let words = |text| format!("failed to ask password: {text}");
-    failure.exiting(crate::cmd::Exit::BadArgs).saying(words)
+    failure.with_exit(crate::cmd::Exit::BadArgs).map_message(words)
 }
 
 /// Reads a word as Go's `Scanf("%s")` does. It skips leading spaces, but not newlines.

@@ -104,7 +104,8 @@ pub(crate) fn parse_in(line: &[u8], voice: Voice) -> Result<Compare, Failure> {
     if voice == Voice::Original {
         return parsed;
     }
-    let compare = parsed.map_err(|failure| failure.saying(|text| format!("{text}\n{HINT}")))?;
+    let compare =
+        parsed.map_err(|failure| failure.map_message(|text| format!("{text}\n{HINT}")))?;
     let rest = scan(line.splitn(2, |byte| *byte == b'(').last().unwrap_or_default()).rest;
     if rest.is_empty() || rest.starts_with(b"#") {
         return Ok(compare);

@@ -133,7 +133,9 @@ impl<R: Read> TxnReader<R> {
         while let Some(line) = self.next_line()? {
             items.push(parse(self, &line).map_err(|failure| match self.voice {
                 Voice::Original => failure,
-                Voice::Ours => failure.saying(|text| format!("line {}: {text}", self.line_number)),
+                Voice::Ours => {
+                    failure.map_message(|text| format!("line {}: {text}", self.line_number))
+                }
             })?);
         }
         Ok(items)
@@ -211,7 +213,7 @@ impl<R: Read> TxnReader<R> {
         }
         Ok(match parsed.args.request {
             LineRequest::Put(args) if args.args.len() < 2 && !args.ignore_value => {
-                return Err(reject("put needs a key and a value").exiting(Exit::BadArgs));
+                return Err(reject("put needs a key and a value").with_exit(Exit::BadArgs));
             }
             LineRequest::Put(args) => Request::RequestPut(args.request(&mut io::empty())?),
             LineRequest::Get(args) => Request::RequestRange(args.request()?),

@@ -72,7 +72,7 @@ impl Session {
                 Ok(())
             }
             Ok(_) => Ok(()),
-            Err(error) => Err(self.failed(METHOD, &error).exiting(Exit::BadConnection)),
+            Err(error) => Err(self.failed(METHOD, &error).with_exit(Exit::BadConnection)),
         }
     }
 
@@ -89,7 +89,7 @@ impl Session {
         };
         Err(match &error {
             client::Error::Login(_) => {
-                self.failed("Auth/Authenticate", &error).exiting(Exit::BadConnection)
+                self.failed("Auth/Authenticate", &error).with_exit(Exit::BadConnection)
             }
             _ => self.failed(method, &error),
         })

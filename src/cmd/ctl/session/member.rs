@@ -80,7 +80,9 @@ impl Setup {
             session.block_on(session.call("Maintenance/Status", Topology::discover(&client)))?;
         if let Some(error) = &topology.list_error {
             let failure = session.failed("Cluster/MemberList", error);
-            return Err(failure.saying(|text| format!("--member: cannot list the members: {text}")));
+            return Err(
+                failure.map_message(|text| format!("--member: cannot list the members: {text}"))
+            );
         }
         let endpoints = self.globals.member.iter().map(async |name| {
             let member = select(&topology.members, name.trim())

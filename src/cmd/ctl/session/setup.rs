@@ -122,12 +122,12 @@ impl Setup {
         let mut lists = self.clone();
         (lists.globals.max_recv_bytes, lists.globals.max_request_bytes) = (0, 0);
         let session = lists.anonymous(&self.globals.endpoints, runtime, "etcd-client")?;
-        session.log_in().map_err(|failure| failure.exiting(Exit::Error))?;
+        session.log_in().map_err(|failure| failure.with_exit(Exit::Error))?;
         let client = session.client.within(session.timeout());
         let request = MemberListRequest { linearizable: true };
         let list = session.call("Cluster/MemberList", client.member_list(request));
         let list = session.block_on(list).map_err(|failure| {
-            failure.saying(|text| {
+            failure.map_message(|text| {
                 format!("failed to fetch endpoints from etcd cluster member list: {text}")
             })
         })?;

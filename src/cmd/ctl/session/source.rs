@@ -63,6 +63,6 @@ pub(crate) fn verdict(result: Result<Exit, Failure>) -> Result<(), Failure> {
         Err(Failure::Stdout(error)) if error.kind() != io::ErrorKind::BrokenPipe => {
             Err(Failure::with(Exit::CannotTell, format!("writing to stdout: {error}")))
         }
-        Err(failure) => Err(failure.exiting(Exit::CannotTell)),
+        Err(failure) => Err(failure.with_exit(Exit::CannotTell)),
     }
 }

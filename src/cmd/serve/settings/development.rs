@@ -2,7 +2,7 @@
 
 use super::listeners::Listener;
 use crate::cmd::serve::flags::Values;
-use crate::server::{Address, Door};
+use crate::server::{Address, ListenerKind};
 
 /// Sets the flags that `--auto-mtls` implies.
 pub(super) fn expand_auto_mtls(values: &mut Values) -> Result<(), String> {
@@ -45,7 +45,7 @@ pub(super) fn check(values: &Values, listeners: &[Listener]) -> Result<(), Strin
         );
     }
     for Listener { address, plaintext, .. } in
-        listeners.iter().filter(|it| it.kind != Door::Metrics)
+        listeners.iter().filter(|it| it.kind != ListenerKind::Metrics)
     {
         if controls && matches!(address, Address::Tcp(address) if !address.ip().is_loopback()) {
             return Err(format!("--test-controls requires loopback addresses, found {address}"));

@@ -4,12 +4,12 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::serve::flags::Values;
-use crate::server::{Address, Door};
+use crate::server::{Address, ListenerKind};
 
 /// One socket. It accepts both plaintext and TLS if its address was given with both schemes.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Listener {
-    pub(crate) kind: Door,
+    pub(crate) kind: ListenerKind,
     pub(crate) address: Address,
     pub(crate) plaintext: bool,
     pub(crate) tls: bool,
@@ -28,19 +28,19 @@ impl Listener {
 
 pub(super) fn listeners(values: &Values) -> Result<Vec<Listener>, String> {
     let http_urls = values.list("listen-client-http-urls");
-    let client_kind = if http_urls.is_empty() { Door::Client } else { Door::Grpc };
+    let client_kind = if http_urls.is_empty() { ListenerKind::Client } else { ListenerKind::Grpc };
     let mut listeners: Vec<Listener> = Vec::new();
     for (kind, urls) in [
         (client_kind, client_urls(values)?),
-        (Door::Http, http_urls),
-        (Door::Metrics, values.list("listen-metrics-urls")),
+        (ListenerKind::Http, http_urls),
+        (ListenerKind::Metrics, values.list("listen-metrics-urls")),
     ] {
         for url in urls {
             let address = address(&url)?;
             let tls = url.starts_with("https:") || url.starts_with("unixs:");
             let find =
                 |kind| listeners.iter().position(|it| it.kind == kind && it.address == address);
-            if kind == Door::Http && find(client_kind).is_some() {
+            if kind == ListenerKind::Http && find(client_kind).is_some() {
                 return Err(format!(
                     "cannot bind both --listen-client-urls and --listen-client-http-urls on the same url {url}"
                 ));

@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::listeners::address;
 use super::{Listener, Settings};
 use crate::cmd::serve::flags::Values;
-use crate::server::{Address, Door, NewMember, QUOTA, Retention};
+use crate::server::{Address, ListenerKind, NewMember, QUOTA, Retention};
 use crate::store::Pace;
 
 fn build(line: &str) -> Result<Settings, String> {
@@ -28,7 +28,7 @@ fn defaults_match_etcd() {
     let port = Address::Tcp("127.0.0.1:2379".parse().unwrap());
     assert_eq!(
         settings.listeners,
-        [Listener { kind: Door::Client, address: port, plaintext: true, tls: false }]
+        [Listener { kind: ListenerKind::Client, address: port, plaintext: true, tls: false }]
     );
     assert_eq!(settings.options.data_dir, PathBuf::from("default.etcd"));
     assert_eq!(settings.options.new, NewMember::default());
@@ -238,9 +238,9 @@ fn each_url_flag_has_its_listener_kind() {
         "--port=0 --listen-client-http-urls=http://127.0.0.1:2 --listen-metrics-urls=http://127.0.0.1:3",
     );
     let kinds: Vec<_> = settings.unwrap().listeners.iter().map(|it| it.kind).collect();
-    assert_eq!(kinds, [Door::Grpc, Door::Http, Door::Metrics]);
+    assert_eq!(kinds, [ListenerKind::Grpc, ListenerKind::Http, ListenerKind::Metrics]);
     let own = build("--auto-tls=false --cert-file=").unwrap();
-    assert_eq!(own.listeners[0].kind, Door::Client);
+    assert_eq!(own.listeners[0].kind, ListenerKind::Client);
 }
 
 #[test]

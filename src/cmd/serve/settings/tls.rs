@@ -6,7 +6,7 @@ use super::listeners::{Listener, host_and_port, is_tcp};
 use crate::cmd::compat::go_flags::quoted;
 use crate::cmd::serve::access_lists::{ALLOWED_CN, ALLOWED_HOSTNAME};
 use crate::cmd::serve::flags::Values;
-use crate::server::{Address, Door, TlsListener};
+use crate::server::{Address, ListenerKind, TlsListener};
 use crate::tls::{self, CipherSuite, ClientAuth, KeyPairFiles, MutualTlsFiles, Protocol};
 
 /// Where etcd keeps the `--auto-tls` files, below the data directory.
@@ -43,7 +43,9 @@ impl TlsSettings {
         let client_auth = client_auth(values, listeners)?;
         let identity = identity(values, listeners)?;
         if is_requested(values) {
-            for listener in listeners.iter().filter(|it| it.plaintext && it.kind != Door::Metrics) {
+            for listener in
+                listeners.iter().filter(|it| it.plaintext && it.kind != ListenerKind::Metrics)
+            {
                 values.warn(format!(
                     "{} accepts plaintext clients without certificates; the TLS flags apply only to https:// and unixs:// URLs",
                     listener.address
@@ -52,7 +54,7 @@ impl TlsSettings {
         }
         let Some(secure) = listeners.iter().find(|listener| listener.tls) else { return Ok(None) };
         let identity = identity.ok_or_else(|| match secure.kind {
-            Door::Metrics => "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url".to_owned(),
+            ListenerKind::Metrics => "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url".to_owned(),
             _ => format!(
                 "TLS key/cert (--cert-file, --key-file) must be provided for client url {}://{} with HTTPS scheme",
                 secure.scheme(),

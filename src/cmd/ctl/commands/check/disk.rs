@@ -11,7 +11,7 @@ use crate::cmd::ctl::failure::Failure;
 use crate::cmd::ctl::load::Samples;
 use crate::cmd::ctl::session::Context;
 use crate::cmd::output::{Format, Look, Show};
-use crate::maintain::{Pace, Probe, measure};
+use crate::maintain::{DiskTimings, Probe, measure};
 
 /// etcd's recommended limit for the 99th percentile of sync latency.
 const RECOMMENDED_LATENCY: Duration = Duration::from_millis(10);
@@ -113,7 +113,7 @@ fn interruptible<T: Send>(work: impl FnOnce(&AtomicBool) -> T + Send) -> Result<
 }
 
 impl Report {
-    fn of(args: &DiskArgs, pace: &Pace) -> Self {
+    fn of(args: &DiskArgs, pace: &DiskTimings) -> Self {
         let (mut syncs, mut writes) = (Samples::begin(), Samples::begin());
         let now = Instant::now();
         for (write, sync) in &pace.appends {
@@ -222,7 +222,7 @@ mod tests {
 
     fn report(sync: Duration) -> Report {
         let args = DiskArgs { dir: "/d".into(), size: 2300, count: 200, time: GoDuration(1) };
-        let pace = Pace {
+        let pace = DiskTimings {
             appends: vec![(Duration::from_micros(20), sync); 200],
             took: Duration::from_secs(2),
         };

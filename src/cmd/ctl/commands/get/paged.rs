@@ -263,7 +263,7 @@ async fn pages(
                     Err(failure) if shown.writer.is_some() => {
                         let (key, revision) = pages.position();
                         Err(failure
-                            .saying(|text| with_resume_hint(&text, compacted, key, revision)))
+                            .map_message(|text| with_resume_hint(&text, compacted, key, revision)))
                     }
                     failed => failed,
                 };

@@ -31,7 +31,7 @@ pub(super) fn list(context: &mut Context) -> Result<(), Failure> {
     let session = context.connect()?;
     let (format, client) = (SummaryFormat::of(session.look.format)?, session.patient());
     let leases = session.block_on(session.call("Lease/LeaseLeases", read_all(&client)));
-    let leases = leases.map_err(|failure| failure.exiting(Exit::BadConnection))?;
+    let leases = leases.map_err(|failure| failure.with_exit(Exit::BadConnection))?;
     if session.look.format == Format::Ndjson {
         return Ok(leases
             .iter()
