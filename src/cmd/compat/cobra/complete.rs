@@ -99,7 +99,7 @@ impl<'c> Grammar<'c> {
         let command = found.command();
         let mut words = &found.words[..];
 
-        // Is the value of a flag being typed?
+        // Find the flag whose value is being typed, if any.
         let mut typed = typed;
         let mut flag: Option<&Flag<'_>> = None;
         let mut unknown = None;

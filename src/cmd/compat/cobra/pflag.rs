@@ -1,8 +1,7 @@
-//! A command's flags as pflag parses them: order, forms, errors and words.
+//! Parses a command's flags as Go's pflag does, with pflag's error messages.
 //!
-//! The flags are read off a `clap::Command`. What pflag calls a flag's type is the clap argument's
-//! value name: `int`, `uint`, `duration`, `strings`, else a string; an argument that takes no value
-//! is a bool, and so is one with the value name `bool`, which may default to true.
+//! The flags come from a `clap::Command`. An argument's value name selects its pflag type: `bool`,
+//! `int`, `uint`, `duration` or `strings`. Any other name is a string, and a switch is a bool.
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::{OsStrExt, OsStringExt};
@@ -18,7 +17,7 @@ pub const BEYOND: &str = "Beyond etcd";
 /// pflag's error for `-h` or `--help` if the command defines neither.
 const HELP: &str = "pflag: help requested";
 
-/// What a flag's value must look like.
+/// pflag's type of a flag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Bool,
@@ -57,52 +56,51 @@ impl Kind {
     }
 }
 
-/// A description, made into text only where it is shown.
+/// The source of a flag's description, which is formatted only when it is shown.
 #[derive(Debug, Clone)]
 enum Help<'c> {
     Of(&'c Arg),
-    /// Cobra's own, for the command of this name.
+    /// The `--help` flag of the command with this name.
     For(String),
     None,
 }
 
-/// One flag that a command takes.
 #[derive(Debug, Clone)]
 pub(super) struct Flag<'c> {
     pub(super) name: &'c str,
     pub(super) short: Option<char>,
     pub(super) kind: Kind,
-    /// As `String()` of the Go value: `5s`, `true`, `[a,b]`.
+    /// The default as Go prints it: `5s`, `true`, `[a,b]`.
     pub(super) default: String,
     help: Help<'c>,
     pub(super) hidden: bool,
-    /// It belongs to a command above: cobra's persistent flag.
+    /// Whether a parent command declares it. Cobra calls this a persistent flag.
     pub(super) inherited: bool,
-    /// Cobra's own `--help`, which no clap argument stands for.
+    /// Whether this is cobra's `--help`, which has no clap argument.
     pub(super) is_help: bool,
     pub(super) required: bool,
-    /// Clap takes it without a value, so that a false one has to be left out.
+    /// Whether clap accepts no value for it, so that `false` must be passed by omitting the flag.
     pub(super) is_switch: bool,
     /// Whether the number may have a unit, as in `8MiB`.
     pub(super) is_size: bool,
-    takes: Takes,
+    rule: StringRule,
 }
 
 /// The restriction that clap puts on a string value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Takes {
+enum StringRule {
     Anything,
     Utf8,
     /// Any bytes, but not empty.
     Path,
 }
 
-impl Takes {
+impl StringRule {
     fn of(arg: &Arg) -> Self {
-        let takes = arg.get_value_parser().type_id();
-        if takes == ValueParser::path_buf().type_id() {
+        let rule = arg.get_value_parser().type_id();
+        if rule == ValueParser::path_buf().type_id() {
             Self::Path
-        } else if takes == ValueParser::os_string().type_id() {
+        } else if rule == ValueParser::os_string().type_id() {
             Self::Anything
         } else {
             Self::Utf8
@@ -111,7 +109,7 @@ impl Takes {
 }
 
 impl<'c> Flag<'c> {
-    /// `-h, --help`, which cobra gives every command when it runs.
+    /// Returns the `-h, --help` flag that cobra adds to every command.
     pub(super) fn help_for(command: &str, hidden: bool) -> Self {
         Self {
             name: "help",
@@ -125,7 +123,7 @@ impl<'c> Flag<'c> {
             required: false,
             is_switch: true,
             is_size: false,
-            takes: Takes::Anything,
+            rule: StringRule::Anything,
         }
     }
 
@@ -156,11 +154,11 @@ impl<'c> Flag<'c> {
             required: arg.is_required_set(),
             is_switch: matches!(arg.get_action(), ArgAction::SetTrue),
             is_size: false,
-            takes: Takes::of(arg),
+            rule: StringRule::of(arg),
         })
     }
 
-    /// A flag of which only name and form are known.
+    /// Creates a flag that has only a name and a type.
     pub(super) fn bare(name: &'c str, kind: Kind, is_switch: bool) -> Self {
         Self {
             name,
@@ -174,7 +172,7 @@ impl<'c> Flag<'c> {
             required: false,
             is_switch,
             is_size: false,
-            takes: Takes::Anything,
+            rule: StringRule::Anything,
         }
     }
 
@@ -222,8 +220,8 @@ impl<'c> Flag<'c> {
         }
     }
 
-    /// Checks a value and puts it in the form that clap's parser takes: numbers in decimal,
-    /// booleans as `true` and `false`, one item a list entry.
+    /// Validates a value and converts it for clap: decimal numbers, `true` or `false`, and one
+    /// value per list item.
     fn check(&self, value: &[u8]) -> Result<Vec<OsString>, String> {
         // A hexadecimal number can also end in a letter.
         if self.is_size
@@ -238,10 +236,10 @@ impl<'c> Flag<'c> {
             Kind::Int => vec![go_flags::int(value, 0)?.to_string().into()],
             Kind::Uint => vec![go_flags::uint(value, 0)?.to_string().into()],
             Kind::Duration => vec![GoDuration(go_flags::duration(value)?).to_string().into()],
-            Kind::Text if self.takes == Takes::Utf8 && std::str::from_utf8(value).is_err() => {
+            Kind::Text if self.rule == StringRule::Utf8 && std::str::from_utf8(value).is_err() => {
                 return Err("not UTF-8".to_owned());
             }
-            Kind::Text if self.takes == Takes::Path && value.is_empty() => {
+            Kind::Text if self.rule == StringRule::Path && value.is_empty() => {
                 return Err("no path".to_owned());
             }
             Kind::Text => vec![OsString::from_vec(value.to_vec())],
@@ -252,7 +250,7 @@ impl<'c> Flag<'c> {
     }
 }
 
-/// The flags known at one command, own and inherited.
+/// A command's own and inherited flags.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Flags<'c>(pub(super) Vec<Flag<'c>>);
 
@@ -260,15 +258,15 @@ pub(super) struct Flags<'c>(pub(super) Vec<Flag<'c>>);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Given {
     pub name: String,
-    /// One, or the items of a list.
+    /// One value, or the items of a list.
     pub values: Vec<OsString>,
-    /// It was declared by a command above.
+    /// Whether a parent command declares the flag.
     pub inherited: bool,
     is_switch: bool,
 }
 
 impl Given {
-    /// In the form that a clap parser takes: `--name=value`, one each.
+    /// Returns the arguments for clap: one `--name=value` per value.
     pub fn canonical(&self) -> Vec<OsString> {
         let with = |value: &OsStr| {
             let mut text = OsString::from(format!("--{}=", self.name));
@@ -289,16 +287,16 @@ impl Given {
 /// A parsed command line.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Parsed {
-    /// In order of first use; the last value of a flag wins, lists grow.
+    /// The flags in order of first use. A repeated flag replaces its value, unless it is a list.
     pub given: Vec<Given>,
     pub args: Vec<OsString>,
-    /// How many of `args` stand before `--`, if it occurs.
+    /// The number of `args` before `--`, if it occurs.
     pub dash: Option<usize>,
     pub help: bool,
 }
 
 impl Parsed {
-    /// The flags and arguments for a clap parser that expects no program name.
+    /// Returns the command line for clap, without a program name.
     pub fn canonical(&self) -> Vec<OsString> {
         let mut words: Vec<OsString> = self.given.iter().flat_map(Given::canonical).collect();
         words.push("--".into());
@@ -308,8 +306,9 @@ impl Parsed {
 }
 
 impl<'c> Flags<'c> {
-    /// The flags of the last command of `path`, with the global ones of those above it.
-    /// `beyond` includes the native-only flags. `hide` leaves the root's flags out of the help.
+    /// Collects the flags of the last command in `path`, and the global flags of its parents.
+    ///
+    /// `beyond` includes the native-only flags. `hide` omits the root's flags from the help.
     pub(super) fn of(path: &[&'c Command], beyond: bool, hide: bool) -> Self {
         let last = path.len() - 1;
         let mut flags: Vec<Flag<'c>> = Vec::new();
@@ -346,10 +345,7 @@ impl<'c> Flags<'c> {
                     parsed.args.extend(words.by_ref().cloned());
                 }
                 [b'-', b'-', rest @ ..] => self.long(rest, &mut words, &mut parsed)?,
-                [b'-', first, ..] => {
-                    let _ = first;
-                    self.shorts(&text[1..], &mut words, &mut parsed)?;
-                }
+                [b'-', _, ..] => self.shorts(&text[1..], &mut words, &mut parsed)?,
                 _ => parsed.args.push(word.clone()),
             }
         }
@@ -452,8 +448,8 @@ fn set(flag: &Flag<'_>, value: &[u8], parsed: &mut Parsed) -> Result<(), String>
     Ok(())
 }
 
-/// What a Go value holds after it refused `value`: `strconv` and `time` return zero with a syntax error
-/// and the nearest end with a range error, and pflag stores what they return.
+/// Returns the value that pflag stores after a parse error: zero for a syntax error, and the
+/// nearest limit for a range error.
 pub(super) fn left_by_error(kind: Kind, reason: &str, value: &[u8]) -> Option<&'static [u8]> {
     match kind {
         Kind::Bool => Some(b"false"),

@@ -16,7 +16,7 @@ pub struct Style {
     pub hides_globals: bool,
     /// The root declares `--help` before the command is looked for, and hides it.
     pub root_has_help: bool,
-    /// Errors are left to the caller; the usage that follows them is printed.
+    /// The caller prints errors, and the parser prints only the usage after them.
     pub keeps_errors: bool,
     /// The error is printed a second time at the end.
     pub says_errors_twice: bool,
@@ -91,7 +91,7 @@ impl Style {
         found.map(|(_, _, here)| *here)
     }
 
-    /// A flag of the root as `command` shows it.
+    /// Returns a global flag with the description that it has in `command`.
     pub(super) fn shown(&self, command: &str, arg: clap::Arg) -> clap::Arg {
         match arg.get_long().and_then(|flag| self.here(command, flag)) {
             Some(Here::Formats(names)) => {
