@@ -11,7 +11,7 @@ fn memory(bytes: &[u8]) -> Memory {
     Memory { name: "input".into(), content: bytes.to_vec() }
 }
 
-/// A database: check it, walk every bucket both ways, decode every row.
+/// Checks a database, walks every bucket in both directions, and decodes every row.
 pub fn bolt(bytes: &[u8]) {
     let image = memory(bytes);
     let _ = check::check(&image);
@@ -20,7 +20,7 @@ pub fn bolt(bytes: &[u8]) {
     let tx = reader.tx();
     let _ = tx.freelist();
     let Ok(buckets) = tx.buckets() else { return };
-    // A hostile file may name one tree under many names.
+    // Many buckets of a corrupt file can refer to the same tree.
     for (name, bucket) in buckets.iter().take(32) {
         let mut cursor = bucket.cursor();
         if cursor.first().is_err() {
@@ -48,7 +48,7 @@ pub fn bolt(bytes: &[u8]) {
     }
 }
 
-/// One segment: walk it both ways of looking, check it, read it as a server would.
+/// Walks a WAL segment with and without look-ahead, checks it, and reads it as a server would.
 pub fn wal(bytes: &[u8]) {
     let name = SegmentName { sequence: 0, index: 0 };
     let _ = wal::has_segment_header(&memory(bytes));
@@ -66,8 +66,8 @@ pub fn wal(bytes: &[u8]) {
     let _ = wal::first_metadata(&log);
 }
 
-/// A `.snap` file, and the store in it; and the same bytes in an envelope whose checksum is right, which
-/// a fuzzer does not find by itself.
+/// Decodes a `.snap` file and its store. Also decodes the bytes inside a valid envelope, because a
+/// fuzzer cannot guess the checksum.
 pub fn snap(bytes: &[u8]) {
     let mut sealed = vec![8];
     varint(&mut sealed, crc32c::crc32c(bytes).into());
@@ -82,7 +82,7 @@ pub fn snap(bytes: &[u8]) {
     }
 }
 
-/// The first byte chooses a bucket, the second how much is the key.
+/// Decodes a row. The first byte selects the bucket, and the second is the key's length.
 pub fn schema(bytes: &[u8]) {
     let [bucket, key, row @ ..] = bytes else { return };
     let buckets = schema::Bucket::ALL;

@@ -9,7 +9,6 @@ use std::thread;
 
 const MAX_THREADS: usize = 4;
 
-/// Returns the number of cores, up to `limit`.
 pub(crate) fn cores(limit: usize) -> usize {
     thread::available_parallelism().map_or(1, usize::from).min(limit)
 }

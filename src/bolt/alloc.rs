@@ -230,7 +230,6 @@ impl Readers {
         }
     }
 
-    /// Returns the number of open snapshots.
     pub(super) fn count(&self) -> usize {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).values().sum()
     }

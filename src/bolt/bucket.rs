@@ -19,7 +19,6 @@ use super::reader::Error;
 use super::tx::Tx;
 use crate::disk::Fields;
 
-/// The size of the header at the start of a bucket's value.
 pub(super) const BUCKET_HEADER: usize = 16;
 
 /// The location of a bucket's entries.

@@ -119,7 +119,6 @@ fn write(state: &mut State, meta: &Meta, mut dirty: Dirty) -> Result<(), disk::E
     state.handle.sync_data()
 }
 
-/// Encodes `meta` as a full page with the given page ID.
 pub(super) fn meta_page(meta: &Meta, id: u64) -> Vec<u8> {
     let mut page = Vec::with_capacity(meta.page_size as usize);
     PageHeader { id: Pgid(id), flags: 0x04, count: 0, overflow: 0 }.encode(&mut page);

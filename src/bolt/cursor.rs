@@ -50,7 +50,6 @@ struct Frame<'i> {
     index: usize,
 }
 
-/// The entry that a descent is looking for.
 #[derive(Clone, Copy)]
 enum Target<'k> {
     First,
@@ -235,7 +234,6 @@ impl<'i> Cursor<'i> {
         Ok(())
     }
 
-    /// Reads the child page that the last frame points to.
     fn child(&mut self) -> Result<Page<'i>, Error> {
         let Some(frame) = self.path.last() else {
             return self.start();

@@ -3,7 +3,7 @@
 //! ```text
 //!  Db ---- begin ----> WriteTx ---- commit ----> the next meta
 //!   |                     (one at a time: it borrows the Db)
-//!  +---- snapshot --> Snapshot, any number, each pinned to the commit that was then current
+//!   +---- snapshot --> Snapshot, any number, each pinned to the commit that was then current
 //! ```
 //! A snapshot reads the mapped file while later transactions are written. Commits are
 //! copy-on-write, and `alloc` does not reuse a snapshot's pages until the snapshot is dropped.
@@ -103,7 +103,6 @@ pub(super) struct State {
     pub(super) poisoned: bool,
     /// Whether the current meta page is known to be durable.
     meta_durable: bool,
-    /// The length of the file in bytes.
     pub(super) length: u64,
     pub(super) headroom: u64,
 }

@@ -15,7 +15,6 @@ use super::cursor::DEPTH;
 use super::page::{Fault, Page, Pgid};
 use super::reader::Error;
 
-/// The number of bytes of each value that are prefetched.
 const PREFETCH_BYTES: usize = 1024;
 const CACHE_LINE: usize = 64;
 

@@ -1,8 +1,8 @@
 //! Nodes, the in-memory form of the pages that a write transaction changes.
 //!
 //! ```text
-//!  Bytes       stores the transaction's keys and values: loaded pages, and chunks of new data
-//!  Node        the elements of one page; each refers to Bytes, and in a branch also to a child
+//!  Arena       stores the transaction's keys and values: loaded pages, and chunks of new data
+//!  Node        the elements of one page; each refers to the arena, and in a branch also to a child
 //!  Tree        the loaded nodes of one bucket
 //!
 //!  put, delete   load the path to the leaf, change the leaf, and mark the path as changed
@@ -73,13 +73,11 @@ impl<'a> Arena<'a> {
         u32::try_from(self.chunks.len() - 1).expect("fewer chunks than 2^32 fit memory")
     }
 
-    /// Stores a reference to `bytes`, without copying them.
     pub(super) fn store_borrowed(&mut self, bytes: &'a [u8]) -> Span {
         let length = u32::try_from(bytes.len()).expect("`put` rejects longer values");
         Span { chunk: self.push(Cow::Borrowed(bytes)), at: 0, length }
     }
 
-    /// Stores a copy of `bytes`.
     pub(super) fn store_copy(&mut self, bytes: &[u8]) -> Span {
         let length = u32::try_from(bytes.len()).expect("`put` rejects longer values");
         let chunk = match self.open {
@@ -146,7 +144,6 @@ impl<'a> Arena<'a> {
 
 const NOT_LOADED: u32 = u32::MAX;
 
-/// An element of a node.
 #[derive(Debug, Clone, Copy)]
 struct Item {
     key: Span,
@@ -196,11 +193,9 @@ pub(super) enum Spilled {
 pub(super) struct Dirty {
     /// The page contents. One growing buffer would be copied repeatedly, and fragment the heap.
     pub(super) chunks: Vec<Vec<u8>>,
-    /// The location of each page in `chunks`.
     pub(super) pages: Vec<DirtyPage>,
 }
 
-/// A page ID, and the location of the page's contents in [`Dirty`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct DirtyPage {
     pub(super) id: u64,
@@ -228,7 +223,6 @@ impl Dirty {
     }
 }
 
-/// The state that a commit needs to allocate, free and encode pages.
 pub(super) struct Spill<'c> {
     pub(super) alloc: &'c mut Alloc,
     pub(super) dirty: &'c mut Dirty,
@@ -283,7 +277,6 @@ impl Tree {
         &mut self.nodes[id as usize]
     }
 
-    /// Returns the child node at `index`, and loads it if necessary.
     fn child(&mut self, bytes: &mut Arena<'_>, parent: u32, index: usize) -> Result<u32, Error> {
         let item = self.nodes[parent as usize].items[index];
         if item.node != NOT_LOADED {
@@ -400,7 +393,6 @@ impl Tree {
         Ok(true)
     }
 
-    /// Removes a key, and returns whether it existed.
     pub(super) fn delete(&mut self, bytes: &mut Arena<'_>, key: &[u8]) -> Result<bool, Error> {
         let (path, leaf, index, found) = self.descend(bytes, key)?;
         if found {

@@ -79,7 +79,7 @@ impl Metas {
     /// Returns the length of the database in bytes, if the file looks like a snapshot.
     ///
     /// `snapshot save` and a leader's snapshot transfer write two metas that are equal, except that
-    /// page 0 has the next txid. The metas of a live database describe two commits, and differ
+    /// page 0's txid is 1 higher. The metas of a live database describe two commits, and differ
     /// unless the last commit changed nothing. Since etcd 3.5, every commit changes the consistent
     /// index.
     pub fn copied_pages(&self) -> Option<u64> {
@@ -90,7 +90,6 @@ impl Metas {
     }
 }
 
-/// Reads and validates the meta page at file offset `at`.
 pub(super) fn meta_at(image: &dyn Image, at: u64) -> Result<Result<Meta, MetaFault>, disk::Error> {
     match image.bytes(at, Meta::SIZE) {
         Ok(bytes) => Ok(Meta::read(&bytes)),

@@ -8,7 +8,6 @@ use sha2::{Digest, Sha256};
 
 use crate::disk::{Error, Image};
 
-/// The length of the trailer in bytes.
 pub(crate) const LENGTH: u64 = 32;
 /// The number of bytes hashed at a time, chosen to fit in the CPU cache.
 const CHUNK: usize = 128 << 10;
@@ -18,7 +17,6 @@ pub(crate) fn offset(file_length: u64) -> Option<u64> {
     (file_length % 512 == LENGTH).then(|| file_length - LENGTH)
 }
 
-/// Returns the stored hash, if there is one.
 pub(crate) fn read(image: &dyn Image) -> Result<Option<[u8; 32]>, Error> {
     let Some(offset) = offset(image.len()) else { return Ok(None) };
     Ok(image.bytes(offset, 32)?.first_chunk().copied())
@@ -30,7 +28,6 @@ pub(crate) fn matches(image: &dyn Image) -> Result<Option<bool>, Error> {
     Ok(Some(read(image)? == Some(digest(image, length)?)))
 }
 
-/// Computes the hash of the first `length` bytes.
 pub(crate) fn digest(image: &dyn Image, length: u64) -> Result<[u8; 32], Error> {
     digest_growing([length], |offset, count| image.bytes(offset, count))
 }

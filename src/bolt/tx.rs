@@ -79,7 +79,6 @@ impl<'i> Tx<'i> {
         Ok(Page::tree(*page.header(), page.offset(), id, page.into_bytes()))
     }
 
-    /// Builds the error for a fault in `page`.
     pub(super) fn fault(&self, page: &Page<'_>, fault: &Fault) -> Error {
         self.reader.corrupt(page.offset(), page.id(), fault)
     }

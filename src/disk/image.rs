@@ -84,7 +84,6 @@ impl<T: Image + ?Sized> Image for Arc<T> {
     }
 }
 
-/// Fails unless `length` bytes at `offset` lie inside the image.
 pub(super) fn check_range(
     image: &(impl Image + ?Sized),
     offset: u64,

@@ -283,7 +283,6 @@ pub(super) fn copy_out(content: &[u8], buffer: &mut [u8], offset: u64) -> usize 
     count
 }
 
-/// Converts a length to a usize, or fails with "file too large".
 pub(super) fn checked_len(
     operation: &'static str,
     file: &Path,

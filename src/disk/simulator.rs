@@ -86,7 +86,6 @@ enum Node {
     Directory(Directory),
 }
 
-/// The outcome that the simulator has chosen for an operation.
 enum Step {
     Succeed,
     Fail(Fault),

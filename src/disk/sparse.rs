@@ -49,7 +49,6 @@ pub fn copy_sparse(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns the offset of the next hole, or `length` if there is none.
 fn next_hole(file: &File, offset: u64, length: u64) -> io::Result<u64> {
     match rustix::fs::seek(file, rustix::fs::SeekFrom::Hole(offset)) {
         Ok(hole) => Ok(hole.clamp(offset, length)),

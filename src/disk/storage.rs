@@ -241,7 +241,6 @@ pub trait Handle: Send + Sync + Debug {
     fn window(&self, reserve: u64) -> Result<Arc<dyn Window>, Error>;
 }
 
-/// Implements [`Handle::copy_from`] with reads and writes.
 pub(super) fn copy_buffered(
     target: &(impl Handle + ?Sized),
     source: &dyn Handle,
@@ -278,7 +277,6 @@ mod tests {
     use super::*;
     use crate::disk::{InMemory, OnDisk, Simulator};
 
-    /// Checks the behavior that writers rely on.
     fn check_contract(storage: &dyn Storage, root: &Path) {
         let wal = root.join("member/wal");
         storage.create_dir_all(&wal, 0o700).unwrap();

@@ -187,7 +187,7 @@ fn reaches(tx: &Tx<'_>, key: &[u8], target: Pgid) -> bool {
     std::iter::successors(key_root(tx), child).take(MAX_TREE_DEPTH).any(|id| id == target)
 }
 
-/// The image of one commit. What was read from it counts only if it is still intact afterwards.
+/// The image of one commit. A read is valid only if the commit is still intact after the read.
 pub(super) struct PinnedCommit {
     file: Lockable,
     image: Box<dyn Image>,

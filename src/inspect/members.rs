@@ -293,14 +293,12 @@ fn role(facts: Option<&MemberFacts>) -> &'static str {
     }
 }
 
-/// The membership according to the WAL.
 #[derive(Debug, Default)]
 struct WalMembership {
     membership: Membership,
     /// Decides which changes etcd accepts.
     roster: Roster,
     writer: Option<Metadata>,
-    /// The index of the last entry.
     last: u64,
     /// The error for a torn tail, if there is one.
     torn: Option<String>,
@@ -310,8 +308,8 @@ struct WalMembership {
 }
 
 impl WalMembership {
-    /// `others` holds the `.snap` file's membership, which starts a purged 3.4 WAL, and the
-    /// database's.
+    /// `others` holds the membership of the `.snap` file and of the database, in that order. A
+    /// purged 3.4 WAL takes its initial members from the `.snap` file.
     fn read(
         &mut self,
         directory: &Path,

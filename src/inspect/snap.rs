@@ -38,7 +38,7 @@ impl SnapReport {
     }
 }
 
-/// What a server would make of a file in the `snap` directory.
+/// How a server would treat a file in the `snap` directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum FileStatus {
     /// The `.snap` file to start from.
@@ -64,7 +64,6 @@ pub(crate) struct SnapFile {
     pub(crate) error: Option<String>,
 }
 
-/// The snapshot files of one member.
 #[derive(Debug)]
 pub(crate) struct SnapListing {
     pub(crate) directory: PathBuf,

@@ -109,7 +109,7 @@ impl<S: BuildHasher> KeySet<S> {
         self.upsert(self.hash(key), location, read, |_| true)
     }
 
-    /// Like [`KeySet::replace`], but keeps the previous location unless `replaces` accepts it.
+    /// Like [`KeySet::replace`], but overwrites a location only if `replaces` returns true for it.
     #[inline]
     pub(super) fn upsert<T, E>(
         &mut self,

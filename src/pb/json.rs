@@ -5,8 +5,9 @@
 //! ```
 //!
 //! As in `etcdctl -w json`, bytes are base64 and integers are JSON numbers. Enums are names, and
-//! absent fields are omitted. The new password of a password change is replaced by `<value
-//! removed>`. Unknown fields come last, with their number and wire type:
+//! absent fields are omitted. `<value removed>` replaces the new password of a password change.
+//! Unknown fields come last, with their number and wire type. Their `data` is the base64 of a
+//! length-delimited value, or of a group without its tags:
 //!
 //! ```text
 //!  "unknown":[{"field":2000,"wire":2,"data":"Cgdu.."},{"field":77,"wire":0,"number":5}]

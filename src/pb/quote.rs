@@ -135,7 +135,6 @@ fn decode_multibyte(bytes: &[u8]) -> (Option<char>, usize) {
     }
 }
 
-/// Appends the escape sequence of an unprintable character.
 #[cold]
 fn escape(out: &mut Vec<u8>, character: char) {
     let code = u32::from(character);

@@ -216,7 +216,6 @@ fn member(id: &str, node: Node) -> Result<Member, (&'static str, String)> {
     Ok(found)
 }
 
-/// Converts serde_json's line and column to a byte offset.
 fn byte_offset(json: &[u8], line: usize, column: usize) -> u64 {
     let before: usize =
         json.split(|&byte| byte == b'\n').take(line.saturating_sub(1)).map(|l| l.len() + 1).sum();

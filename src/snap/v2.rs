@@ -1,7 +1,7 @@
 //! Writes the JSON of the v2 store, either from scratch or by updating an older one.
 //!
 //! ```text
-//!   generate            builds a store from the membership alone                 etcd 3.6, 3.7
+//!   generate            builds a store from the membership alone                   etcd 3.6, 3.7
 //!   update_membership   rewrites /0 in an older store, and keeps the users' keys   etcd 3.4, 3.5
 //! ```
 //!
@@ -38,10 +38,8 @@ impl<'a> From<&'a Store> for Membership<'a> {
     }
 }
 
-/// The capacity of the store's event history.
 const EVENT_CAPACITY: usize = 1000;
 
-/// One write to the store.
 struct Change {
     action: &'static str,
     path: String,

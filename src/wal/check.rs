@@ -85,7 +85,6 @@ pub fn check(wal: &Wal) -> Report {
     walk.finish()
 }
 
-/// The state of [`check`] between records.
 struct Walk<'a> {
     wal: &'a Wal,
     report: Report,
@@ -197,7 +196,6 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Returns the index that the next entry should have.
     fn next_index(&self) -> Option<u64> {
         self.report.last.and_then(|(last, _)| last.checked_add(1))
     }

@@ -113,7 +113,6 @@ impl Break {
     }
 }
 
-/// The state of the running checksum.
 #[derive(Debug, Clone, Copy)]
 enum Chain {
     Value(u32),
@@ -177,8 +176,8 @@ impl<'a> Window<'a> {
 
 /// Reads the records of a log in order.
 ///
-/// This is not an [`Iterator`], because each record borrows from the cursor's buffer. Use `while
-/// let Some(event) = cursor.next() { .. }`.
+/// This is not an [`Iterator`], because each record borrows from the cursor's buffer. Use
+/// `while let Some(event) = cursor.next() { .. }`.
 pub struct Cursor<'a> {
     wal: &'a Wal,
     window: Window<'a>,
@@ -315,7 +314,6 @@ impl<'a> Cursor<'a> {
         Err(Break { at, kind: BreakKind::Hidden { next_frame, torn } })
     }
 
-    /// Returns the offset of the first nonzero byte at or after `offset`.
     fn first_data(
         &mut self,
         segment: &'a Segment,
@@ -403,7 +401,6 @@ impl<'a> Cursor<'a> {
         prefix.iter().zip(want).all(is)
     }
 
-    /// Skips the rest of this segment.
     fn skip_segment(&mut self) {
         self.next_segment();
         self.chain = Chain::Unknown;
@@ -545,7 +542,6 @@ fn empty_sector(mut body: &[u8], mut offset: u64) -> Option<u64> {
     None
 }
 
-/// Returns the index of the first nonzero byte.
 fn first_not_zero(bytes: &[u8]) -> Option<usize> {
     let (blocks, rest) = bytes.as_chunks::<64>();
     let block = blocks.iter().position(|block| *block != [0; 64]);

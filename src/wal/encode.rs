@@ -100,7 +100,6 @@ fn is_empty(state: &HardState) -> bool {
 }
 
 impl Encoder {
-    /// Creates the encoder for a new log.
     pub(super) fn new(release: Release, segment_bytes: u64, metadata: Vec<u8>) -> Self {
         Self {
             release,

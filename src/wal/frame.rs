@@ -17,7 +17,6 @@
 use crate::pb::wire::{Bad, Wire, low_32};
 use crate::pb::write::{self, varint_length};
 
-/// The size of the length field in bytes.
 pub(super) const LENGTH_FIELD_BYTES: u64 = 8;
 
 /// A decoded length field.

@@ -59,7 +59,6 @@ pub struct Opened {
 
 type OpenSegments = Vec<(SegmentName, Arc<dyn Handle>)>;
 
-/// Lists a WAL directory through `storage`.
 fn listing(storage: &dyn Storage, folder: &Path) -> Result<Listing, disk::Error> {
     let (mut segments, mut ignored) = (Vec::new(), Vec::new());
     for entry in storage.list(folder)? {

@@ -76,7 +76,6 @@ impl Order {
         term.filter(|_| (first..=last).contains(&index))
     }
 
-    /// Checks the next hard state.
     pub(super) fn state(&mut self, state: HardState) -> Vec<Fault> {
         let Some(before) = self.state.replace(state) else { return Vec::new() };
         let mut faults = Vec::new();

@@ -37,7 +37,6 @@ impl Preallocation {
     pub const DEFAULT: Self = Self::Background(Duration::from_millis(10));
 }
 
-/// The number of bytes zeroed in one step.
 const ZERO_CHUNK_BYTES: u64 = 512 * 1024;
 
 /// A preallocated segment, which may be only partly zeroed.

@@ -12,7 +12,6 @@ use std::sync::Arc;
 
 use crate::disk::{Error, Handle, Open, Storage, parent_of, with_suffix};
 
-/// The number of bytes read at a time.
 const CHUNK_BYTES: u64 = 1 << 20;
 
 /// Saves a copy of the segment, and then truncates the segment to `end` bytes. Returns the path of

@@ -12,7 +12,6 @@ use super::{Entry, EntryKind};
 use crate::pb::etcdserverpb::{InternalRaftRequest, Request};
 use crate::pb::nested::Deep;
 
-/// The content of a WAL entry.
 #[expect(clippy::large_enum_variant, reason = "nearly every entry is V3, and none is stored")]
 pub(crate) enum Payload {
     /// The entry that starts a leader's term.
@@ -23,7 +22,6 @@ pub(crate) enum Payload {
     V3(InternalRaftRequest),
 }
 
-/// The reason that an entry cannot be decoded as a [`Payload`].
 #[derive(Debug)]
 pub(crate) enum PayloadError {
     /// etcd never writes entries of this kind.

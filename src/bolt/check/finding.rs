@@ -98,7 +98,6 @@ pub enum Problem {
 }
 
 impl Finding {
-    /// Creates a finding about the file as a whole.
     pub(super) fn of_file(wrong: Problem) -> Self {
         let (path, bucket) = (Vec::new(), Vec::new());
         Self { page: None, element: None, byte: None, path, bucket, inline: false, wrong }

@@ -199,7 +199,6 @@ fn check_pages(
     Ok(findings)
 }
 
-/// Compares a stored freelist with the reachable pages.
 fn check_freelist(
     tx: &Tx<'_>,
     meta: &Meta,

@@ -55,7 +55,6 @@ fn task_at(id: Pgid, from: (Pgid, Option<usize>, u64)) -> Task {
     Task { id, path: Vec::new(), bucket: Arc::default(), low: None, high: None, from }
 }
 
-/// Returns every finding, in key order.
 pub(super) fn in_order(tx: &Tx<'_>, marks: &Marks) -> Result<Vec<Finding>, disk::Error> {
     let mut walk = Walk { tx, marks, findings: Vec::new(), stop: None };
     walk.check_subtree(root_task(tx))?;
@@ -145,7 +144,6 @@ impl<'i> Walk<'_, 'i> {
         });
     }
 
-    /// Records a problem with the reference to the task's page.
     fn report_reference(&mut self, task: &Task, wrong: Problem) {
         self.add(task, false, task.from.1, task.from.2, wrong);
     }
@@ -270,7 +268,6 @@ impl<'i> Walk<'_, 'i> {
         }
     }
 
-    /// Checks the bucket stored in a leaf element.
     fn bucket(
         &mut self,
         task: &Task,

@@ -12,7 +12,6 @@ pub(super) struct Directory {
     pub(super) pending: Vec<Change>,
 }
 
-/// A change to a directory's entries.
 #[derive(Debug, Clone)]
 pub(super) enum Change {
     Link(OsString, usize),

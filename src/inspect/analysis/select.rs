@@ -43,10 +43,10 @@ pub(crate) struct DeletedKeys<R = RowId> {
     pub(crate) compacted: u64,
 }
 
-/// What the newer rows of a key have shown.
+/// The state of a key during a scan from its newest row to its oldest.
 #[derive(Debug, Clone, Copy, Default)]
 enum Trail {
-    /// The key exists, or the older rows belong to an earlier life of it.
+    /// The key exists, or the older rows belong to an earlier generation.
     #[default]
     Closed,
     DeletedAt(i64),

@@ -26,8 +26,9 @@ pub struct ScanPlace {
     /// The index of the element in that leaf or inline bucket.
     pub index: usize,
     pub count: usize,
-    /// The file offset of the key. `value` is that of the value.
+    /// The file offset of the key.
     pub byte: u64,
+    /// The file offset of the value.
     pub value: u64,
     pub inline: bool,
 }

@@ -58,7 +58,6 @@ pub fn stats(bucket: &Bucket<'_>) -> Result<Stats, Error> {
     of_bucket(bucket, &page_budget, MAX_DEPTH)
 }
 
-/// A walk in progress.
 struct Walk<'w, 'i> {
     tx: Tx<'i>,
     page_budget: &'w AtomicU64,

@@ -57,7 +57,6 @@ pub enum RowFault {
     Bucket,
 }
 
-/// A decoded row.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Row<'p> {
     pub(crate) row: RowKey,
@@ -259,8 +258,7 @@ impl<'i> History<'i> {
         Ok(())
     }
 
-    /// Visits every row, newest first, with its part and whether it is its key's newest `wanted`
-    /// row.
+    /// Visits every row, newest first. The flag is true for each key's newest `wanted` row.
     fn each_back(
         &self,
         wanted: impl Fn(&Row<'_>) -> bool,
@@ -334,7 +332,7 @@ impl History<'_> {
         })
     }
 
-    /// Returns `make` of the newest `wanted` row.
+    /// Finds the newest `wanted` row, and converts it with `make`.
     ///
     /// The walk continues to the last row of the previous leaf, to detect a leaf that is out of
     /// order.
@@ -398,8 +396,8 @@ impl History<'_> {
                 let main = row.row.revision.main;
                 // etcd's index starts at revision 1.
                 kept.push(first && main >= 1 && !row.row.tombstone);
-                // If a key has two rows at revision `at`, etcd's choice depends on its index. No
-                // server writes such rows, so the slow path handles them.
+                // A transaction can both put a key and delete it with an open-ended range. etcd's
+                // index then decides which row is kept, so this rare case builds the index.
                 needs_index |= !first && main == at;
             },
         )?;
@@ -429,8 +427,8 @@ impl History<'_> {
         Ok(())
     }
 
-    /// Returns the HashKV checksum of the leaves in `range`, or `None` if that needs a missing
-    /// `kept`.
+    /// Returns the HashKV checksum of the leaves in `range`. Returns `None` if `kept` is not given
+    /// and a row in the range depends on it.
     pub(crate) fn sum(
         &self,
         range: Range<usize>,

@@ -17,7 +17,6 @@ pub(crate) struct Leaves<'i> {
 }
 
 impl<'i> Leaves<'i> {
-    /// Reads the bucket's branch pages.
     pub(crate) fn of(bucket: &Bucket<'i>) -> Result<Self, bolt::Error> {
         let inline = match bucket.root() {
             Root::Inline(page) => Some(page.clone()),
@@ -147,7 +146,7 @@ impl<'i> Leaves<'i> {
         Ok(sum)
     }
 
-    /// Adds one page to `sum`, without the keys that `exclude` accepts.
+    /// Adds one page to `sum`, and skips each key for which `exclude` returns true.
     #[inline]
     pub(crate) fn sum_page(
         &self,

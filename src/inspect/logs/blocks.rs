@@ -32,7 +32,6 @@ pub fn each_entry<E>(
     Ok(total)
 }
 
-/// Formats the entries from mark `block` up to the next mark.
 fn format_block(
     log: &Log,
     summary: &Summary,

@@ -51,7 +51,6 @@ impl KeyFilter {
         key.is_some_and(|key| self.overlaps(key, range_end))
     }
 
-    /// Returns whether a request's range overlaps the filter.
     fn overlaps(&self, key: &[u8], range_end: &[u8]) -> bool {
         self.0.range().overlaps(KeyRange::new(key, range_end))
     }

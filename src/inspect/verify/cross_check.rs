@@ -34,7 +34,6 @@ pub(crate) struct StartFiles {
     pub(crate) segments: Vec<wal::SegmentName>,
 }
 
-/// The state of the checks on one data directory.
 struct DirectoryCheck<'r> {
     findings: &'r mut Findings,
     database: Option<&'r DatabaseFacts>,
@@ -59,7 +58,6 @@ pub(super) fn check(
     Some(walk.all(directory, &wal, &snaps, live))
 }
 
-/// Returns whether a WAL finding is an I/O error.
 pub(super) fn is_io_error(finding: &wal::Finding) -> bool {
     matches!(finding.fault, Fault::Disk { .. })
 }
@@ -77,14 +75,13 @@ fn is_partial_write(fault: &Fault) -> bool {
     )
 }
 
-/// The contents of the `snap` directory.
 #[derive(Default)]
 struct Snaps {
     /// The valid `.snap` files, oldest first.
     sound: Vec<Snap>,
     /// Received databases, with the index in their names.
     databases: Vec<(Option<u64>, PathBuf)>,
-    /// Whether an I/O error hid any file.
+    /// Whether the directory or a file in it could not be read.
     unread: bool,
 }
 
@@ -241,7 +238,6 @@ impl DirectoryCheck<'_> {
         }
     }
 
-    /// Opens all WAL segments.
     fn open(&mut self, folder: &Path) -> Option<Wal> {
         let listing = match Listing::read(folder) {
             Ok(listing) if !listing.segments.is_empty() => listing,

@@ -40,7 +40,6 @@ pub(super) struct Loss {
     pub(super) what: String,
 }
 
-/// The state of the check after the rows seen so far.
 #[derive(Debug, Default)]
 pub(super) struct History {
     pub(super) rows: u64,

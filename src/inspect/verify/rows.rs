@@ -11,7 +11,6 @@ use crate::mvcc::{KeySet, KeyValue, RowKey};
 use crate::pb::wire::Wire;
 use crate::schema::{Bucket, Member, Meta, Row, decode};
 
-/// Receives a finding.
 type Find<'f> = dyn FnMut(Severity, Cause, Place, String) + 'f;
 
 /// The number of findings of one kind that are listed. The rest are only counted.
@@ -27,7 +26,8 @@ struct User {
 /// The facts collected from all rows.
 pub(super) struct Rows<'i> {
     image: &'i dyn Image,
-    /// Each key's latest row. A location is its leaf element's offset times two, plus one if the row has a lease.
+    /// The location of each key's latest row: the leaf element's offset times two, plus one if the
+    /// row has a lease.
     latest: KeySet,
     pub(super) history: History,
     pub(super) meta: Meta,

@@ -50,7 +50,6 @@ pub(super) fn segment(
     Ok(Some(LogFacts::of(&report, 1)))
 }
 
-/// Checks one `.snap` file.
 pub(super) fn snap(file: &Path, findings: &mut Findings) -> Result<(), VerifyError> {
     if let Some(Snap { term, index, .. }) = read_snap(file, false, findings)? {
         let what = format!(
