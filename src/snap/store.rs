@@ -258,8 +258,8 @@ mod tests {
 
     #[test]
     fn invalid_json_is_reported_with_its_offset() {
-        let result = Store::decode(Path::new("1.snap"), 100, b"<}").unwrap_err();
-        assert_eq!(result.offset, 100);
+        let error = Store::decode(Path::new("1.snap"), 100, b"<}").unwrap_err();
+        assert_eq!(error.offset, 100);
         let deep =
             format!("{{\"Root\":{}{}}}", "{\"Children\":{\"a\":".repeat(300), "}".repeat(600));
         assert!(Store::decode(Path::new("1.snap"), 0, deep.as_bytes()).is_err());

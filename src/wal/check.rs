@@ -319,8 +319,8 @@ impl<'a> Walk<'a> {
                 }
             }),
             RecordKind::Snapshot => SnapshotRecord::decode(record.data()).map(|snapshot| {
-                let faults = self.order.snapshot(&snapshot).filter(|_| located.checked);
-                if let Some(fault) = faults {
+                let mismatch = self.order.snapshot(&snapshot).filter(|_| located.checked);
+                if let Some(fault) = mismatch {
                     self.damaged(segment, offset, fault);
                 }
                 if located.checked && self.report.last.is_some() {
@@ -367,14 +367,14 @@ impl<'a> Walk<'a> {
         // The first record after a gap cannot be checked, but the next one continues its checksum.
         let is_state = located.record.kind == RecordKind::State;
         let after_state = std::mem::replace(&mut self.after_state, is_state);
-        if let Some((slot, state)) = self.torn.filter(|_| located.checked) {
+        if let Some((at, state)) = self.torn.filter(|_| located.checked) {
             match (located.record.kind, entry) {
-                (RecordKind::State, _) => self.torn = Some((slot, true)),
-                (_, Some(_)) if !follows_entry => self.torn = Some((slot, false)),
+                (RecordKind::State, _) => self.torn = Some((at, true)),
+                (_, Some(_)) if !follows_entry => self.torn = Some((at, false)),
                 (_, Some(entry)) if state || after_state => {
                     self.torn = None;
                     let (entry, byte) = (entry.index, located.at.offset);
-                    self.damaged(slot.0, slot.1, Fault::Synced { entry, byte });
+                    self.damaged(at.0, at.1, Fault::Synced { entry, byte });
                 }
                 _ => {}
             }

@@ -366,9 +366,9 @@ pub fn first_metadata(wal: &Wal) -> Option<Metadata> {
         if let Ok(located) = event
             && located.checked
             && located.record.kind == RecordKind::Metadata
-            && let Ok(summary) = Metadata::decode(located.record.data())
+            && let Ok(metadata) = Metadata::decode(located.record.data())
         {
-            return Some(summary);
+            return Some(metadata);
         }
     }
     None
@@ -379,7 +379,7 @@ pub fn first_metadata(wal: &Wal) -> Option<Metadata> {
 /// These are the records at or below the last commit index. `wal` must contain all of the log's
 /// segments.
 pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
-    let (mut summary, mut commit) = (Vec::new(), 0);
+    let (mut records, mut commit) = (Vec::new(), 0);
     let mut cursor = Cursor::new(wal);
     while let Some(event) = cursor.next() {
         let located = match event {
@@ -391,7 +391,7 @@ pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
         let payload = |bad| ReadAllError::Payload { at, kind: record.kind, bad };
         match record.kind {
             RecordKind::Snapshot => {
-                summary.push(SnapshotRecord::decode(record.data()).map_err(payload)?);
+                records.push(SnapshotRecord::decode(record.data()).map_err(payload)?);
             }
             RecordKind::State => {
                 commit = payload::hard_state(record.data()).map_err(payload)?.commit();
@@ -399,8 +399,8 @@ pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
             _ => {}
         }
     }
-    summary.retain(|snapshot| snapshot.index <= commit);
-    Ok(summary)
+    records.retain(|snapshot| snapshot.index <= commit);
+    Ok(records)
 }
 
 impl ReadAllError {
