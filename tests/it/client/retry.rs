@@ -851,3 +851,15 @@ async fn an_endpoint_that_is_no_longer_in_the_list_loses_its_connection() {
     client.range(get("k")).await.unwrap();
     assert_eq!(one.count("Range") + two.count("Range"), 3);
 }
+
+/// Advances tokio's clock by `duration` without waiting. Needs a current-thread runtime.
+///
+/// The steps are small, so that loopback I/O completes before its timeouts expire.
+pub(super) async fn skip_time(duration: Duration) {
+    tokio::time::pause();
+    let end = tokio::time::Instant::now() + duration;
+    while tokio::time::Instant::now() < end {
+        tokio::time::sleep(Duration::from_millis(1)).await;
+    }
+    tokio::time::resume();
+}

@@ -8,7 +8,7 @@ use etcdkit::pb::etcdserverpb::{PutResponse, RangeResponse};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy_bidirectional};
 use tokio::net::TcpStream;
 
-use super::retry::{client_of, get, put};
+use super::retry::{client_of, get, put, skip_time};
 use super::tls::{Authority, acceptor, write};
 use crate::support::fake_server::{Exchange, Fake, Raw};
 
@@ -74,7 +74,7 @@ async fn slow_connection_completes() {
     let server = Fake::start(accept).await;
     let address = server.address;
     let slow = Raw::start(move |mut socket| async move {
-        tokio::time::sleep(Duration::from_millis(2500)).await;
+        skip_time(Duration::from_millis(2500)).await;
         let _ =
             copy_bidirectional(&mut socket, &mut TcpStream::connect(address).await.unwrap()).await;
     })

@@ -10,7 +10,7 @@ use etcdkit::pb::etcdserverpb::watch_request::RequestUnion;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::{Event, KeyValue};
 
-use crate::client::retry::client_of;
+use crate::client::retry::{client_of, skip_time};
 use crate::support::fake_server::{Exchange, Fake};
 
 fn header(revision: i64) -> Option<ResponseHeader> {
@@ -619,8 +619,8 @@ async fn commands_do_not_keep_a_broken_watch_from_being_resumed() {
     assert_eq!(revisions(&mut old, 1).await, [1]);
     fake.stop().await;
     let others = client.within(Duration::from_millis(10));
-    // The pauses have grown beyond the time between two commands then.
-    tokio::time::sleep(Duration::from_secs(3)).await;
+    // Let the reconnect backoff grow beyond the interval between the commands below.
+    skip_time(Duration::from_secs(3)).await;
     fake.restart().await;
     let trickle = async {
         for _ in 0..400 {
@@ -652,8 +652,8 @@ async fn commands_do_not_keep_a_lease_from_being_pinged() {
         tokio::time::sleep(Duration::from_millis(40)).await;
         drop(kept);
     };
-    // As above: pauses of a quarter of a second and more.
-    tokio::time::sleep(Duration::from_secs(3)).await;
+    // Let the reconnect backoff grow beyond the interval between the commands below.
+    skip_time(Duration::from_secs(3)).await;
     let _again = client.keep_alive(1);
     fake.restart().await;
     let trickle = async {

@@ -453,6 +453,7 @@ async fn manual_one_member_of_three_is_killed_or_frozen() {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         let counts = puts_and_reads_through(&mut cluster, "killed", async |cluster| {
+            // Each outage must outlast etcd's election timeout, which runs on the real clock.
             cluster.kill(0);
             tokio::time::sleep(Duration::from_secs(3)).await;
             cluster.run(0);
@@ -693,7 +694,7 @@ async fn a_token_expires_under_calls_and_a_watch() {
     let mut watcher = client.watch(watch("k", 0)).await.unwrap();
     client.put(put("k", "1")).await.unwrap();
     assert_eq!(values_until(&mut watcher, "1").await, ["1"]);
-    // Long enough for the token to be forgotten.
+    // etcd expires the token on its own clock. Polling would renew the token.
     tokio::time::sleep(Duration::from_millis(2500)).await;
     client.put(put("k", "2")).await.unwrap();
     assert_eq!(values_until(&mut watcher, "2").await, ["2"]);

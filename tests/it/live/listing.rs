@@ -96,6 +96,7 @@ async fn measure(binary: &Path, keys: u64, limit: i64) -> (f64, f64) {
             })
         })
         .collect();
+    // Warm up, then measure the CPU that the writers alone cause.
     tokio::time::sleep(Duration::from_secs(1)).await;
     let (begun, before) = (Instant::now(), server.cpu());
     tokio::time::sleep(Duration::from_secs(2)).await;
