@@ -27,8 +27,10 @@ fn damage(bytes: &mut Vec<u8>, unit: usize, random: &mut Rng) {
     }
 }
 
-/// With `is_purged`, a backup stands in for the start of the WAL.
-fn check(source: &Workspace, is_purged: bool, seeds: Range<u64>) {
+/// Salvages one damaged copy per seed, and returns how many results have exactly the original keys.
+///
+/// With `is_purged`, a backup replaces the start of the WAL.
+fn count_exact_recoveries(source: &Workspace, is_purged: bool, seeds: Range<u64>) -> usize {
     let (keys, auth) = (source.keys("data"), source.json(0, "ekutl auth show data"));
     source.expect(0, "ekutl salvage data --out backup.db");
     let base = if is_purged {
@@ -36,6 +38,7 @@ fn check(source: &Workspace, is_purged: bool, seeds: Range<u64>) {
     } else {
         String::new()
     };
+    let mut exact = 0;
     for seed in seeds {
         let (work, mut random) = (Workspace::copy_of(&source.path("data")), Rng::with_seed(seed));
         let mut wal_is_intact = true;
@@ -55,27 +58,39 @@ fn check(source: &Workspace, is_purged: bool, seeds: Range<u64>) {
         assert!(ran.code <= 1, "seed {seed}: {ran:?}");
         let verified = work.run("ekutl verify out.db");
         assert_eq!(verified.code, 0, "seed {seed}: {verified:?}");
+        let is_exact = work.keys("out.db") == keys;
+        exact += usize::from(is_exact);
+        // Keys may only differ if the WAL is damaged and salvage reports a possible loss.
         if ran.code == 0 || wal_is_intact {
-            assert!(work.keys("out.db") == keys, "seed {seed}: the keys differ: {ran:?}");
+            assert!(is_exact, "seed {seed}: the keys differ: {ran:?}");
             assert_eq!(work.json(0, "ekutl auth show out.db"), auth, "seed {seed}");
         }
         if auth["enabled"] == true && !ran.stdout.contains("auth enabled") {
             assert!(ran.stdout.contains("DISABLED"), "seed {seed}: {ran:?}");
         }
     }
+    exact
+}
+
+/// Every seed of the tests below recovers exactly. `mixed_workload` may miss one, because its page
+/// layout depends on when the server commits.
+#[track_caller]
+fn assert_recovers(source: &Workspace, is_purged: bool, seeds: Range<u64>, minimum: usize) {
+    let exact = count_exact_recoveries(source, is_purged, seeds.clone());
+    assert!(exact >= minimum, "only {exact} of the seeds {seeds:?} recovered every key");
 }
 
 #[test]
-fn with_the_full_wal() {
-    check(&Workspace::mixed_workload(), false, 0..15);
-    check(&Workspace::fixture("data-3.4"), false, 15..25);
-    check(&Workspace::fixture("data-3.7"), false, 25..40);
+fn salvage_recovers_with_the_full_wal() {
+    assert_recovers(&Workspace::mixed_workload(), false, 0..15, 14);
+    assert_recovers(&Workspace::fixture("data-3.4"), false, 15..25, 10);
+    assert_recovers(&Workspace::fixture("data-3.7"), false, 25..40, 15);
 }
 
 #[test]
-fn with_a_purged_wal() {
-    check(&Workspace::mixed_workload().purged(80), true, 40..60);
-    check(&Workspace::fixture("data-3.6").purged(408), true, 60..75);
+fn salvage_recovers_with_a_purged_wal_and_a_backup() {
+    assert_recovers(&Workspace::mixed_workload().purged(80), true, 40..60, 19);
+    assert_recovers(&Workspace::fixture("data-3.6").purged(408), true, 60..75, 15);
 }
 
 #[test]
@@ -84,6 +99,6 @@ fn manual_many_seeds() {
     let mixed = Workspace::mixed_workload();
     let fixtures = ["data-3.4", "data-3.5", "data-3.6", "data-3.7"].map(Workspace::fixture);
     for (number, source) in (1..).zip([mixed.purged(80), mixed].into_iter().chain(fixtures)) {
-        check(&source, number == 1, number * 1000..number * 1000 + 150);
+        count_exact_recoveries(&source, number == 1, number * 1000..number * 1000 + 150);
     }
 }
