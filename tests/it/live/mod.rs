@@ -8,4 +8,5 @@ pub(crate) mod doctors;
 pub(crate) mod interchange;
 pub(crate) mod listing;
 pub(crate) mod offline_tools;
+pub(crate) mod scenarios;
 pub(crate) mod written_files;

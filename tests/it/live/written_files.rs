@@ -19,15 +19,9 @@ use etcdkit::wal::{
 };
 use prost::Message;
 
+use super::scenarios::VERSIONS;
 use crate::support::etcd;
 use crate::support::process::Server;
-
-const VERSIONS: [(&str, Release); 4] = [
-    ("3.4", Release::V3_4),
-    ("3.5.1", Release::V3_5),
-    ("3.6.14", Release::V3_6),
-    ("3.7.1", Release::V3_7),
-];
 
 const ID: u64 = 0x1234;
 

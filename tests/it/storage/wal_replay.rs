@@ -1,6 +1,4 @@
-//! Replays the data directories of killed servers.
-//!
-//! The fixtures are trimmed copies of real directories; see tests/fixtures/README.md.
+//! Replays the WAL of a data directory on top of its database, without a server.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -19,6 +17,7 @@ use etcdkit::wal::{self, ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 use serde_json::Value;
 
+use crate::live::scenarios::each_fixture;
 use crate::server::node::put;
 use crate::server::recover::{db_of, segment, served, small};
 use crate::support::fixtures;
@@ -119,45 +118,21 @@ fn replay_of_a_killed_server_matches_its_responses_after_restart() {
     }
 }
 
-/// Run with `ETCDKIT_FIXTURES=<directory> cargo test --test it -- --ignored every_directory`.
 #[test]
-#[ignore = "needs whole directories of real servers, and tar and zstd: ETCDKIT_FIXTURES"]
-fn manual_every_directory_replays_to_its_recorded_responses() {
-    let root = PathBuf::from(std::env::var_os("ETCDKIT_FIXTURES").expect("ETCDKIT_FIXTURES"));
-    let mut seen = 0;
-    for version in ["3.4.23", "3.5.1", "3.6.14", "3.7.1"] {
-        for entry in std::fs::read_dir(root.join(version)).unwrap() {
-            let scenario = entry.unwrap().path();
-            let name = scenario.display().to_string();
-            let dir = tempfile::tempdir().unwrap();
-            let unpacked = Command::new("tar")
-                .arg("-xf")
-                .arg(scenario.join("data.tar.zst"))
-                .arg("-C")
-                .arg(dir.path())
-                .status()
-                .unwrap();
-            assert!(unpacked.success(), "{name}");
-            let before = listing(dir.path());
-            let replayed = replay(dir.path(), None, ReplayOptions::default())
-                .unwrap_or_else(|error| panic!("{name}: {error}"));
-            let answers = |file: &str| {
-                let plain = scenario.join(file);
-                if plain.is_file() {
-                    return std::fs::read_to_string(plain).ok();
-                }
-                let packed = scenario.join(format!("{file}.zst"));
-                let output = Command::new("zstd").arg("-dc").arg(packed).output().unwrap();
-                output.status.success().then(|| String::from_utf8(output.stdout).unwrap())
-            };
-            holds(&replayed.view, &answers, &name);
-            drop(replayed);
-            command_holds(dir.path(), &answers, &name);
-            assert_eq!(listing(dir.path()), before, "{name}: nothing was written");
-            seen += 1;
-        }
-    }
-    assert!(seen > 50, "{seen} directories");
+#[ignore = "needs etcd in ETCDKIT_LIVE"]
+fn replay_matches_etcd_for_every_directory() {
+    each_fixture(|fixture, directory| {
+        let (name, data_dir) = (fixture.name(), directory.join("data"));
+        let before = listing(&data_dir);
+        let replayed = replay(&data_dir, None, ReplayOptions::default())
+            .unwrap_or_else(|error| panic!("{name}: {error}"));
+        assert!(replayed.to > replayed.from || !fixture.is("killed"), "{name}: nothing to replay");
+        let answers = |file: &str| fixture.response(file);
+        holds(&replayed.view, &answers, &name);
+        drop(replayed);
+        command_holds(&data_dir, &answers, &name);
+        assert_eq!(listing(&data_dir), before, "{name}: the directory changed");
+    });
 }
 
 /// Returns the path, length and modification time of every file.
