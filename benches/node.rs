@@ -1,11 +1,13 @@
-//! What a put costs from proposal to answer, below any gRPC: log, key space, commit.
+//! Measures a put from proposal to response, without gRPC.
 //!
 //! ```text
-//!  [ETCDKIT_LIVE=folder] cargo bench --bench node -- [puts] [folder] [keys]
+//!  [ETCDKIT_LIVE=DIR] cargo bench --bench node -- [puts] [directory] [keys]
 //! ```
-//! Two runtimes of one thread each, 500 tasks on each, one put of 256 bytes in flight a task; fsync
-//! is on. CPU is counted until all is committed to the file. Then the directory is taken up again, by
-//! ours until it could serve, and by etcd 3.7.1, if it is there, until it says that it is healthy.
+//! Two single-threaded runtimes run 500 tasks each. Each task has one put of 256 bytes in flight,
+//! and fsync is enabled. CPU time is counted until everything is committed to the database.
+//!
+//! The benchmark then measures a restart on the directory: our node until it can serve, and etcd
+//! 3.7.1, if it is installed, until it reports that it is healthy.
 
 #![expect(clippy::print_stdout, reason = "a benchmark prints")]
 
@@ -34,7 +36,7 @@ fn range(_: &View, _: &RangeRequest) -> Result<RangeResponse, store::Error> {
     Ok(RangeResponse::default())
 }
 
-/// Seconds of CPU of this process.
+/// Returns the CPU seconds of this process.
 fn cpu() -> f64 {
     let text = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
     let fields: Vec<_> = text.rsplit(')').next().unwrap_or_default().split(' ').collect();
@@ -42,21 +44,21 @@ fn cpu() -> f64 {
     (ticks(12).unwrap_or(0.0) + ticks(13).unwrap_or(0.0)) / 100.0
 }
 
-/// Anonymous memory of a process, in bytes.
-fn anonymous(process: &str) -> f64 {
+/// Returns the anonymous memory of a process, in bytes.
+fn anonymous_memory(process: &str) -> f64 {
     let text = std::fs::read_to_string(format!("/proc/{process}/smaps_rollup")).unwrap_or_default();
     let line = text.lines().find_map(|line| line.strip_prefix("Anonymous:"));
     let kib = line.and_then(|line| line.trim().trim_end_matches(" kB").parse::<f64>().ok());
     kib.unwrap_or(0.0) * 1024.0
 }
 
-/// Starts the real one: seconds until it is healthy, and its anonymous memory then.
-fn real(binary: &Path, folder: &Path) -> (f64, f64) {
+/// Starts etcd. Returns the seconds until it is healthy, and its anonymous memory at that time.
+fn start_etcd(binary: &Path, dir: &Path) -> (f64, f64) {
     const CLIENT: &str = "127.0.0.1:23790";
     let begun = Instant::now();
     let mut child = Command::new(binary)
         .args(["--log-level", "error", "--data-dir"])
-        .arg(folder)
+        .arg(dir)
         .args(["--listen-client-urls", &format!("http://{CLIENT}")])
         .args(["--advertise-client-urls", &format!("http://{CLIENT}")])
         .args(["--listen-peer-urls", "http://127.0.0.1:23791"])
@@ -76,10 +78,10 @@ fn real(binary: &Path, folder: &Path) -> (f64, f64) {
         std::thread::sleep(Duration::from_millis(5));
     }
     let took = begun.elapsed().as_secs_f64();
-    let anonymous = anonymous(&child.id().to_string());
+    let anonymous_memory = anonymous_memory(&child.id().to_string());
     child.kill().expect("it runs");
     child.wait().expect("it was killed");
-    (took, anonymous)
+    (took, anonymous_memory)
 }
 
 fn serve(node: &Node, left: &Arc<AtomicU64>, keys: u64) {
@@ -120,11 +122,11 @@ fn serve(node: &Node, left: &Arc<AtomicU64>, keys: u64) {
 fn main() {
     let mut args = std::env::args().skip(1).filter(|arg| !arg.starts_with("--"));
     let puts: u64 = args.next().and_then(|text| text.parse().ok()).unwrap_or(200_000);
-    let folder = args.next().map_or_else(std::env::temp_dir, PathBuf::from);
+    let dir = args.next().map_or_else(std::env::temp_dir, PathBuf::from);
     let keys: u64 = args.next().and_then(|text| text.parse().ok()).unwrap_or(100_000);
-    let folder = folder.join(format!("node-bench-{}", std::process::id()));
+    let dir = dir.join(format!("node-bench-{}", std::process::id()));
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-    let options = Options::new(&folder, range);
+    let options = Options::new(&dir, range);
     let begun = Instant::now();
     let parts = start(&storage, &options).expect("a start");
     let (node, running) = parts.run(storage).expect("threads");
@@ -147,18 +149,18 @@ fn main() {
         node.view().revision()
     );
     drop(node);
-    let before = anonymous("self");
+    let before = anonymous_memory("self");
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let begun = Instant::now();
     let parts = start(&storage, &options).expect("a start");
     let took = begun.elapsed().as_secs_f64();
-    let grown = anonymous("self") - before;
+    let grown = anonymous_memory("self") - before;
     let keys = parts.applier.writer().shared().view().keys();
     println!("taken up: {took:.2} s, {grown:.0} bytes of anonymous memory, {keys:?} keys");
     drop(parts);
     if let Some(live) = std::env::var_os("ETCDKIT_LIVE") {
-        let (took, anonymous) = real(&Path::new(&live).join("3.7.1/etcd"), &folder);
-        println!("by etcd 3.7.1: {took:.2} s, {anonymous:.0} bytes of anonymous memory");
+        let (took, anonymous_memory) = start_etcd(&Path::new(&live).join("3.7.1/etcd"), &dir);
+        println!("by etcd 3.7.1: {took:.2} s, {anonymous_memory:.0} bytes of anonymous memory");
     }
-    std::fs::remove_dir_all(folder).expect("the folder is ours");
+    std::fs::remove_dir_all(dir).expect("the folder is ours");
 }

@@ -1,9 +1,8 @@
-//! The readers of a database beside reading the same file: `cargo bench --bench readers`.
+//! Compares the database readers with a plain read of the file: `cargo bench --bench readers`.
 //!
-//! Makes a file of its own (400,000 rows of 256 bytes, every key twice), so that no etcd is needed;
-//! or, with `ETCDKIT_BENCH_DB=FILE`, reads that one. Prints the median of five rounds for each, and
-//! how often the file could have been read in that time. Against etcd's tools on the same file, time
-//! the binaries in turn.
+//! The benchmark generates a file with 400,000 rows of 256 bytes and two rows per key, or reads
+//! `ETCDKIT_BENCH_DB=FILE`. For each reader, it prints the median of five rounds and its ratio to
+//! the plain read. To compare with etcd's tools, time the binaries on the same file.
 
 use std::fs::File;
 use std::hint::black_box;
@@ -70,11 +69,10 @@ fn read(path: &Path) {
 }
 
 fn main() -> io::Result<()> {
-    let folder = tempfile::tempdir()?;
-    // A variable of this program alone: the crate reads none.
+    let dir = tempfile::tempdir()?;
     let given = std::env::var_os("ETCDKIT_BENCH_DB").map(PathBuf::from);
     let path = given.unwrap_or_else(|| {
-        let path = folder.path().join("db");
+        let path = dir.path().join("db");
         make(&path);
         path
     });

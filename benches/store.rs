@@ -1,14 +1,16 @@
-//! What a put, a read and an opening of the store cost, apart from any server.
+//! Measures puts, reads and opening the store, without a server.
 //!
 //! ```text
-//!  cargo bench --bench store -- [keys] [folder] [last line]
+//!  cargo bench --bench store -- [keys] [directory] [last case]
 //!  valgrind --tool=callgrind target/quick/deps/store-* 20000 /tmp/s put
 //!  valgrind --tool=callgrind --toggle-collect='*measured*' target/quick/deps/store-* 20000 /tmp/s count
 //! ```
-//! Each line: what, nanoseconds of wall clock an operation, microseconds of CPU an operation (all
-//! threads), anonymous memory. Instructions of a put: those of two runs of `put` with different numbers
-//! of keys, the difference by the difference, so that the thread that commits is in it. Of `get` and
-//! `count`, which have one thread: by the second call, which counts the last line alone.
+//! Each output line has the case, wall-clock nanoseconds per operation, CPU microseconds per
+//! operation on all threads, and anonymous memory.
+//!
+//! To count the instructions of a put, run `put` with two key counts, and divide the difference in
+//! instructions by the difference in keys. That includes the commit thread. `get` and `count` use
+//! one thread, so the second valgrind command measures them directly as the last case.
 
 #![expect(clippy::print_stdout, reason = "a benchmark prints")]
 
@@ -23,7 +25,7 @@ use etcdkit::disk::simulator::Random;
 use etcdkit::disk::{OnDisk, Storage};
 use etcdkit::store::{Background, KeyRange, Loaded, Writer, load};
 
-/// Seconds of CPU of this process.
+/// Returns the CPU seconds of this process.
 fn cpu() -> f64 {
     let text = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
     let fields: Vec<_> = text.rsplit(')').next().unwrap_or_default().split(' ').collect();
@@ -31,15 +33,15 @@ fn cpu() -> f64 {
     (ticks(12).unwrap_or(0.0) + ticks(13).unwrap_or(0.0)) / 100.0
 }
 
-/// Anonymous memory, in MiB.
-fn anonymous() -> f64 {
+/// Returns the anonymous memory of this process, in MiB.
+fn anonymous_memory() -> f64 {
     let text = std::fs::read_to_string("/proc/self/smaps_rollup").unwrap_or_default();
     let line = text.lines().find_map(|line| line.strip_prefix("Anonymous:"));
     let kib = line.and_then(|line| line.trim().trim_end_matches(" kB").parse::<f64>().ok());
     kib.unwrap_or(0.0) / 1024.0
 }
 
-/// What valgrind is to count, if it is the last line.
+/// Wraps the last case, so that valgrind can count it alone.
 #[inline(never)]
 fn measured<T>(run: impl FnOnce() -> T) -> T {
     run()
@@ -54,7 +56,7 @@ fn timed<T>(what: &str, operations: u64, last: bool, run: impl FnOnce() -> T) ->
         "{what:<34} {:>10.0} ns {:>8.2} us CPU {:>8.1} MiB",
         wall.as_nanos() as f64 / count,
         cpu * 1e6 / count,
-        anonymous()
+        anonymous_memory()
     );
     value
 }
@@ -75,7 +77,7 @@ fn open(path: &Path) -> Loaded {
     load(db, options).expect("it is our own")
 }
 
-/// Puts in batches, as a group of synced entries would come.
+/// Writes keys in batches, as a server applies a group of synced entries.
 fn puts(writer: &mut Writer, background: &Background, keys: &[u64], batch: usize, value: &[u8]) {
     for batch in keys.chunks(batch) {
         for number in batch {
@@ -98,28 +100,28 @@ fn puts(writer: &mut Writer, background: &Background, keys: &[u64], batch: usize
 fn main() {
     let arguments: Vec<_> = std::env::args().skip(1).filter(|word| word != "--bench").collect();
     let count: u64 = arguments.first().and_then(|word| word.parse().ok()).unwrap_or(1_000_000);
-    let folder = arguments.get(1).map_or_else(std::env::temp_dir, PathBuf::from);
+    let dir = arguments.get(1).map_or_else(std::env::temp_dir, PathBuf::from);
     let last = |line: &str| arguments.get(2).is_some_and(|last| last == line);
-    let path = folder.join("store-bench.db");
+    let path = dir.join("store-bench.db");
     if last("open") {
         return opened(count, &path);
     }
     let _ = std::fs::remove_file(&path);
     run(count, &path, &last);
     if arguments.len() < 3 {
-        // In a process of its own: what this one has freed is not to be used again there.
+        // Use a new process, so that freed memory from this one does not hide the growth.
         let again = std::env::current_exe().expect("there is a program");
-        let arguments = [count.to_string().into(), folder.into_os_string(), "open".into()];
+        let arguments = [count.to_string().into(), dir.into_os_string(), "open".into()];
         let _ = std::process::Command::new(again).args(arguments).status();
     }
     let _ = std::fs::remove_file(&path);
 }
 
-/// Opens what a run has left.
+/// Measures opening the database that an earlier run left.
 fn opened(count: u64, path: &Path) {
-    let before = anonymous();
+    let before = anonymous_memory();
     let loaded = timed("open: a key", count, true, || open(path));
-    let grown = (anonymous() - before) * 1024.0 * 1024.0 / count as f64;
+    let grown = (anonymous_memory() - before) * 1024.0 * 1024.0 / count as f64;
     let keys = loaded.writer.shared().view().keys();
     println!("opened: {keys:?} keys, {grown:.0} bytes of anonymous memory a key more");
 }

@@ -1,4 +1,4 @@
-//! `ek-dump-db` by each of its names: whole output, both streams, exit code.
+//! Tests of `ek-dump-db`, also under the names `etcd-dump-db` and `bbolt`.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -12,34 +12,35 @@ use crate::storage::bolt::fixture;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_ek-dump-db");
 
-/// A data directory made of the fixture, with links to the program by its other names.
-struct Place {
-    folder: TempDir,
+/// A data directory and a snapshot made from the fixture, and symlinks for the program's other
+/// names.
+struct Workspace {
+    dir: TempDir,
 }
 
-impl Place {
+impl Workspace {
     fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let snap = folder.path().join("data/member/snap");
+        let dir = tempfile::tempdir().unwrap();
+        let snap = dir.path().join("data/member/snap");
         fs::create_dir_all(&snap).unwrap();
         let snapshot = fs::read(fixture("compacted-3.6.14.snapshot.db")).unwrap();
         fs::write(snap.join("db"), &snapshot[..snapshot.len() - 32]).unwrap();
-        fs::write(folder.path().join("saved.snapshot"), &snapshot).unwrap();
+        fs::write(dir.path().join("saved.snapshot"), &snapshot).unwrap();
         for name in ["etcd-dump-db", "bbolt"] {
-            symlink(PROGRAM, folder.path().join(name)).unwrap();
+            symlink(PROGRAM, dir.path().join(name)).unwrap();
         }
-        Self { folder }
+        Self { dir }
     }
 
     fn path(&self) -> &Path {
-        self.folder.path()
+        self.dir.path()
     }
 
     fn db(&self) -> PathBuf {
         self.path().join("data/member/snap/db")
     }
 
-    /// Runs the program, called `name`, in the folder.
+    /// Runs the program under the name `name`.
     fn run(&self, name: &str, args: &[&str]) -> Output {
         let program = if name == "ekutl" { env!("CARGO_BIN_EXE_ekutl") } else { PROGRAM };
         let mut command = Command::new(program);
@@ -47,8 +48,8 @@ impl Place {
         command.stdin(Stdio::null()).output().unwrap()
     }
 
-    /// Exit code, stdout and stderr.
-    fn said(&self, name: &str, args: &[&str]) -> (i32, String, String) {
+    /// Returns the exit code, stdout and stderr.
+    fn outcome(&self, name: &str, args: &[&str]) -> (i32, String, String) {
         let output = self.run(name, args);
         (
             output.status.code().unwrap(),
@@ -58,17 +59,17 @@ impl Place {
     }
 
     fn stdout(&self, args: &[&str]) -> String {
-        let (code, stdout, stderr) = self.said("ek-dump-db", args);
+        let (code, stdout, stderr) = self.outcome("ek-dump-db", args);
         assert_eq!((code, stderr.as_str()), (0, ""), "{args:?}");
         stdout
     }
 }
 
 #[test]
-fn every_command_takes_a_directory_a_file_and_a_snapshot_and_changes_none() {
-    let place = Place::new();
-    let before = fs::metadata(place.db()).unwrap();
-    let bytes = fs::read(place.db()).unwrap();
+fn every_command_reads_a_directory_file_or_snapshot_without_changing_it() {
+    let work = Workspace::new();
+    let before = fs::metadata(work.db()).unwrap();
+    let bytes = fs::read(work.db()).unwrap();
     for args in [
         &["list-bucket"][..],
         &["buckets"],
@@ -92,7 +93,7 @@ fn every_command_takes_a_directory_a_file_and_a_snapshot_and_changes_none() {
                 line.extend(&args[1..]);
                 line.extend(["-w", write]);
                 line.extend(extra);
-                place.stdout(&line)
+                work.stdout(&line)
             };
             let directory = run("data", &[]);
             assert_eq!(directory, run("data/member/snap/db", &[]), "{args:?}");
@@ -108,16 +109,16 @@ fn every_command_takes_a_directory_a_file_and_a_snapshot_and_changes_none() {
             }
         }
     }
-    assert_eq!(fs::read(place.db()).unwrap(), bytes);
-    let after = fs::metadata(place.db()).unwrap();
+    assert_eq!(fs::read(work.db()).unwrap(), bytes);
+    let after = fs::metadata(work.db()).unwrap();
     assert_eq!(before.modified().unwrap(), after.modified().unwrap());
 }
 
-/// As etcd-dump-db 3.6.14 and bbolt 1.5.0 printed them for this very file.
+/// The expected text is the output of etcd-dump-db 3.6.14 and bbolt 1.5.0 for this file.
 #[test]
-fn the_originals_text_is_ours() {
-    let place = Place::new();
-    insta::assert_snapshot!(place.stdout(&["pages", "data"]), @r##"
+fn text_output_matches_the_upstream_tools() {
+    let work = Workspace::new();
+    insta::assert_snapshot!(work.stdout(&["pages", "data"]), @r##"
     ID       TYPE       ITEMS  OVRFLW
     ======== ========== ====== ======
     0        meta       0            
@@ -131,7 +132,7 @@ fn the_originals_text_is_ours() {
     8        free                    
     9        leaf       10
     "##);
-    insta::assert_snapshot!(place.stdout(&["iterate-bucket", "data", "meta", "--decode"]), @r##"
+    insta::assert_snapshot!(work.stdout(&["iterate-bucket", "data", "meta", "--decode"]), @r##"
     key="term", value=2
     key="storageVersion", value="3.6.0"
     key="scheduledCompactRev", value={602 0}
@@ -139,7 +140,7 @@ fn the_originals_text_is_ours() {
     key="consistent_index", value=707
     key="confState", value="{\"voters\":[655066372522343161],\"auto_leave\":false}"
     "##);
-    insta::assert_snapshot!(place.stdout(&["page", "data", "0", "6"]), @r##"
+    insta::assert_snapshot!(work.stdout(&["page", "data", "0", "6"]), @r##"
     Page ID:    0
     Page Type:  meta
     Total Size: 4096 bytes
@@ -172,7 +173,7 @@ fn the_originals_text_is_ours() {
     00000000000002bd5f0000000000000000: 0a04632f3233101918bd05201c2a086166746572203938
     00000000000002be5f0000000000000000: 0a04632f3234101a18be05201c2a086166746572203939
     "##);
-    insta::assert_snapshot!(place.stdout(&["stats", "data"]), @r##"
+    insta::assert_snapshot!(work.stdout(&["stats", "data"]), @r##"
     Aggregate statistics for 10 buckets
 
     Page count statistics
@@ -196,31 +197,31 @@ fn the_originals_text_is_ours() {
 }
 
 #[test]
-fn json_says_what_text_says_and_more() {
-    let place = Place::new();
+fn json_and_decoded_output_include_every_field() {
+    let work = Workspace::new();
     let rows =
-        place.stdout(&["iterate-bucket", "data", "key", "--decode", "--limit", "1", "-w", "json"]);
+        work.stdout(&["iterate-bucket", "data", "key", "--decode", "--limit", "1", "-w", "json"]);
     insta::assert_snapshot!(rows, @r##"
     {"page":2,"element":11,"main":703,"sub":0,"tombstone":false,"key":"Yy9sYXN0","value":"YWZ0ZXIgZGVmcmFn","create_revision":703,"mod_revision":703,"version":1,"lease":0}
     "##);
-    let buckets = place.stdout(&["iterate-bucket", "data", "members", "--decode"]);
+    let buckets = work.stdout(&["iterate-bucket", "data", "members", "--decode"]);
     insta::assert_snapshot!(buckets, @r##"
     member ID=9174365267f7af9, name="compacted", learner=false, peer URLs=["http://127.0.0.1:21201"], client URLs=["http://127.0.0.1:21200"]
     "##);
-    let info = place.stdout(&["info", "data", "-w", "json"]);
+    let info = work.stdout(&["info", "data", "-w", "json"]);
     insta::assert_snapshot!(info, @r##"
     {"page_size":4096,"bytes":40960,"in_use_by_a_writer":false,"current_meta":0,"metas":[{"valid":true,"txid":3,"root":9,"hwm":10,"freelist":null,"page_size":4096},{"valid":true,"txid":2,"root":9,"hwm":10,"freelist":null,"page_size":4096}]}
     "##);
 }
 
 #[test]
-fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
-    let place = Place::new();
-    let damaged = place.path().join("damaged.db");
-    let mut bytes = fs::read(place.db()).unwrap();
+fn errors_depend_on_the_program_name() {
+    let work = Workspace::new();
+    let damaged = work.path().join("damaged.db");
+    let mut bytes = fs::read(work.db()).unwrap();
     bytes[4 * 4096] ^= 64;
     fs::write(&damaged, &bytes).unwrap();
-    fs::write(place.path().join("noise.db"), [7; 8192]).unwrap();
+    fs::write(work.path().join("noise.db"), [7; 8192]).unwrap();
     let mut text = String::new();
     for (name, args) in [
         ("etcd-dump-db", &["list-bucket"][..]),
@@ -262,8 +263,8 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
         ("bbolt", &["dump", "data", "0"]),
         ("etcd-dump-db", &["scan-keys", "noise.db", "0"]),
     ] {
-        let (code, stdout, stderr) = place.said(name, args);
-        // The time that heads a line of Go's log.
+        let (code, stdout, stderr) = work.outcome(name, args);
+        // Mask the timestamp of Go's log package.
         let stderr = match stderr.split_at_checked(20) {
             Some((time, rest)) if time.as_bytes()[4] == b'/' => format!("<time> {rest}"),
             _ => stderr,
@@ -494,34 +495,33 @@ fn errors_are_the_originals_by_its_name_and_ours_by_ours() {
     "##);
 }
 
-/// Copies of the fixture's database with a fault in the order of its keys; none of it keeps a page from
-/// being read.
+/// Returns copies of the database with misordered keys. Each page is still readable by itself.
 fn disordered() -> [(&'static str, Vec<u8>); 5] {
-    let sound = fs::read(fixture("compacted-3.6.14.snapshot.db")).unwrap();
+    let intact = fs::read(fixture("compacted-3.6.14.snapshot.db")).unwrap();
     let made = |edit: &dyn Fn(&mut [u8])| {
-        let mut bytes = sound[..sound.len() - 32].to_vec();
+        let mut bytes = intact[..intact.len() - 32].to_vec();
         edit(&mut bytes);
         bytes
     };
     [
-        // Keys of elements 14 and 15 of page 5.
+        // Swap the keys of elements 14 and 15 of page 5.
         ("swapped", made(&|db| (0..17).for_each(|at| db.swap(22097 + at, 22137 + at)))),
-        // The second child of branch 3 is page 4, as the first is.
+        // Point the second child of branch 3 at page 4, its first child.
         ("twice", made(&|db| db[12328] = 4)),
-        // The key of element 6 of page 2.
+        // Change the key of element 6 of page 2.
         ("bit", made(&|db| db[8640] ^= 0x40)),
-        // The key by which branch 3 refers to page 5: 0x243 for 0x273.
+        // Change the key of page 5 in branch 3 from revision 0x273 to 0x243.
         ("branch", made(&|db| db[12376] = 0x43)),
-        // The name of bucket `key`.
+        // Change the name of the bucket `key`.
         ("root", made(&|db| db[37305] = b'a')),
     ]
 }
 
 #[test]
-fn keys_out_of_order_are_never_shown_as_sound() {
-    let place = Place::new();
+fn unordered_keys_are_reported() {
+    let work = Workspace::new();
     for (name, bytes) in disordered() {
-        fs::write(place.path().join(name), bytes).unwrap();
+        fs::write(work.path().join(name), bytes).unwrap();
     }
     let row = |main: &str| format!("00000000000002{main}5f0000000000000000");
     let get = |main: &str| format!("ek-dump-db get FILE key {} --parse-format hex", row(main));
@@ -545,23 +545,23 @@ fn keys_out_of_order_are_never_shown_as_sound() {
         ] {
             let line = line.replace("FILE", file);
             let words: Vec<_> = line.split(' ').collect();
-            let said = place.said(words[0], &words[1..]);
+            let outcome = work.outcome(words[0], &words[1..]);
             if words[0] != "ekutl" {
                 let by_position = [&words[1..], &["--no-mmap"]].concat();
-                assert_eq!(place.said(words[0], &by_position), said);
+                assert_eq!(work.outcome(words[0], &by_position), outcome);
             }
-            let (code, stdout, stderr) = said;
-            let told = stderr.split_once(&format!("{file}: "));
-            let told = told.map_or("", |(_, told)| told.trim_end());
-            let short = told.split_once(": expected").map_or("", |(byte, _)| byte);
+            let (code, stdout, stderr) = outcome;
+            let message = stderr.split_once(&format!("{file}: "));
+            let message = message.map_or("", |(_, message)| message.trim_end());
+            let short = message.split_once(": expected").map_or("", |(byte, _)| byte);
             let stdout = match stdout.lines().collect::<Vec<_>>()[..] {
                 [one] => one.to_owned(),
                 ref lines => format!("{} lines", lines.len()),
             };
             text += format!("{code} {line}: {stdout} {short}").trim_end();
             text.push('\n');
-            if !told.is_empty() && !errors.iter().any(|error| error == told) {
-                errors.push(told.to_owned());
+            if !message.is_empty() && !errors.iter().any(|error| error == message) {
+                errors.push(message.to_owned());
             }
         }
     }
@@ -656,36 +656,35 @@ fn keys_out_of_order_are_never_shown_as_sound() {
     "##);
 }
 
-/// What is not of bucket `key`, or of pages that are free, is no damage to it.
 #[test]
-fn a_scan_tells_damage_from_pages_that_hold_no_rows() {
-    let place = Place::new();
-    let sound = fs::read(place.db()).unwrap();
+fn scan_reports_damage_only_in_used_pages() {
+    let work = Workspace::new();
+    let intact = fs::read(work.db()).unwrap();
     for (name, at, ours) in [
-        // Page 7, which is free, as an inner page of a freed run; page 5, whose rows are needed.
+        // Page 7 is free, and could be a former overflow page. Page 5 holds rows.
         ("free.db", 7 * 4096, None),
         ("used.db", 5 * 4096, Some("used.db: byte 20480: expected page 5, found page 69 (page 5)")),
     ] {
-        let mut bytes = sound.clone();
+        let mut bytes = intact.clone();
         bytes[at] ^= 64;
-        fs::write(place.path().join(name), &bytes).unwrap();
-        let (code, _, stderr) = place.said("ek-dump-db", &["scan-keys", name, "0"]);
+        fs::write(work.path().join(name), &bytes).unwrap();
+        let (code, _, stderr) = work.outcome("ek-dump-db", &["scan-keys", name, "0"]);
         let hint = format!("hint: run `ekutl doctor {name}` to see what can be recovered");
-        let told =
+        let message =
             ours.map(|what| format!("{what}\nek-dump-db: {name}: 1 problem found\n{hint}\n"));
-        assert_eq!((code, stderr), (i32::from(told.is_some()), told.unwrap_or_default()));
-        let (code, _, stderr) = place.said("etcd-dump-db", &["scan-keys", name, "0"]);
+        assert_eq!((code, stderr), (i32::from(message.is_some()), message.unwrap_or_default()));
+        let (code, _, stderr) = work.outcome("etcd-dump-db", &["scan-keys", name, "0"]);
         let page = at / 4096;
         let theirs = format!(
             "Reading page {page} failed: unexpected page id: {}, wanted: {page}. Continuting...\n",
             page ^ 64
         );
         assert_eq!((code, stderr), (0, theirs));
-        // All pages: that a free one has no header of its own is no failure.
-        let (code, stdout, stderr) = place.said("ek-dump-db", &["page", "--all", name]);
-        let said = stdout.contains("Page ID:    7\nFree page without a header\n");
+        // `page --all` also accepts a free page without a header.
+        let (code, stdout, stderr) = work.outcome("ek-dump-db", &["page", "--all", name]);
+        let outcome = stdout.contains("Page ID:    7\nFree page without a header\n");
         assert_eq!(
-            (code, said, stderr.is_empty()),
+            (code, outcome, stderr.is_empty()),
             match ours {
                 None => (0, true, true),
                 Some(_) => (1, false, false),
@@ -695,12 +694,12 @@ fn a_scan_tells_damage_from_pages_that_hold_no_rows() {
 }
 
 #[test]
-fn a_scan_does_not_pass_over_an_inline_bucket_in_silence() {
-    let place = Place::new();
+fn scan_reports_an_inline_bucket() {
+    let work = Workspace::new();
     let db = fixture("../db/checkpoint-3.7.1.db");
     let db = db.to_str().unwrap();
-    let rows = place.stdout(&["iterate-bucket", db, "key", "--decode", "-w", "json"]);
-    let scanned = place.stdout(&["scan-keys", db, "0", "-w", "json"]);
+    let rows = work.stdout(&["iterate-bucket", db, "key", "--decode", "-w", "json"]);
+    let scanned = work.stdout(&["scan-keys", db, "0", "-w", "json"]);
     assert!(rows.lines().count() > 5);
     for row in rows.lines() {
         assert!(
@@ -708,19 +707,19 @@ fn a_scan_does_not_pass_over_an_inline_bucket_in_silence() {
             "{row}"
         );
     }
-    // As text it is the original's, so only a note tells.
-    let (code, stdout, stderr) = place.said("etcd-dump-db", &["scan-keys", db, "0"]);
+    // The text output must match etcd-dump-db, so native mode only adds a note.
+    let (code, stdout, stderr) = work.outcome("etcd-dump-db", &["scan-keys", db, "0"]);
     assert_eq!((code, stderr.as_str()), (0, ""));
-    let (code, ours, stderr) = place.said("ek-dump-db", &["scan-keys", db, "0"]);
+    let (code, ours, stderr) = work.outcome("ek-dump-db", &["scan-keys", db, "0"]);
     assert_eq!((code, ours), (0, stdout));
     assert!(stderr.contains("stored inline") && stderr.lines().count() == 1, "{stderr}");
 }
 
 #[test]
-fn json_has_the_names_of_etcds_messages() {
-    let place = Place::new();
+fn json_uses_the_field_names_of_etcd() {
+    let work = Workspace::new();
     let auth = fixture("../db/auth-3.7.1.db");
-    let rows = place.stdout(&[
+    let rows = work.stdout(&[
         "iterate-bucket",
         auth.to_str().unwrap(),
         "authRoles",
@@ -730,7 +729,7 @@ fn json_has_the_names_of_etcds_messages() {
     ]);
     assert!(rows.contains(r#""permType":"WRITE""#) && rows.contains(r#""permType":"READWRITE""#));
     let leases = fixture("../db/checkpoint-3.7.1.db");
-    let rows = place.stdout(&[
+    let rows = work.stdout(&[
         "iterate-bucket",
         leases.to_str().unwrap(),
         "lease",
@@ -742,30 +741,30 @@ fn json_has_the_names_of_etcds_messages() {
 }
 
 #[test]
-fn a_lock_that_is_not_had_in_time_says_how_long_that_was() {
-    let place = Place::new();
-    let held = fs::File::open(place.db()).unwrap();
+fn lock_timeout_reports_its_duration() {
+    let work = Workspace::new();
+    let held = fs::File::open(work.db()).unwrap();
     held.lock().unwrap();
-    let (code, _, stderr) = place.said("ek-dump-db", &["hash", "data", "--timeout", "20ms"]);
+    let (code, _, stderr) = work.outcome("ek-dump-db", &["hash", "data", "--timeout", "20ms"]);
     let want = "ek-dump-db: data/member/snap/db: locked by another process after 20ms\n\
                 hint: omit --timeout to read the database while the server runs\n";
     assert_eq!((code, stderr.as_str()), (1, want));
 }
 
 #[test]
-fn a_row_of_an_inline_bucket_has_the_place_of_the_leaf_it_is_in() {
-    let place = Place::new();
-    let rows = place.stdout(&["iterate-bucket", "data", "meta", "--limit", "1", "-w", "json"]);
+fn inline_row_is_reported_at_its_containing_leaf() {
+    let work = Workspace::new();
+    let rows = work.stdout(&["iterate-bucket", "data", "meta", "--limit", "1", "-w", "json"]);
     insta::assert_snapshot!(rows, @r##"
     {"page":9,"element":5,"byte":37909,"inline":true,"key":"dGVybQ==","value":"AAAAAAAAAAI="}
     "##);
-    // The first byte of the value of the member, which makes it no JSON.
-    let mut bytes = fs::read(place.db()).unwrap();
+    // Change the first byte of the member's value, so that it is invalid JSON.
+    let mut bytes = fs::read(work.db()).unwrap();
     let at = bytes.windows(9).rposition(|nine| nine == b"{\"id\":655").unwrap();
     bytes[at] = b'x';
-    fs::write(place.path().join("damaged.db"), &bytes).unwrap();
+    fs::write(work.path().join("damaged.db"), &bytes).unwrap();
     let (code, stdout, stderr) =
-        place.said("ek-dump-db", &["iterate-bucket", "damaged.db", "members", "--decode"]);
+        work.outcome("ek-dump-db", &["iterate-bucket", "damaged.db", "members", "--decode"]);
     assert_eq!((code, stdout.lines().count()), (1, 1));
     insta::assert_snapshot!(stderr, @r##"
     ek-dump-db: damaged.db: 1 row is invalid for this bucket and shown raw:
@@ -776,22 +775,21 @@ fn a_row_of_an_inline_bucket_has_the_place_of_the_leaf_it_is_in() {
 }
 
 #[test]
-fn a_reader_that_goes_away_ends_it_quietly() {
-    let place = Place::new();
+fn closed_pipe_ends_the_program_quietly() {
+    let work = Workspace::new();
     let (reader, writer) = std::io::pipe().unwrap();
     drop(reader);
     let mut command = Command::new(PROGRAM);
-    command.args(["iterate-bucket", "data", "key"]).current_dir(place.path()).stdout(writer);
+    command.args(["iterate-bucket", "data", "key"]).current_dir(work.path()).stdout(writer);
     let output = command.stderr(Stdio::piped()).spawn().unwrap().wait_with_output().unwrap();
     assert_eq!((output.status.code(), output.stderr), (Some(141), Vec::new()));
 }
 
-/// docs/formats/bolt.md shows the head of a real file.
 #[test]
-fn the_hexdump_in_the_docs_is_true() {
+fn hexdump_in_the_docs_matches_the_fixture() {
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/formats/bolt.md");
     let docs = fs::read_to_string(docs).unwrap();
-    let dump = Place::new().stdout(&["dump", "data", "0"]);
+    let dump = Workspace::new().stdout(&["dump", "data", "0"]);
     let head: Vec<_> = dump.lines().take(5).collect();
     assert!(docs.contains(&head.join("\n")), "docs/formats/bolt.md lacks:\n{}", head.join("\n"));
 }

@@ -1,4 +1,4 @@
-//! `ek-dump-logs` as a process: the original's output, its words under its name, and ours.
+//! Tests of `ek-dump-logs`, also under the name `etcd-dump-logs`.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -12,7 +12,7 @@ use crate::support::fixtures::read_fixture;
 
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 
-/// A message of one field of bytes.
+/// Encodes a protobuf field of type `bytes`.
 fn bytes(number: u64, content: &[u8]) -> Vec<u8> {
     let mut out = Vec::new();
     varint(&mut out, number << 3 | 2);
@@ -20,7 +20,7 @@ fn bytes(number: u64, content: &[u8]) -> Vec<u8> {
     [out, content.to_vec()].concat()
 }
 
-/// A message of numbers, from field 1 on.
+/// Encodes protobuf varint fields, numbered from 1.
 fn numbers(values: &[u64]) -> Vec<u8> {
     let mut out = Vec::new();
     for (place, value) in values.iter().enumerate() {
@@ -34,7 +34,7 @@ fn entry(kind: u64, index: u64, data: &[u8]) -> (u64, Vec<u8>) {
     (2, [numbers(&[kind, 1, index]), bytes(4, data)].concat())
 }
 
-/// put{key}, with a header.
+/// Encodes a put request with a header.
 fn put(key: &str) -> Vec<u8> {
     [bytes(100, &numbers(&[9])), bytes(4, &bytes(1, key.as_bytes()))].concat()
 }
@@ -43,7 +43,7 @@ fn state(commit: u64) -> (u64, Vec<u8>) {
     (3, numbers(&[1, 1, commit]))
 }
 
-/// A segment: crc, metadata of member 1 of cluster 2, and these.
+/// Encodes a segment: the CRC record, the metadata of member 1 in cluster 2, and then `records`.
 fn log(records: &[(u64, Vec<u8>)]) -> Vec<u8> {
     let head = [(4, Vec::new()), (1, numbers(&[1, 2]))];
     let (mut log, mut crc) = (Vec::new(), 0);
@@ -64,29 +64,30 @@ fn log(records: &[(u64, Vec<u8>)]) -> Vec<u8> {
     log
 }
 
-/// The start of every log.
-fn mark() -> (u64, Vec<u8>) {
+/// Returns the snapshot record at index 0 that starts every log.
+fn initial_snapshot() -> (u64, Vec<u8>) {
     (5, numbers(&[0, 0]))
 }
 
-/// Fourteen entries, put k1 to put k14, all committed.
-fn fourteen() -> Vec<(u64, Vec<u8>)> {
+/// Returns a log of 14 committed entries that put `k1` to `k14`.
+fn fourteen_puts() -> Vec<(u64, Vec<u8>)> {
     let puts = (1..=14).map(|index| entry(0, index, &put(&format!("k{index}"))));
-    [mark()].into_iter().chain(puts).chain([state(14)]).collect()
+    [initial_snapshot()].into_iter().chain(puts).chain([state(14)]).collect()
 }
 
-/// A folder with a data directory `data` of one segment, and a link `etcd-dump-logs` to the tool.
+/// A directory with the data directory `data`, which has one segment, and a symlink
+/// `etcd-dump-logs`.
 struct Case(tempfile::TempDir);
 
 impl Case {
     fn of(segment: &[u8]) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let member = folder.path().join("data/member");
+        let dir = tempfile::tempdir().unwrap();
+        let member = dir.path().join("data/member");
         fs::create_dir_all(member.join("snap")).unwrap();
         fs::create_dir(member.join("wal")).unwrap();
         fs::write(member.join("wal").join(SEGMENT), segment).unwrap();
-        symlink(env!("CARGO_BIN_EXE_ek-dump-logs"), folder.path().join("etcd-dump-logs")).unwrap();
-        Self(folder)
+        symlink(env!("CARGO_BIN_EXE_ek-dump-logs"), dir.path().join("etcd-dump-logs")).unwrap();
+        Self(dir)
     }
 
     fn path(&self, below: &str) -> PathBuf {
@@ -99,7 +100,7 @@ impl Case {
         (done.status.code().unwrap(), text(done.stdout), text(done.stderr))
     }
 
-    /// With these records after the metadata, each of a type's number and its data.
+    /// Creates a case from records, each given as its type number and data.
     fn of_records(records: &[(u64, Vec<u8>)]) -> Self {
         Self::of(&log(records))
     }
@@ -108,12 +109,12 @@ impl Case {
         self.path("data/member/wal")
     }
 
-    fn ours(&self, args: &[&str]) -> (i32, String, String) {
+    fn native(&self, args: &[&str]) -> (i32, String, String) {
         self.run(Path::new(env!("CARGO_BIN_EXE_ek-dump-logs")), args)
     }
 
-    /// Under the original's name. The date before a message is cut off.
-    fn original(&self, args: &[&str]) -> (i32, String, String) {
+    /// Runs the program as `etcd-dump-logs`, and strips the timestamps from stderr.
+    fn compat(&self, args: &[&str]) -> (i32, String, String) {
         let (code, stdout, stderr) = self.run(&self.path("etcd-dump-logs"), args);
         let dated =
             |line: &str| line.len() > 20 && line.is_char_boundary(20) && line.as_bytes()[4] == b'/';
@@ -123,24 +124,24 @@ impl Case {
 }
 
 #[test]
-fn logs_of_every_version_are_printed_as_3_6_prints_them() {
+fn logs_of_every_version_print_as_in_etcd_3_6() {
     for name in ["3.4.23-auth", "3.5.1-auth", "3.6.14-auth", "3.7.1-auth", "3.5.1-members"] {
         let case = Case::of(&read_fixture(&format!("wal/{name}.wal")));
         let want = String::from_utf8(read_fixture(&format!("logs/{name}.txt"))).unwrap();
-        for result in [case.original(&["data"]), case.ours(&["data"])] {
+        for result in [case.compat(&["data"]), case.native(&["data"])] {
             assert_eq!(result, (0, want.clone(), String::new()), "{name}");
         }
-        assert_eq!(case.ours(&["--no-mmap", "data/member"]).1, want);
+        assert_eq!(case.native(&["--no-mmap", "data/member"]).1, want);
     }
     let case = Case::of(&read_fixture("wal/3.5.1-members.wal"));
     let want = String::from_utf8(read_fixture("logs/3.5.1-members-raw.txt")).unwrap();
-    assert_eq!(case.original(&["-raw", "data"]), (0, want.clone(), String::new()));
-    assert_eq!(case.ours(&["data", "-raw=true"]), (0, want, String::new()));
+    assert_eq!(case.compat(&["-raw", "data"]), (0, want.clone(), String::new()));
+    assert_eq!(case.native(&["data", "-raw=true"]), (0, want, String::new()));
 }
 
-/// Each line was seen from 3.6.14 for the same arguments.
+/// The expected messages are those of etcd-dump-logs 3.6.14.
 #[test]
-fn the_originals_words_under_its_name() {
+fn compatibility_errors_match_upstream() {
     let case = Case::of(&read_fixture("wal/3.6.14-auth.wal"));
     for (args, code, stdout, stderr) in [
         (&[][..], 1, "", "Must provide data-dir argument (got [])\n"),
@@ -189,7 +190,7 @@ fn the_originals_words_under_its_name() {
             "Failed loading snapshot: open data/member/snap/no.snap: no such file or directory\n",
         ),
     ] {
-        let got = case.original(args);
+        let got = case.compat(args);
         assert_eq!(got, (code, stdout.to_owned(), stderr.to_owned()), "{args:?}");
     }
     for (args, code, line) in [
@@ -200,7 +201,7 @@ fn the_originals_words_under_its_name() {
         (&["-raw=maybe"], 2, "invalid boolean value \"maybe\" for -raw: parse error\n"),
         (&["-=x"], 2, "bad flag syntax: -=x\n"),
     ] {
-        let (got, stdout, stderr) = case.original(args);
+        let (got, stdout, stderr) = case.compat(args);
         assert_eq!((got, stdout.as_str()), (code, ""), "{args:?}");
         let name = case.path("etcd-dump-logs");
         let head = format!("{line}Usage of {}:\n  -entry-type string\n", name.display());
@@ -209,33 +210,33 @@ fn the_originals_words_under_its_name() {
 }
 
 #[test]
-fn a_flipped_byte_stops_the_table_and_not_the_list_of_all_records() {
+fn flipped_byte_stops_the_table_but_not_the_all_listing() {
     let mut segment = read_fixture("wal/3.6.14-auth.wal");
     let at = segment.len() - 600;
     segment[at] ^= 0x20;
     let case = Case::of(&segment);
-    let (code, stdout, stderr) = case.original(&["data"]);
+    let (code, stdout, stderr) = case.compat(&["data"]);
     assert_eq!((code, stdout.lines().count()), (1, 3));
     let start = "Failed reading WAL: walpb: crc mismatch: expected: ";
     assert!(stderr.starts_with(start) && stderr.contains("' at position: "), "{stderr}");
-    let (code, _, stderr) = case.ours(&["data"]);
+    let (code, _, stderr) = case.native(&["data"]);
     assert!(code == 1 && stderr.contains(&format!("{SEGMENT}: byte ")), "{stderr}");
-    let (code, stdout, stderr) = case.ours(&["--all", "data"]);
+    let (code, stdout, stderr) = case.native(&["--all", "data"]);
     let hint = "hint: run `ekutl doctor` on the data directory";
     assert_eq!(
         (code, stderr),
         (1, format!("ek-dump-logs: the log is damaged in 1 place\n  {hint}\n"))
     );
     assert_eq!(stdout.lines().filter(|line| line.contains("\tdamage\t")).count(), 1);
-    // Every record is there: the damaged one too, if its content can still be decoded.
+    // The listing has every record, including the damaged one if it still decodes.
     assert!(stdout.lines().count() >= 254, "{}", stdout.lines().count());
 }
 
 #[test]
-fn filters_leave_what_was_asked_for() {
+fn filters_select_entries() {
     let case = Case::of(&read_fixture("wal/3.5.1-members.wal"));
     let rows = |args: &[&str]| {
-        let (code, stdout, stderr) = case.ours(&[args, &["--all", "data"]].concat());
+        let (code, stdout, stderr) = case.native(&[args, &["--all", "data"]].concat());
         assert_eq!((code, stderr.as_str()), (0, ""), "{args:?}");
         stdout.lines().skip(1).map(str::to_owned).collect::<Vec<_>>()
     };
@@ -250,10 +251,10 @@ fn filters_leave_what_was_asked_for() {
 }
 
 #[test]
-fn json_has_an_object_a_line() {
+fn json_has_one_object_per_line() {
     let case = Case::of(&read_fixture("wal/3.7.1-auth.wal"));
     for args in [&["-w", "json", "data"][..], &["--all", "-w", "json", "data"]] {
-        let (code, stdout, stderr) = case.ours(args);
+        let (code, stdout, stderr) = case.native(args);
         assert_eq!((code, stderr.as_str()), (0, ""));
         let objects: Vec<serde_json::Value> =
             stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
@@ -266,13 +267,13 @@ fn json_has_an_object_a_line() {
 }
 
 #[test]
-fn a_decoder_answers_line_by_line() {
+fn stream_decoder_output_is_added_to_each_row() {
     let case = Case::of(&read_fixture("wal/3.5.1-auth.wal"));
     let script = case.path("decode");
     let run = |body: &str| {
         fs::write(&script, body).unwrap();
         let command = format!("sh {}", script.display());
-        case.original(&["-stream-decoder", &command, "-entry-type", "ConfigChange", "data"])
+        case.compat(&["-stream-decoder", &command, "-entry-type", "ConfigChange", "data"])
     };
     let row = "   1\t         1\tconf\tmethod=ConfChangeAddNode id=706535fb64ef728f";
     let end = "\nEntry types (ConfigChange) count is : 1\n";
@@ -295,7 +296,7 @@ fn a_decoder_answers_line_by_line() {
 }
 
 #[test]
-fn nothing_in_the_data_directory_changes() {
+fn data_directory_is_not_modified() {
     let case = Case::of(&read_fixture("wal/3.6.14-auth.wal"));
     let snap = case.path("data/member/snap");
     fs::write(snap.join("0000000000000002-0000000000000050.snap"), b"no snapshot").unwrap();
@@ -307,7 +308,7 @@ fn nothing_in_the_data_directory_changes() {
         names
     };
     let before = names();
-    let (code, stdout, stderr) = case.ours(&["data"]);
+    let (code, stdout, stderr) = case.native(&["data"]);
     assert!(code == 0 && stdout.starts_with("Snapshot:\nempty\n"), "{stdout}");
     assert!(stderr.contains("0000000000000050.snap: expected a snapshot envelope"), "{stderr}");
     assert_eq!(names(), before);
@@ -318,10 +319,10 @@ fn objects(stdout: &str) -> Vec<serde_json::Value> {
 }
 
 #[test]
-fn json_leaves_nothing_out() {
+fn json_includes_unknown_fields_and_entry_types() {
     let unknown = [bytes(100, &numbers(&[9])), bytes(2000, b"new")].concat();
     let case = Case::of_records(&[
-        mark(),
+        initial_snapshot(),
         entry(0, 1, &unknown),
         entry(2, 2, b"two"),
         entry(7, 3, b""),
@@ -333,7 +334,7 @@ fn json_leaves_nothing_out() {
     });
     for all in [&["-w", "json", "data"][..], &["-w", "json", "--all", "data"]] {
         let rows = |more: &[&str]| -> Vec<serde_json::Value> {
-            let (_, stdout, _) = case.ours(&[all, more].concat());
+            let (_, stdout, _) = case.native(&[all, more].concat());
             objects(&stdout).into_iter().filter(|row| row["type"] == "entry").collect()
         };
         let found = rows(&[]);
@@ -342,39 +343,39 @@ fn json_leaves_nothing_out() {
         assert_eq!(found[1]["entry_type"], "EntryConfChangeV2");
         assert_eq!(found[1]["data"], "dHdv");
         assert_eq!((&found[2]["entry_type"], &found[2]["data"]), (&7.into(), &"".into()));
-        // Asked for by type they are none of the types there are.
+        // No `--entry-type` matches an unknown type.
         for (types, count) in [("IRRPut", 1), ("Normal,ConfigChange", 2), ("ConfigChange", 0)] {
             assert_eq!(rows(&["--entry-type", types]).len(), count, "{all:?} {types}");
         }
     }
-    // By type, --all shows entries alone.
-    let (_, stdout, _) = case.ours(&["--all", "--entry-type", "Normal,ConfigChange", "data"]);
+    // With `--entry-type`, `--all` shows only entries.
+    let (_, stdout, _) = case.native(&["--all", "--entry-type", "Normal,ConfigChange", "data"]);
     assert!(!stdout.contains("\tmetadata\t"), "{stdout}");
-    // The table has no row for two of them, and says so.
-    let (code, stdout, stderr) = case.ours(&["data"]);
+    // The table omits the two unknown entries, and prints a note for each.
+    let (code, stdout, stderr) = case.native(&["data"]);
     assert_eq!((code, stdout.contains("count is : 2\n")), (0, true), "{stdout}");
-    for words in
+    for message in
         ["entry 2: expected type 0 or 1, found 2", "entry 3: ", "entry 1: expected a request"]
     {
-        assert!(stderr.contains(words), "{stderr}");
+        assert!(stderr.contains(message), "{stderr}");
     }
-    assert_eq!(case.original(&["data"]), (0, stdout, String::new()));
+    assert_eq!(case.compat(&["data"]), (0, stdout, String::new()));
 }
 
 #[test]
-fn a_start_index_asks_for_no_term() {
-    let mut records = fourteen();
+fn native_start_index_ignores_the_snapshot_term() {
+    let mut records = fourteen_puts();
     records.push((5, numbers(&[3, 1])));
     let case = Case::of_records(&records);
-    let (code, stdout, stderr) = case.ours(&["--start-index", "3", "data"]);
+    let (code, stdout, stderr) = case.native(&["--start-index", "3", "data"]);
     assert_eq!((code, stderr.as_str()), (0, ""), "{stdout}");
     assert!(stdout.ends_with("count is : 11\n"), "{stdout}");
-    let (code, _, stderr) = case.original(&["-start-index", "3", "data"]);
+    let (code, _, stderr) = case.compat(&["-start-index", "3", "data"]);
     assert_eq!((code, stderr.as_str()), (1, "Failed reading WAL: wal: snapshot mismatch\n"));
 }
 
-/// A copy of a data directory of 3.6 with a `.snap` of index 714 and entries up to 718.
-fn snapped() -> Case {
+/// Copies the 3.6 fixture, which has a `.snap` file at index 714 and entries up to 718.
+fn case_with_snapshot() -> Case {
     let case = Case::of(&read_fixture(&format!("data-3.6/member/wal/{SEGMENT}")));
     for name in ["0000000000000002-0000000000000297.snap", "0000000000000002-00000000000002ca.snap"]
     {
@@ -388,16 +389,16 @@ fn snapped() -> Case {
 }
 
 #[test]
-fn what_is_asked_for_is_looked_for_in_the_whole_log() {
-    let case = snapped();
+fn filters_search_entries_before_the_snapshot() {
+    let case = case_with_snapshot();
     let count = |args: &[&str]| {
-        let (code, stdout, stderr) = case.ours(&[args, &["data"]].concat());
+        let (code, stdout, stderr) = case.native(&[args, &["data"]].concat());
         assert_eq!((code, stderr.as_str()), (0, ""), "{args:?}");
         let (_, count) = stdout.split_once("count is : ").unwrap();
         count.trim().parse::<u64>().unwrap()
     };
     let all = |args: &[&str]| {
-        let (code, stdout, _) = case.ours(&[args, &["--all", "data"]].concat());
+        let (code, stdout, _) = case.native(&[args, &["--all", "data"]].concat());
         assert_eq!(code, 0);
         stdout.lines().filter(|line| line.contains("\tentry\t")).count() as u64
     };
@@ -407,36 +408,37 @@ fn what_is_asked_for_is_looked_for_in_the_whole_log() {
         assert_eq!(count(args), all(args), "{args:?}");
     }
     assert!(count(&["--prefix", ""]) > 600);
-    let (_, stdout, _) = case.ours(&["--from", "5", "--to", "6", "-w", "json", "data"]);
+    let (_, stdout, _) = case.native(&["--from", "5", "--to", "6", "-w", "json", "data"]);
     assert_eq!(objects(&stdout).len(), 3);
-    // With a start, from there; without any of them, from the snapshot.
+    // `--start-index` sets the start. Without an index or key filter, the dump starts at the
+    // snapshot.
     assert_eq!(count(&["--start-index", "600", "--to", "601"]), 1);
-    let whole = case.ours(&["data"]).1;
+    let whole = case.native(&["data"]).1;
     assert!(whole.contains("\nStart dumping log entries from snapshot.\n"), "{whole}");
-    let (_, stdout, stderr) = case.ours(&["--entry-type", "Normal", "data"]);
+    let (_, stdout, stderr) = case.native(&["--entry-type", "Normal", "data"]);
     assert_eq!(stdout.lines().count(), whole.lines().count());
     assert!(stderr.contains("entries up to 714 precede the snapshot"), "{stderr}");
-    // As the original: from the snapshot on.
-    let (_, stdout, stderr) = case.original(&["-from", "5", "-to", "6", "data"]);
+    // Compatibility mode always starts at the snapshot.
+    let (_, stdout, stderr) = case.compat(&["-from", "5", "-to", "6", "data"]);
     assert!(stdout.ends_with("count is : 0\n") && stderr.is_empty(), "{stdout}{stderr}");
-    // Where the log cannot be read from its first segment on, it is said.
+    // A note appears if the log cannot be read from its first segment.
     fs::rename(case.wal().join(SEGMENT), case.wal().join(SEGMENT.replacen("00-", "01-", 1)))
         .unwrap();
     fs::write(case.wal().join("0000000000000009-0000000000000200.wal"), []).unwrap();
-    let (code, _, stderr) = case.ours(&["--from", "5", "data"]);
+    let (code, _, stderr) = case.native(&["--from", "5", "data"]);
     assert_eq!(code, 1, "{stderr}");
     assert!(stderr.contains("note: entries before the newest snapshot were skipped"), "{stderr}");
-    let (_, _, stderr) = case.ours(&["--from", "6", "--to", "5", "data"]);
+    let (_, _, stderr) = case.native(&["--from", "6", "--to", "5", "data"]);
     assert!(stderr.starts_with("Error: --from 6 is greater than --to 5\n"), "{stderr}");
 }
 
-/// A follower that got a snapshot from its leader: its log goes on behind it, and all that is there is found.
+/// A follower that receives a snapshot from its leader has a gap in its log.
 #[test]
 fn entries_around_a_received_snapshot_are_found() {
     let puts = |from, to| (from..=to).map(|index| entry(0, index, &put(&format!("k{index}"))));
-    // Entry 5 was not committed: whether the snapshot has it, nothing here tells.
+    // Entry 5 was not committed, and the log does not show whether the snapshot includes it.
     let records = |after: Vec<(u64, Vec<u8>)>| -> Vec<_> {
-        [mark()]
+        [initial_snapshot()]
             .into_iter()
             .chain(puts(1, 5))
             .chain([state(4), (5, numbers(&[9, 1]))])
@@ -448,12 +450,12 @@ fn entries_around_a_received_snapshot_are_found() {
         puts(10, 14).chain([state(14)]).collect::<Vec<_>>(),
     ] {
         let case = Case::of_records(&records(after));
-        let (code, stdout, stderr) = case.ours(&["--all", "data"]);
+        let (code, stdout, stderr) = case.native(&["--all", "data"]);
         assert_eq!((code, stderr.as_str()), (0, ""), "{stdout}");
         assert!(!stdout.contains("missing"), "{stdout}");
         let states = |word: &str| stdout.matches(&format!("\t{word}\t")).count();
         assert_eq!((states("committed"), states("uncommitted")), (9, 1), "{stdout}");
-        let told = "ek-dump-logs: note: entries 6 to 9 are not in the log: a snapshot from the \
+        let note = "ek-dump-logs: note: entries 6 to 9 are not in the log: a snapshot from the \
                     leader replaced them\n";
         for (args, count) in [
             (&["--key", "k2"][..], 1),
@@ -463,61 +465,61 @@ fn entries_around_a_received_snapshot_are_found() {
             (&["--start-index", "2"], 8),
             (&["--prefix", ""], 10),
         ] {
-            let (code, stdout, stderr) = case.ours(&[args, &["data"]].concat());
-            assert_eq!((code, stderr.as_str()), (0, told), "{args:?}");
+            let (code, stdout, stderr) = case.native(&[args, &["data"]].concat());
+            assert_eq!((code, stderr.as_str()), (0, note), "{args:?}");
             assert!(stdout.ends_with(&format!("count is : {count}\n")), "{args:?}: {stdout}");
         }
-        let (_, stdout, _) = case.ours(&["--from", "4", "--to", "5", "-w", "json", "data"]);
+        let (_, stdout, _) = case.native(&["--from", "4", "--to", "5", "-w", "json", "data"]);
         let states: Vec<_> = objects(&stdout)[1..].iter().map(|row| row["state"].clone()).collect();
         assert_eq!(states, ["committed", "uncommitted"], "{stdout}");
-        let (_, _, stderr) = case.ours(&["--start-index", "9", "data"]);
+        let (_, _, stderr) = case.native(&["--start-index", "9", "data"]);
         assert_eq!(stderr, "");
-        // As the original, which starts at the index that it is told.
-        let (code, stdout, stderr) = case.original(&["-start-index", "2", "data"]);
+        // Compatibility mode fails at the gap, as etcd-dump-logs does.
+        let (code, stdout, stderr) = case.compat(&["-start-index", "2", "data"]);
         assert_eq!(code, 1, "{stdout}");
         assert!(stderr.contains("current entry[Index: 10, Term: 1]"), "{stderr}");
     }
-    // The hard state that makes the snapshot count was never written: 10 follows nothing.
+    // Without a hard state that commits the snapshot, the gap before entry 10 is damage.
     let case = Case::of_records(&records(puts(10, 14).collect()));
-    let (code, stdout, _) = case.ours(&["--all", "data"]);
+    let (code, stdout, _) = case.native(&["--all", "data"]);
     assert_eq!(code, 1);
     assert!(stdout.contains("entry 10 follows entry 5: 4 missing"), "{stdout}");
-    let (code, _, stderr) = case.ours(&["--key", "k12", "data"]);
+    let (code, _, stderr) = case.native(&["--key", "k12", "data"]);
     assert!(stderr.contains("expected entry 6, found entry 10"), "{code}: {stderr}");
 }
 
 #[test]
-fn what_etcd_passes_over_is_noted() {
-    // A length field of 0, and more of the log behind it.
-    let whole = log(&fourteen());
-    let mut hidden = log(&fourteen()[..8]);
+fn damage_that_etcd_ignores_gets_a_note() {
+    // A length field of 0 hides the records after it.
+    let whole = log(&fourteen_puts());
+    let mut hidden = log(&fourteen_puts()[..8]);
     let at = hidden.len();
     hidden.extend([&[0; 512][..], &whole[at..]].concat());
-    let beyond = log(&[fourteen(), vec![state(5708)]].concat());
-    for (segment, words, entries) in [
+    let beyond = log(&[fourteen_puts(), vec![state(5708)]].concat());
+    for (segment, message, entries) in [
         (hidden, "a length field of 0 ends the segment, but 8 records follow", 7),
         (beyond, "the last hard state commits entry 5708, but the last entry is 14", 14),
     ] {
         let case = Case::of(&segment);
         for format in ["simple", "json"] {
-            let (code, stdout, stderr) = case.ours(&["-w", format, "data"]);
+            let (code, stdout, stderr) = case.native(&["-w", format, "data"]);
             assert_eq!((code, stdout.matches("put").count()), (0, entries), "{stdout}");
             assert!(stderr.starts_with("ek-dump-logs: note: data/member/wal/"), "{stderr}");
-            assert!(stderr.contains(words), "{stderr}");
+            assert!(stderr.contains(message), "{stderr}");
         }
-        assert_eq!(case.original(&["data"]).2, "");
+        assert_eq!(case.compat(&["data"]).2, "");
     }
-    // What is wrong stands in the reason why nothing is shown.
+    // If nothing can be shown, the error includes the damage.
     let case = Case::of(&[]);
-    let (code, _, stderr) = case.ours(&["data"]);
+    let (code, _, stderr) = case.native(&["data"]);
     assert_eq!(code, 1);
     assert!(stderr.contains("no snapshot record at index 0") && stderr.contains("an empty file"));
 }
 
 #[test]
-fn a_decoder_that_answers_while_it_reads_ends() {
+fn streaming_decoder_does_not_deadlock_on_a_large_entry() {
     let large = [put("k"), bytes(101, &[7; 600_000])].concat();
-    let case = Case::of_records(&[mark(), entry(0, 1, &large), state(1)]);
+    let case = Case::of_records(&[initial_snapshot(), entry(0, 1, &large), state(1)]);
     let program = case.path("etcd-dump-logs");
     let done = Command::new(program)
         .args(["-stream-decoder", "cat", "data"])
@@ -530,8 +532,8 @@ fn a_decoder_that_answers_while_it_reads_ends() {
 }
 
 #[test]
-fn a_row_stands_there_before_its_answer() {
-    let case = Case::of_records(&fourteen());
+fn row_is_flushed_before_the_decoder_responds() {
+    let case = Case::of_records(&fourteen_puts());
     let script = case.path("decode");
     fs::write(&script, "while read line; do echo \"OK|$(tail -n 1 out | cut -c 6-15)\"; done")
         .unwrap();
@@ -549,7 +551,7 @@ fn a_row_stands_there_before_its_answer() {
 }
 
 #[test]
-fn a_reader_that_has_gone_ends_it_as_the_signal_would() {
+fn closed_pipe_exits_with_the_sigpipe_code() {
     let case = Case::of(&read_fixture("wal/3.6.14-auth.wal"));
     for program in [PathBuf::from(env!("CARGO_BIN_EXE_ek-dump-logs")), case.path("etcd-dump-logs")]
     {
@@ -566,83 +568,83 @@ fn a_reader_that_has_gone_ends_it_as_the_signal_would() {
 }
 
 #[test]
-fn a_log_can_be_read_without_its_data_directory() {
-    let case = snapped();
-    let all = case.ours(&["--all", "data"]);
-    assert_eq!(case.ours(&["--all", "--wal-dir", "data/member/wal"]), all);
+fn wal_can_be_read_without_its_data_directory() {
+    let case = case_with_snapshot();
+    let all = case.native(&["--all", "data"]);
+    assert_eq!(case.native(&["--all", "--wal-dir", "data/member/wal"]), all);
     assert_eq!(
-        case.ours(&["--raw", "--wal-dir", "data/member/wal"]),
-        case.ours(&["--raw", "data"])
+        case.native(&["--raw", "--wal-dir", "data/member/wal"]),
+        case.native(&["--raw", "data"])
     );
-    let (code, stdout, stderr) = case.ours(&["--wal-dir", "data/member/wal"]);
+    let (code, stdout, stderr) = case.native(&["--wal-dir", "data/member/wal"]);
     assert_eq!((code, stderr.as_str()), (0, ""));
     assert!(stdout.starts_with("Start dumping log entries from index 0.\n"), "{stdout}");
-    assert_eq!(stdout, case.ours(&["--start-index", "0", "data"]).1);
-    let (code, _, stderr) = case.ours(&["data/member/wal"]);
+    assert_eq!(stdout, case.native(&["--start-index", "0", "data"]).1);
+    let (code, _, stderr) = case.native(&["data/member/wal"]);
     assert!(code == 1 && stderr.contains("hint: to read a directory of .wal files"), "{stderr}");
-    let (code, _, stderr) = case.ours(&["--start-snap", "x", "--wal-dir", "data/member/wal"]);
+    let (code, _, stderr) = case.native(&["--start-snap", "x", "--wal-dir", "data/member/wal"]);
     assert_eq!(code, 1, "{stderr}");
     fs::rename(case.wal(), case.path("elsewhere")).unwrap();
-    let (code, _, stderr) = case.ours(&["data"]);
+    let (code, _, stderr) = case.native(&["data"]);
     assert!(code == 1 && stderr.contains("stored elsewhere, use --wal-dir"), "{stderr}");
-    assert_eq!(case.ours(&["--wal-dir", "elsewhere", "data"]).0, 0);
+    assert_eq!(case.native(&["--wal-dir", "elsewhere", "data"]).0, 0);
 }
 
 #[test]
-fn a_raw_dump_ends_where_it_is_told_to() {
-    let case = Case::of_records(&fourteen());
+fn native_raw_dump_honors_the_end_index() {
+    let case = Case::of_records(&fourteen_puts());
     let entries = |args: &[&str]| {
-        let (code, stdout, _) = case.ours(&[args, &["--raw", "data"]].concat());
+        let (code, stdout, _) = case.native(&[args, &["--raw", "data"]].concat());
         assert_eq!(code, 0);
         stdout.lines().filter(|line| line.starts_with("Entry: ")).count()
     };
     assert_eq!(entries(&["--end-index", "5"]), 4);
     assert_eq!(entries(&["--start-index", "3", "--end-index", "5"]), 2);
     assert_eq!(entries(&[]), 14);
-    let (_, stdout, _) = case.original(&["-raw", "-end-index", "5", "data"]);
+    let (_, stdout, _) = case.compat(&["-raw", "-end-index", "5", "data"]);
     assert_eq!(stdout.matches("Entry: ").count(), 14);
 }
 
 #[test]
-fn a_start_before_the_log_is_told_where_it_begins() {
+fn start_before_the_log_reports_its_first_index() {
     let puts = (51..=64).map(|index| entry(0, index, &put("k")));
-    let records: Vec<_> = [mark()].into_iter().chain(puts).chain([state(64)]).collect();
+    let records: Vec<_> = [initial_snapshot()].into_iter().chain(puts).chain([state(64)]).collect();
     let case = Case::of_records(&records);
     fs::rename(case.wal().join(SEGMENT), case.wal().join("0000000000000004-0000000000000033.wal"))
         .unwrap();
     for args in [&["--start-index", "50"][..], &["--key", "k"], &["--from", "1"]] {
-        let (code, stdout, stderr) = case.ours(&[args, &["data"]].concat());
+        let (code, stdout, stderr) = case.native(&[args, &["data"]].concat());
         assert_eq!((code, stderr.as_str()), (0, ""), "{args:?}");
         assert!(stdout.contains("WAL entries: 14\nlastIndex=64\n"), "{args:?}: {stdout}");
     }
-    let (code, _, stderr) = case.ours(&["--start-index", "7", "data"]);
+    let (code, _, stderr) = case.native(&["--start-index", "7", "data"]);
     assert_eq!(code, 1);
     assert!(stderr.contains("expected the entries after index 7, found a log that begins at 51\n"));
     assert!(!stderr.contains(".snap"), "{stderr}");
-    let (_, _, stderr) = case.original(&["-start-index", "7", "data"]);
+    let (_, _, stderr) = case.compat(&["-start-index", "7", "data"]);
     assert!(stderr.ends_with("which matches the snapshot index '7'\n"), "{stderr}");
 }
 
-/// Each line was seen from 3.6.14.
+/// The expected compatibility messages are those of etcd-dump-logs 3.6.14.
 #[test]
-fn what_is_no_segment_and_no_folder() {
-    let case = Case::of_records(&fourteen());
-    let (folder, stray) = ("0000000000000001-000000000000000f.wal", "stray");
-    fs::create_dir(case.wal().join(folder)).unwrap();
+fn wrong_file_types_and_missing_decoders_are_reported() {
+    let case = Case::of_records(&fourteen_puts());
+    let (dir, stray) = ("0000000000000001-000000000000000f.wal", "stray");
+    fs::create_dir(case.wal().join(dir)).unwrap();
     fs::write(case.wal().join(stray), []).unwrap();
-    let path = format!("data/member/wal/{folder}");
-    let (code, stdout, stderr) = case.original(&["data"]);
+    let path = format!("data/member/wal/{dir}");
+    let (code, stdout, stderr) = case.compat(&["data"]);
     assert_eq!((code, stdout.lines().count()), (1, 4));
     assert_eq!(stderr, format!("Failed reading WAL: read {path}: is a directory\n"));
-    let (code, stdout, stderr) = case.original(&["-raw", "data"]);
+    let (code, stdout, stderr) = case.compat(&["-raw", "data"]);
     assert_eq!((code, stdout.matches("Entry: ").count()), (0, 14));
     assert!(!stdout.contains("EOF"), "{stdout}");
-    let said = format!("Error: Reading failed: read {path}: is a directory\n");
-    assert!(stderr.ends_with(&said), "{stderr}");
-    let (code, stdout, stderr) = case.ours(&["--raw", "data"]);
+    let error_text = format!("Error: Reading failed: read {path}: is a directory\n");
+    assert!(stderr.ends_with(&error_text), "{stderr}");
+    let (code, stdout, stderr) = case.native(&["--raw", "data"]);
     assert_eq!((code, stdout.matches("Entry: ").count()), (1, 14), "{stderr}");
     for format in ["simple", "json"] {
-        let (code, stdout, stderr) = case.ours(&["--all", "-w", format, "data"]);
+        let (code, stdout, stderr) = case.native(&["--all", "-w", format, "data"]);
         assert_eq!((code, stdout.matches("committed").count()), (1, 14), "{stdout}");
         assert!(stdout.contains("is a directory, not a file"), "{stdout}");
         assert!(
@@ -650,7 +652,7 @@ fn what_is_no_segment_and_no_folder() {
             "{stderr}"
         );
     }
-    for (args, words) in [
+    for (args, message) in [
         (
             &["-wal-dir", "/dev/null", "data"][..],
             "Failed opening WAL: [openAtIndex] selectWALFiles failed: readWALNames failed: \
@@ -661,24 +663,24 @@ fn what_is_no_segment_and_no_folder() {
             "Error: Failed to read directory '/dev/null' error:open /dev/null: not a directory\n",
         ),
     ] {
-        assert_eq!(case.original(args).2, words);
+        assert_eq!(case.compat(args).2, message);
     }
-    fs::remove_dir(case.wal().join(folder)).unwrap();
-    for (decoder, words) in [
+    fs::remove_dir(case.wal().join(dir)).unwrap();
+    for (decoder, message) in [
         (" cat", "exec: no command"),
         ("no\"\x01pe", "exec: \"no\\\"\\x01pe\": executable file not found in $PATH"),
     ] {
-        let (code, _, stderr) = case.original(&["-stream-decoder", decoder, "data"]);
-        assert_eq!((code, stderr), (2, format!("{words}\npanic: {words}\n")));
+        let (code, _, stderr) = case.compat(&["-stream-decoder", decoder, "data"]);
+        assert_eq!((code, stderr), (2, format!("{message}\npanic: {message}\n")));
     }
 }
 
 #[test]
-fn words_of_any_bytes_are_taken() {
+fn non_utf8_arguments_and_help_aliases_are_handled() {
     use std::os::unix::ffi::OsStrExt;
-    let case = Case::of_records(&fourteen());
+    let case = Case::of_records(&fourteen_puts());
     let odd = std::ffi::OsStr::from_bytes(b"n\xff");
-    for (flag, words) in [
+    for (flag, message) in [
         ("--start-snap", "No such file or directory"),
         ("--entry-type", "\"n\\xff\" is not an entry type"),
         ("--stream-decoder", "stream decoder n\u{fffd}: No such file"),
@@ -686,24 +688,24 @@ fn words_of_any_bytes_are_taken() {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ek-dump-logs"));
         let done =
             command.arg(flag).arg(odd).arg("data").current_dir(case.0.path()).output().unwrap();
-        let said = String::from_utf8_lossy(&done.stderr).into_owned();
-        assert!(said.contains(words), "{flag}: {said}");
+        let error_text = String::from_utf8_lossy(&done.stderr).into_owned();
+        assert!(error_text.contains(message), "{flag}: {error_text}");
     }
-    let (code, stdout, _) = case.ours(&["help"]);
-    assert_eq!((code, stdout), (0, case.ours(&["--help"]).1));
+    let (code, stdout, _) = case.native(&["help"]);
+    assert_eq!((code, stdout), (0, case.native(&["--help"]).1));
     for version in ["version", "-v", "-V"] {
-        assert_eq!(case.ours(&[version]), case.ours(&["--version"]));
-        assert_eq!(case.ours(&[version]).0, 0);
+        assert_eq!(case.native(&[version]), case.native(&["--version"]));
+        assert_eq!(case.native(&[version]).0, 0);
     }
 }
 
 #[test]
-fn an_entry_of_index_0_is_passed_by() {
-    let mut records = fourteen();
+fn entry_with_index_0_is_skipped() {
+    let mut records = fourteen_puts();
     records.insert(4, entry(0, 0, b""));
     let case = Case::of_records(&records);
-    let (code, stdout, _) = case.ours(&["--all", "data"]);
+    let (code, stdout, _) = case.native(&["--all", "data"]);
     assert_eq!((code, stdout.matches("\tcommitted\t").count()), (1, 14), "{stdout}");
     assert_eq!(stdout.matches("\tdamage\t").count(), 1, "{stdout}");
-    assert!(case.original(&["data"]).1.ends_with("count is : 14\n"));
+    assert!(case.compat(&["data"]).1.ends_with("count is : 14\n"));
 }

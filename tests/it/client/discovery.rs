@@ -1,4 +1,4 @@
-//! Endpoints that are found: in DNS, and from the members themselves.
+//! Tests of endpoint discovery through DNS and the member list.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use crate::client::retry::{client_of, get, put};
 use crate::client::tls::{Authority, acceptor, write};
 use crate::support::fake_server::{Exchange, Fake};
 
-/// A name server that knows one domain: the ports of its hosts, all of which are `localhost.`.
+/// A DNS server with the SRV records of one domain. Every target is `localhost.`.
 struct NameServer {
     address: SocketAddr,
     _task: JoinSet<()>,
@@ -26,10 +26,10 @@ impl NameServer {
         let address = socket.local_addr().unwrap();
         let mut task = JoinSet::new();
         task.spawn(async move {
-            let mut room = [0; 512];
+            let mut buffer = [0; 512];
             loop {
-                let (length, from) = socket.recv_from(&mut room).await.unwrap();
-                let asked = &room[..length];
+                let (length, from) = socket.recv_from(&mut buffer).await.unwrap();
+                let asked = &buffer[..length];
                 let (name, end) = name_of(asked);
                 let ports = if name == format!("_etcd-client-ssl._tcp.{domain}") {
                     Some(&secure)
@@ -54,7 +54,7 @@ impl NameServer {
     }
 }
 
-/// The name that is asked for, and where the question ends.
+/// Returns the name in a query, and the offset at which its question ends.
 fn name_of(asked: &[u8]) -> (String, usize) {
     let (mut at, mut labels) = (12, Vec::new());
     while asked[at] != 0 {
@@ -74,7 +74,8 @@ fn answer(asked: &[u8], end: usize, ports: Option<&Vec<u16>>) -> Vec<u8> {
     reply.extend_from_slice(&[0; 4]);
     reply.extend_from_slice(&asked[12..end]);
     for port in ports {
-        // The name of the question, SRV, IN, 60 s, and 17 bytes: three numbers and `localhost.`.
+        // A pointer to the question's name, type SRV, class IN, a TTL of 60 s and 17 bytes of data:
+        // the priority, weight, port and `localhost.`.
         reply.extend_from_slice(&[0xc0, 12, 0, 33, 0, 1, 0, 0, 0, 60, 0, 17, 0, 1, 0, 1]);
         reply.extend_from_slice(&port.to_be_bytes());
         reply.push(9);
@@ -83,17 +84,17 @@ fn answer(asked: &[u8], end: usize, ports: Option<&Vec<u16>>) -> Vec<u8> {
     reply
 }
 
-async fn agree(exchange: Exchange) {
+async fn reply_ok(exchange: Exchange) {
     exchange.answer(&RangeResponse::default()).await;
 }
 
 #[tokio::test]
-async fn the_endpoints_of_a_domain_are_called_each_its_own_way() {
-    let folder = tempfile::tempdir().unwrap();
+async fn srv_records_select_tls_or_plaintext() {
+    let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new();
-    let ca = Some(write(folder.path(), "ca.crt", &ours.pem()));
-    let tls = Fake::start_with(Some(acceptor(&ours.issue(&["localhost"]), None)), agree).await;
-    let plain = Fake::start(agree).await;
+    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
+    let tls = Fake::start_with(Some(acceptor(&ours.issue(&["localhost"]), None)), reply_ok).await;
+    let plain = Fake::start(reply_ok).await;
     let names =
         NameServer::start("example.org", vec![tls.address.port()], vec![plain.address.port()])
             .await;
@@ -117,7 +118,7 @@ async fn the_endpoints_of_a_domain_are_called_each_its_own_way() {
     );
 }
 
-/// A member list of these endpoints: two members, a learner, and one that has not started.
+/// Returns a member list with voters at these endpoints, a learner and an unstarted member.
 fn members(urls: [&str; 2]) -> MemberListResponse {
     let member = |name: &str, url: &str, is_learner| Member {
         name: name.to_owned(),
@@ -137,21 +138,22 @@ fn members(urls: [&str; 2]) -> MemberListResponse {
 }
 
 #[tokio::test]
-async fn the_members_are_looked_up_every_so_often() {
-    let other = Fake::start(agree).await;
-    let there = other.endpoint();
+async fn auto_sync_follows_the_member_list() {
+    let other = Fake::start(reply_ok).await;
+    let endpoint_of_other = other.endpoint();
     let asked = Arc::new(AtomicUsize::new(0));
     let count = asked.clone();
     let first = Fake::start(move |exchange: Exchange| {
-        let (there, n) = (there.clone(), exchange.path.ends_with("MemberList"));
+        let (endpoint_of_other, n) =
+            (endpoint_of_other.clone(), exchange.path.ends_with("MemberList"));
         let n = if n { count.fetch_add(1, Ordering::SeqCst) + 1 } else { 0 };
         async move {
             match n {
-                0 => agree(exchange).await,
-                // A failed look-up, and one without any member, change nothing.
+                0 => reply_ok(exchange).await,
+                // Neither a failed lookup nor an empty list changes the endpoints.
                 1 => exchange.refuse(13, "not now").await,
                 2 => exchange.answer(&MemberListResponse::default()).await,
-                _ => exchange.answer(&members([&there, &there])).await,
+                _ => exchange.answer(&members([&endpoint_of_other, &endpoint_of_other])).await,
             }
         }
     })
@@ -174,7 +176,7 @@ async fn the_members_are_looked_up_every_so_often() {
 }
 
 #[tokio::test]
-async fn a_cluster_that_is_too_old_is_found_out_before_it_is_used() {
+async fn old_cluster_is_rejected() {
     let of = |version: &'static str| {
         Fake::start(move |exchange: Exchange| async move {
             let version = version.to_owned();

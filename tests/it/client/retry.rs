@@ -1,4 +1,4 @@
-//! Calls against scripted servers: where they go, what is sent again, and how failures are told.
+//! Tests of load balancing, retries and error reporting against scripted servers.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -31,20 +31,21 @@ pub(crate) fn put(key: &str) -> PutRequest {
     PutRequest { key: key.to_owned().into(), ..Default::default() }
 }
 
-/// Answers everything with an empty message, which is a fine reply of any type.
-async fn agree(exchange: Exchange) {
+/// Responds with an empty message, which decodes as any response type.
+async fn reply_ok(exchange: Exchange) {
     exchange.answer(&RangeResponse::default()).await;
 }
 
-/// A port that refuses: bound once, and closed again.
+/// Returns an address that refuses connections.
 async fn refusing() -> String {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     listener.local_addr().unwrap().to_string()
 }
 
 #[tokio::test]
-async fn calls_are_spread_evenly_and_a_dead_endpoint_s_share_as_well() {
-    let mut fakes = [Fake::start(agree).await, Fake::start(agree).await, Fake::start(agree).await];
+async fn calls_are_spread_evenly_over_live_endpoints() {
+    let mut fakes =
+        [Fake::start(reply_ok).await, Fake::start(reply_ok).await, Fake::start(reply_ok).await];
     let endpoints: Vec<_> = fakes.iter().map(Fake::endpoint).collect();
     let client = client_of(&endpoints, |_| {});
     for _ in 0..100 {
@@ -73,8 +74,9 @@ async fn calls_are_spread_evenly_and_a_dead_endpoint_s_share_as_well() {
 }
 
 #[tokio::test]
-async fn parallel_first_calls_are_spread_evenly_too() {
-    let fakes = [Fake::start(agree).await, Fake::start(agree).await, Fake::start(agree).await];
+async fn parallel_first_calls_are_spread_evenly() {
+    let fakes =
+        [Fake::start(reply_ok).await, Fake::start(reply_ok).await, Fake::start(reply_ok).await];
     let endpoints: Vec<_> = fakes.iter().map(Fake::endpoint).collect();
     let client = client_of(&endpoints, |_| {});
     let mut calls = tokio::task::JoinSet::new();
@@ -92,7 +94,7 @@ async fn parallel_first_calls_are_spread_evenly_too() {
 }
 
 #[tokio::test]
-async fn when_every_endpoint_refuses_each_is_named() {
+async fn error_names_every_unreachable_endpoint() {
     let endpoints = [refusing().await, refusing().await, "localhost".to_owned()];
     let client = client_of(&endpoints, |_| {});
     for error in
@@ -111,8 +113,8 @@ async fn when_every_endpoint_refuses_each_is_named() {
 }
 
 #[tokio::test]
-async fn a_call_that_waits_succeeds_when_a_server_appears_and_names_the_cause_if_none_does() {
-    let mut fake = Fake::start(agree).await;
+async fn wait_for_ready_succeeds_once_a_server_starts_or_reports_the_cause() {
+    let mut fake = Fake::start(reply_ok).await;
     fake.stop().await;
     let client = client_of(&[fake.endpoint()], |config| config.wait_for_ready = true);
     let error = client.within(Duration::from_millis(300)).range(get("k")).await.unwrap_err();
@@ -127,8 +129,8 @@ async fn a_call_that_waits_succeeds_when_a_server_appears_and_names_the_cause_if
 }
 
 #[tokio::test]
-async fn a_peer_that_accepts_and_stays_silent_gets_no_write_and_keeps_no_read() {
-    let (silent, good) = (Raw::silent().await, Fake::start(agree).await);
+async fn silent_peer_gets_no_writes_and_blocks_no_reads() {
+    let (silent, good) = (Raw::silent().await, Fake::start(reply_ok).await);
     let client = client_of(&[silent.endpoint(), good.endpoint()], |config| {
         config.connect_timeout = Duration::from_millis(400);
         config.patience = Duration::from_millis(50);
@@ -146,11 +148,11 @@ async fn a_peer_that_accepts_and_stays_silent_gets_no_write_and_keeps_no_read() 
     assert!(matches!(error.failures()[0].cause, Cause::Silent(_)), "{error}");
 }
 
-/// A server that is being started accepts first and speaks later: who waited meanwhile goes on then.
+/// A server that is starting accepts connections before it responds on them.
 #[tokio::test]
-async fn a_peer_that_was_silent_is_called_once_it_speaks() {
-    // What the client takes back to send it again cannot be answered.
-    let good = Fake::start(|exchange| async { drop(tokio::spawn(agree(exchange)).await) }).await;
+async fn waiting_calls_resume_when_a_silent_peer_responds() {
+    // The client cancels a read in order to resend it. The response to it fails, so ignore that.
+    let good = Fake::start(|exchange| async { drop(tokio::spawn(reply_ok(exchange)).await) }).await;
     let slow = Proxy::start(good.address).await;
     slow.hold(true);
     let client = client_of(&[slow.endpoint()], |config| {
@@ -159,27 +161,27 @@ async fn a_peer_that_was_silent_is_called_once_it_speaks() {
     });
     let call = |client: Client| tokio::spawn(async move { client.range(get("k")).await });
     let first = call(client.clone());
-    // The connection is under suspicion when the second call looks for one.
+    // Let the client mark the connection as silent before the second call starts.
     tokio::time::sleep(Duration::from_millis(300)).await;
     let second = call(client.clone());
     tokio::time::sleep(Duration::from_millis(100)).await;
     slow.hold(false);
     for waiting in [first, second] {
         let done = tokio::time::timeout(Duration::from_secs(30), waiting).await;
-        done.expect("woken by its first word").unwrap().unwrap();
+        done.expect("the call resumes when the peer responds").unwrap().unwrap();
     }
     assert_eq!(good.connections.load(Ordering::SeqCst), 1);
 }
 
 #[tokio::test]
-async fn a_write_that_was_not_taken_goes_elsewhere_and_is_applied_once() {
+async fn unaccepted_write_goes_to_another_endpoint_once() {
     let refusing_streams = Fake::start(|mut exchange: Exchange| async move {
         exchange.reset(Reason::REFUSED_STREAM);
     })
     .await;
     let (away, dead) = (Raw::going_away().await, refusing().await);
     for bad in [refusing_streams.endpoint(), away.endpoint(), dead] {
-        let good = Fake::start(agree).await;
+        let good = Fake::start(reply_ok).await;
         let client = client_of(&[bad.clone(), good.endpoint()], |_| {});
         for _ in 0..4 {
             client.put(put("k")).await.unwrap();
@@ -189,7 +191,7 @@ async fn a_write_that_was_not_taken_goes_elsewhere_and_is_applied_once() {
 }
 
 #[tokio::test]
-async fn a_write_whose_fate_is_open_is_sent_once() {
+async fn write_with_an_unknown_outcome_is_not_retried() {
     for (code, text) in [
         (1, "context canceled"),
         (4, "context deadline exceeded"),
@@ -210,7 +212,7 @@ async fn a_write_whose_fate_is_open_is_sent_once() {
         std::future::pending::<()>().await;
     })
     .await;
-    let good = Fake::start(agree).await;
+    let good = Fake::start(reply_ok).await;
     let client = client_of(&[fake.endpoint(), good.endpoint()], |_| {});
     let mut lost = 0;
     for _ in 0..2 {
@@ -221,14 +223,14 @@ async fn a_write_whose_fate_is_open_is_sent_once() {
         }
     }
     assert_eq!((lost, fake.count("Put"), good.count("Put")), (1, 1, 1));
-    // Reads go on elsewhere.
+    // Reads are retried on the other endpoint.
     for _ in 0..4 {
         client.range(get("k")).await.unwrap();
     }
 }
 
 #[tokio::test]
-async fn a_read_is_tried_again_within_its_budget() {
+async fn read_is_retried_up_to_max_attempts() {
     let fake = Fake::numbered(|n, exchange| async move {
         match n {
             0..5 => exchange.refuse(14, "etcdserver: leader changed").await,
@@ -253,14 +255,14 @@ async fn a_read_is_tried_again_within_its_budget() {
 }
 
 #[tokio::test]
-async fn without_a_leader_a_write_that_asked_for_one_goes_elsewhere() {
+async fn write_that_requires_a_leader_skips_a_leaderless_member() {
     let leaderless = Fake::start(|exchange: Exchange| async move {
         let asked = exchange.header("hasleader") == Some("true");
         assert!(asked);
         exchange.refuse(14, "etcdserver: no leader").await;
     })
     .await;
-    let good = Fake::start(agree).await;
+    let good = Fake::start(reply_ok).await;
     let client = client_of(&[leaderless.endpoint(), good.endpoint()], |config| {
         config.require_leader = true;
     });
@@ -271,10 +273,10 @@ async fn without_a_leader_a_write_that_asked_for_one_goes_elsewhere() {
 }
 
 #[tokio::test]
-async fn a_write_that_a_member_is_too_busy_for_goes_to_another_once_each() {
+async fn overloaded_write_tries_each_member_once() {
     let text = "etcdserver: too many requests";
     let busy = || Fake::start(move |exchange| exchange.refuse(8, text));
-    let (one, two, good) = (busy().await, busy().await, Fake::start(agree).await);
+    let (one, two, good) = (busy().await, busy().await, Fake::start(reply_ok).await);
     let client = client_of(&[one.endpoint(), two.endpoint(), good.endpoint()], |_| {});
     for _ in 0..6 {
         client.put(put("k")).await.unwrap();
@@ -290,7 +292,7 @@ async fn a_write_that_a_member_is_too_busy_for_goes_to_another_once_each() {
             assert_eq!(fake.count("Put"), 1);
         }
     }
-    // One that is not there is no reason to ask the busy one on and on.
+    // A dead endpoint must not cause repeated attempts on the busy one.
     let alone = busy().await;
     let dead = "127.0.0.1:1".to_owned();
     let error = client_of(&[alone.endpoint(), dead], |_| {}).put(put("k")).await.unwrap_err();
@@ -299,7 +301,7 @@ async fn a_write_that_a_member_is_too_busy_for_goes_to_another_once_each() {
 }
 
 #[tokio::test]
-async fn a_learner_is_found_out_once_and_then_spared() {
+async fn learner_gets_only_serializable_reads_after_one_rejection() {
     let learner = Fake::start(|mut exchange: Exchange| async move {
         let request: RangeRequest = exchange.message().await.unwrap();
         if request.serializable {
@@ -309,7 +311,7 @@ async fn a_learner_is_found_out_once_and_then_spared() {
         }
     })
     .await;
-    let voter = Fake::start(agree).await;
+    let voter = Fake::start(reply_ok).await;
     let client = client_of(&[learner.endpoint(), voter.endpoint()], |_| {});
     for _ in 0..10 {
         client.range(get("k")).await.unwrap();
@@ -319,11 +321,11 @@ async fn a_learner_is_found_out_once_and_then_spared() {
     for _ in 0..10 {
         client.range(serializable.clone()).await.unwrap();
     }
-    assert_eq!(learner.count("Range"), 6, "it does answer these");
+    assert_eq!(learner.count("Range"), 6, "a learner serves serializable reads");
 }
 
 #[tokio::test]
-async fn a_thousand_calls_with_an_expired_token_log_in_once() {
+async fn concurrent_calls_with_an_expired_token_log_in_once() {
     let logins = Arc::new(AtomicUsize::new(0));
     let valid = Arc::new(AtomicUsize::new(1));
     let (count, now) = (logins.clone(), valid.clone());
@@ -373,7 +375,7 @@ async fn a_thousand_calls_with_an_expired_token_log_in_once() {
 }
 
 #[tokio::test]
-async fn a_wrong_password_and_a_stale_jwt_are_final() {
+async fn wrong_password_and_stale_jwt_are_not_retried() {
     let fake = Fake::start(|exchange: Exchange| async move {
         if exchange.path.ends_with("Authenticate") {
             let text = "etcdserver: authentication failed, invalid user ID or password";
@@ -396,7 +398,7 @@ async fn a_wrong_password_and_a_stale_jwt_are_final() {
 }
 
 #[tokio::test]
-async fn a_server_without_authentication_is_used_without_a_token() {
+async fn server_without_auth_is_used_without_a_token() {
     let fake = Fake::start(|exchange: Exchange| async move {
         if exchange.path.ends_with("Authenticate") {
             return exchange.refuse(9, "etcdserver: authentication is not enabled").await;
@@ -413,7 +415,7 @@ async fn a_server_without_authentication_is_used_without_a_token() {
 }
 
 #[tokio::test]
-async fn a_stall_after_the_headers_ends_at_the_deadline() {
+async fn stall_after_the_headers_ends_at_the_deadline() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         exchange.drain().await;
         assert!(exchange.header("grpc-timeout").is_some());
@@ -429,7 +431,7 @@ async fn a_stall_after_the_headers_ends_at_the_deadline() {
 }
 
 #[tokio::test]
-async fn sizes_are_held_to_on_both_sides() {
+async fn request_and_reply_size_limits_are_enforced() {
     let fake = Fake::start(|exchange: Exchange| async move {
         let value = vec![7; 64 << 20].into();
         let kv = etcdkit::pb::mvccpb::KeyValue { value, ..Default::default() };
@@ -446,17 +448,17 @@ async fn sizes_are_held_to_on_both_sides() {
     let client = client_of(&[fake.endpoint()], |config| config.max_reply = 4 << 20);
     let error = client.put(put("k")).await.unwrap_err();
     assert_eq!((error.code(), error.outcome()), (Code::ResourceExhausted, Outcome::Applied));
-    // The limit of a reply is none of a request.
-    let fake = Fake::start(agree).await;
+    // The reply limit does not apply to requests.
+    let fake = Fake::start(reply_ok).await;
     let client = client_of(&[fake.endpoint()], |config| config.max_reply = 64);
     client.put(PutRequest { value: vec![0; 100].into(), ..put("k") }).await.unwrap();
 }
 
-/// etcd ends a call at the deadline that came with it, and often by RST_STREAM alone.
+/// etcd ends a call at the client's deadline, often with only a RST_STREAM frame.
 #[tokio::test]
-async fn a_stream_reset_at_the_deadline_is_our_own_time_and_no_lost_connection() {
+async fn stream_reset_at_the_deadline_is_a_timeout() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
-        let Some(limit) = exchange.header("grpc-timeout") else { return agree(exchange).await };
+        let Some(limit) = exchange.header("grpc-timeout") else { return reply_ok(exchange).await };
         let limit: u64 = limit.trim_end_matches('n').parse().unwrap();
         exchange.drain().await;
         tokio::time::sleep(Duration::from_nanos(limit.saturating_sub(2_500_000))).await;
@@ -481,13 +483,13 @@ async fn a_stream_reset_at_the_deadline_is_our_own_time_and_no_lost_connection()
 }
 
 #[tokio::test]
-async fn a_stream_that_a_server_resets_takes_nothing_else_with_it() {
+async fn stream_reset_keeps_the_connection() {
     let fake = Fake::numbered(|n, mut exchange| async move {
         exchange.drain().await;
         match n {
             0 => exchange.reset(Reason::CANCEL),
             1 => exchange.reset(Reason::INTERNAL_ERROR),
-            _ => agree(exchange).await,
+            _ => reply_ok(exchange).await,
         }
     })
     .await;
@@ -503,7 +505,7 @@ async fn a_stream_that_a_server_resets_takes_nothing_else_with_it() {
 }
 
 #[tokio::test]
-async fn what_is_not_grpc_is_named() {
+async fn invalid_grpc_responses_are_reported() {
     async fn error_of(fake: &Fake) -> Error {
         let client = client_of(&[fake.endpoint()], |config| config.max_attempts = 2);
         client.put(put("k")).await.unwrap_err()
@@ -539,7 +541,7 @@ async fn what_is_not_grpc_is_named() {
 }
 
 #[tokio::test]
-async fn a_grant_whose_reply_was_lost_leaves_one_lease() {
+async fn retried_grant_creates_one_lease() {
     let ids = Arc::new(std::sync::Mutex::new(Vec::new()));
     let granted = ids.clone();
     let fake = Fake::start(move |mut exchange: Exchange| {
@@ -573,7 +575,7 @@ async fn a_grant_whose_reply_was_lost_leaves_one_lease() {
 }
 
 #[tokio::test]
-async fn a_lease_that_the_first_copy_revoked_is_revoked() {
+async fn retried_revoke_succeeds_if_the_first_attempt_may_have_applied() {
     let fake = Fake::numbered(|n, mut exchange| async move {
         exchange.drain().await;
         if n == 0 {
@@ -586,13 +588,13 @@ async fn a_lease_that_the_first_copy_revoked_is_revoked() {
     let client = client_of(&[fake.endpoint()], |_| {});
     client.lease_revoke(LeaseRevokeRequest { id: 7 }).await.unwrap();
     assert_eq!(fake.count("LeaseRevoke"), 2);
-    // One that was never there is told as such.
+    // Without a retry, an unknown lease is still an error.
     let error = client.lease_revoke(LeaseRevokeRequest { id: 8 }).await.unwrap_err();
     assert_eq!(error.upstream_text(), "etcdserver: requested lease not found");
 }
 
 #[tokio::test]
-async fn a_lease_that_no_copy_revoked_is_not_there() {
+async fn retried_revoke_fails_if_no_attempt_applied() {
     let fake = Fake::numbered(|n, exchange| async move {
         match n {
             0 => exchange.refuse(2, "raft proposal dropped").await,
@@ -606,9 +608,9 @@ async fn a_lease_that_no_copy_revoked_is_not_there() {
     assert_eq!((fake.count("LeaseRevoke"), error.outcome()), (2, Outcome::NotApplied));
 }
 
-/// The first copy may have been applied; that the log-in for the second fails does not change it.
+/// The first attempt may have been applied, even if the login for the second one fails.
 #[tokio::test]
-async fn a_log_in_that_fails_says_nothing_of_a_copy_sent_before() {
+async fn failed_login_keeps_the_outcome_of_an_earlier_attempt_unknown() {
     let calls = Arc::new(AtomicUsize::new(0));
     let count = calls.clone();
     let fake = Fake::start(move |exchange: Exchange| {
@@ -637,7 +639,7 @@ async fn a_log_in_that_fails_says_nothing_of_a_copy_sent_before() {
 }
 
 #[tokio::test]
-async fn a_write_that_may_be_repeated_and_has_no_answer_may_have_been_applied() {
+async fn unanswered_idempotent_write_has_an_unknown_outcome() {
     let timed_out = "etcdserver: request timed out";
     let refusing = Fake::start(move |exchange| exchange.refuse(14, timed_out)).await;
     let mute = Fake::start(|mut exchange: Exchange| async move {
@@ -652,15 +654,16 @@ async fn a_write_that_may_be_repeated_and_has_no_answer_may_have_been_applied() 
         assert_eq!(error.outcome(), Outcome::Unknown, "{error}");
         let error = client.lease_grant(LeaseGrantRequest { id: 0, ttl: 9 }).await.unwrap_err();
         assert_eq!(error.outcome(), Outcome::Unknown, "{error}");
-        // A read leaves nothing behind.
+        // A read has no effect.
         let error = client.range(get("k")).await.unwrap_err();
         assert_eq!(error.outcome(), Outcome::NotApplied, "{error}");
     }
     assert_eq!(refusing.count("LeaseRevoke"), 3);
 }
 
-/// Grants every lease, keeps none, and leaves transactions to `play`, which sees how many came.
-async fn granting<F, T>(play: F) -> Fake
+/// Starts a server that grants every lease and ignores keep-alives. `play` handles each
+/// transaction, and gets the number of earlier ones.
+async fn lease_server<F, T>(play: F) -> Fake
 where
     F: Fn(usize, Exchange) -> T + Send + Sync + 'static,
     T: Future<Output = ()> + Send + 'static,
@@ -697,13 +700,13 @@ where
 }
 
 #[tokio::test]
-async fn a_queue_is_entered_again_within_the_budget_and_only_where_that_helps() {
+async fn lock_retries_only_transient_errors_up_to_max_attempts() {
     for (code, text, sent) in [
         (14, "etcdserver: request timed out", 4),
         (8, "etcdserver: mvcc: database space exceeded", 1),
         (13, "some words", 1),
     ] {
-        let fake = granting(move |_, exchange| exchange.refuse(code, text)).await;
+        let fake = lease_server(move |_, exchange| exchange.refuse(code, text)).await;
         let client = client_of(&[fake.endpoint()], |config| config.max_attempts = 4);
         let session = Session::new(&client, 60).await.unwrap();
         let error = Mutex::new(&session, b"l").lock().await.unwrap_err();
@@ -713,8 +716,8 @@ async fn a_queue_is_entered_again_within_the_budget_and_only_where_that_helps() 
 }
 
 #[tokio::test]
-async fn a_candidate_that_gives_up_on_its_way_in_leaves_no_ghost() {
-    let fake = granting(|_, mut exchange| async move {
+async fn resign_deletes_the_key_of_a_canceled_campaign() {
+    let fake = lease_server(|_, mut exchange| async move {
         exchange.drain().await;
         std::future::pending::<()>().await;
     })
@@ -723,7 +726,7 @@ async fn a_candidate_that_gives_up_on_its_way_in_leaves_no_ghost() {
     let session = Session::new(&client, 60).await.unwrap();
     let mut election = Election::new(&session, b"e");
     election.resign().await.unwrap();
-    assert_eq!(fake.count("/DeleteRange"), 0, "it never stood");
+    assert_eq!(fake.count("/DeleteRange"), 0, "there was no campaign yet");
     let campaign = election.campaign(b"v");
     assert!(tokio::time::timeout(Duration::from_millis(300), campaign).await.is_err());
     assert_eq!(fake.count("/Txn"), 1);
@@ -732,8 +735,8 @@ async fn a_candidate_that_gives_up_on_its_way_in_leaves_no_ghost() {
 }
 
 #[tokio::test]
-async fn a_candidate_whose_key_went_while_it_waited_does_not_lead() {
-    let fake = granting(|_, exchange| async move {
+async fn candidate_whose_key_was_deleted_does_not_lead() {
+    let fake = lease_server(|_, exchange| async move {
         let put = response_op::Response::ResponsePut(PutResponse::default());
         let header = Some(ResponseHeader { revision: 9, ..Default::default() });
         let responses = vec![ResponseOp { response: Some(put) }];
@@ -742,23 +745,25 @@ async fn a_candidate_whose_key_went_while_it_waited_does_not_lead() {
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
     let session = Session::new(&client, 60).await.unwrap();
-    // Nobody is before it, and its own key is not there either.
+    // The server reports no earlier candidate, but also lacks this candidate's key.
     let error = Election::new(&session, b"e").campaign(b"v").await.unwrap_err();
     assert!(matches!(error, RecipeError::SessionExpired), "{error}");
 }
 
 #[tokio::test]
-async fn an_endpoint_that_hangs_up_at_once_is_called_less_and_less() {
+async fn reconnects_to_a_closing_endpoint_back_off() {
     let calls = Arc::new(AtomicUsize::new(0));
     let count = calls.clone();
-    let rude = Raw::start(move |socket| {
+    let closing = Raw::start(move |socket| {
         count.fetch_add(1, Ordering::SeqCst);
         async move { drop(socket) }
     })
     .await;
-    let client = client_of(&[rude.endpoint()], |config| config.wait_for_ready = true);
-    client.within(Duration::from_secs(4)).range(get("k")).await.unwrap_err();
-    // Each time once to call it, and once to see whether it speaks TLS: 20 times if pauses do not grow.
+    let client = client_of(&[closing.endpoint()], |config| config.wait_for_ready = true);
+    let client = client.within(Duration::from_secs(4));
+    tokio::join!(client.range(get("k")), skip_time(Duration::from_secs(4))).0.unwrap_err();
+    // Each attempt connects twice, the second time to probe for TLS. Without backoff, there would
+    // be 20 connections.
     let calls = calls.load(Ordering::SeqCst);
     assert!((2..=16).contains(&calls), "{calls}");
 }
@@ -791,43 +796,43 @@ async fn pages_of_a_serializable_range_come_from_one_member() {
         assert!(revisions.len() > 4 && revisions.iter().all(|r| *r == revisions[0]));
     }
     assert!(one.count("Range") > 4 && two.count("Range") > 4, "each began once");
-    // What a server sorts by something else has no pages, in whatever order.
+    // A range that is not sorted by key cannot be paged.
     let by_value = range_request::SortTarget::Value.into();
     assert!(client.pages(RangeRequest { sort_target: by_value, ..get("k") }, None).is_none());
 }
 
 #[tokio::test]
-async fn behind_a_network_that_swallows_everything_reads_go_on_elsewhere() {
-    let (walled, good) = (Fake::start(agree).await, Fake::start(agree).await);
-    let wall = Proxy::start(walled.address).await;
-    let client = client_of(&[wall.endpoint(), good.endpoint()], |config| {
+async fn reads_move_away_from_an_endpoint_that_drops_traffic() {
+    let (blocked, good) = (Fake::start(reply_ok).await, Fake::start(reply_ok).await);
+    let blocker = Proxy::start(blocked.address).await;
+    let client = client_of(&[blocker.endpoint(), good.endpoint()], |config| {
         config.patience = Duration::from_millis(50);
     });
     for _ in 0..10 {
         client.range(get("k")).await.unwrap();
     }
-    assert_eq!((walled.count("Range"), good.count("Range")), (5, 5));
-    wall.hold(true);
+    assert_eq!((blocked.count("Range"), good.count("Range")), (5, 5));
+    blocker.hold(true);
     for _ in 0..100 {
         client.range(get("k")).await.unwrap();
     }
-    assert_eq!((walled.count("Range"), good.count("Range")), (5, 105));
-    // Writes are not handed to it either, now that its silence is known.
+    assert_eq!((blocked.count("Range"), good.count("Range")), (5, 105));
+    // Writes also avoid the endpoint, now that it is marked as silent.
     for _ in 0..10 {
         client.put(put("k")).await.unwrap();
     }
     assert_eq!(good.count("Put"), 10);
-    wall.hold(false);
-    while walled.count("Put") == 0 {
+    blocker.hold(false);
+    while blocked.count("Put") == 0 {
         client.put(put("k")).await.unwrap();
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }
 
 #[tokio::test]
-async fn an_endpoint_that_is_no_longer_in_the_list_loses_its_connection() {
-    let (one, two) = (Fake::start(agree).await, Fake::start(agree).await);
-    // Counts connections that have ended.
+async fn removed_endpoint_is_disconnected() {
+    let (one, two) = (Fake::start(reply_ok).await, Fake::start(reply_ok).await);
+    // The number of closed connections.
     let ended = Arc::new(AtomicUsize::new(0));
     let (count, to) = (ended.clone(), one.address);
     let between = Raw::start(move |mut socket| {

@@ -1,4 +1,4 @@
-//! TLS and its mismatches, each told apart; certificates are made as the tests run.
+//! Tests of TLS connections and their failure causes, with generated certificates.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use tokio_rustls::rustls::{self, RootCertStore, ServerConfig};
 use crate::client::retry::{client_of, get, put};
 use crate::support::fake_server::{Exchange, Fake, Raw};
 
-async fn agree(exchange: Exchange) {
+async fn reply_ok(exchange: Exchange) {
     exchange.answer(&RangeResponse::default()).await;
 }
 
@@ -78,8 +78,8 @@ pub(crate) fn acceptor(pair: &Pair, clients: Option<&Authority>) -> TlsAcceptor 
     TlsAcceptor::from(Arc::new(config))
 }
 
-pub(crate) fn write(folder: &Path, name: &str, text: &str) -> std::path::PathBuf {
-    let path = folder.join(name);
+pub(crate) fn write(dir: &Path, name: &str, text: &str) -> std::path::PathBuf {
+    let path = dir.join(name);
     std::fs::write(&path, text).unwrap();
     path
 }
@@ -99,22 +99,22 @@ async fn cause(client: &Client) -> Cause {
 
 #[tokio::test]
 async fn each_mismatch_has_its_own_cause() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let (ours, theirs) = (Authority::new(), Authority::new());
-    let ca = Some(write(folder.path(), "ca.crt", &ours.pem()));
+    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
     let trusting = || Tls { ca: ca.clone(), ..Tls::default() };
 
-    let good = Fake::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), agree).await;
+    let good = Fake::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), reply_ok).await;
     let url = format!("https://{}", good.endpoint());
     client(&url, trusting()).put(put("k")).await.unwrap();
-    // A bare endpoint is called with TLS as soon as a setting is given.
+    // An endpoint without a scheme uses TLS if any TLS option is set.
     client(&good.endpoint(), trusting()).put(put("k")).await.unwrap();
 
     let other = ours.issue(&["etcd-0.example", "10.9.8.7"]);
-    let other = Fake::start_with(Some(acceptor(&other, None)), agree).await;
+    let other = Fake::start_with(Some(acceptor(&other, None)), reply_ok).await;
     let url_other = format!("https://{}", other.endpoint());
     let Cause::WrongName { wanted, has } = cause(&client(&url_other, trusting())).await else {
-        panic!("not the name")
+        panic!("expected a name mismatch")
     };
     assert_eq!(wanted, "127.0.0.1");
     assert_eq!(has, ["etcd-0.example", "10.9.8.7"]);
@@ -124,7 +124,7 @@ async fn each_mismatch_has_its_own_cause() {
     client(&url_other, any).put(put("k")).await.unwrap();
 
     let foreign = theirs.issue(&["127.0.0.1"]);
-    let foreign = Fake::start_with(Some(acceptor(&foreign, None)), agree).await;
+    let foreign = Fake::start_with(Some(acceptor(&foreign, None)), reply_ok).await;
     let url_foreign = format!("https://{}", foreign.endpoint());
     assert_eq!(cause(&client(&url_foreign, trusting())).await, Cause::UnknownAuthority);
 
@@ -132,11 +132,11 @@ async fn each_mismatch_has_its_own_cause() {
         params.not_before = rcgen::date_time_ymd(2020, 1, 1);
         params.not_after = rcgen::date_time_ymd(2021, 2, 3);
     });
-    let old = Fake::start_with(Some(acceptor(&old, None)), agree).await;
+    let old = Fake::start_with(Some(acceptor(&old, None)), reply_ok).await;
     let expired = Cause::Expired(Some("2021-02-03 00:00 UTC".into()));
     assert_eq!(cause(&client(&format!("https://{}", old.endpoint()), trusting())).await, expired);
 
-    let plain = Fake::start(agree).await;
+    let plain = Fake::start(reply_ok).await;
     let url_plain = format!("https://{}", plain.endpoint());
     assert_eq!(cause(&client(&url_plain, trusting())).await, Cause::SpeaksPlaintext);
     let http_to_tls = format!("http://{}", good.endpoint());
@@ -144,46 +144,46 @@ async fn each_mismatch_has_its_own_cause() {
 }
 
 #[tokio::test]
-async fn who_asked_for_no_certificate_does_not_hang_up_for_want_of_one() {
-    let folder = tempfile::tempdir().unwrap();
+async fn disconnect_is_not_blamed_on_a_certificate_that_was_never_requested() {
+    let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new();
-    let ca = Some(write(folder.path(), "ca.crt", &ours.pem()));
+    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
     let asking = acceptor(&ours.issue(&["127.0.0.1"]), Some(&ours));
-    let asking = Fake::start_with(Some(asking), agree).await;
-    let rude = acceptor(&ours.issue(&["127.0.0.1"]), None);
-    let rude = Raw::start(move |socket| {
-        let rude = rude.clone();
-        async move { drop(rude.accept(socket).await) }
+    let asking = Fake::start_with(Some(asking), reply_ok).await;
+    let closing = acceptor(&ours.issue(&["127.0.0.1"]), None);
+    let closing = Raw::start(move |socket| {
+        let closing = closing.clone();
+        async move { drop(closing.accept(socket).await) }
     })
     .await;
     let asking = format!("https://{}", asking.endpoint());
     let client = client(&asking, Tls { ca, ..Tls::default() });
     assert!(matches!(cause(&client).await, Cause::ClientCertificate(_)));
-    let other = cause(&client.at(&format!("https://{}", rude.endpoint()))).await;
+    let other = cause(&client.at(&format!("https://{}", closing.endpoint()))).await;
     assert!(matches!(other, Cause::Lost(_)), "{other}");
 }
 
 #[tokio::test]
-async fn a_client_certificate_is_asked_for_and_read_again_at_each_connection() {
-    let folder = tempfile::tempdir().unwrap();
+async fn client_certificate_is_reloaded_for_each_connection() {
+    let dir = tempfile::tempdir().unwrap();
     let (ours, theirs) = (Authority::new(), Authority::new());
-    let ca = Some(write(folder.path(), "ca.crt", &ours.pem()));
+    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
     let server = acceptor(&ours.issue(&["127.0.0.1"]), Some(&ours));
-    let mut fake = Fake::start_with(Some(server), agree).await;
+    let mut fake = Fake::start_with(Some(server), reply_ok).await;
     let url = format!("https://{}", fake.endpoint());
     let without = client(&url, Tls { ca: ca.clone(), ..Tls::default() });
     assert!(matches!(cause(&without).await, Cause::ClientCertificate(_)));
 
     let wrong = theirs.issue(&["client"]);
-    let cert = Some(write(folder.path(), "client.crt", &wrong.cert));
-    let key = Some(write(folder.path(), "client.key", &wrong.key));
+    let cert = Some(write(dir.path(), "client.crt", &wrong.cert));
+    let key = Some(write(dir.path(), "client.key", &wrong.key));
     let with = client(&url, Tls { ca, cert, key, ..Tls::default() });
     assert!(matches!(cause(&with).await, Cause::ClientCertificate(_)));
-    // The right one is put in its place; the next connection has it.
+    // Replace the files. The next connection must use the new certificate.
     let right = ours.issue(&["client"]);
-    write(folder.path(), "client.crt", &right.cert);
-    write(folder.path(), "client.key", &right.key);
-    // A failure is remembered for a moment, so that a loop of calls does not dial as fast.
+    write(dir.path(), "client.crt", &right.cert);
+    write(dir.path(), "client.key", &right.key);
+    // The client caches a failure briefly, so that a retry loop does not flood the server.
     while with.put(put("k")).await.is_err() {
         tokio::time::sleep(std::time::Duration::from_millis(10)).await;
     }
@@ -193,21 +193,21 @@ async fn a_client_certificate_is_asked_for_and_read_again_at_each_connection() {
 }
 
 #[tokio::test]
-async fn each_endpoint_of_a_mixed_list_is_called_its_own_way() {
-    let folder = tempfile::tempdir().unwrap();
+async fn each_endpoint_uses_its_own_scheme() {
+    let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new();
-    let ca = Some(write(folder.path(), "ca.crt", &ours.pem()));
-    let plain = Fake::start(agree).await;
-    let tls = Fake::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), agree).await;
+    let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
+    let plain = Fake::start(reply_ok).await;
+    let tls = Fake::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), reply_ok).await;
     let named = ours.issue(&["localhost"]);
-    let named = Fake::start_with(Some(acceptor(&named, None)), agree).await;
-    let mut socket = Fake::start(agree).await;
-    socket.listen_unix(&folder.path().join("plain.sock"));
+    let named = Fake::start_with(Some(acceptor(&named, None)), reply_ok).await;
+    let mut socket = Fake::start(reply_ok).await;
+    socket.listen_unix(&dir.path().join("plain.sock"));
     let mut secure =
-        Fake::start_with(Some(acceptor(&ours.issue(&["etcd.sock"]), None)), agree).await;
-    secure.listen_unix(&folder.path().join("etcd.sock"));
-    let unix = format!("unix://{}", folder.path().join("plain.sock").display());
-    let unixs = format!("unixs://{}", folder.path().join("etcd.sock").display());
+        Fake::start_with(Some(acceptor(&ours.issue(&["etcd.sock"]), None)), reply_ok).await;
+    secure.listen_unix(&dir.path().join("etcd.sock"));
+    let unix = format!("unix://{}", dir.path().join("plain.sock").display());
+    let unixs = format!("unixs://{}", dir.path().join("etcd.sock").display());
     let endpoints = [
         format!("http://{}", plain.endpoint()),
         format!("https://{}", tls.endpoint()),
@@ -217,7 +217,7 @@ async fn each_endpoint_of_a_mixed_list_is_called_its_own_way() {
     let client = client_of(&endpoints, |config| {
         config.tls = Tls { ca, ..Tls::default() };
     });
-    // One whose first connection takes its time is left out of a round.
+    // The balancer skips an endpoint that is still connecting, so repeat until each was used.
     while [&plain, &tls, &named, &secure].iter().any(|fake| fake.count("Put") < 2) {
         client.put(put("k")).await.unwrap();
     }
@@ -227,8 +227,8 @@ async fn each_endpoint_of_a_mixed_list_is_called_its_own_way() {
 }
 
 #[tokio::test]
-async fn a_certificate_that_is_its_own_authority_is_taken_for_what_it_is() {
-    let folder = tempfile::tempdir().unwrap();
+async fn self_signed_ca_certificate_is_checked_for_name_and_expiry() {
+    let dir = tempfile::tempdir().unwrap();
     let make = |names: &[&str], year| {
         let names: Vec<_> = names.iter().map(|name| (*name).to_owned()).collect();
         let mut params = CertificateParams::new(names).unwrap();
@@ -247,8 +247,8 @@ async fn a_certificate_that_is_its_own_authority_is_taken_for_what_it_is() {
             Some(Cause::WrongName { wanted: "127.0.0.1".into(), has: vec!["elsewhere".into()] }),
         ),
     ] {
-        let fake = Fake::start_with(Some(acceptor(&pair, None)), agree).await;
-        let ca = Some(write(folder.path(), "own.crt", &pair.cert));
+        let fake = Fake::start_with(Some(acceptor(&pair, None)), reply_ok).await;
+        let ca = Some(write(dir.path(), "own.crt", &pair.cert));
         let client = client(&format!("https://{}", fake.endpoint()), Tls { ca, ..Tls::default() });
         match wanted {
             None => drop(client.put(put("k")).await.unwrap()),
@@ -258,7 +258,7 @@ async fn a_certificate_that_is_its_own_authority_is_taken_for_what_it_is() {
 }
 
 #[tokio::test]
-async fn a_peer_of_another_protocol_is_named() {
+async fn http1_peer_is_reported() {
     let web = Raw::start(|mut socket| async move {
         use tokio::io::{AsyncReadExt, AsyncWriteExt};
         let mut request = [0; 24];
@@ -272,9 +272,9 @@ async fn a_peer_of_another_protocol_is_named() {
 }
 
 #[tokio::test]
-async fn files_that_cannot_be_used_are_named_before_anything_is_dialled() {
-    let folder = tempfile::tempdir().unwrap();
-    let empty = write(folder.path(), "empty.crt", "");
+async fn invalid_files_are_reported_before_connecting() {
+    let dir = tempfile::tempdir().unwrap();
+    let empty = write(dir.path(), "empty.crt", "");
     let tls = Tls { ca: Some(empty.clone()), ..Tls::default() };
     let config = etcdkit::client::Config {
         endpoints: vec!["https://127.0.0.1:1".into()],

@@ -1,4 +1,4 @@
-//! Watches and leases against scripted servers that break off at the worst moment.
+//! Tests of watches and lease keep-alives against scripted servers that fail mid-stream.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -40,7 +40,7 @@ fn watch_from(start_revision: i64) -> WatchCreateRequest {
 }
 
 async fn create(exchange: &mut Exchange) -> WatchCreateRequest {
-    next_create(exchange).await.expect("the client goes on")
+    next_create(exchange).await.expect("the client closed the stream")
 }
 
 /// Returns `None` if the client closes the stream first.
@@ -56,13 +56,14 @@ async fn next_create(exchange: &mut Exchange) -> Option<WatchCreateRequest> {
 async fn revisions(watcher: &mut Watcher, count: usize) -> Vec<i64> {
     let mut seen = Vec::new();
     while seen.len() < count {
-        let reply = watcher.next().await.unwrap().expect("the watch goes on");
+        let reply = watcher.next().await.unwrap().expect("the watch ended early");
         seen.extend(reply.events.iter().map(|event| event.kv.as_ref().unwrap().mod_revision));
     }
     seen
 }
 
-/// The stream numbers of the watches of a test, and what a handler does with each.
+/// Starts a server that passes each watch stream and its number to `play`. Every other call gets an
+/// empty response at revision 7.
 async fn scripted<F, T>(play: F) -> Fake
 where
     F: Fn(usize, Exchange) -> T + Send + Sync + 'static,
@@ -86,7 +87,7 @@ where
 }
 
 #[tokio::test]
-async fn a_break_within_a_fragment_loses_and_doubles_nothing() {
+async fn disconnect_between_fragments_loses_and_repeats_no_event() {
     let fake = scripted(|stream, mut exchange| async move {
         assert_eq!(exchange.header("hasleader"), Some("true"));
         let request = create(&mut exchange).await;
@@ -103,7 +104,7 @@ async fn a_break_within_a_fragment_loses_and_doubles_nothing() {
                 assert_eq!(request.start_revision, 5);
                 exchange.send(&WatchResponse { fragment: true, ..events(1, &[5, 5]) });
                 exchange.send(&events(1, &[5]));
-                // A server that repeats itself.
+                // The server repeats revision 5.
                 exchange.send(&events(1, &[5, 6]));
             }
         }
@@ -116,7 +117,7 @@ async fn a_break_within_a_fragment_loses_and_doubles_nothing() {
 }
 
 #[tokio::test]
-async fn a_watch_from_now_resumes_after_the_revision_before_it() {
+async fn watch_from_now_resumes_after_the_revision_read_before_it() {
     let fake = scripted(|stream, mut exchange| async move {
         let request = create(&mut exchange).await;
         exchange.send(&created(1, 9));
@@ -125,7 +126,7 @@ async fn a_watch_from_now_resumes_after_the_revision_before_it() {
                 assert_eq!(request.start_revision, 0);
                 exchange.kill_connection();
             }
-            // The read said 7; what came between may have been for us.
+            // The initial read returned revision 7. Later events may belong to this watch.
             _ => {
                 assert_eq!(request.start_revision, 8);
                 exchange.send(&events(1, &[8, 9]));
@@ -140,7 +141,7 @@ async fn a_watch_from_now_resumes_after_the_revision_before_it() {
 }
 
 #[tokio::test]
-async fn compaction_during_a_break_names_the_gap() {
+async fn compaction_during_a_disconnect_reports_the_missing_revisions() {
     let fake = scripted(|stream, mut exchange| async move {
         create(&mut exchange).await;
         exchange.send(&created(1, 9));
@@ -148,7 +149,7 @@ async fn compaction_during_a_break_names_the_gap() {
             exchange.send(&events(1, &[5]));
             exchange.kill_connection();
         } else {
-            // As etcd: the header says revision 0.
+            // etcd also sends revision 0 in this header.
             exchange.send(&WatchResponse {
                 header: header(0),
                 watch_id: 1,
@@ -170,15 +171,15 @@ async fn compaction_during_a_break_names_the_gap() {
 }
 
 #[tokio::test]
-async fn a_token_that_expired_is_renewed_under_a_watch() {
-    // The second: what servers before 3.6 say of a token that they have forgotten.
+async fn watch_renews_an_expired_token() {
+    // Before 3.6, etcd reports an expired token as "permission denied".
     let lost = "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token";
     for reason in [lost, "etcdserver: permission denied"] {
-        renewed_when_refused_with(reason).await;
+        assert_token_is_renewed(reason).await;
     }
 }
 
-async fn renewed_when_refused_with(reason: &'static str) {
+async fn assert_token_is_renewed(reason: &'static str) {
     let logins = Arc::new(AtomicUsize::new(0));
     let count = logins.clone();
     let fake = Fake::start(move |mut exchange: Exchange| {
@@ -193,7 +194,7 @@ async fn renewed_when_refused_with(reason: &'static str) {
             let token = exchange.header("token").unwrap().to_owned();
             let request = create(&mut exchange).await;
             match &*token {
-                // Good for the first stream, which then breaks.
+                // The first token is only valid for the first stream.
                 "t1" if request.start_revision == 1 => {
                     exchange.send(&created(1, 1));
                     exchange.send(&events(1, &[1]));
@@ -223,14 +224,14 @@ async fn renewed_when_refused_with(reason: &'static str) {
 }
 
 #[tokio::test]
-async fn a_refused_watch_ends_alone() {
+async fn rejected_watch_does_not_affect_the_others() {
     let password = Identity::Password { user: "u".into(), password: "p".into() };
     for identity in [Identity::default(), password] {
-        refused_alone(identity).await;
+        assert_only_the_rejected_watch_ends(identity).await;
     }
 }
 
-async fn refused_alone(identity: Identity) {
+async fn assert_only_the_rejected_watch_ends(identity: Identity) {
     let fake = scripted(|_, mut exchange| async move {
         let mut id = 0;
         loop {
@@ -264,7 +265,7 @@ async fn refused_alone(identity: Identity) {
 }
 
 #[tokio::test]
-async fn a_watch_moves_away_from_a_member_that_lost_its_leader() {
+async fn watch_moves_away_from_a_member_that_lost_its_leader() {
     let play = |stream: usize, mut exchange: Exchange| async move {
         let request = create(&mut exchange).await;
         exchange.send(&created(1, 9));
@@ -281,7 +282,7 @@ async fn a_watch_moves_away_from_a_member_that_lost_its_leader() {
 }
 
 #[tokio::test]
-async fn a_thousand_watches_come_back_each_from_its_own_revision() {
+async fn thousand_watches_each_resume_from_their_own_revision() {
     const MANY: i64 = 1000;
     let fake = scripted(|stream, mut exchange| async move {
         let mut starts = HashMap::new();
@@ -294,7 +295,7 @@ async fn a_thousand_watches_come_back_each_from_its_own_revision() {
             exchange.send(&events(id, &[start]));
         }
         if stream == 0 {
-            // What is on its way arrives first.
+            // Let the events arrive first.
             tokio::time::sleep(Duration::from_millis(200)).await;
             exchange.kill_connection();
         }
@@ -312,13 +313,13 @@ async fn a_thousand_watches_come_back_each_from_its_own_revision() {
 }
 
 #[tokio::test]
-async fn a_watch_given_up_while_it_is_created_is_cancelled_at_the_server() {
+async fn watch_abandoned_during_creation_is_canceled_on_the_server() {
     let cancelled = Arc::new(tokio::sync::Notify::new());
-    let tell = cancelled.clone();
+    let notifier = cancelled.clone();
     let fake = scripted(move |_, mut exchange| {
-        let tell = tell.clone();
+        let notifier = notifier.clone();
         async move {
-            // The first keeps the stream open.
+            // The first watch keeps the stream open.
             create(&mut exchange).await;
             exchange.send(&created(1, 9));
             create(&mut exchange).await;
@@ -328,7 +329,7 @@ async fn a_watch_given_up_while_it_is_created_is_cancelled_at_the_server() {
                 let request: WatchRequest = exchange.message().await.unwrap();
                 if let Some(RequestUnion::CancelRequest(cancel)) = request.request_union {
                     assert_eq!(cancel.watch_id, 2);
-                    tell.notify_one();
+                    notifier.notify_one();
                 }
             }
         }
@@ -336,13 +337,13 @@ async fn a_watch_given_up_while_it_is_created_is_cancelled_at_the_server() {
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
     let _first = client.watch(watch_from(1)).await.unwrap();
-    let hasty = client.within(Duration::from_millis(30)).watch(watch_from(2)).await;
-    assert!(hasty.is_err());
+    let abandoned = client.within(Duration::from_millis(30)).watch(watch_from(2)).await;
+    assert!(abandoned.is_err());
     cancelled.notified().await;
 }
 
 #[tokio::test]
-async fn the_next_watch_does_not_suffer_for_one_that_was_given_up_alone() {
+async fn abandoned_first_watch_does_not_block_the_next() {
     let fake = scripted(|stream, mut exchange| async move {
         let request = create(&mut exchange).await;
         if stream > 0 {
@@ -353,16 +354,16 @@ async fn the_next_watch_does_not_suffer_for_one_that_was_given_up_alone() {
     })
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
-    let hasty = client.within(Duration::from_millis(100)).watch(watch_from(2)).await;
-    assert!(hasty.is_err());
-    // Without a watch the stream is let go.
+    let abandoned = client.within(Duration::from_millis(100)).watch(watch_from(2)).await;
+    assert!(abandoned.is_err());
+    // Let the client close the stream, which has no watches left.
     tokio::time::sleep(Duration::from_millis(100)).await;
     let next = client.within(Duration::from_secs(20)).watch(watch_from(3)).await;
     assert_eq!(revisions(&mut next.unwrap(), 1).await, [3]);
 }
 
 #[tokio::test]
-async fn a_slow_reader_is_parked_and_misses_nothing() {
+async fn slow_reader_misses_no_event() {
     read_slowly(false).await;
     read_slowly(true).await;
 }
@@ -395,7 +396,7 @@ async fn read_slowly(shares_stream: bool) {
     while starts.lock().unwrap().is_empty() {
         tokio::task::yield_now().await;
     }
-    // Long enough for the queue to fill; if it has not, less is shown and nothing fails.
+    // Let the queue fill. If this is too short, the test covers less but still passes.
     tokio::time::sleep(Duration::from_millis(500)).await;
     let seen = revisions(&mut watcher, 80).await;
     assert_eq!(seen, (1..=LAST).collect::<Vec<_>>());
@@ -431,7 +432,7 @@ async fn a_resumed_watch_gets_no_progress_ahead_of_its_events() {
 }
 
 #[tokio::test]
-async fn a_lease_that_the_server_does_not_know_is_gone_at_once() {
+async fn unknown_lease_is_reported_as_expired() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         while let Some(request) = exchange.message::<LeaseKeepAliveRequest>().await {
             exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 0, header: None });
@@ -445,11 +446,11 @@ async fn a_lease_that_the_server_does_not_know_is_gone_at_once() {
 }
 
 #[tokio::test]
-async fn a_lease_is_pinged_elsewhere_as_soon_as_its_stream_breaks() {
+async fn keep_alive_moves_to_another_member_when_its_stream_breaks() {
     let play = |exchange: Exchange| async move {
         let mut exchange = exchange;
         assert_eq!(exchange.header("hasleader"), Some("true"));
-        // One answer a stream, so that every further one needs a new stream.
+        // Respond once per stream, so that each renewal needs a new stream.
         let request: LeaseKeepAliveRequest = exchange.message().await.unwrap();
         exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 1, header: None });
         let _: Option<LeaseKeepAliveRequest> = exchange.message().await;
@@ -465,7 +466,7 @@ async fn a_lease_is_pinged_elsewhere_as_soon_as_its_stream_breaks() {
 }
 
 #[tokio::test]
-async fn a_lease_without_an_answer_for_its_ttl_counts_as_gone() {
+async fn lease_without_a_response_for_its_ttl_is_gone() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         let request: LeaseKeepAliveRequest = exchange.message().await.unwrap();
         exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 1, header: None });
@@ -481,13 +482,13 @@ async fn a_lease_without_an_answer_for_its_ttl_counts_as_gone() {
 }
 
 #[tokio::test]
-async fn progress_below_the_start_does_not_bring_old_events_back() {
+async fn progress_below_the_start_revision_does_not_rewind_the_watch() {
     let fake = scripted(|stream, mut exchange| async move {
         let request = create(&mut exchange).await;
         assert_eq!(request.start_revision, 100, "stream {stream}");
         exchange.send(&created(1, 9));
         if stream == 0 {
-            // As etcd 3.4 does, and as a member that lags behind may.
+            // etcd 3.4 sends such a progress notification, and a lagging member can too.
             exchange.send(&WatchResponse { header: header(12), watch_id: 1, ..Default::default() });
             exchange.kill_connection();
         } else {
@@ -502,7 +503,7 @@ async fn progress_below_the_start_does_not_bring_old_events_back() {
 }
 
 #[tokio::test]
-async fn an_observer_of_an_old_leader_is_not_told_of_it_for_ever() {
+async fn observer_reports_a_leader_with_a_compacted_revision_once() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         if exchange.path.ends_with("/Range") {
             let kv = KeyValue { key: "e/1".into(), mod_revision: 100, ..Default::default() };
@@ -533,14 +534,14 @@ async fn an_observer_of_an_old_leader_is_not_told_of_it_for_ever() {
     assert_eq!(fake.count("/Range"), 1);
 }
 
-/// As `etcd grpc-proxy`: ids of its own, from 0, and answers to creations in any order.
+/// `etcd grpc-proxy` assigns its own IDs from 0, and responds to creations in any order.
 #[tokio::test]
-async fn a_proxy_that_answers_creations_in_another_order_mixes_no_watches_up() {
+async fn reordered_create_responses_do_not_mix_up_watches() {
     let fake = scripted(|_, mut exchange| async move {
         let mut next_id = 0;
         loop {
             let mut together = vec![create(&mut exchange).await];
-            // What comes within a moment is answered backwards.
+            // Respond in reverse order to creations that arrive together.
             let more = tokio::time::timeout(Duration::from_millis(100), create(&mut exchange));
             together.extend(more.await);
             for (at, _) in together.iter().enumerate().rev() {
@@ -563,14 +564,14 @@ async fn a_proxy_that_answers_creations_in_another_order_mixes_no_watches_up() {
     assert_eq!(fake.count("/Watch"), 1);
 }
 
-/// As etcd: the ids it is asked for, refusals with -1, all in order.
+/// etcd uses the requested IDs, responds in order, and rejects a watch with ID -1.
 #[tokio::test]
-async fn many_are_created_at_a_time_where_the_server_takes_our_ids() {
+async fn creations_are_pipelined_if_the_server_uses_the_requested_ids() {
     let fake = scripted(|_, mut exchange| async move {
         let first = create(&mut exchange).await;
         exchange.send(&created(first.watch_id, 9));
         let mut others = Vec::new();
-        // No answer before all are here.
+        // Respond only after all requests have arrived.
         while others.len() < 20 {
             others.push(create(&mut exchange).await);
         }
@@ -605,7 +606,7 @@ async fn many_are_created_at_a_time_where_the_server_takes_our_ids() {
 }
 
 #[tokio::test]
-async fn commands_do_not_keep_a_broken_watch_from_being_resumed() {
+async fn new_watches_do_not_delay_a_reconnect() {
     let mut fake = scripted(|_, mut exchange| async move {
         loop {
             let request = create(&mut exchange).await;
@@ -636,7 +637,7 @@ async fn commands_do_not_keep_a_broken_watch_from_being_resumed() {
 }
 
 #[tokio::test]
-async fn commands_do_not_keep_a_lease_from_being_pinged() {
+async fn new_keep_alives_do_not_delay_a_reconnect() {
     let mut fake = Fake::start(|mut exchange: Exchange| async move {
         while let Some(request) = exchange.message::<LeaseKeepAliveRequest>().await {
             exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 60, header: None });
@@ -669,7 +670,7 @@ async fn commands_do_not_keep_a_lease_from_being_pinged() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_closed_client_watches_and_keeps_nothing() {
+async fn closed_client_fails_watches_and_keep_alives() {
     let fake = scripted(|_, mut exchange| async move {
         create(&mut exchange).await;
         exchange.send(&created(1, 9));
@@ -684,21 +685,21 @@ async fn a_closed_client_watches_and_keeps_nothing() {
         (watch.map(|_| ()), client.keep_alive(7).next().await, client.keep_alive(7).gone().await)
     });
     let ended = tokio::time::timeout(Duration::from_secs(20), ended).await;
-    let (watch, next, gone) = ended.expect("it goes round and round").unwrap();
+    let (watch, next, gone) = ended.expect("the calls keep retrying").unwrap();
     assert!(matches!(watch, Err(WatchError::Failed(Error::Closed))), "{watch:?}");
     assert!(matches!(next, Err(KeepAliveError::Failed(Error::Closed))), "{next:?}");
     assert!(matches!(gone, KeepAliveError::Failed(Error::Closed)), "{gone:?}");
 }
 
 #[tokio::test]
-async fn a_session_s_first_answer_has_the_time_of_its_lease() {
+async fn session_waits_one_ttl_for_its_first_keep_alive_response() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         if exchange.path.ends_with("LeaseGrant") {
             let request: LeaseGrantRequest = exchange.message().await.unwrap();
             let (id, ttl) = (request.id, request.ttl);
             return exchange.answer(&LeaseGrantResponse { id, ttl, ..Default::default() }).await;
         }
-        // No ping is answered.
+        // Never respond to a keep-alive.
         std::future::pending::<()>().await;
     })
     .await;
@@ -708,12 +709,12 @@ async fn a_session_s_first_answer_has_the_time_of_its_lease() {
     tokio::select! {
         gone = short.gone() => assert!(matches!(gone, KeepAliveError::Unanswered { .. }), "{gone}"),
         gone = long.gone() => panic!("{gone}"),
-        () = tokio::time::sleep(Duration::from_secs(8)) => panic!("a lease of 1 s counts as kept"),
+        () = tokio::time::sleep(Duration::from_secs(8)) => panic!("the 1 s lease did not expire"),
     }
 }
 
 #[tokio::test]
-async fn a_log_in_that_fails_for_a_while_costs_no_lease() {
+async fn keep_alive_survives_temporary_login_failures() {
     let logins = AtomicUsize::new(0);
     let fake = Fake::start(move |mut exchange: Exchange| {
         let login = exchange.path.ends_with("Authenticate");

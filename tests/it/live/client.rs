@@ -1,4 +1,4 @@
-//! The client against real etcd: `ETCDKIT_LIVE=<folder with a folder of binaries per version>`.
+//! Tests of the client against real etcd.
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -16,14 +16,14 @@ use crate::support::etcd;
 use crate::support::process::free_ports;
 use crate::support::proxy::Proxy;
 
-/// Members on loopback, their data in a folder that goes when they do.
+/// An etcd cluster on loopback. Dropping it kills the members and deletes their data.
 pub(crate) struct Cluster {
     binary: PathBuf,
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
     pub(crate) client_ports: Vec<u16>,
     peer_ports: Vec<u16>,
-    /// In front of each peer port, if members are to be cut off from each other.
-    pub(crate) walls: Vec<Proxy>,
+    /// A proxy in front of each peer port, if the cluster can be partitioned.
+    pub(crate) proxies: Vec<Proxy>,
     extra: Vec<String>,
     children: Vec<Option<Child>>,
 }
@@ -37,12 +37,12 @@ impl Cluster {
         cluster
     }
 
-    /// One whose members reach each other through proxies.
-    pub(crate) async fn start_walled(binary: &Path, size: usize, extra: &[&str]) -> Self {
+    /// Starts a cluster whose members reach each other through proxies.
+    pub(crate) async fn start_with_proxies(binary: &Path, size: usize, extra: &[&str]) -> Self {
         let mut cluster = Self::plan(binary, size, extra);
         for at in 0..size {
             let port = cluster.peer_ports[at];
-            cluster.walls.push(Proxy::start(([127, 0, 0, 1], port).into()).await);
+            cluster.proxies.push(Proxy::start(([127, 0, 0, 1], port).into()).await);
         }
         for at in 0..size {
             cluster.run(at);
@@ -54,27 +54,27 @@ impl Cluster {
         let ports = free_ports(size * 2);
         Self {
             binary: binary.to_owned(),
-            folder: tempfile::tempdir().unwrap(),
+            dir: tempfile::tempdir().unwrap(),
             client_ports: ports[..size].to_vec(),
             peer_ports: ports[size..].to_vec(),
-            walls: Vec::new(),
+            proxies: Vec::new(),
             extra: extra.iter().map(|text| (*text).to_owned()).collect(),
             children: (0..size).map(|_| None).collect(),
         }
     }
 
-    /// Where the others reach a member.
+    /// Returns the URL at which the other members reach this member.
     fn peer_url(&self, at: usize) -> String {
-        match self.walls.get(at) {
-            Some(wall) => format!("http://{}", wall.address),
+        match self.proxies.get(at) {
+            Some(peer_proxy) => format!("http://{}", peer_proxy.address),
             None => format!("http://127.0.0.1:{}", self.peer_ports[at]),
         }
     }
 
-    /// Cuts a member off from the others, in both directions, or joins it to them again.
-    pub(crate) fn partition(&self, at: usize, id: u64, apart: bool) {
-        for (other, wall) in self.walls.iter().enumerate() {
-            if other == at { wall.hold(apart) } else { wall.cut(id, apart) }
+    /// Isolates a member in both directions if `isolated` is set, and reconnects it otherwise.
+    pub(crate) fn partition(&self, at: usize, id: u64, isolated: bool) {
+        for (other, peer_proxy) in self.proxies.iter().enumerate() {
+            if other == at { peer_proxy.hold(isolated) } else { peer_proxy.cut(id, isolated) }
         }
     }
 
@@ -90,11 +90,11 @@ impl Cluster {
         let log = std::fs::File::options()
             .create(true)
             .append(true)
-            .open(self.folder.path().join(format!("m{at}.log")))
+            .open(self.dir.path().join(format!("m{at}.log")))
             .unwrap();
         let child = Command::new(&self.binary)
             .args(["--name", &format!("m{at}"), "--data-dir"])
-            .arg(self.folder.path().join(format!("m{at}")))
+            .arg(self.dir.path().join(format!("m{at}")))
             .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
             .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls"])
             .arg(self.peer_url(at))
@@ -120,7 +120,7 @@ impl Cluster {
         assert!(Command::new("kill").args([name, &id]).status().unwrap().success());
     }
 
-    /// Adds a learner and starts it; its endpoint, once it answers.
+    /// Adds and starts a learner. Returns its endpoint once it responds.
     pub(crate) async fn add_learner(&mut self, client: &Client) -> String {
         let ports = free_ports(2);
         let peer = format!("http://127.0.0.1:{}", ports[1]);
@@ -147,10 +147,10 @@ impl Cluster {
         }
     }
 
-    /// The end of its log, if it has ended of itself.
-    pub(crate) fn ended(&mut self, at: usize) -> Option<String> {
+    /// Returns the end of a member's log if the member has exited by itself.
+    pub(crate) fn exit_log(&mut self, at: usize) -> Option<String> {
         self.children[at].as_mut()?.try_wait().unwrap()?;
-        let log = std::fs::read(self.folder.path().join(format!("m{at}.log"))).unwrap();
+        let log = std::fs::read(self.dir.path().join(format!("m{at}.log"))).unwrap();
         Some(String::from_utf8_lossy(&log[log.len().saturating_sub(4000)..]).into_owned())
     }
 
@@ -164,7 +164,7 @@ impl Cluster {
         Client::new(config).unwrap()
     }
 
-    /// Until the cluster takes a write.
+    /// Waits until the cluster accepts a write.
     pub(crate) async fn ready(&self) {
         let client = self.client().wait_for_ready(true).within(Duration::from_secs(30));
         let put = PutRequest { key: "ready".into(), value: "1".into(), ..Default::default() };
@@ -195,7 +195,7 @@ fn put(key: &str, value: &str) -> PutRequest {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn every_version_answers() {
+async fn basic_calls_work_on_every_version() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 1, &[]);
         cluster.ready().await;
@@ -235,11 +235,11 @@ fn watch(key: &str, start_revision: i64) -> WatchCreateRequest {
     WatchCreateRequest { key: key.to_owned().into(), start_revision, ..Default::default() }
 }
 
-/// Events up to the one whose value is `last`.
+/// Collects event values up to and including `last`.
 async fn values_until(watcher: &mut Watcher, last: &str) -> Vec<String> {
     let mut values = Vec::new();
     while values.last().is_none_or(|value| value != last) {
-        let reply = watcher.next().await.unwrap().expect("the watch goes on");
+        let reply = watcher.next().await.unwrap().expect("the watch ended early");
         for event in reply.events {
             values.push(String::from_utf8_lossy(&event.kv.unwrap().value).into_owned());
         }
@@ -253,7 +253,7 @@ fn numbers(range: std::ops::RangeInclusive<u32>) -> Vec<String> {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_watch_sees_every_put_once_while_members_come_and_go() {
+async fn watch_sees_every_put_once_while_members_restart() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
@@ -262,7 +262,7 @@ async fn a_watch_sees_every_put_once_while_members_come_and_go() {
         let writer = client.clone();
         let writing = tokio::spawn(async move {
             for n in 1..=200u32 {
-                // Written once whatever happens: the key's version says whether it was.
+                // Write each value exactly once. After an unknown outcome, read it back first.
                 while let Err(error) = writer.put(put("w", &n.to_string())).await {
                     match error.outcome() {
                         Outcome::NotApplied => {}
@@ -292,7 +292,7 @@ async fn a_watch_sees_every_put_once_while_members_come_and_go() {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn history_that_is_gone_is_reported_with_the_gap() {
+async fn compacted_watch_reports_the_missing_revisions() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
@@ -313,10 +313,10 @@ async fn history_that_is_gone_is_reported_with_the_gap() {
     assert!(watcher.next().await.unwrap().is_none());
 }
 
-/// A process that ends with the test.
-struct Running(Child);
+/// A child process that is killed on drop.
+struct KillOnDrop(Child);
 
-impl Drop for Running {
+impl Drop for KillOnDrop {
     fn drop(&mut self) {
         let _ = self.0.kill();
         let _ = self.0.wait();
@@ -334,7 +334,7 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
     let mut command = Command::new(&binary);
     command.args(["grpc-proxy", "start", "--endpoints", &cluster.endpoint(0)]);
     command.args(["--listen-addr", &format!("127.0.0.1:{port}")]);
-    let _proxy = Running(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+    let _proxy = KillOnDrop(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
     let client = cluster.client_with(|config| {
         config.endpoints = vec![format!("127.0.0.1:{port}")];
         config.wait_for_ready = true;
@@ -357,14 +357,14 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
     }
     for (n, watcher) in &mut watchers {
         let reply = tokio::time::timeout(Duration::from_secs(30), watcher.next()).await;
-        let reply = reply.unwrap_or_else(|_| panic!("k{n}: nothing came")).unwrap().unwrap();
+        let reply = reply.unwrap_or_else(|_| panic!("k{n}: no event arrived")).unwrap().unwrap();
         assert_eq!(reply.events[0].kv.as_ref().unwrap().key, format!("k{n}"));
     }
 }
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_lease_is_kept_over_the_loss_of_a_member_and_its_end_is_told() {
+async fn keep_alive_survives_a_lost_member_and_reports_the_revocation() {
     let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 3, &[]);
     cluster.ready().await;
@@ -386,13 +386,14 @@ async fn a_lease_is_kept_over_the_loss_of_a_member_and_its_end_is_told() {
     }
 }
 
-/// Unique keys are put all the while `trouble` goes on: none may be written twice, none that was
-/// acknowledged may be missing; reads may not fail. Returns how many were acknowledged, not
-/// applied, and of unknown outcome.
+/// Puts unique keys and reads continuously while `disruption` runs.
+///
+/// Asserts that no key is written twice, no acknowledged key is lost and no read fails. Returns the
+/// numbers of puts that were acknowledged, were not applied, and have an unknown outcome.
 async fn puts_and_reads_through(
     cluster: &mut Cluster,
     prefix: &'static str,
-    trouble: impl AsyncFnOnce(&mut Cluster),
+    disruption: impl AsyncFnOnce(&mut Cluster),
 ) -> (u64, u64, u64) {
     let client =
         cluster.client_with(|config| config.require_leader = true).within(Duration::from_secs(30));
@@ -422,7 +423,7 @@ async fn puts_and_reads_through(
         }
     });
     tokio::time::sleep(Duration::from_millis(300)).await;
-    trouble(cluster).await;
+    disruption(cluster).await;
     stop.store(true, Ordering::SeqCst);
     reading.await.unwrap();
     let (acknowledged, refused, unknown) = writing.await.unwrap();
@@ -435,20 +436,20 @@ async fn puts_and_reads_through(
     for kv in &all.kvs {
         assert_eq!(kv.version, 1, "{:?} was written twice", kv.key);
     }
-    let there: std::collections::HashSet<_> =
+    let stored: std::collections::HashSet<_> =
         all.kvs.iter().map(|kv| String::from_utf8_lossy(&kv.key).into_owned()).collect();
     for key in &acknowledged {
-        assert!(there.contains(key), "{key} was acknowledged and is lost");
+        assert!(stored.contains(key), "{key} was acknowledged and is lost");
     }
     let known = u64::try_from(acknowledged.len()).unwrap();
-    let found = u64::try_from(there.len()).unwrap();
-    assert!(found <= known + unknown, "one that was not applied is there");
+    let found = u64::try_from(stored.len()).unwrap();
+    assert!(found <= known + unknown, "a put reported as not applied is stored");
     (known, refused, unknown)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
-async fn manual_one_member_of_three_is_killed_or_frozen() {
+async fn manual_calls_survive_a_killed_or_frozen_member() {
     for (_, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
@@ -492,7 +493,7 @@ async fn with_two_of_three_killed_only_serializable_reads_are_answered() {
     assert!(error.to_string().contains("refused"), "{error}");
 }
 
-/// `etcdctl` of the same version, run to its end or for as long as it is wanted.
+/// Builds a command for the etcdctl next to `binary`.
 fn etcdctl(binary: &Path, cluster: &Cluster, arguments: &[&str]) -> Command {
     let mut command = Command::new(binary.with_file_name("etcdctl"));
     command.arg("--endpoints").arg(cluster.endpoints().join(",")).args(arguments);
@@ -502,7 +503,7 @@ fn etcdctl(binary: &Path, cluster: &Cluster, arguments: &[&str]) -> Command {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_lock_excludes_and_alternates_with_etcdctl_s() {
+async fn mutex_and_etcdctl_lock_exclude_each_other() {
     use std::io::Read;
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
@@ -513,7 +514,7 @@ async fn a_lock_excludes_and_alternates_with_etcdctl_s() {
     ours.lock().await.unwrap();
     let expected = format!("lock/{:x}", session.lease());
     assert_eq!(ours.key(), &expected);
-    // Theirs waits behind ours, and gets it when ours is given back.
+    // etcdctl waits for our lock, and acquires it when we unlock.
     let mut theirs = etcdctl(&binary, &cluster, &["lock", "lock"]).spawn().unwrap();
     let waiting = || RangeRequest { range_end: "lock0".into(), ..get("lock/") };
     while client.range(waiting()).await.unwrap().kvs.len() < 2 {
@@ -526,7 +527,7 @@ async fn a_lock_excludes_and_alternates_with_etcdctl_s() {
     let mut line = [0; 5];
     theirs.stdout.as_mut().unwrap().read_exact(&mut line).unwrap();
     assert_eq!(&line, b"lock/");
-    // Ours waits behind theirs, and gets it when theirs ends.
+    // We wait for etcdctl's lock, and acquire it when etcdctl exits.
     let wait = tokio::spawn(async move {
         another.lock().await.unwrap();
         another
@@ -546,7 +547,7 @@ async fn a_lock_excludes_and_alternates_with_etcdctl_s() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn an_election_alternates_with_etcdctl_s_and_is_observed() {
+async fn observer_sees_leadership_pass_to_etcdctl_and_back() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
@@ -577,7 +578,7 @@ async fn an_election_alternates_with_etcdctl_s_and_is_observed() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn transactions_of_memory_lose_no_update() {
+async fn stm_loses_no_update() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
@@ -628,7 +629,7 @@ async fn transactions_of_memory_lose_no_update() {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_mirror_has_every_key_once_though_others_write() {
+async fn syncer_copies_every_key_once_during_concurrent_writes() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
@@ -642,11 +643,11 @@ async fn a_mirror_has_every_key_once_though_others_write() {
     let mut pages = 0;
     while let Some(page) = base.next().await.unwrap() {
         pages += 1;
-        // What is written now belongs to the updates.
+        // This write must appear in the updates, not in the base.
         client.put(put(&format!("m/{:05}", 2499 - pages), "new")).await.unwrap();
         for kv in page.kvs {
             assert_eq!(kv.value, "old");
-            assert!(copy.insert(kv.key, kv.value).is_none(), "twice");
+            assert!(copy.insert(kv.key, kv.value).is_none(), "duplicate key");
         }
     }
     assert_eq!((copy.len(), pages), (2500, 3));
@@ -668,7 +669,7 @@ async fn a_mirror_has_every_key_once_though_others_write() {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_token_expires_under_calls_and_a_watch() {
+async fn expired_token_is_renewed_for_calls_and_watches() {
     let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 1, &["--auth-token-ttl", "1"]);
     cluster.ready().await;
@@ -698,17 +699,17 @@ async fn a_token_expires_under_calls_and_a_watch() {
     tokio::time::sleep(Duration::from_millis(2500)).await;
     client.put(put("k", "2")).await.unwrap();
     assert_eq!(values_until(&mut watcher, "2").await, ["2"]);
-    // The stream breaks as well, and what it was opened with is no longer known anywhere.
+    // A restart breaks the watch stream and invalidates its token.
     cluster.kill(0);
     cluster.run(0);
-    // The first may go out on the connection that just died: nothing is known of it then.
+    // The first put may use the dead connection, and then has an unknown outcome.
     while client.put(put("k", "3")).await.is_err() {}
     assert_eq!(values_until(&mut watcher, "3").await, ["3"]);
 }
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_learner_is_not_asked_what_it_refuses() {
+async fn calls_that_a_learner_rejects_go_to_a_voter() {
     let binary = etcd::newest();
     let mut cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;

@@ -17,7 +17,7 @@ use crate::live::client::Cluster;
 use crate::support::etcd;
 use crate::support::proxy::Proxy;
 
-/// Puts under way at any time.
+/// The number of concurrent puts.
 const WRITERS: usize = 32;
 
 fn get(key: &str) -> RangeRequest {
@@ -29,15 +29,15 @@ fn put(key: &str, value: &str) -> PutRequest {
     PutRequest { key, value, ..Default::default() }
 }
 
-/// How one put ended.
+/// The result of one put.
 struct PutResult {
     key: String,
     began: Instant,
     error: Option<Error>,
 }
 
-/// Puts of keys that nobody else writes, many at once, until it is stopped.
-struct Storm {
+/// Concurrent puts of unique keys, and concurrent reads.
+struct Workload {
     stop: Arc<AtomicBool>,
     acknowledged: Arc<Semaphore>,
     writers: JoinSet<Vec<PutResult>>,
@@ -45,7 +45,7 @@ struct Storm {
     prefix: &'static str,
 }
 
-impl Storm {
+impl Workload {
     fn begin(client: &Client, prefix: &'static str) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let acknowledged = Arc::new(Semaphore::new(0));
@@ -90,17 +90,18 @@ impl Storm {
         more.await.expect("puts succeed").unwrap().forget();
     }
 
-    /// Holds what the puts were told against what is there: none twice, none lost that was
-    /// acknowledged, none there that was "not applied", and none of those failed that began after
-    /// `known`. How many were acknowledged, not applied, and of unknown outcome.
-    async fn end(mut self, client: &Client, known: Instant) -> [usize; 3] {
+    /// Stops the workload, and compares the result of each put with the stored keys.
+    ///
+    /// No put that began after `recovered_at` may have failed. Returns the numbers of puts that
+    /// were acknowledged, were not applied, and have an unknown outcome.
+    async fn end(mut self, client: &Client, recovered_at: Instant) -> [usize; 3] {
         self.stop.store(true, Ordering::SeqCst);
         while let Some(count) = self.readers.join_next().await {
             assert!(count.unwrap() > 0);
         }
-        let mut told = BTreeMap::new();
+        let mut results = BTreeMap::new();
         while let Some(all) = self.writers.join_next().await {
-            told.extend(all.unwrap().into_iter().map(|ended| (ended.key.clone(), ended)));
+            results.extend(all.unwrap().into_iter().map(|result| (result.key.clone(), result)));
         }
         let mut all = client
             .pages(
@@ -112,49 +113,49 @@ impl Storm {
                 None,
             )
             .unwrap();
-        let mut there = HashMap::new();
+        let mut stored = HashMap::new();
         while let Some(page) = all.next().await.unwrap() {
             for kv in page.kvs {
-                there.insert(String::from_utf8_lossy(&kv.key).into_owned(), kv.version);
+                stored.insert(String::from_utf8_lossy(&kv.key).into_owned(), kv.version);
             }
         }
         let mut counts = [0; 3];
-        for (key, ended) in &told {
-            let version = there.remove(key);
+        for (key, result) in &results {
+            let version = stored.remove(key);
             assert_ne!(version.unwrap_or(1), 2, "{key} was written twice");
-            let outcome = ended.error.as_ref().map(Error::outcome);
+            let outcome = result.error.as_ref().map(Error::outcome);
             match (outcome, version) {
                 (None, Some(_)) => counts[0] += 1,
                 (None, None) => panic!("{key} was acknowledged and is lost"),
                 (Some(Outcome::NotApplied), None) => counts[1] += 1,
                 (Some(Outcome::NotApplied), Some(_)) => panic!("{key} was applied after all"),
                 (Some(Outcome::Unknown), _) => counts[2] += 1,
-                (Some(Outcome::Applied), _) => panic!("{key}: {:?}", ended.error),
+                (Some(Outcome::Applied), _) => panic!("{key}: {:?}", result.error),
             }
-            if let Some(error) = &ended.error {
-                assert!(ended.began < known, "{key} began when all was well again: {error}");
+            if let Some(error) = &result.error {
+                assert!(result.began < recovered_at, "{key} began after the recovery: {error}");
             }
         }
-        assert!(there.is_empty(), "keys that nobody wrote");
+        assert!(stored.is_empty(), "keys that nobody wrote");
         counts
     }
 }
 
-/// The place of the leader, as every member of `of` sees it.
-async fn leader_of(cluster: &Cluster, of: &[usize]) -> usize {
+/// Waits until all `members` agree on a leader among them, and returns its index.
+async fn leader_of(cluster: &Cluster, members: &[usize]) -> usize {
     let (client, started) = (cluster.client(), Instant::now());
     loop {
-        assert!(started.elapsed().as_secs() < 120, "members {of:?} elected no leader");
+        assert!(started.elapsed().as_secs() < 120, "members {members:?} elected no leader");
         let mut leaders = Vec::new();
         let mut ids = HashMap::new();
-        for at in of {
+        for at in members {
             let member = client.at(&cluster.endpoint(*at)).within(Duration::from_secs(1));
             if let Ok(status) = member.status().await {
                 ids.insert(status.header.unwrap().member_id, *at);
                 leaders.push(status.leader);
             }
         }
-        if leaders.len() == of.len()
+        if leaders.len() == members.len()
             && leaders.iter().all(|leader| *leader == leaders[0])
             && let Some(at) = ids.get(&leaders[0])
         {
@@ -173,13 +174,13 @@ fn others(at: usize) -> Vec<usize> {
     (0..3).filter(|other| *other != at).collect()
 }
 
-fn leading(cluster: &Cluster) -> Client {
+fn client_requiring_leader(cluster: &Cluster) -> Client {
     cluster.client_with(|config| config.require_leader = true).within(Duration::from_secs(30))
 }
 
 const PAUSE: Duration = Duration::from_millis(500);
 
-#[expect(clippy::print_stderr, reason = "the figures of a run are worth a look")]
+#[expect(clippy::print_stderr, reason = "prints the counts for --nocapture")]
 fn print_counts(what: &str, counts: [usize; 3]) {
     let [known, refused, unknown] = counts;
     eprintln!("{what}: {known} acknowledged, {refused} not applied, {unknown} unknown");
@@ -187,11 +188,11 @@ fn print_counts(what: &str, counts: [usize; 3]) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn puts_in_flight_while_one_of_three_is_killed_or_frozen() {
+async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
-        let client = leading(&cluster);
+        let client = client_requiring_leader(&cluster);
         for (prefix, leader, killed) in [
             ("killed-leader", true, true),
             ("killed-follower", false, true),
@@ -200,29 +201,30 @@ async fn puts_in_flight_while_one_of_three_is_killed_or_frozen() {
         ] {
             let first = leader_of(&cluster, &[0, 1, 2]).await;
             let victim = if leader { first } else { (first + 1) % 3 };
-            let storm = Storm::begin(&client, prefix);
-            storm.progress().await;
+            let workload = Workload::begin(&client, prefix);
+            workload.progress().await;
             if killed {
                 cluster.kill(victim);
             } else {
                 cluster.signal(victim, "-STOP");
             }
             leader_of(&cluster, &others(victim)).await;
-            // A frozen connection is found out by its silence, a moment after the election.
+            // The client detects a frozen connection by a timeout, shortly after the election.
             tokio::time::sleep(if killed { Duration::ZERO } else { 2 * PAUSE }).await;
-            let known = Instant::now();
+            let recovered_at = Instant::now();
             if killed {
-                storm.progress().await;
+                workload.progress().await;
                 cluster.run(victim);
             } else {
-                // Every writer may be waiting on the frozen member, so there is no progress to await.
+                // Every writer may be waiting on the frozen member, so there is no event to wait
+                // for. The member stays frozen to show that new puts avoid it.
                 tokio::time::sleep(4 * PAUSE).await;
                 cluster.signal(victim, "-CONT");
             }
             let all = leader_of(&cluster, &[0, 1, 2]);
-            tokio::time::timeout(Duration::from_secs(30), all).await.expect("it comes back");
-            storm.progress().await;
-            let counts = storm.end(&client, known).await;
+            tokio::time::timeout(Duration::from_secs(30), all).await.expect("the member rejoins");
+            workload.progress().await;
+            let counts = workload.end(&client, recovered_at).await;
             print_counts(&format!("etcd {version}, {prefix}"), counts);
             assert!(counts[0] > WRITERS, "{counts:?}");
         }
@@ -231,59 +233,59 @@ async fn puts_in_flight_while_one_of_three_is_killed_or_frozen() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn puts_in_flight_while_the_leader_is_moved() {
+async fn put_outcomes_are_accurate_while_the_leader_moves() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
-        let client = leading(&cluster);
-        let storm = Storm::begin(&client, "moved");
+        let client = client_requiring_leader(&cluster);
+        let workload = Workload::begin(&client, "moved");
         for _ in 0..3 {
-            storm.progress().await;
+            workload.progress().await;
             let leader = leader_of(&cluster, &[0, 1, 2]).await;
             let target_id = id_of(&cluster, (leader + 1) % 3).await;
             let at = client.at(&cluster.endpoint(leader));
             at.move_leader(MoveLeaderRequest { target_id }).await.unwrap();
         }
         leader_of(&cluster, &[0, 1, 2]).await;
-        let known = Instant::now();
-        storm.progress().await;
-        let counts = storm.end(&client, known).await;
+        let recovered_at = Instant::now();
+        workload.progress().await;
+        let counts = workload.end(&client, recovered_at).await;
         print_counts(&format!("etcd {version}, leader moved three times"), counts);
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_member_that_is_cut_off_is_avoided() {
+async fn partitioned_member_is_avoided() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
-        let cluster = Cluster::start_walled(&binary, 3, &[]).await;
+        let cluster = Cluster::start_with_proxies(&binary, 3, &[]).await;
         cluster.ready().await;
-        let client = leading(&cluster);
+        let client = client_requiring_leader(&cluster);
         for (prefix, leader) in [("cut-follower", false), ("cut-leader", true)] {
             let first = leader_of(&cluster, &[0, 1, 2]).await;
             let victim = if leader { first } else { (first + 1) % 3 };
             let id = id_of(&cluster, victim).await;
-            // A watch on each member, so that one is on the one that is cut off.
+            // Watch on every member, so that one watch is on the isolated member.
             let mut watchers = Vec::new();
             for at in 0..3 {
                 let own = client_of(&[cluster.endpoint(at)], |_| {});
                 watchers.push(own.watch(watch(&format!("{prefix}-w"), 0)).await.unwrap());
                 own.set_endpoints(&cluster.endpoints());
             }
-            let storm = Storm::begin(&client, prefix);
-            storm.progress().await;
+            let workload = Workload::begin(&client, prefix);
+            workload.progress().await;
             cluster.partition(victim, id, true);
             leader_of(&cluster, &others(victim)).await;
-            // The member that is cut off finds out by itself, an election timeout or two later.
+            // The isolated member notices the loss of its leader after an election timeout or two.
             let alone = cluster.client().at(&cluster.endpoint(victim)).require_leader(true);
             let alone = alone.within(Duration::from_secs(1));
             while alone.range(RangeRequest { serializable: true, ..get("ready") }).await.is_ok() {
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
-            let known = Instant::now();
+            let recovered_at = Instant::now();
             for n in 1..=40u32 {
                 client.put(put(&format!("{prefix}-w"), &n.to_string())).await.unwrap();
-                // What could be stale is answered by a member that has a leader, if that is wanted.
+                // With `require_leader`, even a serializable read avoids the isolated member.
                 let stale = RangeRequest { serializable: true, ..get("ready") };
                 let reply = client.require_leader(true).range(stale).await.unwrap();
                 assert_ne!(reply.header.unwrap().member_id, id);
@@ -295,8 +297,8 @@ async fn a_member_that_is_cut_off_is_avoided() {
             }
             cluster.partition(victim, id, false);
             let all = leader_of(&cluster, &[0, 1, 2]);
-            tokio::time::timeout(Duration::from_secs(60), all).await.expect("it comes back");
-            let counts = storm.end(&client, known).await;
+            tokio::time::timeout(Duration::from_secs(60), all).await.expect("the member rejoins");
+            let counts = workload.end(&client, recovered_at).await;
             print_counts(&format!("etcd {version}, {prefix}"), counts);
         }
     }
@@ -304,7 +306,7 @@ async fn a_member_that_is_cut_off_is_avoided() {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn real_members_get_exact_thirds_and_a_dead_one_costs_no_read() {
+async fn reads_are_spread_evenly_and_survive_a_dead_member() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
@@ -343,12 +345,13 @@ async fn real_members_get_exact_thirds_and_a_dead_one_costs_no_read() {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn two_of_three_are_gone() {
+async fn lost_quorum_errors_name_every_endpoint() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
         // The survivor must have joined and applied the key before it loses its peers.
-        let survivor = leading(&cluster).at(&cluster.endpoint(2)).wait_for_ready(true);
+        let survivor =
+            client_requiring_leader(&cluster).at(&cluster.endpoint(2)).wait_for_ready(true);
         survivor.range(get("ready")).await.unwrap();
         cluster.kill(0);
         cluster.kill(1);
@@ -356,7 +359,7 @@ async fn two_of_three_are_gone() {
         while left.status().await.unwrap().leader != 0 {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        let client = leading(&cluster).within(Duration::from_secs(4));
+        let client = client_requiring_leader(&cluster).within(Duration::from_secs(4));
         let stale = RangeRequest { serializable: true, ..get("ready") };
         let plain = cluster.client().within(Duration::from_secs(4));
         for _ in 0..10 {
@@ -369,14 +372,14 @@ async fn two_of_three_are_gone() {
         ] {
             let text = error.to_string();
             assert!(matches!(error, Error::Deadline { .. } | Error::Status { .. }), "{text}");
-            // The dead are named with their cause, and so is the one that is left.
+            // The error names the surviving member, and each dead member with its cause.
             assert_eq!(text.matches("connection refused").count(), 2, "{text}");
             assert!(text.contains(&cluster.endpoint(2)), "{text}");
         }
         let error = client.put(put("k", "v")).await.unwrap_err();
-        assert_eq!(error.outcome(), Outcome::NotApplied, "it was refused for want of a leader");
+        assert_eq!(error.outcome(), Outcome::NotApplied, "the member rejects it without a leader");
         let error = plain.put(put("k", "v")).await.unwrap_err();
-        assert_eq!(error.outcome(), Outcome::Unknown, "the member has it and may yet propose it");
+        assert_eq!(error.outcome(), Outcome::Unknown, "the member may still propose it");
     }
 }
 
@@ -387,7 +390,7 @@ fn watch(key: &str, start_revision: i64) -> WatchCreateRequest {
 async fn values(watcher: &mut Watcher, count: usize) -> Vec<String> {
     let mut values = Vec::new();
     while values.len() < count {
-        let reply = watcher.next().await.unwrap().expect("the watch goes on");
+        let reply = watcher.next().await.unwrap().expect("the watch ended early");
         for event in reply.events {
             values.push(String::from_utf8_lossy(&event.kv.unwrap().value).into_owned());
         }
@@ -397,7 +400,7 @@ async fn values(watcher: &mut Watcher, count: usize) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_watch_leaves_a_member_that_froze() {
+async fn watch_moves_away_from_a_frozen_member() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 3, &[]);
     cluster.ready().await;
@@ -405,7 +408,7 @@ async fn a_watch_leaves_a_member_that_froze() {
     for victim in 0..3 {
         let rest: Vec<_> = others(victim).into_iter().map(|at| cluster.endpoint(at)).collect();
         let writer = client_of(&rest, |_| {}).within(Duration::from_secs(20));
-        // Made while the other two cannot be reached, so that it is where it is wanted.
+        // The client knows only the victim at first, so the watch starts there.
         let key = format!("frozen-{victim}");
         let client = client_of(&[cluster.endpoint(victim)], |_| {});
         let mut watcher = client.watch(watch(&key, 0)).await.unwrap();
@@ -428,7 +431,7 @@ async fn a_watch_leaves_a_member_that_froze() {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn compaction_while_a_watch_is_broken_names_the_gap() {
+async fn compaction_during_a_disconnect_reports_the_missing_revisions() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 1, &[]);
         cluster.ready().await;
@@ -451,7 +454,7 @@ async fn compaction_while_a_watch_is_broken_names_the_gap() {
             }
             other => panic!("{other:?}"),
         }
-        // What the error tells is enough to go on.
+        // The revision in the error is enough to resume.
         let mut again = through.watch(watch("c", first + 6)).await.unwrap();
         assert_eq!(values(&mut again, 3).await, ["7", "8", "9"]);
     }
@@ -459,7 +462,7 @@ async fn compaction_while_a_watch_is_broken_names_the_gap() {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn the_events_of_one_revision_stay_together_beyond_the_size_of_a_message() {
+async fn events_of_one_revision_arrive_together_above_the_message_limit() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 1, &[]);
         cluster.ready().await;
@@ -494,7 +497,7 @@ async fn the_events_of_one_revision_stay_together_beyond_the_size_of_a_message()
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_short_lease_outlives_its_leader_and_its_end_without_a_quorum_is_told() {
+async fn short_lease_survives_its_leader_but_not_the_quorum() {
     for (version, binary) in etcd::servers(&["3.5.1", "3.7.1"]) {
         let mut cluster = Cluster::start(&binary, 3, &[]);
         cluster.ready().await;
@@ -510,7 +513,7 @@ async fn a_short_lease_outlives_its_leader_and_its_end_without_a_quorum_is_told(
             assert_eq!(kept.next().await.unwrap().ttl, 3, "etcd {version}");
         }
         assert_eq!(client.range(get("owned")).await.unwrap().kvs.len(), 1);
-        // A second one gone: no quorum, and nobody can keep a lease.
+        // Without a second member there is no quorum, so the lease cannot be renewed.
         let second = others(leader)[0];
         cluster.kill(second);
         let gone = tokio::time::timeout(Duration::from_secs(20), kept.gone()).await;
@@ -521,7 +524,7 @@ async fn a_short_lease_outlives_its_leader_and_its_end_without_a_quorum_is_told(
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn the_services_for_locks_and_elections_answer() {
+async fn lock_and_election_services_work() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.6.14", "3.7.1"]) {
         let cluster = Cluster::start(&binary, 1, &[]);
         cluster.ready().await;
@@ -565,19 +568,19 @@ async fn the_services_for_locks_and_elections_answer() {
 
 #[tokio::test]
 #[ignore = "five minutes"]
-async fn manual_connections_live_through_five_idle_minutes() {
+async fn manual_connections_survive_five_idle_minutes() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
-    // Pings as often as is asked for would be taken for an attack.
-    let hasty = || {
+    // etcd would close a connection that really pinged every two seconds.
+    let frequent_pinger = || {
         let keepalive = etcdkit::client::Keepalive {
             interval: Duration::from_secs(2),
             ..etcdkit::client::Keepalive::default()
         };
         cluster.client_with(|config| config.keepalive = Some(keepalive))
     };
-    let (idle, watching) = (hasty(), hasty());
+    let (idle, watching) = (frequent_pinger(), frequent_pinger());
     idle.range(get("ready")).await.unwrap();
     let mut watcher = watching.watch(watch("w", 0)).await.unwrap();
     let peers = || {

@@ -1,5 +1,4 @@
-//! TLS and authentication against real etcd: `ETCDKIT_LIVE=<folder with a folder of binaries per
-//! version>`. Skipped with a note when it is not set.
+//! Tests of TLS and authentication against real etcd.
 
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -27,23 +26,23 @@ fn put(key: &str, value: &str) -> PutRequest {
     PutRequest { key, value, ..Default::default() }
 }
 
-/// One real server that speaks TLS to its clients.
-struct Secure {
+/// An etcd server that serves clients over TLS.
+struct TlsServer {
     child: Child,
     address: String,
-    folder: tempfile::TempDir,
+    dir: tempfile::TempDir,
     ours: Authority,
 }
 
-impl Secure {
-    /// `names` are those of its certificate. Clients need a certificate if `asks`.
-    fn start(binary: &Path, names: &[&str], asks: bool) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+impl TlsServer {
+    /// Starts a server whose certificate is valid for `names`.
+    fn start(binary: &Path, names: &[&str], requires_client_cert: bool) -> Self {
+        let dir = tempfile::tempdir().unwrap();
         let ours = Authority::new();
         let pair = ours.issue(names);
-        let ca = write(folder.path(), "ca.crt", &ours.pem());
-        let cert = write(folder.path(), "server.crt", &pair.cert);
-        let key = write(folder.path(), "server.key", &pair.key);
+        let ca = write(dir.path(), "ca.crt", &ours.pem());
+        let cert = write(dir.path(), "server.crt", &pair.cert);
+        let key = write(dir.path(), "server.key", &pair.key);
         let ports = free_ports(2);
         let address = format!("127.0.0.1:{}", ports[0]);
         let peer = format!("http://127.0.0.1:{}", ports[1]);
@@ -51,7 +50,7 @@ impl Secure {
         let mut command = Command::new(binary);
         command
             .args(["--name", "m0", "--data-dir"])
-            .arg(folder.path().join("data"))
+            .arg(dir.path().join("data"))
             .args(["--listen-client-urls", &url, "--advertise-client-urls", &url])
             .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
             .args(["--initial-cluster", &format!("m0={peer}"), "--unsafe-no-fsync", "--cert-file"])
@@ -60,25 +59,25 @@ impl Secure {
             .arg(key)
             .stdout(Stdio::null())
             .stderr(Stdio::null());
-        if asks {
+        if requires_client_cert {
             command.args(["--client-cert-auth", "--trusted-ca-file"]).arg(ca);
         }
         let child = command.spawn().unwrap();
-        Self { child, address, folder, ours }
+        Self { child, address, dir, ours }
     }
 
     fn ca(&self) -> Option<PathBuf> {
-        Some(self.folder.path().join("ca.crt"))
+        Some(self.dir.path().join("ca.crt"))
     }
 
-    /// Files of a client whose certificate has this common name and no other.
+    /// Writes a client certificate with this common name and no alternative names.
     fn client_files(&self, authority: &Authority, name: &str) -> Tls {
         let pair = authority.issue_with(&[], |params| {
             params.distinguished_name.push(DnType::CommonName, name);
             params.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ClientAuth];
         });
-        let cert = write(self.folder.path(), &format!("{name}.crt"), &pair.cert);
-        let key = write(self.folder.path(), &format!("{name}.key"), &pair.key);
+        let cert = write(self.dir.path(), &format!("{name}.crt"), &pair.cert);
+        let key = write(self.dir.path(), &format!("{name}.key"), &pair.key);
         Tls { ca: self.ca(), cert: Some(cert), key: Some(key), ..Tls::default() }
     }
 
@@ -93,7 +92,7 @@ impl Secure {
     }
 }
 
-impl Drop for Secure {
+impl Drop for TlsServer {
     fn drop(&mut self) {
         self.child.kill().unwrap();
         self.child.wait().unwrap();
@@ -108,9 +107,9 @@ async fn cause(client: &Client) -> Cause {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn each_mismatch_of_tls_is_named() {
+async fn each_tls_mismatch_has_its_own_cause() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let server = Secure::start(&binary, &["127.0.0.1"], false);
+        let server = TlsServer::start(&binary, &["127.0.0.1"], false);
         let trusting = || Tls { ca: server.ca(), ..Tls::default() };
         server.ready(trusting()).await;
         server.client("", trusting()).put(put("k", "v")).await.unwrap();
@@ -119,17 +118,17 @@ async fn each_mismatch_of_tls_is_named() {
         assert_eq!(cause(&server.client("http://", trusting())).await, Cause::SpeaksTls);
         assert_eq!(cause(&server.client("", Tls::default())).await, Cause::SpeaksTls);
         let foreign = Authority::new();
-        let other = write(server.folder.path(), "other.crt", &foreign.pem());
+        let other = write(server.dir.path(), "other.crt", &foreign.pem());
         let tls = Tls { ca: Some(other), ..Tls::default() };
         assert_eq!(cause(&server.client("https://", tls)).await, Cause::UnknownAuthority);
         let tls = Tls { server_name: Some("etcd.example".into()), ..trusting() };
         let Cause::WrongName { wanted, has } = cause(&server.client("https://", tls)).await else {
-            panic!("not the name")
+            panic!("expected a name mismatch")
         };
         assert_eq!((&*wanted, &*has), ("etcd.example", &["127.0.0.1".to_owned()][..]));
         drop(server);
 
-        let server = Secure::start(&binary, &["127.0.0.1"], true);
+        let server = TlsServer::start(&binary, &["127.0.0.1"], true);
         let right = server.client_files(&server.ours, "right");
         server.ready(right.clone()).await;
         let without = Tls { ca: server.ca(), ..Tls::default() };
@@ -156,7 +155,7 @@ async fn user(client: &Client, name: &str, password: &str, role: &str) {
     client.user_grant_role(AuthUserGrantRoleRequest { user: name, role }).await.unwrap();
 }
 
-/// A role that may do everything with the keys that begin with `k`.
+/// Adds a role that can read and write the keys that start with `k`.
 async fn role(client: &Client, name: &str) {
     client.role_add(AuthRoleAddRequest { name: name.into() }).await.unwrap();
     client.role_grant_permission(permission(name)).await.unwrap();
@@ -169,9 +168,9 @@ fn permission(role: &str) -> AuthRoleGrantPermissionRequest {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_certificate_is_an_identity_whatever_the_users_become() {
+async fn certificate_identity_survives_auth_changes() {
     for (_, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let server = Secure::start(&binary, &["127.0.0.1"], true);
+        let server = TlsServer::start(&binary, &["127.0.0.1"], true);
         let as_user =
             |name: &str| server.client("https://", server.client_files(&server.ours, name));
         let admin = as_user("root");
@@ -186,7 +185,7 @@ async fn a_certificate_is_an_identity_whatever_the_users_become() {
         assert_eq!(error.upstream_text(), "etcdserver: permission denied");
         let error = as_user("nobody").put(put("k1", "v")).await.unwrap_err();
         assert_eq!(error.outcome(), etcdkit::client::Outcome::NotApplied, "{error}");
-        // Every change of the users makes what a request was checked against old.
+        // Each grant raises the auth revision, which invalidates the requests in flight.
         let stop = Arc::new(AtomicBool::new(false));
         let mut writers = tokio::task::JoinSet::new();
         for n in 0..16 {
@@ -194,7 +193,10 @@ async fn a_certificate_is_an_identity_whatever_the_users_become() {
             writers.spawn(async move {
                 let mut count = 0;
                 while !stop.load(Ordering::SeqCst) {
-                    alice.put(put(&format!("k{n}"), "v")).await.expect("whatever changes");
+                    alice
+                        .put(put(&format!("k{n}"), "v"))
+                        .await
+                        .expect("puts succeed during auth changes");
                     count += 1;
                 }
                 count
@@ -212,10 +214,10 @@ async fn a_certificate_is_an_identity_whatever_the_users_become() {
 
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_jwt_that_a_change_of_users_made_old_is_renewed() {
+async fn jwt_is_renewed_after_an_auth_change() {
     for (version, binary) in etcd::servers(&["3.4", "3.5.1", "3.7.1"]) {
-        let folder = tempfile::tempdir().unwrap();
-        let key = write(folder.path(), "secret", "0123456789abcdef0123456789abcdef");
+        let dir = tempfile::tempdir().unwrap();
+        let key = write(dir.path(), "secret", "0123456789abcdef0123456789abcdef");
         let token = format!("jwt,priv-key={},sign-method=HS256,ttl=5m", key.display());
         let cluster = Cluster::start(&binary, 1, &["--auth-token", &token]);
         cluster.ready().await;

@@ -1,21 +1,19 @@
-//! The same requests to `ekd` and to a real etcd, side by side: replies, refusals, events and sums
-//! have to be the same.
+//! Sends the same requests to `ekd` and to real etcd, and compares responses, errors, watch events
+//! and hashes.
+//!
+//! A difference is shrunk to a short list of requests, and written to the temporary directory with
+//! etcd's responses. Moved to `tests/differences`, that file becomes a test that needs no etcd.
+//!
+//! By default, a few fixed seeds use the features that all versions share. With
+//! `ETCDKIT_FUZZ=SECONDS`, `ekd_answers_as_etcd_does` tries new seeds on the newest installed etcd.
+//!
+//! The file format is:
 //!
 //! ```text
-//!  seed -> requests -> both servers, step by step -> a difference?
-//!                                                     -> fewer requests that still differ
-//!                                                     -> a replay: the requests and etcd's answers
-//! ```
-//! `ETCDKIT_LIVE=<folder> ETCDKIT_FUZZ=<seconds> cargo test --test it live_differ` looks for that long
-//! with the newest etcd there is; without `ETCDKIT_FUZZ` a few fixed seeds are played, of what all
-//! versions share. What is found is written to the temporary folder; put into `tests/differences`
-//! it is a test that needs no etcd.
-//!
-//! ```text
-//! # what it is about
-//! > KV/Put 0a0161..      a request, in hex; of Watch/n it goes to stream n
-//! < Ok(..)               etcd's answer, without ids and term
-//! = 0 7 event ..         at the end: what the watch 7 of stream 0 was told
+//! # description
+//! > KV/Put 0a0161..      a request in hex; Watch/N sends it on stream N
+//! < Ok(..)               etcd's response, without IDs and term
+//! = 0 7 event ..         at the end: the responses to watch 7 of stream 0
 //! ```
 
 use std::collections::BTreeMap;
@@ -52,8 +50,8 @@ impl Step {
         Some((stream, WatchRequest::decode(&*self.body).unwrap()))
     }
 
-    /// Whether what watchers are told depends on what they have been told before it.
-    fn needs_quiet(&self) -> bool {
+    /// Returns `true` if the step's effect on watches depends on which events they have received.
+    fn needs_synced_watches(&self) -> bool {
         let cancels = |(_, request): (usize, WatchRequest)| {
             matches!(request.request_union, Some(RequestUnion::CancelRequest(_)))
         };
@@ -61,15 +59,15 @@ impl Step {
     }
 }
 
-/// What every watch of every stream was told, in order.
-type Told = BTreeMap<(usize, i64), Vec<String>>;
+/// The responses to each watch in order, by stream and watch ID.
+type WatchLog = BTreeMap<(usize, i64), Vec<String>>;
 
-/// A server being asked.
+/// A connection to one of the two servers.
 struct Side {
     sender: Sender,
     streams: Vec<tokio::sync::mpsc::UnboundedSender<WatchRequest>>,
-    told: Arc<Mutex<Told>>,
-    /// Responses to creates that have come, of each stream.
+    watch_log: Arc<Mutex<WatchLog>>,
+    /// The number of create responses on each stream.
     created: Arc<Mutex<[u64; STREAMS as usize]>>,
     user: Mutex<String>,
     /// The last token of each user.
@@ -79,16 +77,16 @@ struct Side {
 impl Side {
     async fn new(address: SocketAddr) -> Self {
         let sender = connect(address).await;
-        let told = Arc::new(Mutex::new(Told::new()));
+        let watch_log = Arc::new(Mutex::new(WatchLog::new()));
         let created = Arc::new(Mutex::new([0; STREAMS as usize]));
         let mut streams = Vec::new();
         for at in 0..STREAMS as usize {
             let (requests, mut queue) = tokio::sync::mpsc::unbounded_channel::<WatchRequest>();
             streams.push(requests);
-            let (told, created) = (Arc::clone(&told), Arc::clone(&created));
+            let (watch_log, created) = (Arc::clone(&watch_log), Arc::clone(&created));
             let mut stream = Stream::open(&sender, "Watch/Watch", &[]).await;
             tokio::spawn(async move {
-                // What is asked is sent between two messages, without cutting one off.
+                // Sending a request must not drop a partly received response.
                 loop {
                     tokio::select! {
                         request = queue.recv() => {
@@ -97,7 +95,7 @@ impl Side {
                         }
                         next = stream.next_or_idle::<WatchResponse>() => {
                             let Some(response) = next else { return };
-                            note(&mut told.lock().unwrap(), at, &response);
+                            log_response(&mut watch_log.lock().unwrap(), at, &response);
                             if response.created {
                                 created.lock().unwrap()[at] += 1;
                             }
@@ -106,14 +104,21 @@ impl Side {
                 }
             });
         }
-        Self { sender, streams, told, created, user: Mutex::default(), tokens: Mutex::default() }
+        Self {
+            sender,
+            streams,
+            watch_log,
+            created,
+            user: Mutex::default(),
+            tokens: Mutex::default(),
+        }
     }
 
-    fn told(&self) -> Told {
-        self.told.lock().unwrap().clone()
+    fn watch_log(&self) -> WatchLog {
+        self.watch_log.lock().unwrap().clone()
     }
 
-    /// Sends a request; what is answered, without what differs by nature.
+    /// Sends a request, and returns the response without its server-specific fields.
     async fn play(&self, step: &Step) -> String {
         if let Some((at, request)) = step.watch() {
             let creates = matches!(request.request_union, Some(RequestUnion::CreateRequest(_)));
@@ -164,9 +169,9 @@ impl Side {
     }
 }
 
-fn note(told: &mut Told, stream: usize, response: &WatchResponse) {
-    let lines = told.entry((stream, response.watch_id)).or_default();
-    // A cancel that was asked for may be answered after the next write.
+fn log_response(watch_log: &mut WatchLog, stream: usize, response: &WatchResponse) {
+    let lines = watch_log.entry((stream, response.watch_id)).or_default();
+    // The response to a cancel may follow the next write, so its revision is ignored.
     let asked = response.canceled && !response.created && response.compact_revision == 0;
     let header = response.header.as_ref().filter(|_| !asked);
     let revision = header.map_or(0, |header| header.revision);
@@ -176,11 +181,11 @@ fn note(told: &mut Told, stream: usize, response: &WatchResponse) {
             response.created, response.canceled, response.compact_revision, response.cancel_reason
         ));
     }
-    lines.extend(response.events.iter().map(|event| short(&format!("event {event:?}"))));
+    lines.extend(response.events.iter().map(|event| abbreviate(&format!("event {event:?}"))));
 }
 
-/// Long values are shown by length and sum.
-fn short(text: &str) -> String {
+/// Replaces each long run of `v` with its length.
+fn abbreviate(text: &str) -> String {
     let mut out = String::with_capacity(text.len().min(4096));
     let mut rest = text;
     while let Some(at) = rest.find("vvvvvvvv") {
@@ -192,14 +197,14 @@ fn short(text: &str) -> String {
     out + rest
 }
 
-fn decoded<M: Message + Default + Debug>(bytes: &[u8], plain: impl FnOnce(&mut M)) -> String {
+fn decoded<M: Message + Default + Debug>(bytes: &[u8], normalize: impl FnOnce(&mut M)) -> String {
     let mut message = M::decode(bytes).unwrap();
-    plain(&mut message);
-    short(&format!("{message:?}"))
+    normalize(&mut message);
+    abbreviate(&format!("{message:?}"))
 }
 
-/// A header says the revision; the rest is each server's own.
-fn plain(header: &mut Option<ResponseHeader>) {
+/// Clears every field of a header except the revision.
+fn normalize(header: &mut Option<ResponseHeader>) {
     if let Some(header) = header {
         assert!(header.cluster_id != 0 && header.member_id != 0 && header.raft_term != 0);
         *header = ResponseHeader { revision: header.revision, ..ResponseHeader::default() };
@@ -208,52 +213,52 @@ fn plain(header: &mut Option<ResponseHeader>) {
 
 fn show(method: &str, bytes: &[u8]) -> String {
     match method {
-        "KV/Range" => decoded::<RangeResponse>(bytes, |m| plain(&mut m.header)),
-        "KV/Put" => decoded::<PutResponse>(bytes, |m| plain(&mut m.header)),
-        "KV/DeleteRange" => decoded::<DeleteRangeResponse>(bytes, |m| plain(&mut m.header)),
-        "KV/Txn" => decoded::<TxnResponse>(bytes, |m| plain(&mut m.header)),
-        "KV/Compact" => decoded::<CompactionResponse>(bytes, |m| plain(&mut m.header)),
+        "KV/Range" => decoded::<RangeResponse>(bytes, |m| normalize(&mut m.header)),
+        "KV/Put" => decoded::<PutResponse>(bytes, |m| normalize(&mut m.header)),
+        "KV/DeleteRange" => decoded::<DeleteRangeResponse>(bytes, |m| normalize(&mut m.header)),
+        "KV/Txn" => decoded::<TxnResponse>(bytes, |m| normalize(&mut m.header)),
+        "KV/Compact" => decoded::<CompactionResponse>(bytes, |m| normalize(&mut m.header)),
         "KV/RangeStream" => decoded::<RangeStreamResponse>(bytes, |m| {
-            plain(&mut m.range_response.as_mut().unwrap().header);
+            normalize(&mut m.range_response.as_mut().unwrap().header);
         }),
-        "Lease/LeaseGrant" => decoded::<LeaseGrantResponse>(bytes, |m| plain(&mut m.header)),
-        "Lease/LeaseRevoke" => decoded::<LeaseRevokeResponse>(bytes, |m| plain(&mut m.header)),
+        "Lease/LeaseGrant" => decoded::<LeaseGrantResponse>(bytes, |m| normalize(&mut m.header)),
+        "Lease/LeaseRevoke" => decoded::<LeaseRevokeResponse>(bytes, |m| normalize(&mut m.header)),
         "Lease/LeaseKeepAlive" => {
-            decoded::<LeaseKeepAliveResponse>(bytes, |m| plain(&mut m.header))
+            decoded::<LeaseKeepAliveResponse>(bytes, |m| normalize(&mut m.header))
         }
         "Lease/LeaseTimeToLive" => decoded::<LeaseTimeToLiveResponse>(bytes, |m| {
-            plain(&mut m.header);
-            // Time runs on.
+            normalize(&mut m.header);
+            // The remaining TTL depends on timing.
             m.ttl = m.ttl.min(1);
             m.keys.sort();
         }),
         "Lease/LeaseLeases" => decoded::<LeaseLeasesResponse>(bytes, |m| {
-            plain(&mut m.header);
+            normalize(&mut m.header);
             m.leases.sort_by_key(|lease| lease.id);
         }),
-        "Maintenance/HashKV" => decoded::<HashKvResponse>(bytes, |m| plain(&mut m.header)),
-        "Auth/AuthStatus" => decoded::<AuthStatusResponse>(bytes, |m| plain(&mut m.header)),
-        "Auth/UserGet" => decoded::<AuthUserGetResponse>(bytes, |m| plain(&mut m.header)),
+        "Maintenance/HashKV" => decoded::<HashKvResponse>(bytes, |m| normalize(&mut m.header)),
+        "Auth/AuthStatus" => decoded::<AuthStatusResponse>(bytes, |m| normalize(&mut m.header)),
+        "Auth/UserGet" => decoded::<AuthUserGetResponse>(bytes, |m| normalize(&mut m.header)),
         "Auth/RoleGet" => decoded::<AuthRoleGetResponse>(bytes, |m| {
-            plain(&mut m.header);
+            normalize(&mut m.header);
             // etcd's sort is unstable for equal keys.
             m.perm.sort_by_key(|perm| (perm.key.clone(), perm.range_end.clone(), perm.perm_type));
         }),
         // The other responses hold only a header, and possibly a random token.
         auth if auth.starts_with("Auth/") => {
-            decoded::<AuthEnableResponse>(bytes, |m| plain(&mut m.header))
+            decoded::<AuthEnableResponse>(bytes, |m| normalize(&mut m.header))
         }
         other => panic!("no such method: {other}"),
     }
 }
 
-/// Longest that etcd takes until watchers which read history are told.
-const SYNCED: Duration = Duration::from_millis(150);
+/// The longest time that etcd takes to send past events to a new watch.
+const WATCH_SYNC_DELAY: Duration = Duration::from_millis(150);
 
-/// Whether watchers come to be told the same: etcd tells them in its own time.
-async fn settle(told: impl Fn() -> bool) -> bool {
+/// Waits up to two seconds for a condition on watch events, which arrive asynchronously.
+async fn settle(condition: impl Fn() -> bool) -> bool {
     let begun = Instant::now();
-    while !told() {
+    while !condition() {
         if begun.elapsed() > Duration::from_secs(2) {
             return false;
         }
@@ -262,17 +267,17 @@ async fn settle(told: impl Fn() -> bool) -> bool {
     true
 }
 
-/// What differs, and at which step.
+/// The first step at which the servers differ.
 #[derive(Debug)]
 struct Difference {
     at: usize,
     ours: String,
     theirs: String,
-    /// The real etcd ended of itself.
+    /// Whether etcd exited by itself.
     crash: bool,
 }
 
-/// Waits until the real one answers: a connection that comes before it serves may be left lying.
+/// Waits until etcd responds. A connection opened during its startup may hang.
 async fn ready(cluster: &Cluster) {
     for _ in 0..100 {
         let client = cluster.client().wait_for_ready(true);
@@ -285,9 +290,9 @@ async fn ready(cluster: &Cluster) {
 }
 
 impl Difference {
-    /// A real etcd that ended of itself is named, with its last words.
-    fn told_by(mut self, cluster: &mut Cluster) -> Self {
-        if let Some(log) = cluster.ended(0) {
+    /// Replaces etcd's response with the end of its log, if etcd has exited.
+    fn with_crash_log(mut self, cluster: &mut Cluster) -> Self {
+        if let Some(log) = cluster.exit_log(0) {
             self.theirs = format!("etcd ended: {log}");
             self.crash = true;
         }
@@ -299,7 +304,7 @@ impl Difference {
 struct Pair {
     ours: Side,
     theirs: Side,
-    /// When a watch was last made that may still be reading history.
+    /// The time of the last watch request. That watch may still be reading past events.
     history: Option<Instant>,
 }
 
@@ -316,11 +321,11 @@ impl Pair {
     }
 
     async fn settled(&self, at: usize) -> Result<(), Difference> {
-        if settle(|| self.ours.told() == self.theirs.told()).await {
+        if settle(|| self.ours.watch_log() == self.theirs.watch_log()).await {
             return Ok(());
         }
-        let (ours, theirs) = (self.ours.told(), self.theirs.told());
-        let other = |one: &Told, other: &Told| {
+        let (ours, theirs) = (self.ours.watch_log(), self.theirs.watch_log());
+        let other = |one: &WatchLog, other: &WatchLog| {
             let differ = one.iter().filter(|(watch, lines)| other.get(watch) != Some(lines));
             differ.map(|(watch, lines)| format!("{watch:?} {lines:#?}\n")).collect::<String>()
         };
@@ -328,11 +333,11 @@ impl Pair {
         Err(Difference { at, ours, theirs, crash: false })
     }
 
-    /// One step on both; etcd's answer.
+    /// Runs one step on both servers, and returns etcd's response.
     async fn step(&mut self, at: usize, step: &Step) -> Result<String, Difference> {
-        if step.needs_quiet() {
+        if step.needs_synced_watches() {
             if let Some(begun) = self.history.take() {
-                tokio::time::sleep(SYNCED.saturating_sub(begun.elapsed())).await;
+                tokio::time::sleep(WATCH_SYNC_DELAY.saturating_sub(begun.elapsed())).await;
             }
             self.settled(at).await?;
         }
@@ -342,8 +347,8 @@ impl Pair {
         }
         if step.watch().is_some() {
             self.history = Some(Instant::now());
-            if step.needs_quiet() {
-                // What unknown watch is cancelled is not answered at all.
+            if step.needs_synced_watches() {
+                // A cancel of an unknown watch has no response to wait for.
                 tokio::time::sleep(Duration::from_millis(20)).await;
                 self.settled(at).await?;
             }
@@ -352,12 +357,12 @@ impl Pair {
     }
 
     async fn end(&mut self, at: usize) -> Result<(), Difference> {
-        tokio::time::sleep(SYNCED).await;
+        tokio::time::sleep(WATCH_SYNC_DELAY).await;
         self.settled(at).await
     }
 }
 
-/// Plays a list from the beginning, on new servers: the difference, if any.
+/// Runs `steps` on new servers, and returns the first difference.
 async fn play(etcd: &Path, steps: &[Step]) -> Option<Difference> {
     let (mut pair, server, mut cluster) = Pair::start(etcd).await;
     let mut found = None;
@@ -372,10 +377,10 @@ async fn play(etcd: &Path, steps: &[Step]) -> Option<Difference> {
     }
     drop(pair);
     server.stop();
-    found.map(|difference| difference.told_by(&mut cluster))
+    found.map(|difference| difference.with_crash_log(&mut cluster))
 }
 
-/// Requests of one seed, made as they are played: what was sent, and the difference.
+/// Generates and runs the requests for a seed. Returns them with the first difference.
 async fn explore(
     etcd: &Path,
     seed: u64,
@@ -401,10 +406,10 @@ async fn explore(
                     break 'all;
                 }
                 Ok(answer) => {
-                    let told = answer.split("header: Some(ResponseHeader {").nth(1);
-                    let told = told.and_then(|text| text.split("revision: ").nth(1));
-                    let told = told.and_then(|text| text.split(',').next());
-                    if let Some(revision) = told.and_then(|text| text.parse::<i64>().ok()) {
+                    let field = answer.split("header: Some(ResponseHeader {").nth(1);
+                    let field = field.and_then(|text| text.split("revision: ").nth(1));
+                    let field = field.and_then(|text| text.split(',').next());
+                    if let Some(revision) = field.and_then(|text| text.parse::<i64>().ok()) {
                         requests.revision = requests.revision.max(revision);
                     }
                 }
@@ -416,10 +421,10 @@ async fn explore(
     }
     drop(pair);
     server.stop();
-    (steps, found.map(|difference| difference.told_by(&mut cluster)))
+    (steps, found.map(|difference| difference.with_crash_log(&mut cluster)))
 }
 
-/// Leaves steps out, in ever smaller pieces, as long as a difference stays.
+/// Removes ever smaller runs of steps while a difference remains.
 async fn shrink(
     etcd: &Path,
     mut steps: Vec<Step>,
@@ -449,15 +454,15 @@ async fn shrink(
     (steps, last)
 }
 
-/// Writes down a list of steps with etcd's answers.
+/// Runs `steps` on etcd, and returns them with its responses in the file format above.
 async fn record(etcd: &Path, steps: &[Step], about: &str) -> String {
     let cluster = Cluster::start(etcd, 1, &["--bcrypt-cost=4"]);
     ready(&cluster).await;
     let side = Side::new(cluster.endpoint(0).parse().unwrap()).await;
     let mut out = format!("# {about}\n");
     for step in steps {
-        if step.needs_quiet() {
-            tokio::time::sleep(SYNCED).await;
+        if step.needs_synced_watches() {
+            tokio::time::sleep(WATCH_SYNC_DELAY).await;
         }
         let answer = side.play(step).await;
         let _ = writeln!(
@@ -468,8 +473,8 @@ async fn record(etcd: &Path, steps: &[Step], about: &str) -> String {
             answer.escape_debug()
         );
     }
-    tokio::time::sleep(SYNCED * 2).await;
-    for ((stream, watch), lines) in side.told() {
+    tokio::time::sleep(WATCH_SYNC_DELAY * 2).await;
+    for ((stream, watch), lines) in side.watch_log() {
         for line in lines {
             let _ = writeln!(out, "= {stream} {watch} {}", line.escape_debug());
         }
@@ -477,10 +482,10 @@ async fn record(etcd: &Path, steps: &[Step], about: &str) -> String {
     out
 }
 
-/// Reports a difference, shrunk and written down.
+/// Shrinks a difference, writes it to a file and panics.
 #[expect(clippy::print_stderr, reason = "shrinking takes a while")]
 async fn fail(etcd: &Path, seed: u64, steps: Vec<Step>, first: Difference) {
-    let last = steps.get(first.at).map(described).unwrap_or_default();
+    let last = steps.get(first.at).map(describe).unwrap_or_default();
     eprintln!("seed {seed}, step {}: {last}\n{first:#?}\nshrinking", first.at);
     let until = Instant::now() + Duration::from_secs(25);
     let (steps, last) = shrink(etcd, steps, until).await;
@@ -489,7 +494,7 @@ async fn fail(etcd: &Path, seed: u64, steps: Vec<Step>, first: Difference) {
     let text = record(etcd, &steps, &format!("seed {seed}")).await;
     let file = std::env::temp_dir().join(format!("difference-{seed}.txt"));
     std::fs::write(&file, text).unwrap();
-    let list: String = steps.iter().map(|step| described(step) + "\n").collect();
+    let list: String = steps.iter().map(|step| describe(step) + "\n").collect();
     panic!(
         "seed {seed}, step {at}{}:\n{list}\nours:   {ours}\nthem:   {theirs}\nkept in {}",
         if again { "" } else { " (not seen again)" },
@@ -497,7 +502,7 @@ async fn fail(etcd: &Path, seed: u64, steps: Vec<Step>, first: Difference) {
     );
 }
 
-fn described(step: &Step) -> String {
+fn describe(step: &Step) -> String {
     let body = &*step.body;
     let text = match &*step.method {
         "KV/Range" | "KV/RangeStream" => format!("{:?}", RangeRequest::decode(body).unwrap()),
@@ -508,20 +513,20 @@ fn described(step: &Step) -> String {
         method if method.starts_with("Watch/") => format!("{:?}", step.watch().unwrap()),
         _ => hex::encode(body),
     };
-    format!("{} {}", step.method, short(&text))
+    format!("{} {}", step.method, abbreviate(&text))
 }
 
-/// `ETCDKIT_FUZZ`: for how long to look.
-fn time() -> Option<Duration> {
+/// Returns the duration in `ETCDKIT_FUZZ`.
+fn fuzz_duration() -> Option<Duration> {
     let text = std::env::var("ETCDKIT_FUZZ").ok()?;
     Some(Duration::from_secs(text.parse().expect("ETCDKIT_FUZZ is a number of seconds")))
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[expect(clippy::print_stderr, reason = "how much was tried, by hand")]
+#[expect(clippy::print_stderr, reason = "reports the progress of a manual run")]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn ekd_answers_as_etcd_does() {
-    let Some(time) = time() else {
+    let Some(time) = fuzz_duration() else {
         for (_, etcd) in etcd::servers(&["3.4", "3.5.1"]) {
             for seed in 1..=3 {
                 if let (steps, Some(first)) = explore(&etcd, seed, 250, false, false).await {
@@ -532,7 +537,7 @@ async fn ekd_answers_as_etcd_does() {
         return;
     };
     let etcd = etcd::newest();
-    let all = etcd.parent().is_some_and(|folder| folder.ends_with("3.7.1"));
+    let all = etcd.parent().is_some_and(|dir| dir.ends_with("3.7.1"));
     let given = std::env::var("ETCDKIT_SEED").ok();
     let mut seed = given.map_or_else(
         || std::time::UNIX_EPOCH.elapsed().unwrap().as_secs() * 1000,
@@ -544,8 +549,8 @@ async fn ekd_answers_as_etcd_does() {
         let (steps, first) = explore(&etcd, seed, 600, all, seed.is_multiple_of(4)).await;
         tried += steps.len();
         match first {
-            // Some states kill it, among them a key that was deleted and put again at the revision
-            // of a compaction. There is nothing to be compared with then.
+            // Some states crash etcd, such as a key that was deleted and put again at the compacted
+            // revision. There is then no response to compare.
             Some(first) if first.crash => eprintln!("step {}: {}", first.at, first.theirs),
             Some(first) => fail(&etcd, seed, steps, first).await,
             None => {}
@@ -568,12 +573,12 @@ async fn ekd_enforces_auth_as_etcd_does() {
     }
 }
 
-/// What was found once: etcd's answers, without etcd.
+/// Replays the files in `tests/differences`.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn differences_that_were_found_stay_away() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/differences");
+async fn recorded_differences_stay_fixed() {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/differences");
     let mut files: Vec<_> =
-        std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+        std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.sort();
     assert!(!files.is_empty());
     for file in files {
@@ -598,24 +603,24 @@ async fn replay(file: &Path, text: &str) {
         assert_eq!(mark, "> ", "{}", file.display());
         let (method, body) = rest.split_once(' ').unwrap();
         let step = Step { method: method.to_owned(), body: hex::decode(body).unwrap() };
-        if step.needs_quiet() {
-            tokio::time::sleep(SYNCED).await;
+        if step.needs_synced_watches() {
+            tokio::time::sleep(WATCH_SYNC_DELAY).await;
         }
         let want = lines.next().unwrap().strip_prefix("< ").unwrap();
         let answer = side.play(&step).await.escape_debug().to_string();
-        assert_eq!(answer, want, "{}: {}", file.display(), described(&step));
+        assert_eq!(answer, want, "{}: {}", file.display(), describe(&step));
     }
-    let told = || {
+    let watch_log = || {
         let escape = |lines: Vec<String>| {
             lines.iter().map(|line| line.escape_debug().to_string()).collect::<Vec<_>>()
         };
-        side.told()
+        side.watch_log()
             .into_iter()
             .map(|(watch, lines)| (watch, escape(lines)))
             .collect::<BTreeMap<_, _>>()
     };
-    settle(|| told() == expected).await;
-    assert_eq!(told(), expected, "{}", file.display());
+    settle(|| watch_log() == expected).await;
+    assert_eq!(watch_log(), expected, "{}", file.display());
     drop(side);
     server.stop();
 }

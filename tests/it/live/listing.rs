@@ -21,11 +21,11 @@ use crate::support::etcd;
 use crate::support::process::Server;
 
 const WRITERS: u64 = 5;
-/// Of each writer: between two of its puts.
-const PAUSE: Duration = Duration::from_millis(10);
+/// The interval between the puts of one writer.
+const PUT_INTERVAL: Duration = Duration::from_millis(10);
 
 fn put(number: u64, value: u8) -> PutRequest {
-    // Neighbours in the order of keys were not written one after the other.
+    // Adjacent keys must not have adjacent revisions.
     let key = format!("/registry/{:016x}", number.wrapping_mul(0x9e37_79b9_7f4a_7c15));
     PutRequest { key: key.into(), value: vec![value; 256].into(), ..PutRequest::default() }
 }
@@ -55,7 +55,7 @@ async fn load(client: &Client, numbers: std::ops::Range<u64>, value: u8) {
     }
 }
 
-/// Lists all keys as of `revision`: how many, and how often another page was asked for.
+/// Lists all keys at `revision`. Returns the numbers of keys and pages.
 async fn list(client: &Client, revision: i64, limit: i64) -> (usize, usize) {
     let (mut key, mut keys, mut pages) = (Bytes::from_static(b"/registry/"), 0, 0);
     loop {
@@ -72,7 +72,7 @@ async fn list(client: &Client, revision: i64, limit: i64) -> (usize, usize) {
     }
 }
 
-/// Wall clock of a listing, and what it cost the server, in seconds.
+/// Returns the wall-clock time of a listing and the server's CPU time for it, in seconds.
 async fn measure(binary: &Path, keys: u64, limit: i64) -> (f64, f64) {
     let scratch = tempfile::tempdir().unwrap();
     let server = Server::start(binary, &scratch.path().join("data"), &["--log-level=error"]);
@@ -87,7 +87,7 @@ async fn measure(binary: &Path, keys: u64, limit: i64) -> (f64, f64) {
             let (client, over) = (client.clone(), Arc::clone(&over));
             tokio::spawn(async move {
                 let mut number = writer;
-                let mut ticks = tokio::time::interval(PAUSE);
+                let mut ticks = tokio::time::interval(PUT_INTERVAL);
                 while !over.load(Ordering::Relaxed) {
                     ticks.tick().await;
                     number = (number + 7919 * WRITERS) % keys;

@@ -1,4 +1,4 @@
-//! Real etcd opens what we wrote: `ETCDKIT_LIVE=<folder with a folder of binaries per version>`.
+//! Runs real etcd on files that this crate wrote.
 
 use std::path::Path;
 use std::process::Command;
@@ -33,7 +33,7 @@ fn state(term: u64, vote: u64, commit: u64) -> HardState {
     HardState { term: Some(term), vote: Some(vote), commit: Some(commit) }
 }
 
-/// The entry that every cluster begins with, and the state behind it.
+/// Appends the membership entry that starts every cluster, and commits it.
 fn bootstrap(writer: &mut Writer, release: Release, vote: u64) {
     let context = member_json();
     let kind = ConfChangeType::AddNode;
@@ -51,22 +51,22 @@ fn put_entry(number: u64, key: &str, value: &[u8]) -> Vec<u8> {
         .encode_to_vec()
 }
 
-fn create(storage: &Arc<dyn Storage>, folder: &Path, release: Release) -> Writer {
+fn create(storage: &Arc<dyn Storage>, data_dir: &Path, release: Release) -> Writer {
     let metadata = Metadata { node_id: ID, cluster_id: 0x5678 };
-    wal::create(storage, &folder.join("member/wal"), metadata, &Options::new(release)).unwrap()
+    wal::create(storage, &data_dir.join("member/wal"), metadata, &Options::new(release)).unwrap()
 }
 
-/// A directory of nothing but a log, with entries over two segments; the server, then we, then the
-/// server go on writing it.
+/// The directory starts with only a WAL of two segments. etcd and our writer then take turns to
+/// append.
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_log_of_ours_is_replayed_and_one_of_theirs_goes_on() {
+async fn etcd_and_our_writer_continue_each_others_wal() {
     for (version, release) in VERSIONS {
         let Some(binary) = etcd::optional(version, "etcd") else { continue };
-        let holder = tempfile::tempdir().unwrap();
-        let folder = holder.path().join("data");
+        let temp = tempfile::tempdir().unwrap();
+        let data_dir = temp.path().join("data");
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-        let mut writer = create(&storage, &folder, release);
+        let mut writer = create(&storage, &data_dir, release);
         bootstrap(&mut writer, release, 0);
         let big = vec![b'v'; 1_000_000];
         for index in 2..=70 {
@@ -77,18 +77,18 @@ async fn a_log_of_ours_is_replayed_and_one_of_theirs_goes_on() {
         writer.append([], Some(state(1, ID, 70))).unwrap();
         writer.flush().unwrap();
         drop(writer);
-        let segments = storage.list(&folder.join("member/wal")).unwrap();
+        let segments = storage.list(&data_dir.join("member/wal")).unwrap();
         assert_eq!(segments.len(), 2, "{version}");
 
-        let mut server = Server::start(&binary, &folder, &[]);
+        let mut server = Server::start(&binary, &data_dir, &[]);
         server.put("theirs", "1").await;
         assert_eq!(server.get("big2").await.as_ref(), Some(&big), "{version}");
         assert_eq!(server.get("big70").await.as_ref(), Some(&big), "{version}");
         server.stop();
 
-        let wal_folder = folder.join("member/wal");
+        let wal_dir = data_dir.join("member/wal");
         let options = Options::new(release);
-        let opened = wal::open(&storage, &wal_folder, Start::default(), 0, &options).unwrap();
+        let opened = wal::open(&storage, &wal_dir, Start::default(), 0, &options).unwrap();
         assert_eq!(opened.repaired, None, "{version}");
         drop(opened.wal);
         let mut writer = opened.writer;
@@ -100,25 +100,25 @@ async fn a_log_of_ours_is_replayed_and_one_of_theirs_goes_on() {
         writer.append([entry], Some(state(term, vote, index))).unwrap();
         drop(writer);
 
-        let mut server = Server::start(&binary, &folder, &[]);
+        let mut server = Server::start(&binary, &data_dir, &[]);
         server.put("theirs", "3").await;
         assert_eq!(server.get("ours").await.as_deref(), Some(&b"2"[..]), "{version}");
         server.stop();
     }
 }
 
-/// The shape that `snapshot restore` leaves: log, `.snap` and database, all ours.
+/// Writes the WAL, `.snap` file and database in the layout of `snapshot restore`.
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_directory_as_restored_is_served() {
+async fn etcd_serves_a_directory_built_by_our_writers() {
     for (version, release) in VERSIONS {
         let Some(binary) = etcd::optional(version, "etcd") else { continue };
-        let holder = tempfile::tempdir().unwrap();
-        let folder = holder.path().join("data");
+        let temp = tempfile::tempdir().unwrap();
+        let data_dir = temp.path().join("data");
         let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
-        let snap_folder = folder.join("member/snap");
-        storage.create_dir_all(&snap_folder, 0o700).unwrap();
-        let db = storage.open(&snap_folder.join("db"), Open::New(0o600)).unwrap();
+        let snap_dir = data_dir.join("member/snap");
+        storage.create_dir_all(&snap_dir, 0o700).unwrap();
+        let db = storage.open(&snap_dir.join("db"), Open::New(0o600)).unwrap();
         let mut bulk = Bulk::new(db, 4096);
         let row = [&[0x0a, 1, b'k', 0x10, 2, 0x18, 2, 0x20, 1, 0x2a, 2][..], b"v1"].concat();
         let key = [&2_u64.to_be_bytes()[..], b"_", &0_u64.to_be_bytes()].concat();
@@ -146,7 +146,7 @@ async fn a_directory_as_restored_is_served() {
         }
         bulk.finish(2).unwrap();
 
-        let mut writer = create(&storage, &folder, release);
+        let mut writer = create(&storage, &data_dir, release);
         bootstrap(&mut writer, release, ID);
         let auto_leave = Some(false).filter(|_| release < Release::V3_7);
         let voters = ConfState { voters: vec![ID], auto_leave, ..ConfState::default() };
@@ -156,35 +156,35 @@ async fn a_directory_as_restored_is_served() {
         let json = snap::generate(&membership, release);
         let name = SnapName { term: 1, index: 1 };
         let bytes = snap::encode(name, &json, &voters, release);
-        snap::save(&*storage, &snap_folder, name, &bytes).unwrap();
+        snap::save(&*storage, &snap_dir, name, &bytes).unwrap();
         let mark = SnapshotRecord { index: 1, term: 1, conf_state: Some(voters) };
         writer.append_snapshot(&mark).unwrap();
         drop(writer);
 
-        let mut server = Server::start(&binary, &folder, &["--snapshot-count", "5"]);
+        let mut server = Server::start(&binary, &data_dir, &["--snapshot-count", "5"]);
         server.put("theirs", "1").await;
         assert_eq!(server.get("k").await.as_deref(), Some(&b"v1"[..]), "{version}");
         for _ in 0..8 {
             server.put("theirs", "2").await;
         }
         server.stop();
-        // It has carried on from our snapshot to its own.
-        let theirs = storage.list(&snap_folder).unwrap();
+        // etcd has written its own snapshot after ours.
+        let theirs = storage.list(&snap_dir).unwrap();
         let snaps = theirs.iter().filter(|name| name.name.to_string_lossy().ends_with(".snap"));
         assert!(snaps.count() > 1, "{version}: {theirs:?}");
     }
 }
 
-/// A snapshot of 3.6.14, restored and lifted by us, on that version and the next.
+/// The snapshot comes from etcd 3.6.14.
 #[tokio::test]
 #[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
-async fn manual_a_restored_snapshot_is_served_at_the_lifted_revision() {
+async fn manual_etcd_serves_a_restore_at_the_bumped_revision() {
     for (version, binary) in etcd::servers(&["3.6.14", "3.7.1"]) {
-        let holder = tempfile::tempdir().unwrap();
-        let folder = holder.path().join("data");
-        let done = crate::maintain::restore::restored(&folder, "http://127.0.0.1:2380");
+        let temp = tempfile::tempdir().unwrap();
+        let data_dir = temp.path().join("data");
+        let done = crate::maintain::restore::restored(&data_dir, "http://127.0.0.1:2380");
         assert_eq!(done.revision, 1703);
-        let mut server = Server::start(&binary, &folder, &[]);
+        let mut server = Server::start(&binary, &data_dir, &[]);
         server.put("theirs", "1").await;
         let range = RangeRequest { key: "theirs".into(), ..Default::default() };
         let reply = server.client().range(range).await.unwrap();
@@ -196,8 +196,8 @@ async fn manual_a_restored_snapshot_is_served_at_the_lifted_revision() {
     }
 }
 
-/// What a directory's keys, history and leases are, as its server tells them.
-async fn told(server: &Server) -> (RangeResponse, u32, Vec<i64>) {
+/// Returns all keys, the HashKV and the sorted lease IDs.
+async fn contents(server: &Server) -> (RangeResponse, u32, Vec<i64>) {
     let client = server.client();
     let all = RangeRequest { key: "\0".into(), range_end: "\0".into(), ..Default::default() };
     let mut rows = client.range(all).await.unwrap();
@@ -209,28 +209,27 @@ async fn told(server: &Server) -> (RangeResponse, u32, Vec<i64>) {
     (rows, hash, leases)
 }
 
-/// `ekutl` on a directory whose server has stopped.
-fn ekutl(arguments: &[&str], folder: &Path) {
+/// Runs an `ekutl` command that must succeed on the directory of a stopped server.
+fn ekutl(arguments: &[&str], data_dir: &Path) {
     let output = Command::new(env!("CARGO_BIN_EXE_ekutl"))
         .args(arguments)
         .arg("--data-dir")
-        .arg(folder)
+        .arg(data_dir)
         .output()
         .unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{arguments:?}: {said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{arguments:?}: {stderr}");
 }
 
-/// Directories that real servers filled: defragmented, and lifted to the next version's storage.
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
-async fn a_directory_defragmented_or_migrated_is_served_as_before() {
+async fn etcd_serves_the_same_data_after_defrag_and_migrate() {
     for (number, (version, _)) in VERSIONS.into_iter().enumerate() {
         let Some(binary) = etcd::optional(version, "etcd") else { continue };
-        let holder = tempfile::tempdir().unwrap();
-        let folder = holder.path().join("data");
+        let temp = tempfile::tempdir().unwrap();
+        let data_dir = temp.path().join("data");
         let extra = ["--snapshot-count", "100"];
-        let mut server = Server::start(&binary, &folder, &extra);
+        let mut server = Server::start(&binary, &data_dir, &extra);
         server.put("first", "1").await;
         let client = server.client();
         let lease = client.lease_grant(LeaseGrantRequest { id: 77, ttl: 5000 }).await.unwrap().id;
@@ -245,26 +244,26 @@ async fn a_directory_defragmented_or_migrated_is_served_as_before() {
         let delete = DeleteRangeRequest { key, range_end, ..Default::default() };
         assert_eq!(client.delete_range(delete).await.unwrap().deleted, 100);
         client.compact(CompactionRequest { revision: 550, physical: true }).await.unwrap();
-        let before = told(&server).await;
+        let before = contents(&server).await;
         assert_eq!((before.0.count, &before.2[..]), (201, &[77][..]));
         server.stop();
 
-        let database = folder.join("member/snap/db");
+        let database = data_dir.join("member/snap/db");
         let length = || std::fs::metadata(&database).unwrap().len();
         let long = length();
-        ekutl(&["defrag"], &folder);
+        ekutl(&["defrag"], &data_dir);
         assert!(length() < long, "{version}: {} of {long}", length());
         let next = VERSIONS.get(number + 1).filter(|(next, _)| *next >= "3.6");
         let steps = [Some((version, None)), next.map(|(next, _)| (*next, Some(&next[..3])))];
         for (version, target) in steps.into_iter().flatten() {
             let Some(binary) = etcd::optional(version, "etcd") else { continue };
             if let Some(target) = target {
-                ekutl(&["migrate", "--target-version", target], &folder);
+                ekutl(&["migrate", "--target-version", target], &data_dir);
             }
-            let mut server = Server::start(&binary, &folder, &extra);
+            let mut server = Server::start(&binary, &data_dir, &extra);
             server.put("first", "1").await;
-            // What was there, and the put that told of its readiness.
-            let (rows, _, leases) = told(&server).await;
+            // The readiness check above rewrote the first key, so the comparison skips it.
+            let (rows, _, leases) = contents(&server).await;
             let old = |rows: &RangeResponse| rows.kvs[1..].to_vec();
             assert_eq!((old(&rows), &leases), (old(&before.0), &before.2), "{version}");
             let client = server.client();

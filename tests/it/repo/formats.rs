@@ -1,8 +1,9 @@
-//! The hexdumps of docs/formats are the bytes of the fixtures they name.
+//! Checks the hexdumps in docs/formats against the fixtures that they name.
 
 use std::path::Path;
 
-/// Compares a page's dumps: a line that names a fixture, then lines of offset, bytes in hex, words.
+/// Checks the dumps of one page. A dump is a line that names a fixture, followed by lines with an
+/// offset, hex bytes and a description.
 fn check(page: &str) -> usize {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(root.join("docs/formats").join(page)).unwrap();
@@ -31,7 +32,7 @@ fn hex_of(byte: &u8) -> String {
 }
 
 #[test]
-fn the_hexdumps_are_true() {
+fn hexdumps_match_the_fixtures() {
     assert_eq!(check("wal.md"), 123 + 24);
     assert_eq!(check("snap.md"), 6 + 3 + 3 + 9 + 2 + 14 + 5);
 }

@@ -1,4 +1,5 @@
-//! Man pages and completions are what the definitions give: `UPDATE=1 cargo test` rewrites them.
+//! Checks that the man pages and completions match the command definitions. `UPDATE=1 cargo test`
+//! regenerates them.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -19,7 +20,7 @@ fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     found
 }
 
-/// Compares a folder of the repository with what `write` makes, or replaces it.
+/// Compares a directory of the repository with the output of `write`. With `UPDATE`, replaces it.
 fn compare(folder: &str, write: impl Fn(&Path)) {
     let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
     let fresh = tempfile::tempdir().unwrap();
@@ -42,7 +43,7 @@ fn compare(folder: &str, write: impl Fn(&Path)) {
 }
 
 #[test]
-fn man_pages() {
+fn man_pages_are_current() {
     compare("man", |folder| {
         for command in etcdkit::cmd::definitions() {
             super::man::write_pages(&[&command], folder);
@@ -73,7 +74,7 @@ fn man_pages_describe_every_option_and_have_the_standard_sections() {
 }
 
 #[test]
-fn completions() {
+fn completions_are_current() {
     compare("completions", |folder| {
         for command in etcdkit::cmd::definitions() {
             for shell in SHELLS {

@@ -57,7 +57,7 @@ fn sources(directory: &str) -> Vec<(PathBuf, String)> {
     files
 }
 
-/// The module a file of `src` belongs to: `src/wal/frame.rs` to `wal`, `src/disk.rs` to `disk`.
+/// Returns the top-level module of a file: `wal` for `src/wal/frame.rs`, `disk` for `src/disk.rs`.
 fn module_of(path: &Path) -> String {
     let part = path.components().nth(1).unwrap().as_os_str().to_string_lossy().into_owned();
     part.trim_end_matches(".rs").to_owned()
@@ -127,7 +127,7 @@ fn every_file_has_a_module_comment() {
     }
 }
 
-/// The reading halves never name the writing halves, so an inspector cannot write.
+/// Reader modules never import writer modules, so an inspector cannot modify its input.
 #[test]
 fn readers_do_not_import_writers() {
     const WRITING: [(&str, &[&str]); 3] = [
@@ -149,7 +149,7 @@ fn readers_do_not_import_writers() {
     }
 }
 
-/// Below `cmd`: no printing, no environment, no clap. `cmd/config.rs` alone reads the environment.
+/// Code below `cmd` does not print or use clap. Only `cmd/config.rs` reads the environment.
 #[test]
 fn only_cmd_uses_clap_and_only_config_reads_the_environment() {
     for (path, text) in sources("src") {

@@ -1,4 +1,4 @@
-//! The reading half of bolt: on files of real etcd, on trees built here, and on broken ones.
+//! Tests of the bbolt reader on etcd's files, generated trees and damaged trees.
 
 use std::collections::BTreeMap;
 
@@ -58,7 +58,7 @@ fn by_parts(bucket: &Bucket<'_>) -> Result<Rows, Error> {
     Ok(rows)
 }
 
-/// Everything, read in every way; all must agree.
+/// Reads every bucket forward, backward and in parts, and asserts that the results agree.
 fn read_all(tx: &Tx<'_>) -> Result<BTreeMap<Vec<u8>, Rows>, Error> {
     let mut all = BTreeMap::new();
     for (name, bucket) in tx.buckets()? {
@@ -71,7 +71,7 @@ fn read_all(tx: &Tx<'_>) -> Result<BTreeMap<Vec<u8>, Rows>, Error> {
 }
 
 #[test]
-fn a_real_snapshot_reads_the_same_mapped_by_position_and_in_memory() {
+fn every_access_method_reads_the_same_snapshot() {
     let path = fixture("compacted-3.6.14.snapshot.db");
     let mapped = Mapped::new(&path, &open_read_only(&path).unwrap()).unwrap();
     let positioned = Positioned::new(&path, open_read_only(&path).unwrap()).unwrap();
@@ -101,9 +101,8 @@ fn a_real_snapshot_reads_the_same_mapped_by_position_and_in_memory() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
-    /// A tree of any size and fan answers as the sorted list it was built from.
     #[test]
-    fn a_tree_answers_as_the_list_it_was_built_from(count in 0u32..300, fan in 2usize..9, probe in 0u32..110_000) {
+    fn tree_of_any_shape_matches_its_sorted_rows(count in 0u32..300, fan in 2usize..9, probe in 0u32..110_000) {
         let content: Content = [
             (b"a".to_vec(), bolt_builder::rows(2)),
             (b"key".to_vec(), bolt_builder::rows(count)),
@@ -126,7 +125,7 @@ proptest! {
     }
 }
 
-/// Reads everything there is to read; only that it ends matters.
+/// Reads everything and ignores errors. This only checks for panics and endless loops.
 fn exercise(image: &dyn Image) {
     let Ok(reader) = Reader::open(image) else { return };
     for meta in 0..2 {
@@ -149,10 +148,10 @@ fn small() -> Vec<u8> {
 }
 
 #[test]
-fn a_page_that_is_its_own_child_is_a_cycle_and_a_shared_one_ends() {
+fn cycles_and_shared_pages_are_errors() {
     let mut builder = Builder::new();
     let next = builder.hwm();
-    // Thirty levels of branches, each naming the one below twice: 2^30 ways down.
+    // Each of 30 branches refers to the next one twice, which makes 2^30 paths.
     for level in 0..30 {
         builder.page(false, &[(next + level + 1, b"a", b""), (next + level + 1, b"b", b"")]);
     }
@@ -168,7 +167,7 @@ fn a_page_that_is_its_own_child_is_a_cycle_and_a_shared_one_ends() {
     let bucket = tx.bucket(b"key").unwrap().unwrap();
     let error = forward(&bucket).unwrap_err().to_string();
     assert!(error.contains("reachable once"), "{error}");
-    // And now the last branch's second child is the first branch.
+    // Make the first branch the second child of the last branch.
     let branch = usize::try_from(leaf - 1).unwrap() * bolt_builder::PAGE;
     memory.content[branch + 16 + 16 + 8] = u8::try_from(next).unwrap();
     let tx = Reader::open(&memory).unwrap().tx();
@@ -181,44 +180,44 @@ fn a_page_that_is_its_own_child_is_a_cycle_and_a_shared_one_ends() {
 }
 
 #[test]
-fn cut_anywhere_it_is_an_error_or_an_answer() {
-    let whole = small();
-    for length in (0..whole.len()).step_by(64) {
-        exercise(&Memory { name: "db".into(), content: whole[..length].to_vec() });
+fn truncation_anywhere_does_not_panic() {
+    let intact = small();
+    for length in (0..intact.len()).step_by(64) {
+        exercise(&Memory { name: "db".into(), content: intact[..length].to_vec() });
     }
 }
 
 fn flip_every(step: usize) {
-    let whole = small();
-    let mut memory = Memory { name: "db".into(), content: whole.clone() };
-    for at in (0..whole.len()).step_by(step) {
+    let intact = small();
+    let mut memory = Memory { name: "db".into(), content: intact.clone() };
+    for at in (0..intact.len()).step_by(step) {
         for mask in [0x01, 0x80, 0xff] {
             memory.content[at] ^= mask;
-            // Keep the metas valid, so that what they point at is looked at.
+            // Keep the meta checksums valid, so that the reader follows the damaged fields.
             for page in 0..2 {
                 let start = page * bolt_builder::PAGE;
                 let sum = bolt_builder::fnv1a(&memory.content[start + 16..start + 72]);
                 memory.content[start + 72..start + 80].copy_from_slice(&sum.to_le_bytes());
             }
             exercise(&memory);
-            memory.content.copy_from_slice(&whole);
+            memory.content.copy_from_slice(&intact);
         }
     }
 }
 
 #[test]
-fn a_sample_of_flipped_bytes_is_survived() {
+fn sampled_byte_flips_do_not_panic() {
     flip_every(23);
 }
 
 #[test]
-#[ignore = "the whole sweep; minutes"]
-fn manual_every_flipped_byte_is_survived() {
+#[ignore = "takes minutes"]
+fn manual_no_byte_flip_panics() {
     flip_every(1);
 }
 
 #[test]
-fn nothing_valid_says_what_both_metas_lack() {
+fn invalid_file_reports_both_meta_pages() {
     let memory = Memory { name: "db".into(), content: Vec::new() };
     let error = Reader::open(&memory).unwrap_err().to_string();
     assert_eq!(error, "db: expected a bbolt database, found an empty file");

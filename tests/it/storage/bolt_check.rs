@@ -1,4 +1,4 @@
-//! The structural check: one kind of damage each, and what it must say of it.
+//! Tests of the findings that the bbolt structure check reports for each kind of damage.
 
 use etcdkit::bolt::check::{Report, Wrong, check};
 use etcdkit::bolt::{Fault, Pgid};
@@ -11,13 +11,14 @@ fn checked(content: Vec<u8>) -> Report {
     check(&Memory { name: "db".into(), content }).unwrap()
 }
 
-/// The findings, a line each.
-fn said(content: Vec<u8>) -> Vec<String> {
+/// Returns one line per finding.
+fn finding_lines(content: Vec<u8>) -> Vec<String> {
     checked(content).findings.iter().map(ToString::to_string).collect()
 }
 
-/// Root 8, bucket `key` a branch 7 with leaves 2 to 6, bucket `a` inline.
-fn small() -> Vec<u8> {
+/// Builds a file with root page 8, an inline bucket `a`, and a bucket `key` with branch page 7 and
+/// leaf pages 2 to 6.
+fn small_file() -> Vec<u8> {
     let content: Content = [
         (b"a".to_vec(), [(b"x".to_vec(), b"y".to_vec())].into()),
         (b"key".to_vec(), (10..20u8).map(|n| (vec![b'k', n], vec![n; 5])).collect()),
@@ -50,8 +51,8 @@ fn small() -> Vec<u8> {
     builder.pages
 }
 
-/// Writes the metas anew after a change of what they say.
-fn metas(content: &mut [u8], freelist: u64, hwm: u64) {
+/// Rewrites both meta pages with this freelist page and high-water mark.
+fn write_metas(content: &mut [u8], freelist: u64, hwm: u64) {
     for txid in [0, 1] {
         let at = usize::try_from(txid).unwrap() * PAGE;
         content[at..at + PAGE].copy_from_slice(&bolt_builder::meta(txid, 8, freelist, hwm));
@@ -63,20 +64,19 @@ const fn at(page: usize, byte: usize) -> usize {
 }
 
 #[test]
-fn a_sound_file_has_no_finding() {
-    let report = checked(small());
+fn valid_file_has_no_findings() {
+    let report = checked(small_file());
     assert_eq!(report.findings, []);
     assert_eq!((report.in_use, report.hwm, report.present), (9, 9, 9));
     let report = checked(std::fs::read(fixture("compacted-3.6.14.snapshot.db")).unwrap());
     assert_eq!(report.findings, []);
 }
 
-/// One change of the small file each, and every line that the check gives.
 #[test]
-fn each_damage_is_named_with_its_place() {
+fn each_kind_of_damage_is_reported_with_its_position() {
     type Damage = fn(&mut Vec<u8>);
     let cases: [(Damage, &[&str]); 19] = [
-        // The key by which the branch refers to page 3: "k\n" is page 2's, "k\x0b" is none's.
+        // Lower the branch key of page 3 to "k\x0b", which is the last key of page 2.
         (
             |f| {
                 let key = f[at(7, 0)..at(8, 0)].windows(2).position(|key| key == b"k\x0c").unwrap();
@@ -184,9 +184,9 @@ fn each_damage_is_named_with_its_place() {
         ),
     ];
     for (number, (damage, want)) in cases.into_iter().enumerate() {
-        let mut file = small();
+        let mut file = small_file();
         damage(&mut file);
-        let got: Vec<_> = said(file);
+        let got: Vec<_> = finding_lines(file);
         let want: Vec<_> = want
             .iter()
             .map(|line| {
@@ -198,8 +198,8 @@ fn each_damage_is_named_with_its_place() {
 }
 
 #[test]
-fn several_findings_are_all_listed_in_the_order_of_keys() {
-    let mut file = small();
+fn findings_are_listed_in_key_order() {
+    let mut file = small_file();
     file[at(2, 0)] = 50;
     file[at(5, 0)] = 51;
     file[at(6, 8)] = 0;
@@ -208,12 +208,12 @@ fn several_findings_are_all_listed_in_the_order_of_keys() {
 }
 
 #[test]
-fn an_inline_bucket_is_checked_too() {
-    let mut file = small();
+fn inline_bucket_is_checked() {
+    let mut file = small_file();
     let root = at(8, 0);
     let value = file[root..].windows(2).position(|two| two == b"xy").unwrap();
     file[root + value - 4] = 60;
-    let lines = said(file);
+    let lines = finding_lines(file);
     assert_eq!(lines.len(), 1);
     assert!(
         lines[0].starts_with(
@@ -224,25 +224,25 @@ fn an_inline_bucket_is_checked_too() {
 }
 
 #[test]
-fn the_high_water_mark_against_the_file_and_the_tree() {
-    let mut file = small();
+fn high_water_mark_is_checked_against_the_file_and_the_tree() {
+    let mut file = small_file();
     file.truncate(at(6, 100));
-    let lines = said(file);
+    let lines = finding_lines(file);
     assert_eq!(
         lines[0],
         "the file ends before the high-water mark: expected 4608 bytes, found 3172: 3 pages \
          missing, 6 to 8, at least 1 of them in use: 8"
     );
-    let mut file = small();
-    metas(&mut file, u64::MAX, 20);
+    let mut file = small_file();
+    write_metas(&mut file, u64::MAX, 20);
     assert_eq!(
-        said(file),
+        finding_lines(file),
         ["the file ends before the high-water mark: expected 10240 bytes, found 4608: 11 pages \
           missing, 9 to 19, all of them free"]
     );
-    let mut file = small();
-    metas(&mut file, u64::MAX, 8);
-    let lines = said(file);
+    let mut file = small_file();
+    write_metas(&mut file, u64::MAX, 8);
+    let lines = finding_lines(file);
     assert!(
         lines[0]
             .ends_with("expected a high-water mark above every page in use, found 8, below page 8"),
@@ -256,24 +256,24 @@ fn the_high_water_mark_against_the_file_and_the_tree() {
     );
     // With 2^40 pages, the check only finishes if the file length bounds its work.
     for freelist in [u64::MAX, 2, 5] {
-        let mut file = small();
-        metas(&mut file, freelist, 1 << 40);
+        let mut file = small_file();
+        write_metas(&mut file, freelist, 1 << 40);
         assert!(matches!(checked(file).findings[0].wrong, Wrong::Short { .. }));
     }
 }
 
 #[test]
-fn the_freelist_against_the_tree() {
+fn freelist_is_checked_against_the_tree() {
     let list = |ids: &[u64], hwm: u64| {
-        let mut file = small();
+        let mut file = small_file();
         let mut page = 9u64.to_le_bytes().to_vec();
         page.extend([0x10, 0, u8::try_from(ids.len()).unwrap(), 0, 0, 0, 0, 0]);
         page.extend(ids.iter().flat_map(|id| id.to_le_bytes()));
         page.resize(PAGE, 0);
         file.extend(page);
         file.resize(usize::try_from(hwm).unwrap() * PAGE, 0);
-        metas(&mut file, 9, hwm);
-        said(file)
+        write_metas(&mut file, 9, hwm);
+        finding_lines(file)
     };
     assert_eq!(list(&[], 10), <[String; 0]>::default());
     assert_eq!(list(&[10, 11], 12), <[String; 0]>::default());
@@ -297,43 +297,49 @@ fn the_freelist_against_the_tree() {
         list(&[], 13),
         ["page 10: byte 5120: pages 10 to 12 are neither reachable nor in the freelist"]
     );
-    let mut file = small();
-    metas(&mut file, 4, 9);
+    let mut file = small_file();
+    write_metas(&mut file, 4, 9);
     assert_eq!(
-        said(file),
+        finding_lines(file),
         ["page 4: byte 2056: invalid freelist page: expected a freelist page, found a leaf page"]
     );
 }
 
 #[test]
-fn the_metas_by_themselves() {
-    let mut file = small();
+fn damaged_meta_pages_are_reported() {
+    let mut file = small_file();
     file[..PAGE].fill(0);
     assert_eq!(
-        said(file),
+        finding_lines(file),
         ["page 0: byte 16: invalid meta page (bytes 0 to 512): expected magic 0xed0cdaed, found \
              0x00000000"]
     );
-    let mut file = small();
+    let mut file = small_file();
     file[at(1, 75)] ^= 1;
     assert!(
         matches!(checked(file).findings[..], [ref one] if matches!(one.wrong, Wrong::Meta { .. })
             && one.byte == Some(PAGE as u64 + 75))
     );
-    let mut file = small();
+    let mut file = small_file();
     file[..2 * PAGE].fill(0);
-    assert!(said(file)[2].contains("both meta pages are invalid: the database cannot be opened"),);
-    assert_eq!(said(Vec::new()), ["expected a bbolt database, found an empty file: no meta page"]);
-    let mut file = small();
+    assert!(
+        finding_lines(file)[2]
+            .contains("both meta pages are invalid: the database cannot be opened"),
+    );
+    assert_eq!(
+        finding_lines(Vec::new()),
+        ["expected a bbolt database, found an empty file: no meta page"]
+    );
+    let mut file = small_file();
     file[at(1, 0)] = 3;
     assert_eq!(
-        said(file),
+        finding_lines(file),
         ["page 1: byte 512: the meta page has an invalid header: id 3, flags 0x04"]
     );
 }
 
 #[test]
-fn a_chain_without_end_is_cut() {
+fn excessive_depth_is_reported() {
     let mut builder = Builder::new();
     for page in 2..2000 {
         builder.page(false, &[(page + 1, b"a", b"")]);
@@ -343,44 +349,44 @@ fn a_chain_without_end_is_cut() {
     assert!(report.findings.iter().any(|finding| finding.wrong == Wrong::Page(Fault::Depth)));
 }
 
-fn survive(step: usize) {
-    let whole = small();
-    for at in (0..whole.len()).step_by(step) {
+fn check_damaged_copies(step: usize) {
+    let intact = small_file();
+    for at in (0..intact.len()).step_by(step) {
         for mask in [0x01, 0x10, 0xff] {
-            let mut file = whole.clone();
+            let mut file = intact.clone();
             file[at] ^= mask;
-            // That it ends, and in what: bytes of values and unused ones show in no structure.
+            // There may be no finding, because values and unused bytes are not part of the
+            // structure.
             let report = checked(file);
             assert!(report.findings.len() <= 64, "{:?}", report.findings);
         }
     }
-    for length in (0..whole.len()).step_by(step.max(16)) {
-        assert!(!checked(whole[..length].to_vec()).findings.is_empty(), "cut at {length}");
+    for length in (0..intact.len()).step_by(step.max(16)) {
+        assert!(!checked(intact[..length].to_vec()).findings.is_empty(), "cut at {length}");
     }
 }
 
 #[test]
-fn a_sample_of_damage_is_survived() {
-    survive(7);
+fn sampled_damage_yields_bounded_findings() {
+    check_damaged_copies(7);
 }
 
 #[test]
-#[ignore = "the whole sweep; minutes"]
-fn manual_all_damage_of_one_byte_is_survived() {
-    survive(1);
+#[ignore = "takes minutes"]
+fn manual_every_damaged_byte_yields_bounded_findings() {
+    check_damaged_copies(1);
 }
 
-/// Every byte of a header, an element or a key in use is one that the check misses if it changes.
 #[test]
-fn a_change_of_any_byte_that_structure_knows_is_found() {
-    let whole = small();
+fn change_to_any_page_header_or_element_is_found() {
+    let intact = small_file();
     for page in 2..9usize {
-        let count = usize::from(whole[at(page, 10)]);
+        let count = usize::from(intact[at(page, 10)]);
         for byte in 0..16 + 16 * count {
-            // vsize of the last element reaches into the unused rest of the page.
-            // A tree of no buckets is sound.
+            // Two changes leave a valid file: a longer last value extends into unused space, and a
+            // root page with a count of 0 has no buckets.
             let last = page != 7 && byte >= 16 * count + 12 || (page, byte) == (8, 10);
-            let mut file = whole.clone();
+            let mut file = intact.clone();
             file[at(page, byte)] ^= 0x02;
             let found = checked(file).findings;
             assert!(last || !found.is_empty(), "page {page} byte {byte}");

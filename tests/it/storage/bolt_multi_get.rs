@@ -1,5 +1,4 @@
-//! Rows that are looked for together: the same as one by one, of trees of every shape, and of broken
-//! ones never another.
+//! Tests that batched lookups return the same rows as single lookups, even in a damaged tree.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -16,8 +15,8 @@ use proptest::prelude::*;
 
 use crate::support::bolt_builder::{self, Content};
 
-/// Rows as a server leaves them: revisions with gaps, several changes in some of them, values of
-/// other lengths, some longer than a page.
+/// Generates rows like a server's: revisions with gaps and sub-revisions, and values of varying
+/// length, some longer than a page.
 fn rows(seed: u64, count: usize) -> BTreeMap<Vec<u8>, Vec<u8>> {
     let mut random = Random::new(seed);
     let (mut main, mut sub) = (1, 0);
@@ -28,8 +27,8 @@ fn rows(seed: u64, count: usize) -> BTreeMap<Vec<u8>, Vec<u8>> {
             1 => (main, sub) = (main + 1 + random.below(300).cast_signed(), 0),
             _ => (main, sub) = (main + 1, 0),
         }
-        let most = if random.below(9) == 0 { 1400 } else { 60 };
-        let length = usize::try_from(random.below(most)).unwrap();
+        let max_length = if random.below(9) == 0 { 1400 } else { 60 };
+        let length = usize::try_from(random.below(max_length)).unwrap();
         let value = Revision::new(main, sub).encode().into_iter().cycle().take(length).collect();
         rows.insert(Revision::new(main, sub).encode().to_vec(), value);
     }
@@ -47,9 +46,9 @@ fn shuffled<T>(mut list: Vec<T>, seed: u64) -> Vec<T> {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(96))]
 
-    /// In whatever order, absent ones among them: each key gets what it gets alone.
+    /// The keys come in any order, and some are absent.
     #[test]
-    fn several_keys_get_what_each_gets_alone(
+    fn batched_lookup_matches_single_lookups(
         seed in any::<u64>(), count in 0usize..400, fan in 2usize..30, sorts in any::<bool>(),
     ) {
         let content: Content = [
@@ -72,22 +71,21 @@ proptest! {
         let lent = bucket.lend(&keys);
         prop_assert_eq!(lent.len(), keys.len());
         for (key, lent) in keys.iter().zip(lent) {
-            let alone = bucket.get(key).unwrap();
+            let one_by_one = bucket.get(key).unwrap();
             let known = content[&b"key"[..]].get(key);
-            prop_assert_eq!(alone.as_deref(), known.map(Vec::as_slice));
+            prop_assert_eq!(one_by_one.as_deref(), known.map(Vec::as_slice));
             let inline = matches!(bucket.root(), Root::Inline(_));
-            prop_assert_eq!(lent, if inline { None } else { alone.as_deref() });
+            prop_assert_eq!(lent, if inline { None } else { one_by_one.as_deref() });
         }
-        // What names a bucket is no plain key.
+        // A bucket name has no plain value.
         prop_assert_eq!(tx.root().lend(&["a", "key", "b"]), [None, None, None]);
     }
 }
 
-/// A file read by position has nothing to lend.
 #[test]
-fn what_is_not_mapped_is_not_lent() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("db");
+fn unmapped_file_lends_no_rows() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("db");
     let content: Content = [(b"key".to_vec(), rows(1, 100))].into();
     std::fs::write(&path, bolt_builder::file(&content, 4)).unwrap();
     let image = Positioned::new(&path, open_read_only(&path).unwrap()).unwrap();
@@ -97,18 +95,20 @@ fn what_is_not_mapped_is_not_lent() {
     assert!(bucket.get(keys[50]).unwrap().is_some());
 }
 
-/// Every byte of headers and tables that is changed: what is lent is right, or what the key alone gets.
+/// Changes each byte of the page headers and element tables. A batched lookup must return the right
+/// value, or the same value as a single lookup.
 #[test]
-fn of_a_damaged_tree_no_other_row_is_lent() {
+fn damaged_tree_never_lends_another_row() {
     let rows = rows(7, 70);
     let content: Content = [(b"key".to_vec(), rows.clone())].into();
     let whole = bolt_builder::file(&content, 4);
     let keys = shuffled(rows.keys().cloned().collect(), 3);
     let mut image = Memory { name: "db".into(), content: whole.clone() };
-    let (mut lent, mut kept_back) = (0, 0);
-    // A key in an overflow page may become another: nobody could tell.
-    let heads = |page: &usize| whole[page * bolt_builder::PAGE..].starts_with(&page.to_le_bytes());
-    for page in (2..whole.len() / bolt_builder::PAGE).filter(heads) {
+    let (mut lent, mut withheld) = (0, 0);
+    // Skip overflow pages. Damage there can change a key undetectably.
+    let has_header =
+        |page: &usize| whole[page * bolt_builder::PAGE..].starts_with(&page.to_le_bytes());
+    for page in (2..whole.len() / bolt_builder::PAGE).filter(has_header) {
         for byte in 0..16 + 16 * 4 {
             for mask in [0x01, 0x10, 0xff] {
                 image.content[page * bolt_builder::PAGE + byte] ^= mask;
@@ -116,13 +116,13 @@ fn of_a_damaged_tree_no_other_row_is_lent() {
                 if let Ok(Some(bucket)) = tx.bucket(b"key") {
                     for (key, value) in keys.iter().zip(bucket.lend(&keys)) {
                         let Some(value) = value else {
-                            kept_back += 1;
+                            withheld += 1;
                             continue;
                         };
                         lent += 1;
-                        let alone = || bucket.get(key).ok().flatten();
+                        let one_by_one = || bucket.get(key).ok().flatten();
                         assert!(
-                            value == rows[key] || alone().as_deref() == Some(value),
+                            value == rows[key] || one_by_one().as_deref() == Some(value),
                             "page {page}, byte {byte}, {mask:#04x}: {key:02x?}"
                         );
                     }
@@ -131,13 +131,13 @@ fn of_a_damaged_tree_no_other_row_is_lent() {
             }
         }
     }
-    assert!(lent > 10_000 && kept_back > 10_000, "{lent} {kept_back}");
+    assert!(lent > 10_000 && withheld > 10_000, "{lent} {withheld}");
 }
 
-/// A store on a disk with rows in a tree of several levels, others only in memory, some deleted.
-fn filled(folder: &Path) -> Loaded {
+/// Builds a store with a multi-level tree on disk, further rows in memory, and some deleted keys.
+fn filled_store(dir: &Path) -> Loaded {
     let options = Options { create: Some(0o600), ..Options::default() };
-    let db = Db::open(&OnDisk::default(), &folder.join("db"), &options).unwrap();
+    let db = Db::open(&OnDisk::default(), &dir.join("db"), &options).unwrap();
     let mut loaded = load(db, options).unwrap();
     let numbers = shuffled((0..6000_u32).collect(), 5);
     for (at, numbers) in numbers.chunks(7).enumerate() {
@@ -173,59 +173,61 @@ fn found(view: &View, at: i64) -> Vec<Found<'_>> {
     found
 }
 
-/// What some keys of a view are when they are read together, until there are so many.
-fn together(view: &View, keys: &[Found<'_>], most: usize) -> Result<Vec<Vec<u8>>, String> {
+/// Reads up to `limit` of the keys in one batch.
+fn read_batched(view: &View, keys: &[Found<'_>], limit: usize) -> Result<Vec<Vec<u8>>, String> {
     let mut rows = Vec::new();
     let read = view.encoded_each(keys, |key, row| {
         assert_eq!(key.key, keys[rows.len()].key);
         rows.push(row.to_vec());
-        Ok(if rows.len() < most { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+        Ok(if rows.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
     });
     read.map(|()| rows).map_err(|error| error.to_string())
 }
 
-fn alone(keys: &[Found<'_>]) -> Result<Vec<Vec<u8>>, String> {
+fn one_by_one(keys: &[Found<'_>]) -> Result<Vec<Vec<u8>>, String> {
     let rows = keys.iter().map(|key| key.encoded(<[u8]>::to_vec));
     rows.collect::<Result<_, _>>().map_err(|error| error.to_string())
 }
 
 #[test]
-fn rows_read_together_are_those_read_alone() {
-    let folder = tempfile::tempdir().unwrap();
-    let loaded = filled(folder.path());
+fn batched_view_reads_match_single_reads() {
+    let dir = tempfile::tempdir().unwrap();
+    let loaded = filled_store(dir.path());
     let view = loaded.writer.shared().view();
     for at in [0, 2, 300, view.revision() - 3] {
         let keys = found(&view, at);
         assert!(keys.len() > 5 || at == 2);
         for size in [1, 2, 16, 256, keys.len()] {
             for keys in keys.chunks(size) {
-                assert_eq!(together(&view, keys, usize::MAX), alone(keys));
+                assert_eq!(read_batched(&view, keys, usize::MAX), one_by_one(keys));
                 let some = keys.len().div_ceil(3);
-                assert_eq!(together(&view, keys, some).unwrap(), alone(&keys[..some]).unwrap());
+                assert_eq!(
+                    read_batched(&view, keys, some).unwrap(),
+                    one_by_one(&keys[..some]).unwrap()
+                );
             }
         }
     }
-    assert_eq!(together(&view, &[], 1), Ok(Vec::new()));
+    assert_eq!(read_batched(&view, &[], 1), Ok(Vec::new()));
 }
 
-/// Who reads a row of a damaged page is told which; all others get theirs.
 #[test]
-fn a_damaged_page_is_told_and_no_row_is_taken_for_another() {
-    let folder = tempfile::tempdir().unwrap();
-    let loaded = filled(folder.path());
+fn damaged_page_fails_only_the_reads_that_need_it() {
+    let dir = tempfile::tempdir().unwrap();
+    let loaded = filled_store(dir.path());
     let view = loaded.writer.shared().view();
     let keys = found(&view, 0);
-    let whole = alone(&keys).unwrap();
+    let whole = one_by_one(&keys).unwrap();
     let bucket = view.base().bucket(b"key").unwrap().unwrap();
     let mut cursor = bucket.cursor();
     cursor.seek(&Revision::new(350, 0).encode()).unwrap();
     let page = cursor.entry().unwrap().unwrap().page;
-    let file = std::fs::OpenOptions::new().write(true).open(folder.path().join("db")).unwrap();
+    let file = std::fs::OpenOptions::new().write(true).open(dir.path().join("db")).unwrap();
     file.write_all_at(&u64::MAX.to_le_bytes(), page.0 * 4096).unwrap();
-    let (mut told, mut read) = (0, 0);
+    let (mut failed, mut read) = (0, 0);
     for (keys, rows) in keys.chunks(10).zip(whole.chunks(10)) {
-        let answer = together(&view, keys, usize::MAX);
-        assert_eq!(answer, alone(keys), "the first that fails tells");
+        let answer = read_batched(&view, keys, usize::MAX);
+        assert_eq!(answer, one_by_one(keys), "both report the first failing row");
         match answer {
             Ok(answer) => {
                 assert_eq!(answer, rows);
@@ -234,19 +236,19 @@ fn a_damaged_page_is_told_and_no_row_is_taken_for_another() {
             Err(error) => {
                 let place = format!("db: byte {}: expected page {page}, found", page.0 * 4096);
                 assert!(error.contains(&place), "{error}");
-                told += 1;
+                failed += 1;
             }
         }
     }
-    assert!((1..60).contains(&told) && read > 300, "{told} {read}");
+    assert!((1..60).contains(&failed) && read > 300, "{failed} {read}");
 }
 
-/// Few keys of an old revision among very many that came later: a reader looks at them in turns.
+/// The old revision has 3 keys, among 30,000 that were added later.
 #[test]
-fn a_walk_at_an_old_revision_pauses_among_later_keys() {
-    let folder = tempfile::tempdir().unwrap();
+fn walk_at_an_old_revision_pauses_among_later_keys() {
+    let dir = tempfile::tempdir().unwrap();
     let options = Options { create: Some(0o600), ..Options::default() };
-    let db = Db::open(&OnDisk::default(), &folder.path().join("db"), &options).unwrap();
+    let db = Db::open(&OnDisk::default(), &dir.path().join("db"), &options).unwrap();
     let mut loaded = load(db, options).unwrap();
     let old = [&b"a"[..], b"m05000", b"z"];
     let mut put = |keys: &mut dyn Iterator<Item = Vec<u8>>| {
@@ -272,7 +274,7 @@ fn a_walk_at_an_old_revision_pauses_among_later_keys() {
     }
     assert_eq!(found, old);
     assert!((3..10).contains(&pauses), "{pauses}");
-    // An answer is put together from all of it.
+    // A range request continues across the pauses.
     let request = RangeRequest {
         range_end: vec![0].into(),
         revision: 2,

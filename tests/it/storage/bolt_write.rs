@@ -1,4 +1,4 @@
-//! The writing half of `bolt` against a map of maps: every commit, every pinned snapshot, every crash.
+//! Compares the bbolt writer with a map of maps after every commit and crash.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -13,10 +13,10 @@ use crate::support::etcd;
 
 type Rows = BTreeMap<Vec<u8>, Vec<u8>>;
 type Model = BTreeMap<&'static str, Rows>;
-/// Buckets by number, keys, and a value to put or none to delete.
-type Plain = Vec<(usize, Vec<u8>, Option<Vec<u8>>)>;
+/// Writes as bucket index, key and value. A value of `None` deletes the key.
+type Writes = Vec<(usize, Vec<u8>, Option<Vec<u8>>)>;
 /// Transactions, and the state after each.
-type History = Vec<(Plain, Model)>;
+type History = Vec<(Writes, Model)>;
 
 const BUCKETS: [&str; 3] = ["key", "meta", "lease"];
 
@@ -28,9 +28,9 @@ fn options() -> Options {
 enum Change {
     Put(usize, Vec<u8>, usize),
     Delete(usize, Vec<u8>),
-    /// Deletes every key of a bucket from a place on, at most so many.
-    Sweep(usize, Vec<u8>, usize),
-    /// Puts many keys at once, ascending, behind a prefix.
+    /// Deletes up to the given number of keys, starting at a key.
+    DeleteFrom(usize, Vec<u8>, usize),
+    /// Puts many ascending keys with a one-byte prefix.
     Fill(usize, u8, usize, usize),
 }
 
@@ -44,7 +44,7 @@ fn change() -> impl Strategy<Value = Change> {
     prop_oneof![
         6 => (bucket.clone(), key.clone(), size).prop_map(|(b, k, s)| Change::Put(b, k, s)),
         3 => (bucket.clone(), key.clone()).prop_map(|(b, k)| Change::Delete(b, k)),
-        1 => (bucket.clone(), key, 1usize..400).prop_map(|(b, k, n)| Change::Sweep(b, k, n)),
+        1 => (bucket.clone(), key, 1usize..400).prop_map(|(b, k, n)| Change::DeleteFrom(b, k, n)),
         1 => (bucket, any::<u8>(), 1usize..300, 0usize..300)
             .prop_map(|(b, p, n, s)| Change::Fill(b, p, n, s)),
     ]
@@ -54,8 +54,8 @@ fn value(key: &[u8], size: usize) -> Vec<u8> {
     (0..size).map(|at| key[at % key.len()].wrapping_add(at as u8)).collect()
 }
 
-/// The changes as plain puts (a value) and deletes (none), decided by the model.
-fn plain(model: &mut Model, changes: &[Change]) -> Plain {
+/// Applies `changes` to the model, and returns them as single puts and deletes.
+fn expand(model: &mut Model, changes: &[Change]) -> Writes {
     let mut list = Vec::new();
     let mut apply = |model: &mut Model, bucket: usize, key: Vec<u8>, value: Option<Vec<u8>>| {
         let rows = model.entry(BUCKETS[bucket]).or_default();
@@ -71,7 +71,7 @@ fn plain(model: &mut Model, changes: &[Change]) -> Plain {
                 apply(model, *bucket, key.clone(), Some(value(key, *size)));
             }
             Change::Delete(bucket, key) => apply(model, *bucket, key.clone(), None),
-            Change::Sweep(bucket, from, count) => {
+            Change::DeleteFrom(bucket, from, count) => {
                 let rows = model.get(BUCKETS[*bucket]);
                 let rows = rows.into_iter().flat_map(|rows| rows.range(from.clone()..));
                 let keys: Vec<_> = rows.take(*count).map(|(key, _)| key.clone()).collect();
@@ -90,7 +90,7 @@ fn plain(model: &mut Model, changes: &[Change]) -> Plain {
     list
 }
 
-fn write(db: &mut Db, list: &Plain) -> Result<(), WriteError> {
+fn write(db: &mut Db, list: &Writes) -> Result<(), WriteError> {
     let mut tx = db.begin()?;
     for (bucket, key, value) in list {
         let id = tx.bucket_or_create(BUCKETS[*bucket].as_bytes())?;
@@ -106,8 +106,8 @@ fn write(db: &mut Db, list: &Plain) -> Result<(), WriteError> {
     Ok(())
 }
 
-/// What our own check says of the file as it is: nothing.
-fn sound(storage: &dyn Storage, path: &Path) {
+/// Asserts that the structure check finds nothing.
+fn assert_valid(storage: &dyn Storage, path: &Path) {
     let file = storage.open(path, Open::Read).unwrap();
     let report = check::check(&*file.window(1 << 30).unwrap()).unwrap();
     assert!(report.findings.is_empty(), "{:?}", report.findings);
@@ -138,7 +138,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
 
     #[test]
-    fn every_commit_shows_what_a_map_would(
+    fn every_commit_and_pinned_snapshot_matches_the_model(
         transactions in prop::collection::vec(
             (prop::collection::vec(change(), 0..12), any::<bool>(), any::<bool>()), 1..14),
     ) {
@@ -148,9 +148,9 @@ proptest! {
         let mut model = Model::new();
         let mut pinned: Vec<(Snapshot, Model)> = Vec::new();
         for (index, (changes, pin, reopen)) in transactions.iter().enumerate() {
-            let list = plain(&mut model, changes);
+            let list = expand(&mut model, changes);
             write(&mut db, &list).unwrap();
-            sound(&storage, path);
+            assert_valid(&storage, path);
             let snapshot = db.snapshot().unwrap();
             prop_assert_eq!(&read(snapshot.tx()), &model);
             for (snapshot, model) in &pinned {
@@ -177,25 +177,25 @@ proptest! {
     }
 
     #[test]
-    fn bulk_writes_what_it_is_given(
+    fn bulk_load_matches_the_model(
         changes in prop::collection::vec(change(), 0..40),
         large in any::<bool>(),
     ) {
         let mut model = Model::new();
-        plain(&mut model, &changes);
+        expand(&mut model, &changes);
         let storage = InMemory::new();
         let page_size = if large { 16_384 } else { 4096 };
         let file = bulk(&storage, Path::new("bulk"), &model, page_size);
         drop(file);
-        sound(&storage, Path::new("bulk"));
+        assert_valid(&storage, Path::new("bulk"));
         let mut db = Db::open(&storage, Path::new("bulk"), &options()).unwrap();
         prop_assert_eq!(db.meta().page_size, page_size);
         prop_assert_eq!(db.free_pages(), (0, 0));
         if !large {
             prop_assert_eq!(&read(db.snapshot().unwrap().tx()), &model);
         }
-        // And it can be written on.
-        let list = plain(&mut model, &[Change::Fill(0, 7, 50, 100), Change::Sweep(1, vec![0], 9)]);
+        // The file also accepts ordinary transactions.
+        let list = expand(&mut model, &[Change::Fill(0, 7, 50, 100), Change::DeleteFrom(1, vec![0], 9)]);
         write(&mut db, &list).unwrap();
         let tx = db.snapshot().unwrap();
         for (name, rows) in &model {
@@ -223,7 +223,7 @@ fn bulk(storage: &dyn Storage, path: &Path, model: &Model, page_size: u32) -> Ar
 }
 
 #[test]
-fn bulk_refuses_keys_out_of_order() {
+fn bulk_load_rejects_unordered_keys() {
     let storage = InMemory::new();
     let file = storage.open(Path::new("bulk"), Open::New(0o600)).unwrap();
     let mut bulk = Bulk::new(file, 4096);
@@ -238,7 +238,7 @@ fn bulk_refuses_keys_out_of_order() {
     assert!(matches!(bulk.bucket(b"lease", 0), Err(WriteError::Order { .. })));
 }
 
-/// Some transactions, drawn from a seed, with the state after each.
+/// Generates transactions from a seed, each with the state after it.
 fn history(seed: u64) -> History {
     let mut random = Random::new(seed);
     let mut model = Model::new();
@@ -250,19 +250,19 @@ fn history(seed: u64) -> History {
             let key: Vec<u8> = (0..1 + random.below(3)).map(|_| random.below(4) as u8).collect();
             changes.push(match random.below(6) {
                 0 => Change::Fill(bucket, key[0], 40, 100),
-                1 => Change::Sweep(bucket, key, 30),
+                1 => Change::DeleteFrom(bucket, key, 30),
                 2 => Change::Delete(bucket, key),
                 3 => Change::Put(bucket, key, 6000),
                 _ => Change::Put(bucket, key, 50),
             });
         }
-        let plain = plain(&mut model, &changes);
-        list.push((plain, model.clone()));
+        let expand = expand(&mut model, &changes);
+        list.push((expand, model.clone()));
     }
     list
 }
 
-/// Runs a history until the machine stops: how many commits were acknowledged.
+/// Runs a history until the first failure, and returns the number of acknowledged commits.
 fn run(storage: &Simulator, history: &History) -> usize {
     let Ok(mut db) = Db::open(storage, Path::new("db"), &options()) else { return 0 };
     for (done, (list, _)) in history.iter().enumerate() {
@@ -297,14 +297,15 @@ fn crash(seed: u64) {
                 storage.story()
             );
             write(&mut db, &vec![(0, b"after".to_vec(), Some(b"it goes on".to_vec()))]).unwrap();
-            sound(&after, Path::new("db"));
+            assert_valid(&after, Path::new("db"));
         }
     }
 }
 
-/// The process dies, another takes the file up and writes on, and then the power goes: what the first
-/// had not synced must not be built upon.
-fn killed_and_then_without_power(seed: u64) {
+/// Kills the writer, lets a second process write, and then cuts the power.
+///
+/// The second process must not depend on data that the first one did not sync.
+fn kill_then_lose_power(seed: u64) {
     let history = history(seed);
     let whole = Simulator::new(seed);
     run(&whole, &history);
@@ -349,15 +350,15 @@ fn killed_and_then_without_power(seed: u64) {
 }
 
 #[test]
-fn what_a_process_left_unsynced_is_not_built_upon() {
-    each_seed(0..100, killed_and_then_without_power);
+fn power_loss_after_a_kill_and_restart_keeps_a_committed_state() {
+    each_seed(0..100, kill_then_lose_power);
 }
 
-/// As bbolt, which looks when it gathers the free pages: a search would miss keys.
+/// A lookup would miss such keys. bbolt also checks the order when it collects the free pages.
 #[test]
-fn keys_out_of_order_are_damage() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("db");
+fn unordered_keys_fail_the_open() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("db");
     let as_etcd = Options { create: Some(0o600), ..Options::default() };
     let mut db = Db::open(&OnDisk::default(), &path, &as_etcd).unwrap();
     let rows = (0..500_u32).map(|at| {
@@ -378,12 +379,12 @@ fn keys_out_of_order_are_damage() {
 }
 
 #[test]
-fn after_a_crash_at_any_operation_the_last_or_the_next_commit_stands() {
+fn crash_at_any_operation_leaves_the_last_or_the_next_commit() {
     each_seed(0..100, crash);
 }
 
 #[test]
-#[ignore = "ten thousand seeds, by hand"]
+#[ignore = "takes minutes"]
 fn manual_after_a_crash_at_any_operation_ten_thousand_seeds() {
     each_seed(0..10_000, crash);
 }
@@ -400,7 +401,7 @@ fn after_a_failed_write_or_sync_nothing_is_written() {
             storage.fail_at(operation, fault);
             let Ok(mut db) = Db::open(&storage, Path::new("db"), &options()) else { continue };
             let failed = history.iter().find_map(|(list, _)| write(&mut db, list).err());
-            assert!(failed.is_some(), "operation {operation} failed and nobody said so");
+            assert!(failed.is_some(), "operation {operation} failed without an error");
             let operations = storage.operations();
             assert!(matches!(db.begin(), Err(WriteError::Poisoned { .. })));
             assert_eq!(storage.operations(), operations);
@@ -409,7 +410,7 @@ fn after_a_failed_write_or_sync_nothing_is_written() {
 }
 
 #[test]
-fn a_locked_file_is_refused_at_once_and_a_dropped_transaction_leaves_no_trace() {
+fn locked_file_is_rejected_and_dropped_transaction_changes_nothing() {
     let storage = InMemory::new();
     let mut db = Db::open(&storage, Path::new("db"), &options()).unwrap();
     let refused = Db::open(&storage, Path::new("db"), &options()).unwrap_err().to_string();
@@ -427,65 +428,65 @@ fn a_locked_file_is_refused_at_once_and_a_dropped_transaction_leaves_no_trace() 
     assert_eq!((*db.meta(), read(db.snapshot().unwrap().tx())), (meta, before));
 }
 
-/// A file that bbolt has left with a stored freelist: opened, written, and stored without one.
+/// A new bbolt file has a stored freelist. Our writer does not maintain one.
 #[test]
-fn a_stored_freelist_is_dropped_and_its_page_freed() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("db");
+fn stored_freelist_is_dropped_and_its_page_freed() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("db");
     let as_etcd = Options { create: Some(0o600), ..Options::default() };
     let mut db = Db::open(&OnDisk::default(), &path, &as_etcd).unwrap();
     assert_eq!(db.meta().freelist_page().map(|page| page.0), Some(2));
     write(&mut db, &vec![(0, b"a".to_vec(), Some(b"1".to_vec()))]).unwrap();
     assert_eq!(db.meta().freelist_page(), None);
-    // The freelist's page and the first root's.
+    // The pending pages are the freelist and the first root.
     assert_eq!(db.free_pages(), (0, 2));
     write(&mut db, &vec![]).unwrap();
     assert_eq!(db.free_pages(), (2, 0));
-    // As long as etcd 3.6 and 3.7 make a file with this high-water mark.
+    // etcd 3.6 and 3.7 give a file with this high-water mark the same length.
     assert_eq!(std::fs::metadata(&path).unwrap().len(), (5 + 1) * 4096 + (16 << 20));
 }
 
 #[test]
-#[ignore = "needs etcd 3.6 or 3.7 in ETCDKIT_LIVE"]
-fn manual_live_bbolt_check_is_content_with_every_commit() {
+#[ignore = "needs bbolt in ETCDKIT_LIVE/3.7.1"]
+fn manual_bbolt_check_accepts_every_commit() {
     let bbolt = etcd::binary("3.7.1", "bbolt");
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let check = |path: &Path| {
-        let copy = folder.path().join("copy");
+        let copy = dir.path().join("copy");
         std::fs::copy(path, &copy).unwrap();
         let output = std::process::Command::new(&bbolt).arg("check").arg(&copy).output().unwrap();
         let text = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.success() && text.contains("OK"), "{path:?}: {output:?}");
     };
     for seed in 0..40 {
-        let path = folder.path().join(format!("db{seed}"));
+        let path = dir.path().join(format!("db{seed}"));
         let mut db = Db::open(&OnDisk::default(), &path, &options()).unwrap();
         for (list, _) in history(seed) {
             write(&mut db, &list).unwrap();
             check(&path);
         }
         let (_, model) = history(seed).pop().unwrap();
-        drop(bulk(&OnDisk::default(), &folder.path().join("bulk"), &model, 4096));
-        check(&folder.path().join("bulk"));
-        std::fs::remove_file(folder.path().join("bulk")).unwrap();
+        drop(bulk(&OnDisk::default(), &dir.path().join("bulk"), &model, 4096));
+        check(&dir.path().join("bulk"));
+        std::fs::remove_file(dir.path().join("bulk")).unwrap();
     }
 }
 
 #[test]
-fn readers_go_on_beside_a_writer_on_a_real_file() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("db");
+fn snapshots_stay_readable_during_writes_on_disk() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("db");
     for no_mmap in [false, true] {
         let storage = OnDisk { no_mmap, locks: false };
         let _ = std::fs::remove_file(&path);
         let mut db = Db::open(&storage, &path, &Options { headroom: 0, ..options() }).unwrap();
         let mut model = Model::new();
         for round in 0..30u8 {
-            let list = plain(&mut model, &[Change::Fill(0, round % 7, 200, 300)]);
+            let list = expand(&mut model, &[Change::Fill(0, round % 7, 200, 300)]);
             write(&mut db, &list).unwrap();
             let (snapshot, expected) = (db.snapshot().unwrap(), model.clone());
             let reader = std::thread::spawn(move || assert_eq!(read(snapshot.tx()), expected));
-            let list = plain(&mut model, &[Change::Sweep(0, vec![round % 7], 150)]);
+            let list = expand(&mut model, &[Change::DeleteFrom(0, vec![round % 7], 150)]);
             write(&mut db, &list).unwrap();
             reader.join().unwrap();
         }

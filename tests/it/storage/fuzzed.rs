@@ -1,11 +1,11 @@
-//! The fuzzers' bodies, a bounded number of times: on noise, and on changed copies of real files.
+//! Runs each fuzz target a bounded number of times, on random bytes and on mutated files.
 
 use etcdkit::fuzzing;
 use proptest::prelude::*;
 
 use crate::support::fixtures::read_fixture;
 
-/// A change of a file: bytes set, a stretch zeroed, one copied over another, the end cut off.
+/// One mutation of a file.
 #[derive(Debug, Clone)]
 enum Change {
     Set(usize, u8),
@@ -42,7 +42,7 @@ fn apply(bytes: &mut Vec<u8>, change: &Change) {
     match *change {
         Change::Set(at, byte) => bytes[at % length] = byte,
         Change::Number(at, number) => {
-            // On a multiple of 4, where length fields and page numbers stand.
+            // Length fields and page IDs are aligned to 4 bytes.
             let at = (at % length) & !3;
             for (place, byte) in bytes[at..].iter_mut().zip(number.to_le_bytes()) {
                 *place = byte;
@@ -62,7 +62,7 @@ fn apply(bytes: &mut Vec<u8>, change: &Change) {
     }
 }
 
-/// Runs `body` on changed copies of `files`.
+/// Runs `body` on mutated copies of fixtures.
 fn mutate_fixtures(files: &[&str], cases: u32, body: fn(&[u8])) {
     let files: Vec<Vec<u8>> = files.iter().map(|name| read_fixture(name)).collect();
     mutate(&files, cases, body);
@@ -83,7 +83,7 @@ fn mutate(files: &[Vec<u8>], cases: u32, body: fn(&[u8])) {
 }
 
 #[test]
-fn databases() {
+fn mutated_databases_do_not_panic() {
     mutate_fixtures(
         &["bolt/compacted-3.6.14.snapshot.db", "data-3.7/member/snap/db"],
         3000,
@@ -92,7 +92,7 @@ fn databases() {
 }
 
 #[test]
-fn segments() {
+fn mutated_wal_segments_do_not_panic() {
     let first = "member/wal/0000000000000000-0000000000000000.wal";
     mutate_fixtures(
         &[&format!("data-3.7/{first}"), &format!("data-3.5/{first}")],
@@ -102,7 +102,7 @@ fn segments() {
 }
 
 #[test]
-fn snaps() {
+fn mutated_snap_files_do_not_panic() {
     mutate_fixtures(
         &["data-3.6/member/snap/0000000000000002-00000000000002ca.snap"],
         300,
@@ -111,13 +111,13 @@ fn snaps() {
 }
 
 #[test]
-fn transactions() {
+fn mutated_transactions_do_not_panic() {
     let lines = b"mod(\"a\\x00\") > \"0\"\n\nput a \"b c\" --lease=1f\n\nget a --prefix\n\n";
     mutate(&[lines.to_vec()], 500, fuzzing::txn);
 }
 
 #[test]
-fn kubernetes_values() {
+fn mutated_kubernetes_values_do_not_panic() {
     let pod =
         b"k8s\0\x0a\x09\x0a\x02v1\x12\x03Pod\x12\x0c\x0a\x03\x0a\x01a\x12\x05\x12\x03\x0a\x01c";
     let cbor = b"\xd9\xd9\xf7\xa2\x44kind\x41A\x44spec\x82\x01\xf9\x3e\x00";
@@ -128,7 +128,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
     #[test]
-    fn noise(bytes in prop::collection::vec(any::<u8>(), 0..600)) {
+    fn random_bytes_do_not_panic(bytes in prop::collection::vec(any::<u8>(), 0..600)) {
         fuzzing::bolt(&bytes);
         fuzzing::wal(&bytes);
         fuzzing::snap(&bytes);

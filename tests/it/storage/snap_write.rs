@@ -1,4 +1,4 @@
-//! `.snap` files that we write: the bytes that etcd writes, chosen and purged as it does, whole or not there.
+//! Tests of writing, choosing and purging `.snap` files.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -21,12 +21,12 @@ fn fixture(name: &str) -> (Vec<u8>, Snap) {
     (content, snap)
 }
 
-fn again(snap: &Snap, json: &[u8], release: Release) -> Vec<u8> {
+fn reencode(snap: &Snap, json: &[u8], release: Release) -> Vec<u8> {
     let name = SnapName { term: snap.term, index: snap.index };
     encode(name, json, &snap.conf_state, release)
 }
 
-const REAL: [(&str, Release); 5] = [
+const ETCD_FILES: [(&str, Release); 5] = [
     ("3.4.23-restored-0000000000000001-0000000000000001.snap", Release::V3_4),
     ("3.5.1-snapped-0000000000000002-00000000000002ca.snap", Release::V3_5),
     ("3.6.14-snapped-0000000000000002-00000000000002ca.snap", Release::V3_6),
@@ -35,20 +35,20 @@ const REAL: [(&str, Release); 5] = [
 ];
 
 #[test]
-fn the_envelope_is_that_of_each_release() {
-    for (name, release) in REAL {
+fn envelope_matches_each_release() {
+    for (name, release) in ETCD_FILES {
         let (content, snap) = fixture(name);
-        assert!(again(&snap, snap.json(), release) == content, "{name}");
+        assert!(reencode(&snap, snap.json(), release) == content, "{name}");
     }
 }
 
 #[test]
-fn a_generated_store_is_the_one_that_etcd_generates() {
-    for (name, release) in REAL {
+fn generated_store_matches_etcd() {
+    for (name, release) in ETCD_FILES {
         let (content, snap) = fixture(name);
         let mut store = snap.store().unwrap();
         if name.contains("removed") {
-            // The order is chance with etcd; in this file it is:
+            // etcd writes these in a random order. This is the order in the fixture.
             store.removed = vec![
                 0x6229_461b_0722_b495,
                 0x2e81_71a0_5e6d_dae7,
@@ -57,12 +57,12 @@ fn a_generated_store_is_the_one_that_etcd_generates() {
             ];
         }
         if name.starts_with("3.5") {
-            continue; // A server of 3.5 carries its store.
+            continue; // etcd 3.5 keeps its v2 store instead of generating one.
         }
         let json = generate(&Membership::from(&store), release);
         let text = String::from_utf8(json.clone()).unwrap();
         assert_eq!(text, String::from_utf8_lossy(snap.json()), "{name}");
-        assert!(again(&snap, &json, release) == content, "{name}");
+        assert!(reencode(&snap, &json, release) == content, "{name}");
     }
 }
 
@@ -73,7 +73,7 @@ fn read(json: &[u8]) -> Store {
 }
 
 #[test]
-fn what_is_generated_reads_back() {
+fn generated_store_reads_back() {
     let member = |id: u64, learner: bool| Member {
         id,
         name: format!("m<{id}>"),
@@ -87,7 +87,7 @@ fn what_is_generated_reads_back() {
     let store = read(&generate(&membership, Release::V3_6));
     assert_eq!(store.current_index, 2 + 1 + 1495 + 1);
     assert_eq!((store.version.as_deref(), &store.removed), (Some("3.6.0"), &removed));
-    // A name is published together with client URLs.
+    // A member's name is only stored together with its client URLs.
     members[1].name.clear();
     assert_eq!(store.members, members);
     let empty = Membership { members: &[], removed: &[], version: None };
@@ -96,7 +96,7 @@ fn what_is_generated_reads_back() {
 }
 
 #[test]
-fn a_carried_store_keeps_what_it_does_not_know() {
+fn carried_store_keeps_unknown_data() {
     let (_, snap) = fixture("3.4.23-v2keys-0000000000000002-000000000000000b.snap");
     let old = snap.store().unwrap();
     assert_eq!(old.user_keys.len(), 6);
@@ -146,12 +146,12 @@ fn put(storage: &dyn Storage, name: &str, bytes: &[u8]) {
 }
 
 #[test]
-fn the_newest_that_the_log_knows_and_that_opens_is_chosen() {
+fn newest_valid_snapshot_in_the_wal_is_chosen() {
     let storage = InMemory::new();
-    let folder = Path::new("snap");
-    storage.create_dir(folder, 0o700).unwrap();
+    let dir = Path::new("snap");
+    storage.create_dir(dir, 0o700).unwrap();
     for index in [10, 20, 30, 40] {
-        save(&storage, folder, SnapName { term: 1, index }, &small(index)).unwrap();
+        save(&storage, dir, SnapName { term: 1, index }, &small(index)).unwrap();
     }
     let mut broken = small(50);
     broken[12] ^= 1;
@@ -159,45 +159,44 @@ fn the_newest_that_the_log_knows_and_that_opens_is_chosen() {
     put(&storage, &SnapName { term: 1, index: 60 }.to_string(), b"");
     put(&storage, "db", b"db");
     let known = |name: SnapName| name.index != 40;
-    let chosen = choose(&storage, folder, known).unwrap();
+    let chosen = choose(&storage, dir, known).unwrap();
     assert_eq!(chosen.snap.unwrap().index, 30);
     assert_eq!(chosen.unusable.len(), 2);
-    let none = choose(&storage, folder, |_| false).unwrap();
+    let none = choose(&storage, dir, |_| false).unwrap();
     assert!(none.snap.is_none());
 
     put(&storage, "tmp-1", b"half");
     put(&storage, "db.tmp.123", b"half");
     put(&storage, "0000000000000014.snap.db", b"received");
     put(&storage, "000000000000001e.snap.db", b"received");
-    assert_eq!(remove_leftovers(&storage, folder).unwrap().len(), 2);
-    assert_eq!(release_databases(&storage, folder, 30).unwrap().len(), 1);
-    assert!(purge(&storage, folder, 0).unwrap().is_empty());
-    let gone = purge(&storage, folder, 4).unwrap();
+    assert_eq!(remove_leftovers(&storage, dir).unwrap().len(), 2);
+    assert_eq!(release_databases(&storage, dir, 30).unwrap().len(), 1);
+    assert!(purge(&storage, dir, 0).unwrap().is_empty());
+    let gone = purge(&storage, dir, 4).unwrap();
     let names: Vec<_> = gone.iter().map(|path| path.file_name().unwrap()).collect();
     let name = |index| SnapName { term: 1, index }.to_string();
     assert_eq!(names, [&*name(10), &*name(20)]);
-    assert!(purge(&storage, folder, 4).unwrap().is_empty());
+    assert!(purge(&storage, dir, 4).unwrap().is_empty());
 }
 
-/// Whenever the machine stops, the new file is there whole or not at all, and the old one stays.
 #[test]
-fn a_snap_is_whole_or_not_there() {
+fn crash_during_a_save_leaves_the_old_or_the_new_snapshot() {
     each_seed(0..100, |seed| {
         for at in 0..8 {
             let simulator = Simulator::new(seed);
             let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
-            let folder = Path::new("snap");
-            storage.create_dir_all(folder, 0o700).unwrap();
-            save(&*storage, folder, SnapName { term: 1, index: 1 }, &small(1)).unwrap();
+            let dir = Path::new("snap");
+            storage.create_dir_all(dir, 0o700).unwrap();
+            save(&*storage, dir, SnapName { term: 1, index: 1 }, &small(1)).unwrap();
             simulator.stop_at(simulator.operations() + at);
-            let done = save(&*storage, folder, SnapName { term: 1, index: 2 }, &small(2)).is_ok();
+            let done = save(&*storage, dir, SnapName { term: 1, index: 2 }, &small(2)).is_ok();
             let after = simulator.after_power_loss();
-            let chosen = choose(&after, folder, |_| true).unwrap();
+            let chosen = choose(&after, dir, |_| true).unwrap();
             assert!(chosen.unusable.is_empty(), "{}", simulator.story());
             let index = chosen.snap.unwrap().index;
             assert!(index == 2 || !done && index == 1, "{}", simulator.story());
-            remove_leftovers(&after, folder).unwrap();
-            save(&after, folder, SnapName { term: 1, index: 2 }, &small(2)).unwrap();
+            remove_leftovers(&after, dir).unwrap();
+            save(&after, dir, SnapName { term: 1, index: 2 }, &small(2)).unwrap();
         }
     });
 }

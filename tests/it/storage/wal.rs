@@ -1,4 +1,4 @@
-//! The log of real servers read back, and what is found in it once it is damaged.
+//! Tests of the WAL reader and checker on etcd's logs, intact and damaged.
 
 use etcdkit::disk::Memory;
 use etcdkit::snap::Snap;
@@ -9,7 +9,7 @@ use etcdkit::wal::{
 
 use crate::support::fixtures::read_fixture;
 
-/// A log of segments in memory, sequences from 0, each with the index its name claims.
+/// Builds a WAL in memory. Each segment is the index in its name, and its content.
 fn wal(segments: Vec<(u64, Vec<u8>)>) -> Wal {
     let open = |(sequence, (index, content))| {
         let name = SegmentName { sequence, index };
@@ -23,7 +23,7 @@ fn check_bytes(content: Vec<u8>) -> Report {
     check(&wal(vec![(0, content)]))
 }
 
-/// Where each frame begins, and at the end where the next one would.
+/// Returns the offset of each frame, followed by the end of the last one.
 fn frames(content: &[u8]) -> Vec<usize> {
     let mut found = vec![0];
     let log = wal(vec![(0, content.to_vec())]);
@@ -36,7 +36,7 @@ fn frames(content: &[u8]) -> Vec<usize> {
 }
 
 #[test]
-fn logs_of_four_versions_are_whole() {
+fn logs_of_every_version_have_no_findings() {
     for (name, records, last) in [
         ("3.4.23-auth", 263, (130, 2)),
         ("3.5.1-auth", 266, (132, 2)),
@@ -63,27 +63,27 @@ fn logs_of_four_versions_are_whole() {
 }
 
 #[test]
-fn a_flipped_bit_is_found_and_the_rest_is_read() {
+fn flipped_bit_is_found_and_later_records_are_read() {
     let content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
     let count = frames.len() - 1;
-    for place in 4..count {
-        // The last data byte of the record: before the padding, behind everything structural.
-        let end = frames[place + 1] - usize::from(content[frames[place] + 7] & 7);
+    for record_index in 4..count {
+        // Flip the last data byte before the padding, which leaves the framing intact.
+        let end = frames[record_index + 1] - usize::from(content[frames[record_index] + 7] & 7);
         let mut damaged = content.clone();
         damaged[end - 1] ^= 0x01;
         let report = check_bytes(damaged);
         let findings = &report.findings;
-        let first = findings.first().unwrap_or_else(|| panic!("record {place}: no finding"));
-        assert_eq!(first.offset, Some(frames[place] as u64), "record {place}");
+        let first = findings.first().unwrap_or_else(|| panic!("record {record_index}: no finding"));
+        assert_eq!(first.offset, Some(frames[record_index] as u64), "record {record_index}");
         let Fault::Crc { whole_after, .. } = first.fault else { panic!("{first}") };
-        assert_eq!(whole_after, (count - place - 1) as u64, "record {place}");
+        assert_eq!(whole_after, (count - record_index - 1) as u64, "record {record_index}");
         assert_eq!((first.severity, report.records), (Severity::Damaged, count as u64));
     }
 }
 
 #[test]
-fn a_log_cut_anywhere_is_torn_at_most() {
+fn truncation_is_torn_but_never_damaged() {
     let content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
     for length in (frames[3]..content.len()).step_by(8) {
@@ -123,7 +123,7 @@ fn absurd_and_zero_lengths_hide_no_record() {
 }
 
 #[test]
-fn noise_after_the_end_is_no_finding() {
+fn garbage_after_the_end_is_ignored() {
     let mut content = read_fixture("wal/3.7.1-auth.wal");
     content.extend([0; 16]);
     content.extend((0..4096_u32).flat_map(|n| n.wrapping_mul(0x9e37_79b9).to_le_bytes()));
@@ -140,15 +140,14 @@ fn zeros_over_a_sector_are_torn_in_the_last_segment_only() {
     let report = check_bytes(content.clone());
     let torn: Vec<_> = report.findings.iter().map(|finding| finding.severity).collect();
     assert_eq!(torn, [Severity::Torn], "{:?}", report.findings);
-    // With another segment after it nothing may be missing.
+    // Only the last segment can have a torn write.
     let report = check(&wal(vec![(0, content), (126, Vec::new())]));
     assert_eq!(report.findings[0].severity, Severity::Damaged, "{:?}", report.findings);
 }
 
-/// The sector with the length came to the disk, the next did not, and the file ends within the record.
-/// Where both lie in one sector no crash does that.
+/// A crash can write the length without the record only if they are in different sectors.
 #[test]
-fn a_record_of_which_the_length_alone_was_written_is_torn() {
+fn length_without_a_record_is_torn_only_at_a_sector_boundary() {
     let mut torn = 0;
     for name in ["3.4.23-auth", "3.5.1-auth", "3.6.14-auth", "3.7.1-auth"] {
         let content = read_fixture(&format!("wal/{name}.wal"));
@@ -159,18 +158,19 @@ fn a_record_of_which_the_length_alone_was_written_is_torn() {
             cut.resize(at + 16, 0);
             let found = check_bytes(cut).findings;
             let severities: Vec<_> = found.iter().map(|finding| finding.severity).collect();
-            let apart = (at + 8).is_multiple_of(512);
-            let wanted = if apart { Severity::Torn } else { Severity::Damaged };
+            let at_boundary = (at + 8).is_multiple_of(512);
+            let wanted = if at_boundary { Severity::Torn } else { Severity::Damaged };
             assert_eq!(severities, [wanted], "{name}, {at}: {found:?}");
-            torn += usize::from(apart);
+            torn += usize::from(at_boundary);
         }
     }
     assert!(torn > 0);
 }
 
-/// As etcd, a server takes such a frame for torn where zeros lie in it, and cuts off all behind.
+/// The oversized frame includes zeroed sectors. etcd treats it as torn, and drops all later
+/// records.
 #[test]
-fn a_length_that_swallows_what_follows_is_damage() {
+fn length_that_covers_later_records_is_damage() {
     let mut content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
     let (at, last) = (frames[100], frames.len() - 1);
@@ -188,7 +188,7 @@ fn a_length_that_swallows_what_follows_is_damage() {
     );
     assert!(finding.to_string().ends_with(&next), "{finding}");
     assert_eq!((report.records, report.beyond), (100, Some(125)));
-    // The last record of the log, the same.
+    // The same applies to the last record.
     content[at + 2] ^= 1;
     content[frames[last - 1] + 2] ^= 1;
     let report = check_bytes(content);
@@ -196,21 +196,22 @@ fn a_length_that_swallows_what_follows_is_damage() {
     assert_eq!(report.findings[0].severity, Severity::Damaged);
 }
 
-/// A sector that was never written is what a crash leaves, but not before what was written later.
+/// A crash can leave an unwritten sector, but not in front of a later batch.
 #[test]
-fn what_was_synced_is_not_torn() {
+fn zeroed_sector_before_a_later_batch_is_damage() {
     let content = read_fixture("wal/3.6.14-auth.wal");
     let frames = frames(&content);
-    let across = |place: usize| {
-        let boundary = (frames[place] + 8).next_multiple_of(512);
-        // Behind type and checksum, which stay.
-        (boundary > frames[place] + 24 && boundary < frames[place + 1]).then_some(boundary)
+    let across = |record_index: usize| {
+        let boundary = (frames[record_index] + 8).next_multiple_of(512);
+        // Keep the record's type and checksum.
+        (boundary > frames[record_index] + 24 && boundary < frames[record_index + 1])
+            .then_some(boundary)
     };
     let mut seen = 0;
-    for place in 4..frames.len() - 1 {
-        let Some(boundary) = across(place) else { continue };
+    for record_index in 4..frames.len() - 1 {
+        let Some(boundary) = across(record_index) else { continue };
         let mut torn = content.clone();
-        torn[boundary..frames[place + 1]].fill(0);
+        torn[boundary..frames[record_index + 1]].fill(0);
         if torn == content {
             continue;
         }
@@ -218,10 +219,10 @@ fn what_was_synced_is_not_torn() {
         let severities: Vec<_> = report.findings.iter().map(|found| found.severity).collect();
         assert_eq!(severities[..2], [Severity::Torn, Severity::Damaged], "{:?}", report.findings);
         assert!(matches!(report.findings[1].fault, Fault::Synced { .. }), "{:?}", report.findings);
-        // Alone at the end it is what it looks like; and with its own batch behind it.
-        for end in [place + 1, place + 2] {
+        // The record counts as torn if it is the last one, or if only its own batch follows.
+        for end in [record_index + 1, record_index + 2] {
             let mut torn = content[..frames[end]].to_vec();
-            torn[boundary..frames[place + 1]].fill(0);
+            torn[boundary..frames[record_index + 1]].fill(0);
             torn.resize(1 << 16, 0);
             let report = check_bytes(torn);
             assert!(report.findings.iter().all(|found| found.severity == Severity::Torn));
@@ -232,7 +233,7 @@ fn what_was_synced_is_not_torn() {
 }
 
 #[test]
-fn a_snapshot_of_3_5_1_is_read_with_its_store() {
+fn snap_file_of_3_5_1_decodes_with_its_store() {
     let name = "0000000000000002-00000000000002ca.snap";
     let content = read_fixture(&format!("snap/3.5.1-snapped-{name}"));
     let image = Memory { name: name.into(), content };
@@ -247,15 +248,15 @@ fn a_snapshot_of_3_5_1_is_read_with_its_store() {
 }
 
 #[test]
-fn mapped_positioned_and_memory_read_the_same() {
+fn every_access_method_reads_the_same_wal() {
     use etcdkit::wal::{Access, Listing};
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let content = read_fixture("wal/3.5.1-auth.wal");
-    std::fs::write(folder.path().join("0000000000000000-0000000000000000.wal"), &content).unwrap();
-    // A second segment, so that the first is mapped; it has to begin with the chain's value.
-    std::fs::write(folder.path().join("0000000000000001-0000000000000085.wal"), []).unwrap();
-    std::fs::write(folder.path().join("0.tmp"), []).unwrap();
-    let listing = Listing::read(folder.path()).unwrap();
+    std::fs::write(dir.path().join("0000000000000000-0000000000000000.wal"), &content).unwrap();
+    // The last segment is never mapped, so add a second one. It lacks the initial CRC record.
+    std::fs::write(dir.path().join("0000000000000001-0000000000000085.wal"), []).unwrap();
+    std::fs::write(dir.path().join("0.tmp"), []).unwrap();
+    let listing = Listing::read(dir.path()).unwrap();
     assert_eq!((listing.segments.len(), listing.ignored.len()), (2, 1));
     let memory = check_bytes(content);
     for access in [Access::Mapped, Access::Positioned] {

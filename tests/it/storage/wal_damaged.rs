@@ -1,6 +1,6 @@
-//! Logs that are cut, flipped, zeroed and absurd, in process: whatever the bytes, an end and no panic.
+//! Checks that reading a damaged WAL terminates and does not panic.
 //!
-//! `cargo test` takes a sample. The whole sweep: `cargo test --test it every_hostile -- --ignored --nocapture`.
+//! `cargo test` tries a sample of the damage. `manual_no_damage_panics` tries all of it.
 
 use std::time::Instant;
 
@@ -11,7 +11,7 @@ use etcdkit::wal::{Fault, Segment, SegmentName, Start, Wal, check};
 
 use crate::support::fixtures::read_fixture;
 
-/// Everything that the log dump does with a segment, its text thrown away.
+/// Formats a segment as `ek-dump-logs` does, and discards the text.
 fn dump(bytes: &[u8]) {
     etcdkit::fuzzing::wal(bytes);
     let name = SegmentName { sequence: 0, index: 0 };
@@ -37,14 +37,14 @@ fn dump(bytes: &[u8]) {
         },
     );
     assert_eq!(counted, Ok(summary.entries));
-    // Octal is four bytes for one; what merging may copy comes on top.
+    // Octal escapes take four bytes per input byte, and merged fields can be repeated.
     assert!(length <= 64 * bytes.len() + 4096, "{length} bytes of text from {}", bytes.len());
 }
 
 const NAMES: [&str; 4] =
     ["wal/3.4.23-auth.wal", "wal/3.5.1-members.wal", "wal/3.6.14-auth.wal", "wal/3.7.1-auth.wal"];
 
-/// Every `step`th of the damages this file knows; how many there were.
+/// Applies each kind of damage at every `step`th position. Returns the number of cases.
 fn sweep(content: &[u8], step: usize) -> usize {
     let mut count = 0;
     let mut damage = |change: &dyn Fn(&mut Vec<u8>)| {
@@ -56,13 +56,13 @@ fn sweep(content: &[u8], step: usize) -> usize {
     for length in (0..content.len()).step_by(64 * step) {
         damage(&|bytes| bytes.truncate(length));
     }
-    for place in (0..content.len()).step_by(step) {
-        damage(&|bytes| bytes[place] ^= 1 << (place % 8));
+    for offset in (0..content.len()).step_by(step) {
+        damage(&|bytes| bytes[offset] ^= 1 << (offset % 8));
     }
-    for place in (0..content.len() - 8).step_by(8 * step) {
+    for offset in (0..content.len() - 8).step_by(8 * step) {
         let field = |value: u64| {
             move |bytes: &mut Vec<u8>| {
-                bytes[place..place + 8].copy_from_slice(&value.to_le_bytes());
+                bytes[offset..offset + 8].copy_from_slice(&value.to_le_bytes());
             }
         };
         damage(&field((1 << 56) - 1));
@@ -80,7 +80,7 @@ fn sweep(content: &[u8], step: usize) -> usize {
 }
 
 #[test]
-fn a_sample_of_hostile_logs() {
+fn sampled_damage_does_not_panic() {
     for (name, step) in NAMES.into_iter().zip([97, 101, 103, 107]) {
         assert!(sweep(&read_fixture(name), step) > 150);
     }
@@ -88,45 +88,44 @@ fn a_sample_of_hostile_logs() {
 
 #[test]
 #[ignore = "takes minutes"]
-#[expect(clippy::print_stdout, reason = "the figures are what it is run for")]
-fn manual_every_hostile_log() {
+#[expect(clippy::print_stdout, reason = "prints its results")]
+fn manual_no_damage_panics() {
     for name in NAMES {
         let (content, start) = (read_fixture(name), Instant::now());
-        let before = peak();
+        let before = peak_memory();
         let count = sweep(&content, 1);
         println!("{name}: {} bytes, {count} damages in {:?}", content.len(), start.elapsed());
-        // From outside, where no allocator counts: the whole sweep raises the peak by less than this.
-        assert!(peak().saturating_sub(before) < 64 << 20);
+        // Damaged lengths must not cause large allocations.
+        assert!(peak_memory().saturating_sub(before) < 64 << 20);
     }
 }
 
-/// The most memory this process has had, in bytes; 0 where the system does not tell.
-fn peak() -> u64 {
+/// Returns the peak resident memory of this process in bytes, or 0 if it is unavailable.
+fn peak_memory() -> u64 {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
     let kib = line.and_then(|line| line.trim().split(' ').next()?.parse::<u64>().ok());
     kib.unwrap_or(0) * 1024
 }
 
-/// Records the length of which is right and the content of which names lengths that are not.
 #[test]
-fn a_record_within_a_frame_may_lie_about_everything() {
+fn wrong_lengths_inside_a_valid_frame_do_not_panic() {
     let content = read_fixture("wal/3.6.14-auth.wal");
     for varint in [&[0xff; 9][..], &[0x80; 10], &[0xff, 0xff, 0xff, 0xff, 0x0f], &[0x7f]] {
-        for place in 0x50..0x90 {
+        for offset in 0x50..0x90 {
             let mut damaged = content.clone();
-            damaged[place..place + varint.len()].copy_from_slice(varint);
+            damaged[offset..offset + varint.len()].copy_from_slice(varint);
             dump(&damaged);
         }
     }
 }
 
-/// Many places that look like frames and are none: looking ahead stays linear.
+/// The search for the next frame must stay linear, even with many false candidates.
 #[test]
-fn decoys_do_not_slow_the_search() {
+fn false_frames_do_not_slow_the_search() {
     let mut content = read_fixture("wal/3.6.14-auth.wal");
     content.extend([0; 8]);
-    // A frame of 12 bytes with data that fills it, followed by nothing that looks like one.
+    // A plausible frame with a 12-byte record.
     let decoy = [12, 0, 0, 0, 0, 0, 0, 0x84, 8, 2, 0x10, 1, 0x1a, 6, 1, 2, 3, 4, 5, 6, 0, 0, 0, 1];
     for _ in 0..20_000 {
         content.extend(decoy);
@@ -134,14 +133,13 @@ fn decoys_do_not_slow_the_search() {
     let name = SegmentName { sequence: 0, index: 0 };
     let image = Memory { name: "decoys".into(), content };
     let report = check(&Wal::new(vec![Segment::new(name, Box::new(image))]));
-    // They follow each other, so the first two are taken for records: hidden ones.
+    // Two consecutive false frames count as hidden records.
     assert!(report.findings.iter().any(|found| matches!(found.fault, Fault::Hidden { .. })));
     assert_eq!(report.last, Some((125, 2)));
 }
 
-/// As many findings as there are records are not kept: the rest is counted.
 #[test]
-fn findings_without_end_are_counted() {
+fn findings_beyond_the_limit_are_only_counted() {
     let frame =
         |kind: u8| [&[4, 0, 0, 0, 0, 0, 0, 0x84][..], &[8, kind, 16, 0, 0, 0, 0, 0]].concat();
     let content = [frame(4), frame(9).repeat(100_000)].concat();
@@ -149,7 +147,7 @@ fn findings_without_end_are_counted() {
     let image = Memory { name: "wal/0.wal".into(), content };
     let report = check(&Wal::new(vec![Segment::new(name, Box::new(image))]));
     assert_eq!(report.findings.len(), 1001);
-    // And that there is no snapshot record.
+    // The total includes one finding for the missing snapshot record.
     let last = report.findings.last().unwrap().to_string();
     assert_eq!(last, "wal: 99001 more findings, not listed");
 }

@@ -1,4 +1,4 @@
-//! Logs that we write: the bytes that etcd writes, read back as acknowledged, through every crash.
+//! Tests that the WAL writer matches etcd's bytes, and keeps acknowledged entries across crashes.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use rustix::io::Errno;
 use crate::support::faulty_fs::{Act, Meddler, meddling};
 use crate::support::fixtures;
 
-const FOLDER: &str = "member/wal";
+const WAL_DIR: &str = "member/wal";
 
 fn options(release: Release) -> Options {
     Options { ahead: Ahead::Steps, segment_bytes: 4096, ..Options::new(release) }
@@ -33,14 +33,14 @@ fn state(term: u64, vote: u64, commit: u64) -> HardState {
 
 /// An entry that owns its data.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Owned {
+struct OwnedEntry {
     kind: EntryKind,
     term: u64,
     index: u64,
     data: Option<Vec<u8>>,
 }
 
-impl Owned {
+impl OwnedEntry {
     fn of(entry: &Entry<'_>) -> Self {
         let data = entry.data.map(<[u8]>::to_vec);
         Self { kind: entry.kind, term: entry.term, index: entry.index, data }
@@ -52,8 +52,8 @@ impl Owned {
     }
 }
 
-/// The entries that stand.
-fn entries(opened: &Opened) -> Vec<Owned> {
+/// Returns the entries that no later entry has replaced.
+fn entries(opened: &Opened) -> Vec<OwnedEntry> {
     let mut found = Vec::new();
     let mut cursor = Cursor::new(&opened.wal);
     while let Some(event) = cursor.next() {
@@ -61,19 +61,18 @@ fn entries(opened: &Opened) -> Vec<Owned> {
         if located.record.kind == RecordKind::Entry {
             let entry = Entry::decode(located.record.data()).unwrap();
             if opened.summary.live.contains(located.at, entry.index) {
-                found.push(Owned::of(&entry));
+                found.push(OwnedEntry::of(&entry));
             }
         }
     }
     found
 }
 
-/// Reads a real log's records and writes them again by a writer of that release.
 #[test]
-fn written_again_a_log_of_each_release_is_the_same_bytes() {
-    let folder = fixtures::fixture("wal");
+fn rewriting_a_log_of_each_release_gives_the_same_bytes() {
+    let dir = fixtures::fixture("wal");
     let mut seen = Vec::new();
-    for file in std::fs::read_dir(folder).unwrap() {
+    for file in std::fs::read_dir(dir).unwrap() {
         let path = file.unwrap().path();
         let name = path.file_name().unwrap().to_str().unwrap().to_owned();
         let release = match &name[..3] {
@@ -81,7 +80,7 @@ fn written_again_a_log_of_each_release_is_the_same_bytes() {
             "3.5" => Release::V3_5,
             "3.6" => Release::V3_6,
             "3.7" => Release::V3_7,
-            _ => panic!("{name}: of which release?"),
+            _ => panic!("{name}: unknown release"),
         };
         let content = std::fs::read(&path).unwrap();
         let image = Memory { name: path, content: content.clone() };
@@ -99,7 +98,7 @@ fn written_again_a_log_of_each_release_is_the_same_bytes() {
                 (RecordKind::Metadata, None) => {
                     let metadata = Metadata::decode(record.data()).unwrap();
                     let options = Options { ahead: Ahead::Never, ..Options::new(release) };
-                    let made = wal::create(&storage, Path::new(FOLDER), metadata, &options);
+                    let made = wal::create(&storage, Path::new(WAL_DIR), metadata, &options);
                     writer = Some(made.unwrap());
                 }
                 (RecordKind::Entry, Some(writer)) => {
@@ -122,7 +121,7 @@ fn written_again_a_log_of_each_release_is_the_same_bytes() {
             records += 1;
         }
         writer.unwrap().flush().unwrap();
-        let path = Path::new(FOLDER).join(segment.to_string());
+        let path = Path::new(WAL_DIR).join(segment.to_string());
         let file = storage.open(&path, Open::Read).unwrap();
         assert_eq!(file.length().unwrap(), 64_000_000);
         let mut ours = vec![0; usize::try_from(bytes).unwrap() + 8];
@@ -137,28 +136,28 @@ fn written_again_a_log_of_each_release_is_the_same_bytes() {
     }
 }
 
-/// What has been acknowledged, and what was asked for last without an answer.
+/// The acknowledged contents of a WAL, and the write in progress.
 #[derive(Debug, Clone, Default)]
 struct Model {
-    /// Entry `index` at `index - 1`.
-    log: Vec<Owned>,
+    /// Entry N is at position N - 1.
+    log: Vec<OwnedEntry>,
     state: HardState,
-    /// Commit indexes that may have been written without a sync.
+    /// The highest commit index, which may not be synced yet.
     commit: u64,
     snapshot: Start,
-    asked: Option<(Vec<Owned>, Option<HardState>)>,
-    /// A snapshot record that was asked for.
+    pending: Option<(Vec<OwnedEntry>, Option<HardState>)>,
+    /// The snapshot record that is being written.
     mark: Option<Start>,
 }
 
 impl Model {
-    fn put(log: &mut Vec<Owned>, entry: &Owned) {
+    fn put(log: &mut Vec<OwnedEntry>, entry: &OwnedEntry) {
         log.truncate(usize::try_from(entry.index).unwrap() - 1);
         log.push(entry.clone());
     }
 
     fn acknowledge(&mut self) {
-        if let Some((entries, state)) = self.asked.take() {
+        if let Some((entries, state)) = self.pending.take() {
             for entry in &entries {
                 Self::put(&mut self.log, entry);
             }
@@ -176,14 +175,14 @@ impl Model {
         }
     }
 
-    /// Whether these entries and this state are what may be found after a crash; the model then
-    /// takes them for acknowledged, as a server does that has read them.
-    fn accept(&mut self, start: Start, found: &[Owned], state: HardState) {
+    /// Asserts that a crash can leave these entries and this state. They then count as
+    /// acknowledged, because a server would act on them.
+    fn accept(&mut self, start: Start, found: &[OwnedEntry], state: HardState) {
         let from = usize::try_from(start.index).unwrap();
         let mut possible = self.log.clone();
         let mut matched = possible.get(from..) == Some(found);
-        let mut whole = self.asked.as_ref().is_none_or(|(entries, _)| entries.is_empty());
-        if let Some((entries, _)) = &self.asked {
+        let mut whole = self.pending.as_ref().is_none_or(|(entries, _)| entries.is_empty());
+        if let Some((entries, _)) = &self.pending {
             for (count, entry) in entries.iter().enumerate() {
                 Self::put(&mut possible, entry);
                 if possible.get(from..) == Some(found) {
@@ -193,46 +192,52 @@ impl Model {
                 }
             }
         }
-        let indexes = |list: &[Owned]| list.iter().map(|e| (e.term, e.index)).collect::<Vec<_>>();
+        let indexes =
+            |list: &[OwnedEntry]| list.iter().map(|e| (e.term, e.index)).collect::<Vec<_>>();
         assert!(
             matched,
             "from {start:?}: acknowledged {:?}, asked {:?}, found {:?}",
             indexes(self.log.get(from..).unwrap_or_default()),
-            self.asked.as_ref().map(|(entries, _)| indexes(entries)),
+            self.pending.as_ref().map(|(entries, _)| indexes(entries)),
             indexes(found),
         );
-        let asked = self.asked.as_ref().and_then(|(_, state)| *state).filter(|_| whole);
+        let pending = self.pending.as_ref().and_then(|(_, state)| *state).filter(|_| whole);
         let votes = |state: &HardState| (state.term(), state.vote());
         assert!(
             votes(&state) == votes(&self.state)
-                || asked.is_some_and(|asked| votes(&asked) == votes(&state)),
-            "acknowledged {:?}, asked {asked:?}, found {state:?}",
+                || pending.is_some_and(|pending| votes(&pending) == votes(&state)),
+            "acknowledged {:?}, asked {pending:?}, found {state:?}",
             self.state
         );
-        let most = asked.map_or(0, |asked| asked.commit()).max(self.commit);
-        assert!((self.state.commit()..=most).contains(&state.commit()), "{state:?}");
+        let max_commit = pending.map_or(0, |pending| pending.commit()).max(self.commit);
+        assert!((self.state.commit()..=max_commit).contains(&state.commit()), "{state:?}");
         self.log.truncate(from);
         self.log.extend_from_slice(found);
         assert!(state.commit() <= self.log.len() as u64, "{state:?}");
         (self.state, self.commit) = (state, state.commit());
-        (self.asked, self.mark) = (None, None);
+        (self.pending, self.mark) = (None, None);
     }
 }
 
-/// One life of a log: opens or creates it, checks what is there, then works by chance until
-/// `steps` are done or something fails.
-fn live(storage: &Arc<dyn Storage>, model: &mut Model, random: &mut Random, steps: u64) -> bool {
+/// Opens and checks the WAL, or creates it, and then runs `steps` random operations. Returns
+/// `false` after a disk error.
+fn run_process(
+    storage: &Arc<dyn Storage>,
+    model: &mut Model,
+    random: &mut Random,
+    steps: u64,
+) -> bool {
     let release = Release::ALL[usize::try_from(random.below(4)).unwrap()];
-    let folder = Path::new(FOLDER);
-    let Ok(kind) = storage.kind(folder) else { return false };
+    let dir = Path::new(WAL_DIR);
+    let Ok(kind) = storage.kind(dir) else { return false };
     let mut writer = if kind.is_some() {
         let Some(writer) = reopen(storage, model, random, release) else { return false };
         writer
     } else {
         assert!(model.log.is_empty(), "the log is gone");
         assert_eq!(model.state, HardState::default());
-        model.asked = None;
-        match wal::create(storage, folder, metadata(), &options(release)) {
+        model.pending = None;
+        match wal::create(storage, dir, metadata(), &options(release)) {
             Ok(writer) => writer,
             Err(WriteError::Disk(_)) => return false,
             Err(other) => panic!("{other}"),
@@ -258,7 +263,7 @@ fn live(storage: &Arc<dyn Storage>, model: &mut Model, random: &mut Random, step
             let first = error.to_string();
             assert!(matches!(error, WriteError::Stopped { .. } | WriteError::Disk(_)), "{first}");
             if matches!(error, WriteError::Stopped { .. }) {
-                // Nothing after it is acknowledged, whatever the disk says by then.
+                // After a failure the writer rejects every write, even if the disk has recovered.
                 let index = writer.encoder().last_index() + 1;
                 let entry = Entry { kind: EntryKind::Normal, term: 99, index, data: None };
                 let second = writer.append([entry], None).unwrap_err().to_string();
@@ -279,8 +284,8 @@ fn reopen(
 ) -> Option<Writer> {
     let mut start = model.snapshot;
     if let Some(mark) = model.mark.filter(|_| random.one_in(2)) {
-        // The record may have arrived or not; a server starts from what it finds.
-        let names = storage.list(Path::new(FOLDER)).ok()?;
+        // The record may or may not be on disk. A server starts from the newest one it finds.
+        let names = storage.list(Path::new(WAL_DIR)).ok()?;
         let read = |name: &Path| -> Option<Vec<u8>> {
             let file = storage.open(name, Open::Read).ok()?;
             let mut bytes = vec![0; usize::try_from(file.length().ok()?).unwrap()];
@@ -289,7 +294,7 @@ fn reopen(
         };
         let mut segments = Vec::new();
         for name in names {
-            let path = Path::new(FOLDER).join(&name.name);
+            let path = Path::new(WAL_DIR).join(&name.name);
             if let Some(parsed) = SegmentName::parse(name.name.to_str().unwrap()) {
                 let image = Memory { name: path.clone(), content: read(&path)? };
                 segments.push(Segment::new(parsed, Box::new(image)));
@@ -300,7 +305,7 @@ fn reopen(
             start = mark;
         }
     }
-    match wal::open(storage, Path::new(FOLDER), start, 0, &options(release)) {
+    match wal::open(storage, Path::new(WAL_DIR), start, 0, &options(release)) {
         Ok(opened) => {
             assert_eq!(opened.summary.metadata, Some(metadata()));
             assert!(opened.summary.found_start, "the snapshot record of {start:?} is gone");
@@ -318,7 +323,7 @@ fn append(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Result
     let mut term = model.state.term().max(1);
     let mut next = last + 1;
     if random.one_in(5) {
-        // A new leader replaces what was not committed.
+        // A new leader replaces uncommitted entries.
         term += 1;
         next -= random.below(last - model.commit.max(model.snapshot.index) + 1);
     }
@@ -327,14 +332,14 @@ fn append(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Result
         let length = if random.one_in(4) { random.below(1500) } else { random.below(40) };
         let data = (0..length).map(|at| (at ^ index ^ term) as u8).collect();
         let kind = if random.one_in(9) { EntryKind::ConfChange } else { EntryKind::Normal };
-        Owned { kind, term, index, data: Some(data).filter(|_| !random.one_in(6)) }
+        OwnedEntry { kind, term, index, data: Some(data).filter(|_| !random.one_in(6)) }
     };
     let entries: Vec<_> = (next..next + count).map(|index| entry(index, random)).collect();
     let commit = model.commit + random.below(next - model.commit);
     let state = Some(state(term, term % 3, commit));
     let state = state.filter(|_| term != model.state.term() || random.one_in(2));
-    model.asked = Some((entries.clone(), state));
-    writer.append(entries.iter().map(Owned::entry), state)?;
+    model.pending = Some((entries.clone(), state));
+    writer.append(entries.iter().map(OwnedEntry::entry), state)?;
     model.acknowledge();
     Ok(())
 }
@@ -345,7 +350,7 @@ fn commit(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Result
     }
     let commit = model.commit + random.below(model.log.len() as u64 - model.commit + 1);
     let state = state(model.state.term(), model.state.vote(), commit);
-    model.asked = Some((Vec::new(), Some(state)));
+    model.pending = Some((Vec::new(), Some(state)));
     writer.append([], Some(state))?;
     model.acknowledge();
     Ok(())
@@ -360,7 +365,7 @@ fn snapshot(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Resu
     let index = (model.snapshot.index + 1 + random.below(last - model.snapshot.index)).min(last);
     let commit = model.commit.max(index);
     let state = state(model.state.term().max(1), model.state.vote(), commit);
-    model.asked = Some((Vec::new(), Some(state)));
+    model.pending = Some((Vec::new(), Some(state)));
     writer.append([], Some(state))?;
     model.acknowledge();
     let term = model.log[usize::try_from(index).unwrap() - 1].term;
@@ -368,10 +373,10 @@ fn snapshot(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Resu
     let mark = Start { index, term };
     model.mark = Some(mark);
     let was = model.state;
-    model.asked = Some((Vec::new(), Some(state)));
+    model.pending = Some((Vec::new(), Some(state)));
     match writer.append_snapshot(&SnapshotRecord { index, term, conf_state }) {
         Err(WriteError::Refused(Refusal::Revives { .. })) => {
-            (model.mark, model.asked) = (None, None);
+            (model.mark, model.pending) = (None, None);
             return Ok(());
         }
         outcome => outcome?,
@@ -383,16 +388,16 @@ fn snapshot(writer: &mut Writer, model: &mut Model, random: &mut Random) -> Resu
     Ok(())
 }
 
-/// The whole of a life from a seed, then all operations counted.
+/// Runs a seed without faults, and returns the number of disk operations.
 fn clean_run(seed: u64) -> u64 {
     let simulator = Simulator::new(seed);
     let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
     let (mut model, mut random) = (Model::default(), Random::new(seed));
-    assert!(live(&storage, &mut model, &mut random, 40), "{}", simulator.story());
+    assert!(run_process(&storage, &mut model, &mut random, 40), "{}", simulator.story());
     simulator.operations()
 }
 
-/// The same life, stopped at an operation; then lives that end early too, then one to the end.
+/// Crashes at operation `at`, then twice more at random operations, and finishes with a clean run.
 fn stopped_run(seed: u64, at: u64) {
     let mut simulator = Simulator::new(seed);
     simulator.stop_at(at);
@@ -400,7 +405,7 @@ fn stopped_run(seed: u64, at: u64) {
     let (mut model, mut random) = (Model::default(), Random::new(seed));
     let mut steps = 40;
     for round in 0..4 {
-        let finished = live(&storage, &mut model, &mut random, steps);
+        let finished = run_process(&storage, &mut model, &mut random, steps);
         assert!(finished || simulator.stopped(), "round {round}: {}", simulator.story());
         simulator =
             if random.one_in(4) { simulator.after_kill() } else { simulator.after_power_loss() };
@@ -412,25 +417,25 @@ fn stopped_run(seed: u64, at: u64) {
     }
 }
 
-/// The same life with an operation that fails, then the process gone, or the power too.
+/// Fails operation `at`, then kills the process, and later cuts the power.
 fn failing_run(seed: u64, at: u64) {
     let simulator = Simulator::new(seed);
     let (mut model, mut random) = (Model::default(), Random::new(seed));
     let fault = [Fault::Io, Fault::NoSpace, Fault::Short][usize::try_from(at % 3).unwrap()];
     simulator.fail_at(at, fault);
     let storage: Arc<dyn Storage> = Arc::new(simulator.clone());
-    live(&storage, &mut model, &mut random, 40);
-    // Killed, and started again at once: what it reads then must outlast the power.
+    run_process(&storage, &mut model, &mut random, 40);
+    // Whatever the restarted process reads must survive the power loss.
     let killed = simulator.after_kill();
     let storage: Arc<dyn Storage> = Arc::new(killed.clone());
-    assert!(live(&storage, &mut model, &mut random, 0), "{}", killed.story());
+    assert!(run_process(&storage, &mut model, &mut random, 0), "{}", killed.story());
     let lost = killed.after_power_loss();
     let storage: Arc<dyn Storage> = Arc::new(lost.clone());
-    assert!(live(&storage, &mut model, &mut random, 10), "{}", lost.story());
+    assert!(run_process(&storage, &mut model, &mut random, 10), "{}", lost.story());
 }
 
 #[test]
-fn a_crash_at_each_operation_loses_nothing_acknowledged() {
+fn crash_at_each_operation_loses_no_acknowledged_entry() {
     each_seed(0..4, |seed| {
         for at in 0..clean_run(seed) {
             each_seed([seed], |seed| stopped_run(seed, at));
@@ -439,17 +444,17 @@ fn a_crash_at_each_operation_loses_nothing_acknowledged() {
 }
 
 #[test]
-fn a_hundred_seeds_crash_and_fail() {
-    each_seed(100..200, shaken);
+fn random_crashes_and_faults_lose_no_acknowledged_entry() {
+    each_seed(100..200, crash_and_fail);
 }
 
 #[test]
-#[ignore = "ten thousand seeds; minutes"]
+#[ignore = "takes minutes"]
 fn manual_ten_thousand_seeds_crash_and_fail() {
-    each_seed(1000..11_000, shaken);
+    each_seed(1000..11_000, crash_and_fail);
 }
 
-fn shaken(seed: u64) {
+fn crash_and_fail(seed: u64) {
     let operations = clean_run(seed);
     let mut random = Random::new(!seed);
     for _ in 0..6 {
@@ -459,11 +464,11 @@ fn shaken(seed: u64) {
 }
 
 #[test]
-fn a_segment_is_cut_where_it_is_full_and_the_chain_runs_on() {
+fn full_segment_is_rotated_and_the_crc_chain_continues() {
     let memory = InMemory::new();
     let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-    let folder = Path::new(FOLDER);
-    let mut writer = wal::create(&storage, folder, metadata(), &options(Release::V3_7)).unwrap();
+    let dir = Path::new(WAL_DIR);
+    let mut writer = wal::create(&storage, dir, metadata(), &options(Release::V3_7)).unwrap();
     for index in 1..=10 {
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1000]) };
         writer.append([entry], Some(state(1, 7, index - 1))).unwrap();
@@ -479,12 +484,12 @@ fn a_segment_is_cut_where_it_is_full_and_the_chain_runs_on() {
             "0000000000000002-0000000000000009.wal",
         ]
     );
-    // Truncated where its last record ends, at or beyond the limit.
+    // A full segment is truncated after its last record, at or beyond the limit.
     assert_eq!(files[1].1.len(), 4 * (1024 + 32) + 16 + 24 + 24);
     assert_eq!(files[3].1.len(), 4096, "preallocated");
     drop(writer);
-    assert_eq!(memory.files().len(), 3, "the segment ahead goes at the end");
-    let opened = wal::open(&storage, folder, Start::default(), 0, &options(Release::V3_7)).unwrap();
+    assert_eq!(memory.files().len(), 3, "closing removes the preallocated segment");
+    let opened = wal::open(&storage, dir, Start::default(), 0, &options(Release::V3_7)).unwrap();
     assert_eq!(entries(&opened).len(), 10);
     let kinds: Vec<_> = {
         let mut cursor = Cursor::new(&opened.wal);
@@ -503,14 +508,14 @@ fn a_segment_is_cut_where_it_is_full_and_the_chain_runs_on() {
 }
 
 #[test]
-fn a_log_is_not_made_over_another_nor_opened_twice() {
+fn existing_wal_is_not_overwritten_or_opened_twice() {
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
-    let folder = Path::new(FOLDER);
-    let writer = wal::create(&storage, folder, metadata(), &options(Release::V3_6)).unwrap();
-    let error = wal::create(&storage, folder, metadata(), &options(Release::V3_6)).unwrap_err();
+    let dir = Path::new(WAL_DIR);
+    let writer = wal::create(&storage, dir, metadata(), &options(Release::V3_6)).unwrap();
+    let error = wal::create(&storage, dir, metadata(), &options(Release::V3_6)).unwrap_err();
     let text = "member/wal: contains 0000000000000000-0000000000000000.wal; a new WAL needs an empty directory";
     assert_eq!(error.to_string(), text);
-    let again = || wal::open(&storage, folder, Start::default(), 0, &options(Release::V3_6));
+    let again = || wal::open(&storage, dir, Start::default(), 0, &options(Release::V3_6));
     let error = again().unwrap_err().to_string();
     assert!(error.ends_with("0.wal: locked by another process"), "{error}");
     drop(writer);
@@ -521,10 +526,10 @@ fn a_log_is_not_made_over_another_nor_opened_twice() {
 }
 
 #[test]
-fn what_would_not_be_read_is_refused_and_the_log_goes_on() {
+fn unreadable_records_are_rejected_and_the_writer_continues() {
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
     let mut writer =
-        wal::create(&storage, Path::new(FOLDER), metadata(), &options(Release::V3_5)).unwrap();
+        wal::create(&storage, Path::new(WAL_DIR), metadata(), &options(Release::V3_5)).unwrap();
     let entry = |index| Entry { kind: EntryKind::Normal, term: 1, index, data: None };
     let error = writer.append([entry(1), entry(3)], None).unwrap_err().to_string();
     assert_eq!(error, "entry 3 does not follow the last one, 1");
@@ -542,13 +547,13 @@ fn what_would_not_be_read_is_refused_and_the_log_goes_on() {
     writer.append_snapshot(&mark).unwrap();
 }
 
-/// A torn tail is set aside whole and cut off; a damaged one is left as it is.
+/// The repair keeps a copy of the torn segment. A damaged segment stays unchanged.
 #[test]
-fn torn_is_repaired_and_damaged_is_refused() {
+fn torn_tail_is_repaired_and_damage_is_rejected() {
     let memory = InMemory::new();
     let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-    let folder = Path::new(FOLDER);
-    let mut writer = wal::create(&storage, folder, metadata(), &options(Release::V3_6)).unwrap();
+    let dir = Path::new(WAL_DIR);
+    let mut writer = wal::create(&storage, dir, metadata(), &options(Release::V3_6)).unwrap();
     let mut sizes = Vec::new();
     for index in 1..=2 {
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1200]) };
@@ -557,8 +562,8 @@ fn torn_is_repaired_and_damaged_is_refused() {
         sizes.push(content.iter().rposition(|byte| *byte != 0).unwrap() + 1);
     }
     drop(writer);
-    let path: PathBuf = folder.join("0000000000000000-0000000000000000.wal");
-    let again = || wal::open(&storage, folder, Start::default(), 0, &options(Release::V3_6));
+    let path: PathBuf = dir.join("0000000000000000-0000000000000000.wal");
+    let again = || wal::open(&storage, dir, Start::default(), 0, &options(Release::V3_6));
     let whole = memory.files()[&path].clone();
     let file = storage.open(&path, Open::Write).unwrap();
 
@@ -576,7 +581,7 @@ fn torn_is_repaired_and_damaged_is_refused() {
     let opened = again().unwrap();
     assert_eq!(entries(&opened).iter().map(|entry| entry.index).collect::<Vec<_>>(), [1]);
     let copy = opened.repaired.clone().unwrap();
-    assert_eq!(copy, folder.join("0000000000000000-0000000000000000.wal.broken"));
+    assert_eq!(copy, dir.join("0000000000000000-0000000000000000.wal.broken"));
     assert!(memory.files()[&copy] == torn);
     let now = &memory.files()[&path];
     assert!(now[..sizes[0]] == whole[..sizes[0]] && now[sizes[0]..].iter().all(|b| *b == 0));
@@ -585,27 +590,26 @@ fn torn_is_repaired_and_damaged_is_refused() {
     assert_eq!(again().unwrap().repaired, None);
 }
 
-/// A last segment that lost its head gets it again: it is read by itself once the older are purged.
+/// The segment must be readable by itself after the older segments are purged.
 #[test]
-fn a_segment_without_a_head_is_given_one() {
+fn last_segment_without_a_header_gets_one() {
     for content in [Vec::new(), vec![0; 4096], [vec![0; 8], vec![7; 600]].concat()] {
         let memory = InMemory::new();
         let storage: Arc<dyn Storage> = Arc::new(memory.clone());
-        let folder = Path::new(FOLDER);
-        let mut writer =
-            wal::create(&storage, folder, metadata(), &options(Release::V3_6)).unwrap();
+        let dir = Path::new(WAL_DIR);
+        let mut writer = wal::create(&storage, dir, metadata(), &options(Release::V3_6)).unwrap();
         let entry =
             |index| Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1200]) };
         for index in 1..=4 {
             writer.append([entry(index)], Some(state(1, 7, index))).unwrap();
         }
         drop(writer);
-        let path = folder.join("0000000000000001-0000000000000005.wal");
+        let path = dir.join("0000000000000001-0000000000000005.wal");
         let file = storage.open(&path, Open::Write).unwrap();
         file.set_length(0).unwrap();
         file.write_at(&content, 0).unwrap();
         drop(file);
-        let again = |start| wal::open(&storage, folder, start, 0, &options(Release::V3_6)).unwrap();
+        let again = |start| wal::open(&storage, dir, start, 0, &options(Release::V3_6)).unwrap();
         let mut opened = again(Start::default());
         assert_eq!(opened.summary.last_index, Some(4));
         assert_eq!(opened.repaired.is_some(), content.iter().any(|byte| *byte != 0));
@@ -613,22 +617,21 @@ fn a_segment_without_a_head_is_given_one() {
         opened.writer.flush().unwrap();
         drop(opened);
         assert_eq!(again(Start::default()).summary.last_index, Some(6));
-        storage.remove(&folder.join("0000000000000000-0000000000000000.wal")).unwrap();
+        storage.remove(&dir.join("0000000000000000-0000000000000000.wal")).unwrap();
         let opened = again(Start { index: 5, term: 1 });
         assert_eq!(opened.summary.metadata, Some(metadata()));
         assert_eq!(entries(&opened).len(), 1);
     }
 }
 
-/// The thread that makes segments ready leaves nothing behind, and what it makes is used.
 #[test]
-fn segments_made_ready_in_the_background_are_used() {
-    let folder = tempfile::tempdir().unwrap();
-    let wal_folder = folder.path().join("wal");
+fn background_preallocation_is_used_and_leaves_no_file() {
+    let dir = tempfile::tempdir().unwrap();
+    let wal_dir = dir.path().join("wal");
     let storage: Arc<dyn Storage> = Arc::new(etcdkit::disk::OnDisk::default());
     let ahead = Ahead::Background(std::time::Duration::from_millis(1));
     let options = Options { ahead, segment_bytes: 20_000, release: Release::V3_7 };
-    let mut writer = wal::create(&storage, &wal_folder, metadata(), &options).unwrap();
+    let mut writer = wal::create(&storage, &wal_dir, metadata(), &options).unwrap();
     for index in 1..=100 {
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 1000]) };
         writer.append([entry], Some(state(1, 7, index))).unwrap();
@@ -636,17 +639,15 @@ fn segments_made_ready_in_the_background_are_used() {
     writer.release(90);
     assert_eq!(writer.purge(2).unwrap().len(), 4);
     drop(writer);
-    let names = storage.list(&wal_folder).unwrap();
+    let names = storage.list(&wal_dir).unwrap();
     assert_eq!(names.len(), 2, "{names:?}");
-    let opened =
-        wal::open(&storage, &wal_folder, Start { index: 80, term: 1 }, 0, &options).unwrap();
+    let opened = wal::open(&storage, &wal_dir, Start { index: 80, term: 1 }, 0, &options).unwrap();
     assert_eq!(opened.summary.last_index, Some(100));
     assert!(!opened.summary.found_start);
 }
 
-/// A disk that was full when the next segment was made ready, and is not when it is needed.
 #[test]
-fn space_that_came_back_is_used() {
+fn preallocation_is_retried_when_the_segment_is_needed() {
     #[derive(Debug, Default)]
     struct Full {
         over: AtomicBool,
@@ -659,7 +660,7 @@ fn space_that_came_back_is_used() {
             {
                 return Act::Through;
             }
-            // Made, and then no room is found for it.
+            // Let the file be created, and fail the allocation that follows.
             if self.seen.fetch_add(1, Ordering::SeqCst).is_multiple_of(2) {
                 return Act::Through;
             }
@@ -671,7 +672,7 @@ fn space_that_came_back_is_used() {
         let full = Arc::new(Full::default());
         let storage = meddling(Arc::new(memory.clone()), Arc::clone(&full) as Arc<dyn Meddler>);
         let options = Options { ahead, ..options(Release::V3_6) };
-        let mut writer = wal::create(&storage, Path::new(FOLDER), metadata(), &options).unwrap();
+        let mut writer = wal::create(&storage, Path::new(WAL_DIR), metadata(), &options).unwrap();
         let entry =
             |index| Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&[7; 900]) };
         writer.append([entry(1)], Some(state(1, 7, 1))).unwrap();
@@ -689,9 +690,8 @@ fn space_that_came_back_is_used() {
     }
 }
 
-/// Half of a segment is not left behind.
 #[test]
-fn a_segment_that_could_not_be_made_is_removed() {
+fn failed_preallocation_leaves_no_file() {
     #[derive(Debug)]
     struct Full;
     impl Meddler for Full {
@@ -703,7 +703,7 @@ fn a_segment_that_could_not_be_made_is_removed() {
     let memory = InMemory::new();
     let storage = meddling(Arc::new(memory.clone()), Arc::new(Full));
     let mut writer =
-        wal::create(&storage, Path::new(FOLDER), metadata(), &options(Release::V3_6)).unwrap();
+        wal::create(&storage, Path::new(WAL_DIR), metadata(), &options(Release::V3_6)).unwrap();
     for index in 1..=2 {
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: None };
         writer.append([entry], Some(state(1, 7, index))).unwrap();
@@ -711,29 +711,29 @@ fn a_segment_that_could_not_be_made_is_removed() {
     assert_eq!(memory.files().len(), 1, "{:?}", memory.files().keys());
 }
 
-/// Above the first a folder may be of another mount, which cannot be synced.
+/// An ancestor above the parent may be on another file system, which may not support fsync.
 #[test]
-fn what_cannot_be_synced_above_ends_the_climb() {
+fn unsupported_fsync_of_an_ancestor_is_tolerated() {
     #[derive(Debug)]
-    struct At(&'static str, Errno);
-    impl Meddler for At {
+    struct FailSync(&'static str, Errno);
+    impl Meddler for FailSync {
         fn sync_dir(&self, path: &Path) -> Act {
             if path == Path::new(self.0) { Act::Fail(self.1) } else { Act::Through }
         }
     }
-    for (place, errno, fine) in [
+    for (failing, errno, succeeds) in [
         ("a/b", Errno::INVAL, false),
         ("a/b", Errno::ACCESS, true),
         ("a", Errno::INVAL, true),
         ("a", Errno::ROFS, true),
         ("a", Errno::IO, false),
     ] {
-        let storage = meddling(Arc::new(InMemory::new()), Arc::new(At(place, errno)));
+        let storage = meddling(Arc::new(InMemory::new()), Arc::new(FailSync(failing, errno)));
         storage.create_dir_all(Path::new("a"), 0o700).err();
         storage.create_dir(Path::new("a/b"), 0o700).unwrap();
         storage.create_dir(Path::new("a/b/wal"), 0o700).unwrap();
         let outcome = storage.sync_above(Path::new("a/b/wal"), 2);
-        assert_eq!(outcome.is_ok(), fine, "{place} {errno}: {outcome:?}");
+        assert_eq!(outcome.is_ok(), succeeds, "{failing} {errno}: {outcome:?}");
     }
 }
 
@@ -741,13 +741,13 @@ fn what_cannot_be_synced_above_ends_the_climb() {
 #[test]
 fn torn_commit_indexes_before_the_last_batch_are_repaired() {
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
-    let folder = Path::new(FOLDER);
+    let dir = Path::new(WAL_DIR);
     let options = wal::Options { segment_bytes: 1 << 16, ..options(Release::V3_6) };
-    let mut writer = wal::create(&storage, folder, metadata(), &options).unwrap();
+    let mut writer = wal::create(&storage, dir, metadata(), &options).unwrap();
     let empty = |index| Entry { kind: EntryKind::Normal, term: 1, index, data: None };
     let commit = |index| Some(HardState { term: Some(1), vote: Some(1), commit: Some(index) });
     writer.append((1..=40).map(empty), commit(0)).unwrap();
-    let log = wal::look_at_all(&*storage, folder).unwrap();
+    let log = wal::look_at_all(&*storage, dir).unwrap();
     let synced = wal::read_all(&log, Start::default()).unwrap().end.offset;
     (1..=40).for_each(|index| writer.append([], commit(index)).unwrap());
     writer.append([empty(41)], None).unwrap();
@@ -755,6 +755,6 @@ fn torn_commit_indexes_before_the_last_batch_are_repaired() {
 
     let lost_sector = vec![0; 512 - synced as usize % 512];
     storage.open(log.path(0), Open::Write).unwrap().write_at(&lost_sector, synced).unwrap();
-    let opened = wal::open(&storage, folder, Start::default(), 0, &options).unwrap();
+    let opened = wal::open(&storage, dir, Start::default(), 0, &options).unwrap();
     assert_eq!((opened.summary.last_index, opened.repaired.is_some()), (Some(40), true));
 }

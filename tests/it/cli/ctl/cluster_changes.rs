@@ -16,8 +16,9 @@ use prost::Message;
 use super::commands::{call, call_in, header, ranged, unexpected};
 use crate::support::fake_server::{Exchange, Fake};
 
-/// A source of so many keys, with values of a size by number; its watch ends at once.
-async fn mirrored(keys: usize, size: fn(usize) -> usize) -> Fake {
+/// Starts a mirror source with `keys` keys. `size` gives the length of each value. The server
+/// cancels every watch.
+async fn mirror_source(keys: usize, size: fn(usize) -> usize) -> Fake {
     Fake::start(move |mut exchange: Exchange| async move {
         match exchange.path.as_str() {
             "/etcdserverpb.KV/Range" => {
@@ -49,15 +50,15 @@ async fn mirrored(keys: usize, size: fn(usize) -> usize) -> Fake {
     .await
 }
 
-/// Values of 20 KB, of which a transaction takes 75.
+/// At most 75 of these 20 KB values fit in a transaction.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_mirror_carries_large_values_in_batches_that_a_server_takes() {
+async fn mirror_batches_fit_the_request_size_limit() {
     const KEYS: usize = 200;
-    // One is as large as a request may be.
-    let source = mirrored(KEYS, |at| if at == 100 { 1_500_000 } else { 20_000 }).await;
-    let came = Arc::new(AtomicUsize::new(0));
-    let count = came.clone();
-    let there = Fake::start(move |mut exchange: Exchange| {
+    // One value nearly fills a request by itself.
+    let source = mirror_source(KEYS, |at| if at == 100 { 1_500_000 } else { 20_000 }).await;
+    let received = Arc::new(AtomicUsize::new(0));
+    let count = received.clone();
+    let destination = Fake::start(move |mut exchange: Exchange| {
         let count = count.clone();
         async move {
             let bytes = exchange.raw_message().await.unwrap();
@@ -77,16 +78,20 @@ async fn a_mirror_carries_large_values_in_batches_that_a_server_takes() {
         }
     })
     .await;
-    let done = call("ekctl", &source, &["make-mirror", &there.endpoint()], "").await;
+    let done = call("ekctl", &source, &["make-mirror", &destination.endpoint()], "").await;
     assert!(done.stderr.contains("the end of the test"), "{done:?}");
-    assert_eq!(came.load(Ordering::SeqCst), KEYS);
-    assert!(there.count("/Txn") >= 3 && there.count("/Txn") < 10, "{}", there.count("/Txn"));
+    assert_eq!(received.load(Ordering::SeqCst), KEYS);
+    assert!(
+        destination.count("/Txn") >= 3 && destination.count("/Txn") < 10,
+        "{}",
+        destination.count("/Txn")
+    );
 }
 
-/// Destinations with `--max-txn-ops` or `--max-request-bytes` below the default, and one that takes less
-/// than a value is long.
+/// The destinations have a low `--max-txn-ops` or `--max-request-bytes`. The last one cannot accept
+/// a single value.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_mirror_makes_do_with_a_destination_that_takes_less() {
+async fn mirror_adapts_to_lower_destination_limits() {
     const KEYS: usize = 300;
     for (ops, bytes, refusal) in [
         (10, usize::MAX, ""),
@@ -94,10 +99,10 @@ async fn a_mirror_makes_do_with_a_destination_that_takes_less() {
         (128, 100_000, "etcdserver: request is too large"),
         (128, 9_999, "etcdserver: request is too large"),
     ] {
-        let source = mirrored(KEYS, |_| 10_000).await;
-        let came = Arc::new(Mutex::new(Vec::new()));
-        let seen = came.clone();
-        let there = Fake::start(move |mut exchange: Exchange| {
+        let source = mirror_source(KEYS, |_| 10_000).await;
+        let received = Arc::new(Mutex::new(Vec::new()));
+        let seen = received.clone();
+        let destination = Fake::start(move |mut exchange: Exchange| {
             let seen = seen.clone();
             async move {
                 let message = exchange.raw_message().await.unwrap();
@@ -121,24 +126,24 @@ async fn a_mirror_makes_do_with_a_destination_that_takes_less() {
             }
         })
         .await;
-        let done = call("ekctl", &source, &["make-mirror", &there.endpoint()], "").await;
-        let came = came.lock().unwrap();
+        let done = call("ekctl", &source, &["make-mirror", &destination.endpoint()], "").await;
+        let received = received.lock().unwrap();
         if bytes < 10_000 {
             let hint = "hint: key \"k00000\" has a value of 10000 bytes; raise the destination's";
-            assert!(done.stderr.contains(hint) && came.is_empty(), "{done:?}");
+            assert!(done.stderr.contains(hint) && received.is_empty(), "{done:?}");
             continue;
         }
         assert!(done.stderr.contains("the end of the test"), "{done:?}");
-        assert!(came.len() == KEYS && came.is_sorted(), "{} keys", came.len());
-        // What was refused as too many is not tried again.
-        let most = if ops < 128 { 70 } else { 100 };
-        assert!(there.count("/Txn") <= most, "{}", there.count("/Txn"));
+        assert!(received.len() == KEYS && received.is_sorted(), "{} keys", received.len());
+        // A rejected batch size is not tried again.
+        let max_txns = if ops < 128 { 70 } else { 100 };
+        assert!(destination.count("/Txn") <= max_txns, "{}", destination.count("/Txn"));
     }
 }
 
-/// One of two members is a revision behind.
+/// One of the two members is a revision behind.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_serializable_range_is_read_from_one_member_to_its_end() {
+async fn serializable_range_is_read_from_one_member() {
     let member = |revision: i64| {
         Fake::start(move |mut exchange: Exchange| async move {
             match exchange.path.as_str() {
@@ -152,7 +157,7 @@ async fn a_serializable_range_is_read_from_one_member_to_its_end() {
                         RangeResponse { header: header(revision), ..ranged(&request, 2500) };
                     exchange.answer(&answer).await;
                 }
-                // As a learner.
+                // Reject RangeStream, as a learner does.
                 _ => exchange.refuse(9, "etcdserver: rpc not supported for learner").await,
             }
         })
@@ -167,25 +172,25 @@ async fn a_serializable_range_is_read_from_one_member_to_its_end() {
     }
 }
 
-/// What becomes of the streams of a range.
+/// How the scripted server responds to RangeStream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Streamed {
-    /// There in one piece.
+    /// The result fits in one chunk.
     Small,
-    /// In pieces, and whole before the revision is told.
+    /// The result has several chunks, and completes before the revision probe.
     Soon,
-    /// Begun anew at the revision, which is told before the end.
+    /// The revision probe completes first, so the client restarts the stream at that revision.
     Long,
-    /// The first breaks; the one at the revision breaks behind so many keys.
+    /// The first stream breaks. The stream at the probed revision breaks after this many more keys.
     Breaks(usize),
     Refused,
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_range_is_streamed_and_a_long_one_at_a_revision() {
+async fn streamed_range_equals_a_single_read_even_after_a_restart() {
     const TOTAL: usize = 2500;
     for (streamed, streams, ranges) in [
-        // The read of one key may be called back before it has left.
+        // The client may cancel its revision probe before sending it.
         (Streamed::Small, 1, 0..=1),
         (Streamed::Soon, 1, 1..=1),
         (Streamed::Long, 2, 1..=1),
@@ -203,7 +208,7 @@ async fn a_range_is_streamed_and_a_long_one_at_a_revision() {
                     let needless =
                         matches!(streamed, Streamed::Small | Streamed::Soon | Streamed::Refused);
                     if request.range_end.is_empty() && needless {
-                        // Nothing is to wait for it.
+                        // The client must not wait for the probe.
                         whole_is_sent.notify_one();
                         return std::future::pending().await;
                     }
@@ -246,9 +251,9 @@ async fn a_range_is_streamed_and_a_long_one_at_a_revision() {
             let got = call("ekctl", &fake, &args, "").await;
             assert_eq!((got.code, got.stderr.as_str()), (0, ""), "{streamed:?}");
             assert_eq!(fake.count("/RangeStream"), nth * streams, "{streamed:?}");
-            // One more each time, the one to compare with.
-            let there = fake.count("/Range") + 1 - nth;
-            assert!((ranges.start() * nth..=ranges.end() * nth).contains(&there), "{streamed:?}");
+            // Subtract the `--no-paging` read of each earlier round.
+            let reads = fake.count("/Range") + 1 - nth;
+            assert!((ranges.start() * nth..=ranges.end() * nth).contains(&reads), "{streamed:?}");
             let at_once = call("ekctl", &fake, &[&args[..], &["--no-paging"]].concat(), "").await;
             assert!(got == at_once, "{streamed:?} {format}");
         }
@@ -256,7 +261,7 @@ async fn a_range_is_streamed_and_a_long_one_at_a_revision() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_compaction_that_overtakes_the_pages_is_named() {
+async fn compaction_between_pages_is_reported() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         match exchange.path.as_str() {
             "/etcdserverpb.KV/Range" => {
@@ -276,7 +281,7 @@ async fn a_compaction_that_overtakes_the_pages_is_named() {
     assert!(got.stderr.contains("revision 9") && got.stderr.contains("--no-paging"), "{got:?}");
 }
 
-/// A member that goes half-way, one that refuses from then on, and one that never gave anything.
+/// The member disconnects after one page, denies access after one page, or denies access at once.
 #[tokio::test(flavor = "multi_thread")]
 async fn interrupted_range_reports_last_key() {
     for (pages, code, text) in [
@@ -285,7 +290,7 @@ async fn interrupted_range_reports_last_key() {
         (0, 7, "etcdserver: permission denied"),
     ] {
         let fake = Fake::start(move |mut exchange: Exchange| async move {
-            // One that is fetched ahead may be called back.
+            // The client may cancel a prefetch.
             let Some(request) = exchange.message::<RangeRequest>().await else { return };
             if pages == 0 || request.revision > 0 {
                 return exchange.refuse(code, text).await;
@@ -302,15 +307,15 @@ async fn interrupted_range_reports_last_key() {
     }
 }
 
-/// As one that speaks TLS, called in plaintext. Under the original's name a read waits for the server's
-/// first word, and is logged once.
+/// A TLS server does this to a plaintext client. In compatibility mode, a call waits for the
+/// server's first frame, so only one attempt is logged.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_server_that_hangs_up_has_had_no_read() {
+async fn server_that_closes_connections_is_logged_as_one_attempt() {
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoints = format!("--endpoints={}", listener.local_addr().unwrap());
     std::thread::spawn(move || {
         for socket in listener.incoming() {
-            // The client's first words are taken in, so that it is no reset.
+            // Read the client's preface, so that closing the socket does not send a reset.
             let _ = socket.unwrap().read(&mut [0; 4096]);
         }
     });
@@ -329,9 +334,9 @@ async fn a_server_that_hangs_up_has_had_no_read() {
     assert!(ours.contains("the server closed it"), "{ours}");
 }
 
-/// As Go's programs, whom these ask for nothing.
+/// Go programs also ignore these signals.
 #[tokio::test(flavor = "multi_thread")]
-async fn signals_that_mean_nothing_end_no_tool() {
+async fn unused_signals_are_ignored() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         if exchange.path.ends_with("/Range") {
             return exchange.answer(&RangeResponse::default()).await;
@@ -359,7 +364,7 @@ async fn signals_that_mean_nothing_end_no_tool() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_lock_waits_no_longer_than_it_may_though_no_lease_is_to_be_had() {
+async fn lock_honors_its_timeout_while_the_lease_grant_hangs() {
     let ttl = Arc::new(Mutex::new(Vec::new()));
     let seen = ttl.clone();
     let fake = Fake::start(move |mut exchange: Exchange| {
@@ -380,7 +385,7 @@ async fn a_lock_waits_no_longer_than_it_may_though_no_lease_is_to_be_had() {
     let got = call("ekctl", &fake, &["lock", "l", "--wait=200ms"], "").await;
     assert_eq!((got.code, got.stdout.as_str()), (1, ""), "{got:?}");
     assert!(got.stderr.starts_with("Error: not locked within 200ms: timed out after"), "{got:?}");
-    // Without one it is the time of a command; a TTL that is none is clientv3's default.
+    // Without `--wait`, the command timeout applies. A TTL of 0 selects clientv3's default.
     let args = ["lock", "l", "--ttl=0", "--command-timeout=300ms"];
     let got = call("ekctl", &fake, &args, "").await;
     assert_eq!((got.code, got.stderr.contains("outcome unknown")), (1, false), "{got:?}");
@@ -390,9 +395,9 @@ async fn a_lock_waits_no_longer_than_it_may_though_no_lease_is_to_be_had() {
     assert_eq!(*ttl.lock().unwrap(), [10, 60, 60]);
 }
 
-/// One that waits for a server which gives nothing back.
+/// The server never responds to the unlock.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_second_interrupt_ends_a_lock_at_once() {
+async fn second_interrupt_ends_a_lock_immediately() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         match exchange.path.as_str() {
             "/etcdserverpb.Lease/LeaseGrant" => {
@@ -441,9 +446,9 @@ async fn a_second_interrupt_ends_a_lock_at_once() {
     }
 }
 
-/// A member that has just caught up with one that goes on, and a learner.
+/// The cluster keeps applying entries, so no two members ever report the same index.
 #[tokio::test(flavor = "multi_thread")]
-async fn members_are_defragmented_and_a_learner_is_left_alone() {
+async fn defrag_covers_busy_voters_and_skips_a_learner() {
     let applied = Arc::new(AtomicUsize::new(0));
     let member = |id: u64, is_learner: bool| {
         let applied = applied.clone();
@@ -452,7 +457,7 @@ async fn members_are_defragmented_and_a_learner_is_left_alone() {
             async move {
                 match exchange.path.as_str() {
                     "/etcdserverpb.Maintenance/Status" => {
-                        // Each look at anybody finds the cluster 80 entries further on.
+                        // Each Status call finds the cluster 80 entries further.
                         let index = applied.fetch_add(80, Ordering::SeqCst) as u64;
                         let header = Some(ResponseHeader { member_id: id, ..Default::default() });
                         let answer = StatusResponse {

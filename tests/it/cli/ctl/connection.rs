@@ -103,14 +103,14 @@ async fn endpoints_allow_stray_commas_and_userinfo() {
                 "{got:?}"
             );
         }
-        // A list of nothing else names no cluster.
+        // A list of only commas has no endpoints.
         let got =
             call_in(name, &fake, &["endpoint", "status", "--endpoints=,"], "", Some(nowhere)).await;
         assert_eq!((got.code, got.stdout.as_str()), (2, ""), "{name}");
         let url = format!("--endpoints=http://u:p@{}", fake.address);
         let got = call_in(name, &fake, &["put", "a", "b", &url], "", Some(nowhere)).await;
         assert_eq!(got, said("OK\n", "", 0), "{name}");
-        // The limit of what is received is none of what is sent.
+        // The receive limit does not apply to requests.
         let long = "v".repeat(70);
         let got = call(name, &fake, &["put", "a", &long, "--max-recv-bytes=64"], "").await;
         assert_eq!(got, said("OK\n", "", 0), "{name}");

@@ -9,15 +9,15 @@ use etcdkit::pb::etcdserverpb::{AuthenticateResponse, RangeResponse};
 use crate::client::tls::{Authority, acceptor, write};
 use crate::support::fake_server::{Exchange, Fake, Raw};
 
-async fn agree(exchange: Exchange) {
+async fn reply_ok(exchange: Exchange) {
     exchange.answer(&RangeResponse::default()).await;
 }
 
-/// stderr without log lines, and the exit code; the address is masked.
-async fn say(name: &'static str, line: &str, endpoint: &str, folder: &Path) -> (String, i32) {
+/// Runs a command. Returns stderr without log lines or the address, and the exit code.
+async fn run_masked(name: &'static str, line: &str, endpoint: &str, dir: &Path) -> (String, i32) {
     let words: Vec<_> = line
         .replace("EP", endpoint)
-        .replace("DIR", &folder.display().to_string())
+        .replace("DIR", &dir.display().to_string())
         .split_whitespace()
         .map(str::to_owned)
         .collect();
@@ -31,8 +31,8 @@ async fn say(name: &'static str, line: &str, endpoint: &str, folder: &Path) -> (
     let stderr = String::from_utf8(output.stderr).unwrap();
     let lines = stderr.lines().filter(|line| !line.starts_with("{\"level\""));
     let text = lines.collect::<Vec<_>>().join("\n").replace(endpoint, "EP");
-    let mut text = text.replace(&folder.display().to_string(), "DIR");
-    // What was waited is not the same twice.
+    let mut text = text.replace(&dir.display().to_string(), "DIR");
+    // Mask durations, which vary between runs.
     for word in text.clone().split([' ', ':', ';']) {
         if word.len() > 1 && word.bytes().all(|byte| byte.is_ascii_digit()) && word != "127" {
             text = text.replace(&format!(" {word} ms"), " N ms");
@@ -43,15 +43,15 @@ async fn say(name: &'static str, line: &str, endpoint: &str, folder: &Path) -> (
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn each_cause_has_its_message_in_both_modes() {
-    let folder = tempfile::tempdir().unwrap();
+    let dir = tempfile::tempdir().unwrap();
     let (ours, theirs) = (Authority::new(), Authority::new());
-    write(folder.path(), "ca.crt", &ours.pem());
-    write(folder.path(), "other.crt", &theirs.pem());
-    write(folder.path(), "junk.crt", "junk");
+    write(dir.path(), "ca.crt", &ours.pem());
+    write(dir.path(), "other.crt", &theirs.pem());
+    write(dir.path(), "junk.crt", "junk");
     let (stranger, other) = (theirs.issue(&["me"]), ours.issue(&["me"]));
-    write(folder.path(), "stranger.crt", &stranger.cert);
-    write(folder.path(), "stranger.key", &stranger.key);
-    write(folder.path(), "other.key", &other.key);
+    write(dir.path(), "stranger.crt", &stranger.cert);
+    write(dir.path(), "stranger.key", &stranger.key);
+    write(dir.path(), "other.key", &other.key);
     let refused = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let refused_at = refused.local_addr().unwrap().to_string();
     drop(refused);
@@ -61,13 +61,13 @@ async fn each_cause_has_its_message_in_both_modes() {
         std::future::pending::<()>().await;
     })
     .await;
-    let plain = Fake::start(agree).await;
+    let plain = Fake::start(reply_ok).await;
     let secure = acceptor(&ours.issue(&["127.0.0.1"]), None);
-    let secure = Fake::start_with(Some(secure), agree).await;
+    let secure = Fake::start_with(Some(secure), reply_ok).await;
     let asking = acceptor(&ours.issue(&["127.0.0.1"]), Some(&ours));
-    let asking = Fake::start_with(Some(asking), agree).await;
+    let asking = Fake::start_with(Some(asking), reply_ok).await;
     let named = acceptor(&ours.issue(&["etcd-0.example"]), None);
-    let named = Fake::start_with(Some(named), agree).await;
+    let named = Fake::start_with(Some(named), reply_ok).await;
     let status = |code, text: &'static str| {
         Fake::start(move |exchange: Exchange| async move {
             if exchange.path.ends_with("Authenticate") && !text.contains("authentication failed") {
@@ -262,7 +262,7 @@ async fn each_cause_has_its_message_in_both_modes() {
     for (line, endpoint, ours, our_code, theirs, their_code) in table {
         let line = format!("{line} {quick}");
         for (name, text, code) in [("ekctl", ours, our_code), ("etcdctl", theirs, their_code)] {
-            let got = say(name, &line, endpoint, folder.path()).await;
+            let got = run_masked(name, &line, endpoint, dir.path()).await;
             if got != ((*text).to_owned(), *code) {
                 wrong.push_str(&format!(
                     "{name} {line}\n  wanted {text:?} {code}\n  got    {got:?}\n"
@@ -271,9 +271,9 @@ async fn each_cause_has_its_message_in_both_modes() {
         }
     }
     assert!(wrong.is_empty(), "\n{wrong}");
-    // Whether a server's last word of TLS arrives is a matter of chance; the next step is the same.
+    // The server's TLS alert may or may not arrive. The hint must be the same in both cases.
     let line = "get k --endpoints=https://EP --cacert=DIR/ca.crt --cert=DIR/stranger.crt --key=DIR/stranger.key";
-    let (text, code) = say("ekctl", line, &asking.endpoint(), folder.path()).await;
+    let (text, code) = run_masked("ekctl", line, &asking.endpoint(), dir.path()).await;
     let hint = "hint: --cert must allow clientAuth and be signed by a CA in the server's --trusted-ca-file";
     assert!(text.starts_with("Error: https://EP: client certificate rejected: "), "{text}");
     assert!(text.ends_with(hint) && !text.contains("asked for one") && code == 1, "{text}");

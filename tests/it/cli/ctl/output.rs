@@ -13,7 +13,7 @@ use etcdkit::pb::mvccpb::{Event, KeyValue};
 const PLAIN: bool = false;
 const HEX: bool = true;
 
-fn shown<T: Show>(answer: &T, format: Format, hex: bool) -> String {
+fn render<T: Show>(answer: &T, format: Format, hex: bool) -> String {
     let mut out = Vec::new();
     let look = Look { hex, ..Look::of(format) };
     match look.show(answer, &mut out) {
@@ -47,16 +47,16 @@ fn range() -> RangeResponse {
 }
 
 #[test]
-fn a_range() {
-    assert_eq!(shown(&range(), Format::Simple, PLAIN), "foo\nbar2\n");
-    assert_eq!(shown(&range(), Format::Simple, HEX), "\\x66\\x6f\\x6f\n\\x62\\x61\\x72\\x32\n");
+fn range_matches_etcdctl() {
+    assert_eq!(render(&range(), Format::Simple, PLAIN), "foo\nbar2\n");
+    assert_eq!(render(&range(), Format::Simple, HEX), "\\x66\\x6f\\x6f\n\\x62\\x61\\x72\\x32\n");
     assert_eq!(
-        shown(&range(), Format::Json, HEX),
+        render(&range(), Format::Json, HEX),
         r#"{"header":{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":3,"raft_term":2},"kvs":[{"key":"Zm9v","create_revision":2,"mod_revision":3,"version":2,"value":"YmFyMg=="}],"count":1}
 "#
     );
     assert_eq!(
-        shown(&range(), Format::Fields, HEX),
+        render(&range(), Format::Fields, HEX),
         "\
 \"ClusterID\" : b05851444e084ff9
 \"MemberID\" : 40b645600b302d9c
@@ -73,15 +73,15 @@ fn a_range() {
 "
     );
     assert_eq!(
-        shown(&range(), Format::Table, PLAIN),
+        render(&range(), Format::Table, PLAIN),
         "error: table not supported as output format"
     );
     let missing = RangeResponse { header: header(3), ..Default::default() };
-    assert_eq!(shown(&missing, Format::Simple, PLAIN), "");
+    assert_eq!(render(&missing, Format::Simple, PLAIN), "");
 }
 
 #[test]
-fn values_alone() {
+fn value_only_omits_the_keys() {
     let mut out = Vec::new();
     let look = Look { value_only: true, ..Look::of(Format::Simple) };
     look.show(&range(), &mut out).unwrap();
@@ -89,7 +89,7 @@ fn values_alone() {
 }
 
 #[test]
-fn protobuf_is_the_message_and_no_newline() {
+fn protobuf_output_is_only_the_message() {
     use prost::Message;
     let mut out = Vec::new();
     let look = Look { hex: true, ..Look::of(Format::Protobuf) };
@@ -98,11 +98,11 @@ fn protobuf_is_the_message_and_no_newline() {
 }
 
 #[test]
-fn puts_deletes_and_transactions() {
+fn puts_deletes_and_transactions_match_etcdctl() {
     let put = PutResponse { header: header(3), prev_kv: Some(pair()) };
-    assert_eq!(shown(&put, Format::Simple, PLAIN), "OK\nfoo\nbar2\n");
+    assert_eq!(render(&put, Format::Simple, PLAIN), "OK\nfoo\nbar2\n");
     let deleted = DeleteRangeResponse { header: header(4), deleted: 1, prev_kvs: vec![pair()] };
-    assert_eq!(shown(&deleted, Format::Simple, PLAIN), "1\nfoo\nbar2\n");
+    assert_eq!(render(&deleted, Format::Simple, PLAIN), "1\nfoo\nbar2\n");
     let only_revision = Some(ResponseHeader { revision: 3, ..Default::default() });
     let op = |response| ResponseOp { response: Some(response) };
     let txn = TxnResponse {
@@ -122,28 +122,28 @@ fn puts_deletes_and_transactions() {
             })),
         ],
     };
-    assert_eq!(shown(&txn, Format::Simple, PLAIN), "SUCCESS\n\nOK\n\nfoo\nbar2\n\n0\n");
+    assert_eq!(render(&txn, Format::Simple, PLAIN), "SUCCESS\n\nOK\n\nfoo\nbar2\n\n0\n");
     assert_eq!(
-        shown(&txn, Format::Json, PLAIN),
+        render(&txn, Format::Json, PLAIN),
         r#"{"header":{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":3,"raft_term":2},"succeeded":true,"responses":[{"Response":{"response_put":{"header":{"revision":3}}}},{"Response":{"response_range":{"header":{"revision":3},"kvs":[{"key":"Zm9v","create_revision":2,"mod_revision":3,"version":2,"value":"YmFyMg=="}],"count":1}}},{"Response":{"response_delete_range":{"header":{"revision":3}}}}]}
 "#
     );
-    let fields = shown(&txn, Format::Fields, PLAIN);
+    let fields = render(&txn, Format::Fields, PLAIN);
     assert!(fields.contains("\"RaftTerm\" : 2\n\"Succeeded\" : true\n\"ClusterID\" : 0\n\"MemberID\" : 0\n\"Revision\" : 3\n\"RaftTerm\" : 0\n"), "{fields}");
-    // etcdctl has no way to send one within another; a file of ours has.
+    // etcdctl cannot send a nested transaction, but an `ekctl` transaction file can.
     let outer = TxnResponse {
         header: header(3),
         succeeded: false,
         responses: vec![op(Response::ResponseTxn(txn))],
     };
-    let simple = shown(&outer, Format::Simple, PLAIN);
+    let simple = render(&outer, Format::Simple, PLAIN);
     assert_eq!(simple, "FAILURE\n\nSUCCESS\n\nOK\n\nfoo\nbar2\n\n0\n");
-    let inner = shown(&outer, Format::Fields, PLAIN);
+    let inner = render(&outer, Format::Fields, PLAIN);
     assert!(inner.contains("\"Succeeded\" : false\n") && inner.contains("\"Succeeded\" : true\n"));
 }
 
 #[test]
-fn a_watch() {
+fn watch_matches_etcdctl() {
     let delete = Event {
         r#type: 1,
         kv: Some(KeyValue { key: b"foo"[..].into(), mod_revision: 4, ..Default::default() }),
@@ -155,18 +155,18 @@ fn a_watch() {
         events: vec![delete],
         ..Default::default()
     };
-    assert_eq!(shown(&response, Format::Simple, PLAIN), "DELETE\nfoo\nbar2\nfoo\n\n");
+    assert_eq!(render(&response, Format::Simple, PLAIN), "DELETE\nfoo\nbar2\nfoo\n\n");
     assert_eq!(
-        shown(&response, Format::Json, PLAIN),
+        render(&response, Format::Json, PLAIN),
         r#"{"Header":{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":4,"raft_term":2},"Events":[{"type":1,"kv":{"key":"Zm9v","mod_revision":4},"prev_kv":{"key":"Zm9v","create_revision":2,"mod_revision":3,"version":2,"value":"YmFyMg=="}}],"CompactRevision":0,"Canceled":false,"Created":false,"CancelReason":""}
 "#
     );
     let notice = WatchResponse { header: header(4), ..Default::default() };
-    assert!(shown(&notice, Format::Json, PLAIN).contains(r#""Events":null,"#));
+    assert!(render(&notice, Format::Json, PLAIN).contains(r#""Events":null,"#));
 }
 
 #[test]
-fn leases() {
+fn leases_match_etcdctl() {
     let granted = LeaseGrantResponse {
         header: header(47),
         id: 3286680122680731258,
@@ -174,11 +174,11 @@ fn leases() {
         error: String::new(),
     };
     assert_eq!(
-        shown(&granted, Format::Simple, PLAIN),
+        render(&granted, Format::Simple, PLAIN),
         "lease 2d9ca22872b8e67a granted with TTL(100s)\n"
     );
     assert_eq!(
-        shown(&granted, Format::Json, PLAIN),
+        render(&granted, Format::Json, PLAIN),
         r#"{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":47,"raft_term":2,"ID":3286680122680731258,"TTL":100,"Error":""}
 "#
     );
@@ -193,23 +193,23 @@ fn leases() {
         keys: true,
     };
     assert_eq!(
-        shown(&left(&[b"lk1", b"lk2"], 999, 1000), Format::Simple, PLAIN),
+        render(&left(&[b"lk1", b"lk2"], 999, 1000), Format::Simple, PLAIN),
         "lease 0000000000001234 granted with TTL(1000s), remaining(999s), attached keys([lk1 lk2])\n"
     );
     assert_eq!(
-        shown(&left(&[], -1, 0), Format::Simple, PLAIN),
+        render(&left(&[], -1, 0), Format::Simple, PLAIN),
         "lease 0000000000001234 already expired\n"
     );
     assert_eq!(
-        shown(&left(&[], -1, 0), Format::Json, PLAIN),
+        render(&left(&[], -1, 0), Format::Json, PLAIN),
         r#"{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":49,"raft_term":2,"id":4660,"ttl":-1,"granted-ttl":0,"keys":null}
 "#
     );
     let list = LeaseLeasesResponse { header: header(49), leases: vec![LeaseStatus { id: -1 }] };
-    assert_eq!(shown(&list, Format::Simple, PLAIN), "found 1 leases\n-000000000000001\n");
+    assert_eq!(render(&list, Format::Simple, PLAIN), "found 1 leases\n-000000000000001\n");
     let revoked = Revoked { id: 1, response: LeaseRevokeResponse { header: header(2) } };
-    assert_eq!(shown(&revoked, Format::Simple, PLAIN), "lease 0000000000000001 revoked\n");
-    assert!(shown(&revoked, Format::Protobuf, PLAIN).starts_with("error: "));
+    assert_eq!(render(&revoked, Format::Simple, PLAIN), "lease 0000000000000001 revoked\n");
+    assert!(render(&revoked, Format::Protobuf, PLAIN).starts_with("error: "));
 }
 
 fn member() -> Member {
@@ -223,7 +223,7 @@ fn member() -> Member {
 }
 
 #[test]
-fn members() {
+fn members_match_etcdctl() {
     let unstarted = Member {
         id: 0x6d6b,
         peer_ur_ls: vec!["http://c:2380".into()],
@@ -232,16 +232,16 @@ fn members() {
     };
     let list = MemberListResponse { header: header(0), members: vec![member(), unstarted] };
     assert_eq!(
-        shown(&list, Format::Simple, PLAIN),
+        render(&list, Format::Simple, PLAIN),
         "8211f1d0f64f3269, started, n1, http://a:2380,http://b:2380, http://a:2379, false\n6d6b, unstarted, , http://c:2380, , true\n"
     );
     assert_eq!(
-        shown(&list, Format::Json, HEX),
+        render(&list, Format::Json, HEX),
         r#"{"header":{"cluster_id":"b05851444e084ff9","member_id":"40b645600b302d9c","raft_term":2},"members":[{"ID":"8211f1d0f64f3269","name":"n1","peerURLs":["http://a:2380","http://b:2380"],"clientURLs":["http://a:2379"]},{"ID":"6d6b","peerURLs":["http://c:2380"],"isLearner":true}]}
 "#
     );
     assert_eq!(
-        shown(&list, Format::Table, PLAIN),
+        render(&list, Format::Table, PLAIN),
         "\
 ┌──────────────────┬───────────┬──────┬─────────────────────────────┬───────────────┬────────────┐
 │        ID        │  STATUS   │ NAME │         PEER ADDRS          │ CLIENT ADDRS  │ IS LEARNER │
@@ -256,17 +256,17 @@ fn members() {
         response: MemberRemoveResponse { header: header(0), members: vec![member()] },
     };
     assert_eq!(
-        shown(&removed, Format::Simple, PLAIN),
+        render(&removed, Format::Simple, PLAIN),
         "Member  d6b3702e77d802d removed from cluster b05851444e084ff9\n"
     );
     assert_eq!(
-        shown(&removed, Format::Fields, PLAIN),
+        render(&removed, Format::Fields, PLAIN),
         "error: fields not supported as output format"
     );
 }
 
 #[test]
-fn endpoints() {
+fn endpoint_reports_match_etcdctl() {
     let health = Healths(vec![
         Health {
             endpoint: "a:1".into(),
@@ -277,16 +277,16 @@ fn endpoints() {
         Health { endpoint: "b:1".into(), healthy: false, took: None, error: "no".into() },
     ]);
     assert_eq!(
-        shown(&health, Format::Simple, PLAIN),
+        render(&health, Format::Simple, PLAIN),
         "a:1 is healthy: successfully committed proposal: took = 1.7ms\n"
     );
     assert_eq!(health.0[1].complaint(), "b:1 is unhealthy: failed to commit proposal: no\n");
     assert_eq!(
-        shown(&health, Format::Json, PLAIN),
+        render(&health, Format::Json, PLAIN),
         r#"[{"endpoint":"a:1","health":true,"took":"1.7ms"},{"endpoint":"b:1","health":false,"took":"","error":"no"}]
 "#
     );
-    assert_eq!(shown(&Healths(Vec::new()), Format::Json, PLAIN), "null\n");
+    assert_eq!(render(&Healths(Vec::new()), Format::Json, PLAIN), "null\n");
     let status = |db_size| {
         Statuses(vec![Status {
             endpoint: "a:1".into(),
@@ -307,15 +307,15 @@ fn endpoints() {
         }])
     };
     assert_eq!(
-        shown(&status(24576), Format::Simple, PLAIN),
+        render(&status(24576), Format::Simple, PLAIN),
         "a:1, 40b645600b302d9c, 3.7.1, 3.7.0, 25 kB, 16 kB, 34%, 2.1 GB, true, false, 2, 101, 101, , , false\n"
     );
     assert_eq!(
-        shown(&status(24576), Format::Json, HEX),
+        render(&status(24576), Format::Json, HEX),
         r#"[{"Endpoint":"a:1","Status":{"header":{"cluster_id":12706995702434648057,"member_id":4662990742995611036,"revision":50,"raft_term":2},"version":"3.7.1","dbSize":24576,"leader":4662990742995611036,"raftIndex":101,"raftTerm":2,"raftAppliedIndex":101,"dbSizeInUse":16384,"storageVersion":"3.7.0","dbSizeQuota":2147483648,"downgradeInfo":{}}}]
 "#
     );
-    assert!(shown(&status(0), Format::Simple, PLAIN).contains(", 0 B, 16 kB, 0%, "));
+    assert!(render(&status(0), Format::Simple, PLAIN).contains(", 0 B, 16 kB, 0%, "));
     let hashes = Hashes(vec![Hash {
         endpoint: "a:1".into(),
         response: HashKvResponse {
@@ -325,34 +325,34 @@ fn endpoints() {
             hash_revision: 50,
         },
     }]);
-    assert_eq!(shown(&hashes, Format::Simple, PLAIN), "a:1, 505657087, 50\n");
+    assert_eq!(render(&hashes, Format::Simple, PLAIN), "a:1, 505657087, 50\n");
 }
 
 #[test]
-fn alarms_and_notes() {
+fn alarms_and_notes_match_etcdctl() {
     let alarm = AlarmResponse {
         header: None,
         alarms: vec![AlarmMember { member_id: 1807451798063515412, alarm: 1 }],
     };
     assert_eq!(
-        shown(&alarm, Format::Simple, PLAIN),
+        render(&alarm, Format::Simple, PLAIN),
         "memberID:1807451798063515412 alarm:NOSPACE\n"
     );
     assert_eq!(
-        shown(&alarm, Format::Json, PLAIN),
+        render(&alarm, Format::Json, PLAIN),
         "{\"alarms\":[{\"memberID\":1807451798063515412,\"alarm\":1}]}\n"
     );
     let message = &DowngradeResponse { header: header(3), version: "3.7".into() };
     let note = Note { line: "Downgrade enable success, cluster version 3.7".to_owned(), message };
     assert_eq!(
-        shown(&note, Format::Simple, PLAIN),
+        render(&note, Format::Simple, PLAIN),
         "Downgrade enable success, cluster version 3.7\n"
     );
-    assert!(shown(&note, Format::Json, PLAIN).ends_with(",\"version\":\"3.7\"}\n"));
+    assert!(render(&note, Format::Json, PLAIN).ends_with(",\"version\":\"3.7\"}\n"));
 }
 
 #[test]
-fn roles_and_users() {
+fn roles_and_users_match_etcdctl() {
     let permission = |kind: permission::Type, key: &'static [u8], end: &'static [u8]| Permission {
         perm_type: kind as i32,
         key: key.into(),
@@ -368,21 +368,21 @@ fn roles_and_users() {
     };
     let role = RoleView { role: "r1", response: &response };
     assert_eq!(
-        shown(&role, Format::Simple, PLAIN),
+        render(&role, Format::Simple, PLAIN),
         "Role r1\nKV Read:\n\t[f, <open ended>\n\tk\n\t[p, q) (prefix p)\nKV Write:\n\t[p, q) (prefix p)\n"
     );
     assert!(
-        shown(&role, Format::Fields, PLAIN)
+        render(&role, Format::Fields, PLAIN)
             .contains("\"PermType\" :  READ\n\"Key\" : \"f\"\n\"RangeEnd\" : \"\\x00\"\n")
     );
     let root = RoleView { role: "root", response: &AuthRoleGetResponse::default() };
     assert_eq!(
-        shown(&root, Format::Simple, PLAIN),
+        render(&root, Format::Simple, PLAIN),
         "Role root\nKV Read:\n\t[, <open ended>\nKV Write:\n\t[, <open ended>\n"
     );
     let user =
         UserView { user: "u", response: &AuthUserGetResponse { header: header(3), roles: vec![] } };
-    assert_eq!(shown(&user, Format::Simple, PLAIN), "User: u\nRoles:\n");
+    assert_eq!(render(&user, Format::Simple, PLAIN), "User: u\nRoles:\n");
     let roles = AuthRoleListResponse { header: header(0), roles: vec!["a".into(), "b".into()] };
-    assert!(shown(&roles, Format::Fields, PLAIN).ends_with("\"Roles\" : \"a\" \"b\"\n"));
+    assert!(render(&roles, Format::Fields, PLAIN).ends_with("\"Roles\" : \"a\" \"b\"\n"));
 }

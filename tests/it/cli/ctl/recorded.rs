@@ -1,21 +1,20 @@
-//! Calls of etcdctl 3.7.1 to a real etcd, recorded message by message, played again without one.
+//! Replays recorded calls of etcdctl 3.7.1, without a real etcd.
 //!
-//! `tests/replays/*.txt` hold, for each command: the requests that etcdctl sent and the answers it
-//! got, and what it then printed. Here `ekctl` is called as `etcdctl` against a server that knows
-//! these requests alone, byte for byte, and gives these answers: both what is sent and what is
-//! printed have to be the same.
+//! For each command, `tests/replays/*.txt` holds etcdctl's requests, etcd's responses and etcdctl's
+//! output. `ekctl` runs in compatibility mode against a server that accepts only those exact
+//! requests, and must print the same output.
 //!
 //! ```text
 //! $ get a --prefix                     the command
-//! < a line                             of stdin
+//! < a line                             stdin
 //! > /etcdserverpb.KV/Range 0a0161..    a request, in hex
-//! < 0a1c08..                           a message of its answer
+//! < 0a1c08..                           one response message
 //! = 0                                  the status, and its text
 //! | a                                  stdout; ! is stderr, without log lines
 //! rc 0
 //! ```
-//! `RECORD=1 ETCDKIT_LIVE=... cargo test --test it ctl::recorded` records them anew, through a proxy that
-//! writes down what passes.
+//! `RECORD=1 ETCDKIT_LIVE=... cargo test --test it ctl::recorded` records the files again through a
+//! proxy.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
@@ -33,7 +32,7 @@ use crate::live::client::Cluster;
 use crate::support::etcd;
 use crate::support::fake_server::{Exchange, Fake};
 
-/// The commands, a file each; one line is one command, and what follows ` <<< ` its stdin.
+/// The commands of each file, one per line. The text after ` <<< ` is stdin.
 const FILES: [(&str, &str); 4] = [
     (
         "keys",
@@ -159,11 +158,11 @@ struct Step {
     code: i32,
 }
 
-fn folder() -> PathBuf {
+fn replay_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/replays")
 }
 
-/// Text as one line: what would break it, or is not text, is escaped.
+/// Escapes bytes as one line of ASCII.
 fn escaped(bytes: &[u8]) -> String {
     bytes.escape_ascii().to_string().replace("\\'", "'").replace("\\\"", "\"")
 }
@@ -184,7 +183,7 @@ impl Step {
     }
 }
 
-/// The steps of a file; their output as it stands there, escaped.
+/// Parses a file into steps, each with its escaped stdout and stderr.
 fn read(text: &str) -> Vec<(Step, String, String)> {
     let mut steps: Vec<(Step, String, String)> = Vec::new();
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
@@ -220,7 +219,7 @@ fn read(text: &str) -> Vec<(Step, String, String)> {
     steps
 }
 
-/// Runs a program as `etcdctl` with the words of a step.
+/// Runs a program as `etcdctl` with the arguments of a step.
 async fn run(program: PathBuf, words: &str, address: SocketAddr) -> Output {
     let (words, stdin) = words.split_once(" <<< ").unwrap_or((words, ""));
     let stdin = stdin.replace("\\n", "\n").replace("\\q", "\"");
@@ -239,8 +238,8 @@ async fn run(program: PathBuf, words: &str, address: SocketAddr) -> Output {
     tokio::task::spawn_blocking(work).await.unwrap()
 }
 
-/// What a command printed, with the port and what it measured by itself left out.
-fn said(output: &Output, address: SocketAddr) -> (String, String, i32) {
+/// Returns the escaped stdout and stderr, with ports and durations masked, and the exit code.
+fn masked_output(output: &Output, address: SocketAddr) -> (String, String, i32) {
     let port = address.port().to_string();
     let masked = |bytes: &[u8]| {
         let mut text = escaped(bytes).replace(&port, "00000");
@@ -257,7 +256,7 @@ fn said(output: &Output, address: SocketAddr) -> (String, String, i32) {
     (masked(&output.stdout), masked(stderr.as_bytes()), output.status.code().unwrap_or(-1))
 }
 
-/// Gives the answer that goes with a request, once.
+/// Sends the recorded response to a request. Each recorded call is used once.
 async fn play(mut exchange: Exchange, calls: Arc<Mutex<VecDeque<Call>>>) {
     let request = exchange.raw_message().await.unwrap_or_default();
     let found = {
@@ -277,7 +276,7 @@ async fn play(mut exchange: Exchange, calls: Arc<Mutex<VecDeque<Call>>>) {
     exchange.end(call.code, &call.text);
 }
 
-/// Sends a request on to a real server, and what comes back to the client; both are written down.
+/// Forwards a call to a real server, and records the request and the response.
 async fn record(mut exchange: Exchange, to: SocketAddr, calls: Arc<Mutex<VecDeque<Call>>>) {
     let request = exchange.raw_message().await.unwrap_or_default();
     exchange.drain().await;
@@ -321,7 +320,7 @@ async fn record(mut exchange: Exchange, to: SocketAddr, calls: Arc<Mutex<VecDequ
     driving.abort();
 }
 
-/// Plays the commands with the original on a real server.
+/// Records every command with etcdctl and a real server.
 async fn record_all(binary: &Path) {
     for (name, lines) in FILES {
         let cluster = Cluster::start(binary, 1, &[]);
@@ -334,7 +333,7 @@ async fn record_all(binary: &Path) {
             "# etcdctl 3.7.1 on etcd 3.7.1. See tests/it/cli/ctl/recorded.rs.\n\n".to_owned();
         for words in lines.lines().map(str::trim).filter(|words| !words.is_empty()) {
             let output = run(binary.with_file_name("etcdctl"), words, proxy.address).await;
-            let (stdout, stderr, code) = said(&output, proxy.address);
+            let (stdout, stderr, code) = masked_output(&output, proxy.address);
             let mut step = Step { words: words.to_owned(), code, ..Step::default() };
             step.calls = std::mem::take(&mut *calls.lock().unwrap()).into();
             let mut one = String::new();
@@ -342,13 +341,13 @@ async fn record_all(binary: &Path) {
             let one = one.replace("\n| \n! \n", &format!("\n| {stdout}\n! {stderr}\n"));
             text.push_str(&one);
         }
-        std::fs::create_dir_all(folder()).unwrap();
-        std::fs::write(folder().join(format!("{name}.txt")), text).unwrap();
+        std::fs::create_dir_all(replay_dir()).unwrap();
+        std::fs::write(replay_dir().join(format!("{name}.txt")), text).unwrap();
     }
 }
 
 #[tokio::test]
-async fn what_etcdctl_sent_is_sent_and_what_it_printed_is_printed() {
+async fn requests_and_output_match_etcdctl() {
     if std::env::var_os("RECORD").is_some() {
         let binary = etcd::optional("3.7.1", "etcd").expect("a real etcd to record");
         record_all(&binary).await;
@@ -356,18 +355,18 @@ async fn what_etcdctl_sent_is_sent_and_what_it_printed_is_printed() {
     let mut wrong = String::new();
     let mut played = 0;
     for (name, lines) in FILES {
-        let text = std::fs::read_to_string(folder().join(format!("{name}.txt"))).unwrap();
+        let text = std::fs::read_to_string(replay_dir().join(format!("{name}.txt"))).unwrap();
         let steps = read(&text);
         let listed: Vec<_> = lines.lines().map(str::trim).filter(|l| !l.is_empty()).collect();
         let recorded: Vec<_> = steps.iter().map(|(step, ..)| step.words.as_str()).collect();
-        assert_eq!(recorded, listed, "{name}.txt is not of these commands");
+        assert_eq!(recorded, listed, "{name}.txt was recorded for other commands");
         for (step, stdout, stderr) in steps {
             let calls = Arc::new(Mutex::new(VecDeque::from(step.calls)));
             let left = calls.clone();
             let fake = Fake::start(move |exchange| play(exchange, calls.clone())).await;
             let ekctl = PathBuf::from(env!("CARGO_BIN_EXE_ekctl"));
             let output = run(ekctl, &step.words, fake.address).await;
-            let got = said(&output, fake.address);
+            let got = masked_output(&output, fake.address);
             let left: Vec<_> = left.lock().unwrap().iter().map(|call| call.path.clone()).collect();
             if got != (stdout.clone(), stderr.clone(), step.code) || !left.is_empty() {
                 let words = step.words;

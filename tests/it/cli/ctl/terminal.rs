@@ -9,22 +9,22 @@ use std::time::Duration;
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use rustix::termios::{LocalModes, tcgetattr};
 
-/// Both ends of a terminal: what a person has, and what the program has.
+/// Opens a pseudoterminal, and returns the user's end and the program's end.
 pub(crate) fn terminal() -> (File, File) {
-    let person = openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).unwrap();
-    grantpt(&person).unwrap();
-    unlockpt(&person).unwrap();
-    let name = ptsname(&person, Vec::new()).unwrap().into_string().unwrap();
+    let user = openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).unwrap();
+    grantpt(&user).unwrap();
+    unlockpt(&user).unwrap();
+    let name = ptsname(&user, Vec::new()).unwrap().into_string().unwrap();
     let program = OpenOptions::new().read(true).write(true).open(name).unwrap();
-    (person.into(), program)
+    (user.into(), program)
 }
 
 fn echoes(terminal: &File) -> bool {
     tcgetattr(terminal).unwrap().local_modes.contains(LocalModes::ECHO)
 }
 
-/// A command that has asked for a password, and waits for it.
-fn asking(terminal: &File) -> Child {
+/// Starts a command, and waits until it prompts for a password.
+fn start_at_prompt(terminal: &File) -> Child {
     assert!(echoes(terminal));
     let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
     command.arg0("ekctl").args(["get", "k", "--user=root", "--endpoints=127.0.0.1:1"]);
@@ -37,7 +37,7 @@ fn asking(terminal: &File) -> Child {
     child
 }
 
-/// The exit code; none if a signal ended it, or if it goes on.
+/// Waits up to 20 seconds. Returns the exit code, if there is one, and whether the process ended.
 fn code(mut child: Child) -> (Option<i32>, bool) {
     for _ in 0..2000 {
         if let Some(status) = child.try_wait().unwrap() {
@@ -51,26 +51,26 @@ fn code(mut child: Child) -> (Option<i32>, bool) {
 }
 
 #[test]
-fn an_interrupt_at_a_password_ends_the_program_at_once() {
-    let (mut person, program) = terminal();
+fn interrupt_at_the_password_prompt_exits_immediately() {
+    let (mut user, program) = terminal();
     for key in [b"pw\x03", b"pw\x1c"] {
-        let child = asking(&program);
-        person.write_all(key).unwrap();
+        let child = start_at_prompt(&program);
+        user.write_all(key).unwrap();
         assert_eq!(code(child), (Some(255), true));
         assert!(echoes(&program));
     }
-    // What is typed to its end is taken.
-    let child = asking(&program);
-    person.write_all(b"pw\n").unwrap();
+    // A complete line is accepted as the password.
+    let child = start_at_prompt(&program);
+    user.write_all(b"pw\n").unwrap();
     assert_eq!(code(child), (Some(2), true));
     assert!(echoes(&program));
 }
 
 #[test]
-fn a_signal_at_a_password_leaves_the_terminal_as_it_was() {
-    let (_person, program) = terminal();
+fn signal_at_the_password_prompt_restores_the_terminal() {
+    let (_user, program) = terminal();
     for signal in ["-TERM", "-HUP"] {
-        let child = asking(&program);
+        let child = start_at_prompt(&program);
         let id = child.id().to_string();
         assert!(Command::new("kill").args([signal, &id]).status().unwrap().success());
         assert_eq!(code(child), (None, true));

@@ -14,7 +14,7 @@ use crate::support::fake_server::{Exchange, Fake};
 
 const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`\n";
 
-/// A call whose log lines count: its stderr whole, and the exit code.
+/// Runs a command as `etcdctl`. Returns stderr with its log lines, and the exit code.
 async fn logged(fake: &Fake, line: &str) -> (String, i32) {
     let line = line.replace("EP", &fake.endpoint());
     let work = move || {
@@ -26,9 +26,9 @@ async fn logged(fake: &Fake, line: &str) -> (String, i32) {
     (String::from_utf8(output.stderr).unwrap(), output.status.code().unwrap())
 }
 
-/// As clientv3: it waits for a connection on which the peer has spoken, and logs the end of the wait.
+/// clientv3 waits until the peer has sent something, and logs only the end of that wait.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_peer_that_never_speaks_is_no_attempt() {
+async fn silent_peer_is_logged_as_one_attempt() {
     let mute = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("--endpoints={}", mute.local_addr().unwrap());
     let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
@@ -41,7 +41,8 @@ async fn a_peer_that_never_speaks_is_no_attempt() {
     assert!(stderr.contains("while waiting for connections to become ready"), "{stderr}");
 }
 
-/// A member that has lost its leader: what needs one waits until the status was asked for.
+/// Starts a member without a leader. Calls without a deadline block until a Status call arrives,
+/// and other calls hang.
 async fn leaderless() -> Fake {
     let asked = Arc::new(Semaphore::new(0));
     Fake::start(move |mut exchange: Exchange| {
@@ -60,7 +61,7 @@ async fn leaderless() -> Fake {
                     exchange.send(&refusal("it is over"));
                     std::future::pending::<()>().await;
                 }
-                // A watch reads the revision before it begins.
+                // A watch reads the current revision before it starts.
                 "Range" if exchange.header("grpc-timeout").is_none() => {
                     asked.acquire().await.unwrap().forget();
                     exchange
@@ -82,7 +83,7 @@ async fn leaderless() -> Fake {
     .await
 }
 
-/// A watch that a server refuses: created and canceled in one.
+/// Returns the response to a rejected watch, which is both created and canceled.
 fn refusal(reason: &str) -> WatchResponse {
     WatchResponse {
         header: header(3),
@@ -95,26 +96,26 @@ fn refusal(reason: &str) -> WatchResponse {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_a_leader_the_member_that_was_asked_says_so() {
+async fn timeout_names_the_member_without_a_leader() {
     let fake = leaderless().await;
-    let told = format!("{} has no leader: timed out after", fake.endpoint());
+    let expected = format!("{} has no leader: timed out after", fake.endpoint());
     for line in ["get k", "get k --stream", "get k --prefix", "user list", "history k", "put k v"] {
         let args: Vec<_> = line.split(' ').chain(["--command-timeout=200ms"]).collect();
         let got = call("ekctl", &fake, &args, "").await;
         assert_eq!(got.code, 1, "{line}: {got:?}");
         assert!(
-            got.stderr.starts_with(&format!("Error: {told}"))
+            got.stderr.starts_with(&format!("Error: {expected}"))
                 && got.stderr.contains("ekctl doctor"),
             "{got:?}"
         );
-        // Of a write there is more to say.
+        // The error for a write has a different ending, because its outcome is unknown.
         assert_eq!(got.stderr.ends_with(NO_LEADER), line != "put k v", "{got:?}");
     }
-    let original = call("etcdctl", &fake, &["get", "k", "--command-timeout=200ms"], "").await;
-    assert_eq!(original, said("", "Error: context deadline exceeded\n", 1));
+    let compat = call("etcdctl", &fake, &["get", "k", "--command-timeout=200ms"], "").await;
+    assert_eq!(compat, said("", "Error: context deadline exceeded\n", 1));
     let health = call("ekctl", &fake, &["endpoint", "health", "--command-timeout=200ms"], "").await;
-    assert!(health.code == 1 && health.stderr.contains(&told), "{health:?}");
-    // What goes on trying says so: the fake lets it go only then.
+    assert!(health.code == 1 && health.stderr.contains(&expected), "{health:?}");
+    // A command that keeps retrying prints a note. The server only responds after its Status call.
     let fake = leaderless().await;
     let watch = call("ekctl", &fake, &["watch", "k", "--command-timeout=200ms"], "").await;
     let note = format!(
@@ -133,14 +134,14 @@ async fn without_a_leader_the_member_that_was_asked_says_so() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_lock_that_nobody_is_known_to_hold_is_no_conflict() {
+async fn lock_timeout_is_a_conflict_only_if_a_holder_is_known() {
     let fake = leaderless().await;
     let got = call("ekctl", &fake, &["lock", "a", "--wait=200ms"], "").await;
     assert_eq!((got.code, got.stdout.as_str()), (1, ""), "{got:?}");
     let cause = format!("{} has no leader: timed out after", fake.endpoint());
     assert!(got.stderr.starts_with(&format!("Error: not locked within 200ms: {cause}")), "{got:?}");
-    assert_eq!(fake.count("Range"), 0, "nobody could say who holds it");
-    // In the queue, and then the member loses its leader.
+    assert_eq!(fake.count("Range"), 0, "no member can name the holder");
+    // The lock request is queued. If `answers` is false, the member then loses its leader.
     for (answers, code, part) in [(true, 7, "held by lease 5"), (false, 1, "timed out after")] {
         let fake = Fake::start(move |mut exchange: Exchange| async move {
             match exchange.path.rsplit('/').next().unwrap() {
@@ -204,7 +205,7 @@ async fn a_lock_that_nobody_is_known_to_hold_is_no_conflict() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_leader_is_found_among_endpoints_of_which_some_are_dead() {
+async fn move_leader_finds_the_leader_despite_dead_endpoints() {
     let member = |id: u64, leader: u64| {
         Fake::start(move |exchange: Exchange| async move {
             let header = Some(ResponseHeader { member_id: id, ..Default::default() });
@@ -226,9 +227,8 @@ async fn the_leader_is_found_among_endpoints_of_which_some_are_dead() {
     let moved = call_in("ekctl", &leader, &["move-leader", "2", &all], "", nowhere).await;
     assert_eq!(moved, said("Leadership transferred from 3 to 2\n", "", 0));
     let quick = "--command-timeout=300ms";
-    let original =
-        call_in("etcdctl", &leader, &["move-leader", "2", &all, quick], "", nowhere).await;
-    assert_eq!(original, said("", "Error: context deadline exceeded\n", 1));
+    let compat = call_in("etcdctl", &leader, &["move-leader", "2", &all, quick], "", nowhere).await;
+    assert_eq!(compat, said("", "Error: context deadline exceeded\n", 1));
     for (list, text, code) in [
         (
             format!("{dead},{}", follower.endpoint()),
@@ -252,7 +252,7 @@ async fn the_leader_is_found_among_endpoints_of_which_some_are_dead() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_older_server_is_named_and_a_stream_done_without() {
+async fn older_server_gets_a_fallback_or_an_upgrade_hint() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         let (service, method) = exchange.path[1..].split_once('/').unwrap();
         if method == "Range" {
@@ -272,8 +272,8 @@ async fn an_older_server_is_named_and_a_stream_done_without() {
     let one =
         call("ekctl", &fake, &["get", "k00001", "k00002", "--stream", "--order=DESCEND"], "").await;
     assert_eq!((one.stderr.as_str(), one.code), (note, 0));
-    let original = call("etcdctl", &fake, &args, "").await;
-    assert_eq!((original.stdout.as_str(), original.code), ("", 1));
+    let compat = call("etcdctl", &fake, &args, "").await;
+    assert_eq!((compat.stdout.as_str(), compat.code), ("", 1));
     for line in ["auth status", "downgrade validate 3.5"] {
         let args: Vec<_> = line.split(' ').collect();
         let got = call("ekctl", &fake, &args, "").await;
@@ -317,7 +317,7 @@ async fn each_attempt_is_logged_with_its_number() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_etcd_s_client_warns_of_and_refuses_before_it_dials() {
+async fn compatibility_mode_has_the_warnings_and_url_errors_of_clientv3() {
     let fake = Fake::start(|exchange| exchange.refuse(7, "etcdserver: permission denied")).await;
     let (stderr, _) = logged(&fake, "lock a --ttl=0 true --endpoints=EP").await;
     let warning = r#""logger":"etcd-client","caller":"concurrency/session.go:133","msg":"WithTTL(): TTL should be > 0, preserving current TTL","current-session-ttl":60}"#;
@@ -332,7 +332,7 @@ async fn what_etcd_s_client_warns_of_and_refuses_before_it_dials() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_watch_that_was_refused_is_shown_as_clientv3_hands_it_on() {
+async fn rejected_watch_is_printed_as_clientv3_reports_it() {
     let reason = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
     let fake = Fake::start(move |mut exchange: Exchange| async move {
         if exchange.path.ends_with("Range") {
@@ -355,7 +355,7 @@ async fn a_watch_that_was_refused_is_shown_as_clientv3_hands_it_on() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn forms_and_values_that_mean_nothing_are_refused_before_the_call() {
+async fn meaningless_flags_are_rejected_before_any_request() {
     let fake = Fake::start(unexpected).await;
     let home = tempfile::tempdir().unwrap();
     for (line, code, text) in [
@@ -382,7 +382,7 @@ async fn forms_and_values_that_mean_nothing_are_refused_before_the_call() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_snapshot_that_is_cut_off_has_no_outcome() {
+async fn interrupted_snapshot_does_not_report_a_write_outcome() {
     let fake = Fake::start(|mut exchange: Exchange| async move {
         if !exchange.path.ends_with("Snapshot") {
             return unexpected(exchange).await;
@@ -398,8 +398,8 @@ async fn a_snapshot_that_is_cut_off_has_no_outcome() {
         std::future::pending::<()>().await;
     })
     .await;
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("s.db");
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("s.db");
     let got = call("ekctl", &fake, &["snapshot", "save", path.to_str().unwrap()], "").await;
     assert!(got.code == 5 && got.stderr.contains("connection lost"), "{got:?}");
     assert!(!got.stderr.contains("applied"), "{got:?}");

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use crate::support::fixtures;
 
-/// One call and its answer, as tests/fixtures/ctl holds them.
+/// One recorded command and its output, from tests/fixtures/ctl.
 struct Step {
     args: Vec<Vec<u8>>,
     stdout: Vec<u8>,
@@ -15,7 +15,8 @@ struct Step {
     code: i32,
 }
 
-/// `$ args`, then `| ` stdout, `! ` stderr (`x` lines have escapes, `-` lines no newline), `rc N`.
+/// Parses a recording: `$ args`, then `| ` stdout lines, `! ` stderr lines and `rc N`. A line
+/// marked `x` has escapes, and a line marked `-` has no newline.
 fn steps(text: &str) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::new();
     for line in text.lines() {
@@ -71,7 +72,7 @@ fn unescape(text: &str) -> Vec<u8> {
     bytes
 }
 
-/// Words as the fixtures quote them: `'as it is'`, `"with \n"`, bare.
+/// Splits a command line. Single quotes are literal, and double quotes allow escapes.
 fn split(text: &str) -> Vec<Vec<u8>> {
     let mut words = Vec::new();
     let mut rest = text.trim_start();
@@ -140,11 +141,11 @@ fn play(file: &str) {
 }
 
 #[test]
-fn help_is_etcdctls() {
+fn help_matches_etcdctl() {
     play("help.txt");
 }
 
 #[test]
-fn errors_of_usage_are_etcdctls() {
+fn usage_errors_match_etcdctl() {
     play("usage.txt");
 }

@@ -1,5 +1,5 @@
-//! What the offline tools say of what is not as they would have it: other files, folders that must not
-//! be looked into, logs that are damaged or ahead, counts that are not whole, and a full disk.
+//! Tests of the offline tools on wrong file types, unreadable directories, damaged logs and a full
+//! disk.
 
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
@@ -23,38 +23,38 @@ fn binary(tool: &str) -> &'static str {
     }
 }
 
-struct Place {
-    folder: tempfile::TempDir,
+struct Workspace {
+    dir: tempfile::TempDir,
 }
 
 #[derive(Debug)]
-struct Said {
+struct Outcome {
     stdout: String,
     stderr: String,
     code: i32,
 }
 
-impl Place {
+impl Workspace {
     fn new() -> Self {
-        Self { folder: tempfile::tempdir().unwrap() }
+        Self { dir: tempfile::tempdir().unwrap() }
     }
 
     fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.dir.path().join(name)
     }
 
-    /// A copy of a data directory of the fixtures, as `data`.
+    /// Creates a workspace with a copy of a fixture, named `data`.
     fn with(name: &str) -> Self {
-        let place = Self::new();
+        let work = Self::new();
         for part in ["member/snap", "member/wal"] {
-            fs::create_dir_all(place.path("data").join(part)).unwrap();
+            fs::create_dir_all(work.path("data").join(part)).unwrap();
             for entry in fs::read_dir(fixture(name).join(part)).unwrap() {
                 let from = entry.unwrap().path();
-                let to = place.path("data").join(part).join(from.file_name().unwrap());
+                let to = work.path("data").join(part).join(from.file_name().unwrap());
                 fs::copy(&from, to).unwrap();
             }
         }
-        place
+        work
     }
 
     fn change(&self, name: &str, change: impl FnOnce(&mut Vec<u8>)) {
@@ -63,180 +63,186 @@ impl Place {
         fs::write(self.path(name), bytes).unwrap();
     }
 
-    /// A line, the first word being the name that the tool is called by.
-    fn say(&self, line: &str) -> Said {
+    /// Runs a command line. Its first word is the program name.
+    fn run(&self, line: &str) -> Outcome {
         let (tool, args) = line.split_once(' ').unwrap_or((line, ""));
         let mut command = Command::new(binary(tool));
-        command.arg0(tool).args(args.split_whitespace()).current_dir(self.folder.path());
-        said(&mut command)
+        command.arg0(tool).args(args.split_whitespace()).current_dir(self.dir.path());
+        capture(&mut command)
     }
 }
 
-fn said(command: &mut Command) -> Said {
+fn capture(command: &mut Command) -> Outcome {
     let done = command.output().unwrap();
     let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
     let code = done.status.code().unwrap_or(-1);
-    Said { stdout: text(done.stdout), stderr: text(done.stderr), code }
+    Outcome { stdout: text(done.stdout), stderr: text(done.stderr), code }
 }
 
 #[test]
-fn members_of_a_damaged_log_are_those_that_its_metadata_names() {
-    let place = Place::with("data-3.6");
+fn members_reads_the_ids_from_a_damaged_wal() {
+    let work = Workspace::with("data-3.6");
     let segment = format!("data/member/wal/{SEGMENT}");
-    let whole = place.say("ekutl members data");
+    let whole = work.run("ekutl members data");
     assert_eq!(whole.code, 0, "{whole:?}");
     let named = whole.stdout.lines().next().unwrap();
     assert!(named.starts_with("cluster ") && !named.contains("cluster 0,"), "{named}");
-    let writer = |said: &Said| {
-        let report: serde_json::Value = serde_json::from_str(&said.stdout).unwrap();
+    let writer = |outcome: &Outcome| {
+        let report: serde_json::Value = serde_json::from_str(&outcome.stdout).unwrap();
         (report["cluster_id"].clone(), report["member_id"].clone())
     };
-    let sound = writer(&place.say("ekutl members data -w json"));
+    let sound = writer(&work.run("ekutl members data -w json"));
 
-    // Behind the metadata: it is still known who wrote the log, and it is no success. Once in a
-    // record's checksum, and once where it looks to etcd like the log's end.
-    place.change(&segment, |bytes| bytes[3090] ^= 1);
-    let said = place.say("ekutl members data");
-    assert_eq!((said.code, said.stdout.lines().next().unwrap()), (1, named), "{said:?}");
-    assert!(said.stdout.contains("log not read: "), "{said:?}");
-    place.change(&segment, |bytes| bytes[3000] ^= 1);
-    let said = place.say("ekutl members data");
-    assert_eq!((said.code, said.stdout.lines().next().unwrap()), (1, named), "{said:?}");
-    assert!(said.stdout.contains("log not read: "), "{said:?}");
-    assert_eq!(writer(&place.say("ekutl members data -w json")), sound);
+    // Damage after the metadata fails the command, but the IDs are still known. The first flip
+    // breaks a checksum. The second looks like the end of the log to etcd.
+    work.change(&segment, |bytes| bytes[3090] ^= 1);
+    let outcome = work.run("ekutl members data");
+    assert_eq!((outcome.code, outcome.stdout.lines().next().unwrap()), (1, named), "{outcome:?}");
+    assert!(outcome.stdout.contains("log not read: "), "{outcome:?}");
+    work.change(&segment, |bytes| bytes[3000] ^= 1);
+    let outcome = work.run("ekutl members data");
+    assert_eq!((outcome.code, outcome.stdout.lines().next().unwrap()), (1, named), "{outcome:?}");
+    assert!(outcome.stdout.contains("log not read: "), "{outcome:?}");
+    assert_eq!(writer(&work.run("ekutl members data -w json")), sound);
 
-    // None at all: then it is not known, and no number stands for that.
-    fs::remove_file(place.path(&segment)).unwrap();
-    let said = place.say("ekutl members data");
-    assert_eq!(said.code, 1);
-    assert!(said.stdout.starts_with("cluster and member unknown: "), "{said:?}");
+    // Without a WAL, the IDs are reported as unknown, not as 0.
+    fs::remove_file(work.path(&segment)).unwrap();
+    let outcome = work.run("ekutl members data");
+    assert_eq!(outcome.code, 1);
+    assert!(outcome.stdout.starts_with("cluster and member unknown: "), "{outcome:?}");
     let unknown = serde_json::Value::Null;
-    assert_eq!(writer(&place.say("ekutl members data -w json")), (unknown.clone(), unknown));
+    assert_eq!(writer(&work.run("ekutl members data -w json")), (unknown.clone(), unknown));
 
-    // A directory without a `.snap` is a healthy one.
-    let place = Place::with("killed-3.7");
-    assert_eq!(place.say("ekutl members data").code, 0);
+    // A directory without a `.snap` file is healthy.
+    let work = Workspace::with("killed-3.7");
+    assert_eq!(work.run("ekutl members data").code, 0);
 }
 
 #[test]
-fn what_answers_for_a_directory_tells_of_entries_beyond_its_database() {
-    let place = Place::with("killed-3.7");
-    let beyond = |said: &Said| said.stderr.contains("entries beyond the database");
+fn directory_readers_warn_about_entries_beyond_the_database() {
+    let work = Workspace::with("killed-3.7");
+    let beyond = |outcome: &Outcome| outcome.stderr.contains("entries beyond the database");
     for command in ["hashkv", "snapshot status", "get k"] {
-        let said = place.say(&format!("ekutl {command} data"));
-        assert!(said.code == 0 && beyond(&said), "{command}: {said:?}");
-        // The file alone has no log, and the original says nothing.
-        let said = place.say(&format!("ekutl {command} data/member/snap/db"));
-        assert_eq!((said.code, said.stderr.as_str()), (0, ""), "{command}");
+        let outcome = work.run(&format!("ekutl {command} data"));
+        assert!(outcome.code == 0 && beyond(&outcome), "{command}: {outcome:?}");
+        // A single database file has no WAL to warn about. Compatibility mode never warns.
+        let outcome = work.run(&format!("ekutl {command} data/member/snap/db"));
+        assert_eq!((outcome.code, outcome.stderr.as_str()), (0, ""), "{command}");
         if command != "get k" {
-            let ours = place.say(&format!("ekutl {command} data"));
-            let original = place.say(&format!("etcdutl {command} data"));
+            let ours = work.run(&format!("ekutl {command} data"));
+            let original = work.run(&format!("etcdutl {command} data"));
             assert_eq!((original.stdout, original.stderr), (ours.stdout, String::new()));
         }
     }
-    let place = Place::with("data-3.7");
+    let work = Workspace::with("data-3.7");
     for command in ["hashkv", "snapshot status", "get k"] {
-        assert_eq!(place.say(&format!("ekutl {command} data")).stderr, "", "{command}");
+        assert_eq!(work.run(&format!("ekutl {command} data")).stderr, "", "{command}");
     }
-    // Where the log ends before the database does, or seems to, nothing is known.
-    place.change(&format!("data/member/wal/{SEGMENT}"), |bytes| {
+    // If the WAL seems to end before the database does, the warning says that it was not checked.
+    work.change(&format!("data/member/wal/{SEGMENT}"), |bytes| {
         let at = bytes.len() / 2 / 8 * 8;
         bytes[at..].fill(0xff);
     });
     for command in ["hashkv", "snapshot status", "get k"] {
-        let said = place.say(&format!("ekutl {command} data"));
-        assert!(said.stderr.contains("could not check the WAL for newer entries: "), "{said:?}");
+        let outcome = work.run(&format!("ekutl {command} data"));
+        assert!(
+            outcome.stderr.contains("could not check the WAL for newer entries: "),
+            "{outcome:?}"
+        );
     }
-    place.change(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes.fill(0));
+    work.change(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes.fill(0));
     for command in ["hashkv", "snapshot status", "get k"] {
-        let said = place.say(&format!("ekutl {command} data"));
-        assert!(said.stderr.contains("ends at entry 0, but the database is at"), "{said:?}");
+        let outcome = work.run(&format!("ekutl {command} data"));
+        assert!(outcome.stderr.contains("ends at entry 0, but the database is at"), "{outcome:?}");
     }
-    let said = place.say("ekutl members data");
-    assert!(said.code == 1 && said.stdout.contains("log not read: "), "{said:?}");
+    let outcome = work.run("ekutl members data");
+    assert!(outcome.code == 1 && outcome.stdout.contains("log not read: "), "{outcome:?}");
     for command in ["ek-dump-logs --all data", "ekutl verify data"] {
-        let said = place.say(command);
-        assert!(said.code == 1 && said.stdout.contains("found a length field of 0"), "{said:?}");
+        let outcome = work.run(command);
+        assert!(
+            outcome.code == 1 && outcome.stdout.contains("found a length field of 0"),
+            "{outcome:?}"
+        );
     }
-    // A folder in the place of the database is named once.
-    fs::remove_file(place.path("data/member/snap/db")).unwrap();
-    fs::create_dir(place.path("data/member/snap/db")).unwrap();
+    // A directory in place of the database is reported with its path.
+    fs::remove_file(work.path("data/member/snap/db")).unwrap();
+    fs::create_dir(work.path("data/member/snap/db")).unwrap();
     for command in ["hashkv", "members", "verify"] {
-        let said = format!("{:?}", place.say(&format!("ekutl {command} data")));
-        assert!(said.contains(" data/member/snap/db: is a directory, not a file"), "{said}");
+        let outcome = format!("{:?}", work.run(&format!("ekutl {command} data")));
+        assert!(outcome.contains(" data/member/snap/db: is a directory, not a file"), "{outcome}");
     }
 }
 
 #[test]
-fn a_database_by_another_name_is_a_database_without_a_hash() {
+fn renamed_database_verifies_without_a_hash() {
     for name in ["data-3.5", "data-3.6", "data-3.7"] {
-        let place = Place::with(name);
-        fs::copy(place.path("data/member/snap/db"), place.path("x.db")).unwrap();
-        let said = place.say("ekutl verify x.db");
-        assert_eq!((said.code, said.stderr.as_str()), (0, ""), "{name}: {said:?}");
-        assert!(said.stdout.contains("it has no SHA-256"), "{name}: {said:?}");
-        assert!(said.stdout.ends_with("x.db: sound, no hash\n"), "{name}: {said:?}");
-        // By the name of a server's own file nothing is missing.
-        symlink("data/member/snap/db", place.path("link")).unwrap();
+        let work = Workspace::with(name);
+        fs::copy(work.path("data/member/snap/db"), work.path("x.db")).unwrap();
+        let outcome = work.run("ekutl verify x.db");
+        assert_eq!((outcome.code, outcome.stderr.as_str()), (0, ""), "{name}: {outcome:?}");
+        assert!(outcome.stdout.contains("it has no SHA-256"), "{name}: {outcome:?}");
+        assert!(outcome.stdout.ends_with("x.db: sound, no hash\n"), "{name}: {outcome:?}");
+        // A file at the server's own path is not expected to have a hash.
+        symlink("data/member/snap/db", work.path("link")).unwrap();
         for path in ["link", "data/member/snap/db"] {
-            let said = place.say(&format!("ekutl verify {path}"));
-            assert!(said.stdout.ends_with(&format!("{path}: sound\n")), "{said:?}");
+            let outcome = work.run(&format!("ekutl verify {path}"));
+            assert!(outcome.stdout.ends_with(&format!("{path}: sound\n")), "{outcome:?}");
         }
     }
 }
 
 #[test]
-fn a_snapshot_whose_hash_was_cut_off_is_still_told_from_a_database() {
-    let place = Place::new();
+fn snapshot_without_its_hash_is_distinguished_from_a_database() {
+    let work = Workspace::new();
     let whole = fs::read(fixture("bolt/compacted-3.6.14.snapshot.db")).unwrap();
-    for (left, words) in [
+    for (left, message) in [
         (whole.len() - 32, "found none: the file ends with its last page"),
         (whole.len() - 20, "found 12 bytes of it: cut short"),
         (whole.len() - 5000, "found none: cut short by 5000 bytes"),
     ] {
-        fs::write(place.path("s"), &whole[..left]).unwrap();
-        let said = place.say("ekutl verify s");
-        assert_eq!(said.code, 1);
-        assert!(said.stdout.contains(words), "{left}: {said:?}");
+        fs::write(work.path("s"), &whole[..left]).unwrap();
+        let outcome = work.run("ekutl verify s");
+        assert_eq!(outcome.code, 1);
+        assert!(outcome.stdout.contains(message), "{left}: {outcome:?}");
     }
-    fs::write(place.path("s"), &whole[..whole.len() - 32]).unwrap();
-    let said = place.say("ekutl verify s --as db");
-    assert_eq!((said.code, said.stdout.ends_with("s: sound\n")), (0, true), "{said:?}");
+    fs::write(work.path("s"), &whole[..whole.len() - 32]).unwrap();
+    let outcome = work.run("ekutl verify s --as db");
+    assert_eq!((outcome.code, outcome.stdout.ends_with("s: sound\n")), (0, true), "{outcome:?}");
 }
 
 #[test]
-fn a_segment_or_a_snap_is_verified_by_itself() {
-    let place = Place::with("data-3.6");
+fn single_segment_or_snap_file_can_be_verified() {
+    let work = Workspace::with("data-3.6");
     let files = [
         (format!("data/member/wal/{SEGMENT}"), "copied-log", "wal", 3000),
         (format!("data/member/snap/{SNAP}"), "copied-snap", "snap", 3000),
     ];
     for (file, copy, kind, byte) in files {
-        fs::copy(place.path(&file), place.path(copy)).unwrap();
-        // By its name, and by its content.
+        fs::copy(work.path(&file), work.path(copy)).unwrap();
+        // The file type is detected from the name or from the content.
         for path in [file.as_str(), copy] {
-            let said = place.say(&format!("ekutl verify {path}"));
-            assert_eq!(said.code, 0, "{said:?}");
-            assert!(said.stdout.ends_with(&format!("{path}: sound\n")), "{said:?}");
-            let said = place.say(&format!("ekutl verify {path} -w json"));
-            let report: serde_json::Value = serde_json::from_str(&said.stdout).unwrap();
+            let outcome = work.run(&format!("ekutl verify {path}"));
+            assert_eq!(outcome.code, 0, "{outcome:?}");
+            assert!(outcome.stdout.ends_with(&format!("{path}: sound\n")), "{outcome:?}");
+            let outcome = work.run(&format!("ekutl verify {path} -w json"));
+            let report: serde_json::Value = serde_json::from_str(&outcome.stdout).unwrap();
             assert_eq!((&report["kind"], &report["verdict"]), (&kind.into(), &"sound".into()));
         }
-        place.change(&file, |bytes| bytes[byte] ^= 1);
-        let said = place.say(&format!("ekutl verify {file}"));
-        assert_eq!(said.code, 1, "{said:?}");
-        assert!(said.stdout.contains("damaged: "), "{said:?}");
-        // A head that tells nothing leaves the name.
-        place.change(&file, |bytes| bytes.fill(0));
-        let said = place.say(&format!("ekutl verify {file}"));
-        assert_eq!(said.code, 1, "{said:?}");
-        assert!(!said.stdout.contains("meta page"), "{said:?}");
+        work.change(&file, |bytes| bytes[byte] ^= 1);
+        let outcome = work.run(&format!("ekutl verify {file}"));
+        assert_eq!(outcome.code, 1, "{outcome:?}");
+        assert!(outcome.stdout.contains("damaged: "), "{outcome:?}");
+        // If the content is unrecognizable, the name decides the type.
+        work.change(&file, |bytes| bytes.fill(0));
+        let outcome = work.run(&format!("ekutl verify {file}"));
+        assert_eq!(outcome.code, 1, "{outcome:?}");
+        assert!(!outcome.stdout.contains("meta page"), "{outcome:?}");
     }
 }
 
 #[test]
-fn who_wants_a_database_says_what_a_file_is_instead() {
-    let place = Place::with("data-3.6");
+fn database_commands_name_the_actual_file_type() {
+    let work = Workspace::with("data-3.6");
     let (segment, snap) =
         (format!("data/member/wal/{SEGMENT}"), format!("data/member/snap/{SNAP}"));
     for command in [
@@ -254,38 +260,38 @@ fn who_wants_a_database_says_what_a_file_is_instead() {
         "ek-dump-db iterate-bucket FILE key",
         "ekd --ephemeral=false --port 0 --from FILE",
     ] {
-        for (file, words, next) in [
+        for (file, message, next) in [
             (&segment, "found a WAL segment", "`ek-dump-logs data/member/wal/"),
             (&snap, "found a raft snapshot (.snap)", "`ekutl snap data/member/snap/"),
         ] {
-            let said = place.say(&command.replace("FILE", file));
-            assert_eq!((said.code, said.stdout.as_str()), (1, ""), "{command}: {said:?}");
-            assert!(said.stderr.contains(words), "{command}: {said:?}");
-            assert!(said.stderr.contains(next), "{command}: {said:?}");
+            let outcome = work.run(&command.replace("FILE", file));
+            assert_eq!((outcome.code, outcome.stdout.as_str()), (1, ""), "{command}: {outcome:?}");
+            assert!(outcome.stderr.contains(message), "{command}: {outcome:?}");
+            assert!(outcome.stderr.contains(next), "{command}: {outcome:?}");
         }
     }
-    // A snapshot may be called anything.
-    fs::copy(fixture("bolt/compacted-3.6.14.snapshot.db"), place.path("backup.snap")).unwrap();
-    assert_eq!(place.say("ekutl verify backup.snap").code, 0);
-    assert_eq!(place.say("ek-dump-db check backup.snap").code, 0);
-    // In the original's voice nothing has changed.
-    let said = place.say(&format!("etcdutl hashkv {snap}"));
-    assert_eq!((said.stderr.as_str(), said.code), ("Error: file size too small 4096\n", 1));
+    // A backup can have any name, including `*.snap`.
+    fs::copy(fixture("bolt/compacted-3.6.14.snapshot.db"), work.path("backup.snap")).unwrap();
+    assert_eq!(work.run("ekutl verify backup.snap").code, 0);
+    assert_eq!(work.run("ek-dump-db check backup.snap").code, 0);
+    // Compatibility mode keeps etcdutl's error.
+    let outcome = work.run(&format!("etcdutl hashkv {snap}"));
+    assert_eq!((outcome.stderr.as_str(), outcome.code), ("Error: file size too small 4096\n", 1));
 }
 
 #[test]
-fn who_wants_a_directory_says_what_is_there() {
-    let place = Place::with("data-3.6");
-    fs::write(place.path("file"), "hello\n").unwrap();
-    fs::create_dir(place.path("empty")).unwrap();
-    symlink("loop", place.path("loop")).unwrap();
+fn directory_commands_describe_what_they_found() {
+    let work = Workspace::with("data-3.6");
+    fs::write(work.path("file"), "hello\n").unwrap();
+    fs::create_dir(work.path("empty")).unwrap();
+    symlink("loop", work.path("loop")).unwrap();
     for command in [
         "ekutl members PATH",
         "ekutl get --replay k PATH",
         "ek-dump-logs PATH",
         "ekutl defrag --data-dir PATH",
     ] {
-        for (path, words) in [
+        for (path, message) in [
             ("nothing", "o such file or directory"),
             ("file", "file: expected a data directory, found a file"),
             ("empty", "empty: expected a data directory, but it has no `member` subdirectory"),
@@ -294,42 +300,50 @@ fn who_wants_a_directory_says_what_is_there() {
             ("data/member/wal", "; did you mean /"),
         ] {
             // `members` also reads database files.
-            let words = match (command, path) {
+            let message = match (command, path) {
                 ("ekutl members PATH", "data/member/snap/db") => continue,
                 ("ekutl members PATH", "file") => "file: no valid meta page",
-                _ => words,
+                _ => message,
             };
-            let said = place.say(&command.replace("PATH", path));
-            assert_eq!((said.code, said.stdout.as_str()), (1, ""), "{command} {path}: {said:?}");
-            assert!(said.stderr.contains(words), "{command} {path}: {said:?}");
+            let outcome = work.run(&command.replace("PATH", path));
+            assert_eq!(
+                (outcome.code, outcome.stdout.as_str()),
+                (1, ""),
+                "{command} {path}: {outcome:?}"
+            );
+            assert!(outcome.stderr.contains(message), "{command} {path}: {outcome:?}");
         }
     }
-    let said = place.say("etcdutl snapshot restore --data-dir new file");
-    assert_eq!((said.stderr.as_str(), said.code), ("Error: seek file: invalid argument\n", 1));
+    let outcome = work.run("etcdutl snapshot restore --data-dir new file");
+    assert_eq!(
+        (outcome.stderr.as_str(), outcome.code),
+        ("Error: seek file: invalid argument\n", 1)
+    );
     for command in ["ekutl hashkv empty", "ekutl snapshot status empty", "ek-dump-db check empty"] {
-        let said = place.say(command);
-        assert!(said.stderr.contains("no `member` subdirectory"), "{command}: {said:?}");
+        let outcome = work.run(command);
+        assert!(outcome.stderr.contains("no `member` subdirectory"), "{command}: {outcome:?}");
     }
-    assert_eq!(place.say("ekutl verify empty").code, 2);
-    assert_eq!(place.say("ekutl verify loop").code, 2);
+    assert_eq!(work.run("ekutl verify empty").code, 2);
+    assert_eq!(work.run("ekutl verify loop").code, 2);
 }
 
-/// A process of somebody else, as root may look into every folder. None where that cannot be had.
-#[expect(clippy::print_stderr, reason = "a test that tries nothing says so")]
-fn as_nobody(place: &Place, line: &str) -> Option<Said> {
+/// Runs a command as an unprivileged user, because root ignores permissions. Returns `None` if the
+/// user cannot be changed.
+#[expect(clippy::print_stderr, reason = "reports a skipped check")]
+fn as_nobody(work: &Workspace, line: &str) -> Option<Outcome> {
     let (tool, args) = line.split_once(' ').unwrap();
-    let copy = place.path(tool);
+    let copy = work.path(tool);
     if !copy.exists() {
         fs::copy(binary(tool), &copy).unwrap();
     }
     let mut command = Command::new(copy);
-    command.args(args.split_whitespace()).current_dir(place.folder.path());
+    command.args(args.split_whitespace()).current_dir(work.dir.path());
     if rustix::process::geteuid().is_root() {
         command.uid(65534).gid(65534);
     }
-    // A sandbox may forbid to become another.
+    // A sandbox may forbid changing the user.
     match command.output() {
-        Ok(_) => Some(said(&mut command)),
+        Ok(_) => Some(capture(&mut command)),
         Err(error) => {
             eprintln!("not tried as another user: {error}");
             None
@@ -338,12 +352,12 @@ fn as_nobody(place: &Place, line: &str) -> Option<Said> {
 }
 
 #[test]
-fn a_folder_that_must_not_be_looked_into_is_told_as_that() {
-    let place = Place::with("data-3.6");
-    fs::set_permissions(place.folder.path(), fs::Permissions::from_mode(0o755)).unwrap();
+fn unreadable_directory_reports_permission_denied() {
+    let work = Workspace::with("data-3.6");
+    fs::set_permissions(work.dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
     for (closed, named) in [("data", "data/member"), ("data/member", "data/member/snap")] {
         let mode = |mode| {
-            fs::set_permissions(place.path(closed), fs::Permissions::from_mode(mode)).unwrap();
+            fs::set_permissions(work.path(closed), fs::Permissions::from_mode(mode)).unwrap();
         };
         mode(0o000);
         for (line, code) in [
@@ -354,35 +368,35 @@ fn a_folder_that_must_not_be_looked_into_is_told_as_that() {
             ("ek-dump-db check data", 1),
             ("ek-dump-logs data", 1),
         ] {
-            let Some(said) = as_nobody(&place, line) else { continue };
-            let words = format!("{said:?}");
-            assert!(words.contains("ermission denied"), "{line}: {words}");
-            assert!(words.contains(named), "{line}: {words}");
-            assert!(!words.contains("no `member` subdirectory"), "{line}: {words}");
-            assert_eq!(said.code, code, "{line}: {words}");
+            let Some(outcome) = as_nobody(&work, line) else { continue };
+            let message = format!("{outcome:?}");
+            assert!(message.contains("ermission denied"), "{line}: {message}");
+            assert!(message.contains(named), "{line}: {message}");
+            assert!(!message.contains("no `member` subdirectory"), "{line}: {message}");
+            assert_eq!(outcome.code, code, "{line}: {message}");
         }
         mode(0o755);
     }
 }
 
 #[test]
-fn counts_of_what_is_damaged_are_marked_as_partial() {
-    let place = Place::with("data-3.6");
-    let verify = |place: &Place, path: &str| {
-        let text = place.say(&format!("ekutl verify {path}"));
-        let json = place.say(&format!("ekutl verify {path} -w json"));
+fn counts_of_damaged_files_are_marked_as_partial() {
+    let work = Workspace::with("data-3.6");
+    let verify = |work: &Workspace, path: &str| {
+        let text = work.run(&format!("ekutl verify {path}"));
+        let json = work.run(&format!("ekutl verify {path} -w json"));
         (text.stdout, serde_json::from_str::<serde_json::Value>(&json.stdout).unwrap())
     };
-    let (text, json) = verify(&place, "data");
-    assert!(!text.contains("in part"), "{text}");
+    let (text, json) = verify(&work, "data");
+    assert!(!text.contains("partially read"), "{text}");
     assert_eq!(
         (&json["database"]["complete"], &json["log"]["complete"]),
         (&true.into(), &true.into())
     );
 
-    place.change("data/member/snap/db", |bytes| bytes.truncate(40_000));
-    place.change(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes[3090] ^= 1);
-    let (text, json) = verify(&place, "data");
+    work.change("data/member/snap/db", |bytes| bytes.truncate(40_000));
+    work.change(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes[3090] ^= 1);
+    let (text, json) = verify(&work, "data");
     for line in ["database (partially read): ", "log (partially read): "] {
         assert!(text.contains(line), "{text}");
     }
@@ -390,7 +404,7 @@ fn counts_of_what_is_damaged_are_marked_as_partial() {
         (&json["database"]["complete"], &json["log"]["complete"]),
         (&false.into(), &false.into())
     );
-    // Where the words have a place, the objects have it too.
+    // Each position in a finding's text is also a JSON field.
     let findings = json["findings"].as_array().unwrap();
     for finding in findings {
         let what = finding["what"].as_str().unwrap();
@@ -405,40 +419,40 @@ fn counts_of_what_is_damaged_are_marked_as_partial() {
     assert!(findings.iter().filter(damaged).all(|finding| finding["byte"].is_u64()), "{json}");
     assert!(findings.iter().any(|finding| finding["page"].is_u64()), "{json}");
     assert!(findings.iter().any(|finding| finding["entry"].is_u64()), "{json}");
-    let said = place.say("ek-dump-db check data -w json");
-    for line in said.stdout.lines() {
+    let outcome = work.run("ek-dump-db check data -w json");
+    for line in outcome.stdout.lines() {
         let finding: serde_json::Value = serde_json::from_str(line).unwrap();
         assert!(finding["file"].is_string() && finding["byte"].is_u64(), "{finding}");
     }
 }
 
 #[test]
-fn every_tool_has_a_version_by_its_own_name() {
-    let place = Place::new();
+fn version_flag_depends_on_the_program_name() {
+    let work = Workspace::new();
     for tool in ["ekutl", "ekctl", "ek-dump-db", "ek-dump-logs", "ekd"] {
-        let said = place.say(&format!("{tool} --version"));
-        assert_eq!((said.code, said.stderr.as_str()), (0, ""), "{tool}");
-        assert!(said.stdout.contains(env!("CARGO_PKG_VERSION")), "{tool}: {said:?}");
-        assert!(said.stdout.starts_with(tool), "{tool}: {said:?}");
-        assert!(place.say(&format!("{tool} --help")).stdout.contains("--version"), "{tool}");
+        let outcome = work.run(&format!("{tool} --version"));
+        assert_eq!((outcome.code, outcome.stderr.as_str()), (0, ""), "{tool}");
+        assert!(outcome.stdout.contains(env!("CARGO_PKG_VERSION")), "{tool}: {outcome:?}");
+        assert!(outcome.stdout.starts_with(tool), "{tool}: {outcome:?}");
+        assert!(work.run(&format!("{tool} --help")).stdout.contains("--version"), "{tool}");
     }
-    for (tool, words, code) in [
+    for (tool, message, code) in [
         ("etcdutl", "Error: unknown flag: --version\n", 1),
         ("etcdctl", "Error: unknown flag: --version\n", 1),
         ("etcd-dump-db", "Error: unknown flag: --version\n", 1),
         ("bbolt", "", 0),
         ("etcd-dump-logs", "flag provided but not defined: -version\n", 2),
     ] {
-        let said = place.say(&format!("{tool} --version"));
-        assert_eq!(said.code, code, "{tool}: {said:?}");
-        assert!(said.stderr.starts_with(words), "{tool}: {said:?}");
+        let outcome = work.run(&format!("{tool} --version"));
+        assert_eq!(outcome.code, code, "{tool}: {outcome:?}");
+        assert!(outcome.stderr.starts_with(message), "{tool}: {outcome:?}");
     }
-    assert_eq!(place.say("bbolt -v").stdout, "bbolt version dev\n");
+    assert_eq!(work.run("bbolt -v").stdout, "bbolt version dev\n");
 }
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_is_no_success_of_any_of_them() {
+fn full_disk_on_stdout_fails_every_tool() {
     for line in [
         "ekutl --help",
         "ekutl version",
@@ -461,16 +475,16 @@ fn a_full_disk_is_no_success_of_any_of_them() {
         let (tool, args) = line.split_once(' ').unwrap();
         let full = fs::OpenOptions::new().write(true).open("/dev/full").unwrap();
         let mut command = Command::new(binary(tool));
-        let said = said(command.args(args.split(' ')).stdout(full));
-        assert_eq!(said.code, 1, "{line}: {said:?}");
-        assert!(said.stderr.contains("writing to stdout: No space left"), "{line}: {said:?}");
+        let outcome = capture(command.args(args.split(' ')).stdout(full));
+        assert_eq!(outcome.code, 1, "{line}: {outcome:?}");
+        assert!(outcome.stderr.contains("writing to stdout: No space left"), "{line}: {outcome:?}");
     }
 }
 
 #[test]
-fn a_wrong_line_is_told_in_one_voice() {
-    let place = Place::new();
-    for (line, words) in [
+fn usage_errors_share_one_format() {
+    let work = Workspace::new();
+    for (line, message) in [
         ("ek-dump-logs --bogus x", "unknown flag: --bogus"),
         ("ek-dump-logs", "accepts 1 arg(s), received 0"),
         ("ek-dump-logs a b", "accepts 1 arg(s), received another: \"b\""),
@@ -491,35 +505,35 @@ fn a_wrong_line_is_told_in_one_voice() {
             "--start-snap and --start-index cannot be used together",
         ),
     ] {
-        let said = place.say(line);
+        let outcome = work.run(line);
         let want = format!(
-            "Error: {words}\n\nUsage: ek-dump-logs [OPTIONS] <DATA_DIR|FILE>\n       ek-dump-logs \
+            "Error: {message}\n\nUsage: ek-dump-logs [OPTIONS] <DATA_DIR|FILE>\n       ek-dump-logs \
              [OPTIONS] --wal-dir <DIR>\n\nFor more, try 'ek-dump-logs --help'.\n"
         );
-        assert_eq!((said.stderr, said.code), (want, 1), "{line}");
+        assert_eq!((outcome.stderr, outcome.code), (want, 1), "{line}");
     }
-    let said = place.say("ekutl --bogus");
-    assert!(said.stderr.starts_with("Error: unknown flag: --bogus\n\nUsage: "), "{said:?}");
+    let outcome = work.run("ekutl --bogus");
+    assert!(outcome.stderr.starts_with("Error: unknown flag: --bogus\n\nUsage: "), "{outcome:?}");
 }
 
-/// Whatever a path names, every command ends, says something, and does not panic.
+/// Every command must terminate with a message, and must not panic.
 #[test]
-fn odd_things_in_place_of_a_file_end_every_command() {
+fn special_files_fail_every_command_cleanly() {
     use std::os::unix::net::UnixListener;
-    let place = Place::with("data-3.6");
-    let fifo = place.path("fifo");
+    let work = Workspace::with("data-3.6");
+    let fifo = work.path("fifo");
     let mode = nix::sys::stat::Mode::S_IRUSR;
     nix::unistd::mkfifo(&fifo, mode).unwrap();
-    let _socket = UnixListener::bind(place.path("socket")).unwrap();
-    symlink("loop", place.path("loop")).unwrap();
-    fs::write(place.path("one"), [7]).unwrap();
-    fs::write(place.path("none"), []).unwrap();
-    fs::write(place.path("zeros.snap"), [0; 5000]).unwrap();
-    fs::write(place.path("zeros.wal"), [0; 5000]).unwrap();
+    let _socket = UnixListener::bind(work.path("socket")).unwrap();
+    symlink("loop", work.path("loop")).unwrap();
+    fs::write(work.path("one"), [7]).unwrap();
+    fs::write(work.path("none"), []).unwrap();
+    fs::write(work.path("zeros.snap"), [0; 5000]).unwrap();
+    fs::write(work.path("zeros.wal"), [0; 5000]).unwrap();
     for (name, file) in
         [("fifos", "snap/db"), ("fifos", "wal/0000000000000000-0000000000000000.wal")]
     {
-        let path = place.path(name).join("member").join(file);
+        let path = work.path(name).join("member").join(file);
         fs::create_dir_all(path.parent().unwrap()).unwrap();
         nix::unistd::mkfifo(&path, mode).unwrap();
     }
@@ -565,12 +579,12 @@ fn odd_things_in_place_of_a_file_end_every_command() {
         "etcd-dump-logs PATH",
     ] {
         for path in paths {
-            let said = place.say(&command.replace("PATH", path));
-            let line = format!("{command} {path}: {said:?}");
-            // As the originals, one prints that there is nothing in an empty folder of segments.
-            assert!(said.code > 0 || command.contains("--wal-dir"), "{line}");
-            assert!(said.code != 101 && !said.stderr.contains("panicked"), "{line}");
-            assert!(!(said.stderr.is_empty() && said.stdout.is_empty()), "{line}");
+            let outcome = work.run(&command.replace("PATH", path));
+            let line = format!("{command} {path}: {outcome:?}");
+            // An empty WAL directory is not an error, as in the upstream tool.
+            assert!(outcome.code > 0 || command.contains("--wal-dir"), "{line}");
+            assert!(outcome.code != 101 && !outcome.stderr.contains("panicked"), "{line}");
+            assert!(!(outcome.stderr.is_empty() && outcome.stdout.is_empty()), "{line}");
         }
     }
 }

@@ -1,5 +1,4 @@
-//! What `ekutl` says: as `etcdutl` to the letter of 3.7.1, and in our own voice what is true of the
-//! command that is asked about.
+//! Tests of the errors and help of `ekutl` in both modes.
 
 use std::ffi::OsStr;
 use std::fs::{self, File};
@@ -14,25 +13,27 @@ use rustix::fs::{FlockOperation, flock};
 
 use crate::support::fixtures::fixture;
 
-/// stdout, stderr and exit code of a call in `folder`, by the name it is made under. Words are split
-/// at blanks; `''` is an empty one, `~` a byte that is not UTF-8.
-fn called(folder: &Path, line: &str) -> (String, Vec<u8>, i32) {
+/// Runs a command line in `dir`, and returns stdout, stderr and the exit code.
+///
+/// The first word is the program name. `''` is an empty argument, and `~` is a byte that is not
+/// UTF-8.
+fn run_line(temp: &Path, line: &str) -> (String, Vec<u8>, i32) {
     let mut words = line.split(' ').map(|word| match word {
         "''" => Vec::new(),
         word => word.bytes().map(|byte| if byte == b'~' { 0xff } else { byte }).collect(),
     });
     let name = words.next().unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
-    command.arg0(OsStr::from_bytes(&name)).current_dir(folder);
+    command.arg0(OsStr::from_bytes(&name)).current_dir(temp);
     command.args(words.map(|word| OsStr::from_bytes(&word).to_owned()));
     let done = command.output().unwrap();
     (String::from_utf8(done.stdout).unwrap(), done.stderr, done.status.code().unwrap())
 }
 
-/// A folder with a data directory `d` of 3.7, a file, and links that lead nowhere.
-fn place() -> tempfile::TempDir {
-    let folder = tempfile::tempdir().unwrap();
-    let root = folder.path();
+/// Creates a directory with the 3.7 data directory `d`, a file and a symlink loop.
+fn workspace() -> tempfile::TempDir {
+    let temp = tempfile::tempdir().unwrap();
+    let root = temp.path();
     for part in ["member/snap", "member/wal"] {
         fs::create_dir_all(root.join("d").join(part)).unwrap();
         for entry in fs::read_dir(fixture("data-3.7").join(part)).unwrap() {
@@ -42,13 +43,13 @@ fn place() -> tempfile::TempDir {
     }
     fs::write(root.join("file"), b"x").unwrap();
     std::os::unix::fs::symlink("loop", root.join("loop")).unwrap();
-    folder
+    temp
 }
 
-/// Each was seen from 3.7.1 for the same line.
+/// The expected messages are those of etcdutl 3.7.1.
 #[test]
-fn as_etcdutl_to_the_letter() {
-    let folder = place();
+fn compatibility_errors_match_etcdutl() {
+    let temp = workspace();
     let defrag = |dir: &str, stat: &str, why: &str| {
         format!("Error: Failed to defragment etcd data[{dir}] (stat {stat}: {why})\n")
     };
@@ -98,8 +99,8 @@ fn as_etcdutl_to_the_letter() {
     ] {
         let raw: Vec<u8> =
             stderr.bytes().map(|byte| if byte == b'~' { 0xff } else { byte }).collect();
-        // The path in the error of a word that is no UTF-8 is the one that was given.
-        let got = called(folder.path(), &format!("etcdutl {line}"));
+        // A path that is not UTF-8 appears in the error unchanged.
+        let got = run_line(temp.path(), &format!("etcdutl {line}"));
         assert_eq!(got.1.escape_ascii().to_string(), raw.escape_ascii().to_string(), "{line}");
         assert_eq!((got.0.as_str(), got.2), ("", code), "{line}");
     }
@@ -111,10 +112,10 @@ const GLOBALS: &str = r#"Global Flags:
 "#;
 
 #[test]
-fn help_and_completion_of_etcdutl() {
-    let folder = tempfile::tempdir().unwrap();
+fn compatibility_help_and_completion_follow_etcdutl() {
+    let temp = tempfile::tempdir().unwrap();
     let text = |line: &str| {
-        let (stdout, stderr, code) = called(folder.path(), &format!("etcdutl {line}"));
+        let (stdout, stderr, code) = run_line(temp.path(), &format!("etcdutl {line}"));
         (stdout, String::from_utf8(stderr).unwrap(), code)
     };
     let migrate = format!(
@@ -143,20 +144,20 @@ Flags:
     assert_eq!(text("__complete"), (String::new(), stderr, 1));
     let dirs = ["defrag --data-dir", "migrate --data-dir", "snapshot restore --wal-dir"];
     for line in dirs {
-        let said = "Completion ended with directive: ShellCompDirectiveFilterDirs\n";
+        let message = "Completion ended with directive: ShellCompDirectiveFilterDirs\n";
         assert_eq!(
             text(&format!("__complete {line} ''")),
-            (":16\n".to_owned(), said.to_owned(), 0)
+            (":16\n".to_owned(), message.to_owned(), 0)
         );
     }
     assert_eq!(text("__complete hashkv -w ''").0, "fields\njson\nprotobuf\nsimple\ntable\n:0\n");
 }
 
 #[test]
-fn our_own_help_promises_what_is_there() {
-    let folder = tempfile::tempdir().unwrap();
+fn native_help_lists_only_what_each_command_supports() {
+    let temp = tempfile::tempdir().unwrap();
     let text = |line: &str| {
-        let (stdout, stderr, code) = called(folder.path(), &format!("ekutl {line}"));
+        let (stdout, stderr, code) = run_line(temp.path(), &format!("ekutl {line}"));
         (stdout, String::from_utf8(stderr).unwrap(), code)
     };
     for (command, formats) in [
@@ -181,13 +182,13 @@ fn our_own_help_promises_what_is_there() {
     assert!(text("snapshot").0.contains("\nUsage: ekutl snapshot <subcommand>\n"));
     let (_, stderr, _) = text("completion nope");
     assert!(stderr.starts_with("Error: invalid argument \"nope\" for \"ekutl completion\"\n"));
-    for (line, said) in [
+    for (line, message) in [
         ("verify --wal-dir '' d", "invalid argument \"\" for \"--wal-dir\" flag: no path"),
         ("get --order ~ k d", "invalid argument \"\\xff\" for \"--order\" flag: not UTF-8"),
         ("defrag --data-dir ''", "--data-dir is empty"),
     ] {
         let stderr = text(line).1;
-        assert!(stderr.starts_with(&format!("Error: {said}\n")), "{stderr}");
+        assert!(stderr.starts_with(&format!("Error: {message}\n")), "{stderr}");
     }
     for page in ["ekutl-verify.1", "ekutl-snapshot-restore.1", "ekctl-get.1"] {
         let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("man").join(page));
@@ -199,34 +200,34 @@ fn our_own_help_promises_what_is_there() {
 }
 
 #[test]
-fn a_folder_member_is_taken_for_its_directory() {
-    let folder = place();
+fn member_subdirectory_is_accepted_as_the_data_directory() {
+    let temp = workspace();
     for line in [
         "ekutl defrag --data-dir d/member",
         "ekutl migrate --data-dir d/member/ --target-version 3.7",
         "ekutl migrate --dry-run --data-dir ./d/member --target-version 3.6",
     ] {
-        let (_, stderr, code) = called(folder.path(), line);
+        let (_, stderr, code) = run_line(temp.path(), line);
         assert_eq!(code, 0, "{line}: {}", stderr.escape_ascii());
     }
-    // A folder in the place of the file is not called missing.
-    fs::create_dir_all(folder.path().join("e/member/snap/db")).unwrap();
-    for (line, said) in [
+    // A directory in place of the database is not reported as missing.
+    fs::create_dir_all(temp.path().join("e/member/snap/db")).unwrap();
+    for (line, message) in [
         ("ekutl defrag --data-dir e", "e/member/snap/db: is a directory, not a file"),
         ("etcdutl defrag --data-dir e", "open e/member/snap/db: is a directory"),
     ] {
-        let (_, stderr, code) = called(folder.path(), line);
+        let (_, stderr, code) = run_line(temp.path(), line);
         assert_eq!(code, 1);
         let stderr = String::from_utf8(stderr).unwrap();
-        assert!(stderr.ends_with(&format!("({said})\n")), "{stderr}");
+        assert!(stderr.ends_with(&format!("({message})\n")), "{stderr}");
     }
 }
 
-/// Etcdutl panics: with 2, whatever the command.
+/// etcdutl panics in every command, which exits with 2.
 #[test]
-fn who_waits_in_vain_for_a_lock_exits_as_etcdutl_does() {
-    let folder = place();
-    let held = File::open(folder.path().join("d/member/snap/db")).unwrap();
+fn lock_timeout_has_the_exit_code_of_etcdutl() {
+    let temp = workspace();
+    let held = File::open(temp.path().join("d/member/snap/db")).unwrap();
     flock(&held, FlockOperation::LockExclusive).unwrap();
     for line in [
         "hashkv d/member/snap/db",
@@ -234,7 +235,7 @@ fn who_waits_in_vain_for_a_lock_exits_as_etcdutl_does() {
         "migrate --data-dir d --target-version 3.6",
     ] {
         for (name, code) in [("etcdutl", 2), ("ekutl", 1)] {
-            let got = called(folder.path(), &format!("{name} --timeout 20ms {line}"));
+            let got = run_line(temp.path(), &format!("{name} --timeout 20ms {line}"));
             let stderr = String::from_utf8(got.1).unwrap();
             assert!(stderr.contains("locked by another process"), "{stderr}");
             assert_eq!(got.2, code, "{name} {line}");
@@ -243,21 +244,21 @@ fn who_waits_in_vain_for_a_lock_exits_as_etcdutl_does() {
 }
 
 #[test]
-fn a_copy_goes_where_tmpdir_says() {
-    let folder = place();
-    let held = File::open(folder.path().join("d/member/snap/db")).unwrap();
+fn copy_of_a_locked_database_goes_to_tmpdir() {
+    let temp = workspace();
+    let held = File::open(temp.path().join("d/member/snap/db")).unwrap();
     flock(&held, FlockOperation::LockExclusive).unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
-    command.args(["get", "k", "--prefix", "d"]).current_dir(folder.path()).env("TMPDIR", "none");
+    command.args(["get", "k", "--prefix", "d"]).current_dir(temp.path()).env("TMPDIR", "none");
     let done = command.output().unwrap();
     let stderr = String::from_utf8(done.stderr).unwrap();
-    let said = "in use by a writer, and copying it to none failed";
-    assert!(stderr.contains(said), "{stderr}");
-    fs::create_dir(folder.path().join("none")).unwrap();
+    let message = "in use by a writer, and copying it to none failed";
+    assert!(stderr.contains(message), "{stderr}");
+    fs::create_dir(temp.path().join("none")).unwrap();
     assert_eq!(command.output().unwrap().status.code(), Some(0));
 }
 
-/// A database of several hundred leaves.
+/// Writes a database with several hundred leaves.
 fn large(path: &Path) {
     let file = OnDisk::default().open(path, Open::New(0o600)).unwrap();
     let mut bulk = Bulk::new(file, 4096);
@@ -269,34 +270,34 @@ fn large(path: &Path) {
 }
 
 #[test]
-fn a_database_with_much_wrong_is_told_by_name_and_in_part() {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("large.db");
+fn long_list_of_findings_is_truncated_in_native_mode() {
+    let temp = tempfile::tempdir().unwrap();
+    let path = temp.path().join("large.db");
     large(&path);
     let mut bytes = fs::read(&path).unwrap();
-    // Between the two lies a branch, without which nobody would look at its leaves.
+    // Keep the branch page between these ranges intact, or the check could not reach its leaves.
     for page in (2..180).chain(200..300) {
         bytes[page * 4096 + 1] ^= 0x40;
     }
     fs::write(&path, bytes).unwrap();
-    let (_, stderr, code) = called(folder.path(), "ekutl snapshot status large.db");
+    let (_, stderr, code) = run_line(temp.path(), "ekutl snapshot status large.db");
     let stderr = String::from_utf8(stderr).unwrap();
     let head = "Error: large.db: snapshot file integrity check failed. ";
     assert!(stderr.starts_with(head) && code == 1, "{stderr}");
     assert_eq!(stderr.lines().count(), 203);
     assert!(stderr.contains(" more: `ekutl verify --all` prints them\nhint: "), "{stderr}");
-    let (_, stderr, _) = called(folder.path(), "etcdutl snapshot status large.db");
+    let (_, stderr, _) = run_line(temp.path(), "etcdutl snapshot status large.db");
     assert!(String::from_utf8(stderr).unwrap().lines().count() > 250);
 }
 
-/// A log of several hundred kilobytes.
-fn long_log(folder: &Path) {
+/// Writes a WAL of about 3 MB.
+fn long_log(temp: &Path) {
     use etcdkit::wal::{Entry, EntryKind, Metadata, Options, create};
     let storage: std::sync::Arc<dyn etcdkit::disk::Storage> =
         std::sync::Arc::new(OnDisk::default());
     let options = Options::new(etcdkit::pb::write::Release::V3_6);
     let metadata = Metadata { node_id: 1, cluster_id: 2 };
-    let mut writer = create(&storage, folder, metadata, &options).unwrap();
+    let mut writer = create(&storage, temp, metadata, &options).unwrap();
     let data = vec![7; 100_000];
     for index in 1..=30 {
         let entry = Entry { kind: EntryKind::Normal, term: 1, index, data: Some(&data) };
@@ -304,14 +305,14 @@ fn long_log(folder: &Path) {
     }
 }
 
-/// A limit on processes, or a small cgroup: what would be shared out is done by one. A stack that
-/// cannot be had is a thread that cannot be had.
+/// A process limit or a small cgroup can prevent new threads. An impossible stack size has the same
+/// effect.
 #[test]
-fn without_a_thread_the_work_is_done_by_one() {
-    let folder = place();
-    large(&folder.path().join("large.db"));
-    fs::create_dir_all(folder.path().join("l/member")).unwrap();
-    long_log(&folder.path().join("l/member/wal"));
+fn offline_tools_work_without_threads() {
+    let temp = workspace();
+    large(&temp.path().join("large.db"));
+    fs::create_dir_all(temp.path().join("l/member")).unwrap();
+    long_log(&temp.path().join("l/member/wal"));
     for (tool, line) in [
         (env!("CARGO_BIN_EXE_ekutl"), "hashkv d"),
         (env!("CARGO_BIN_EXE_ekutl"), "verify d"),
@@ -324,7 +325,7 @@ fn without_a_thread_the_work_is_done_by_one() {
     ] {
         let run = |stack: Option<&str>| {
             let mut command = Command::new(tool);
-            command.args(line.split(' ')).current_dir(folder.path());
+            command.args(line.split(' ')).current_dir(temp.path());
             let command = match stack {
                 Some(bytes) => command.env("RUST_MIN_STACK", bytes),
                 None => &mut command,
@@ -336,7 +337,7 @@ fn without_a_thread_the_work_is_done_by_one() {
         assert_eq!((with.0, &with.2), (without.0, &without.2), "{line}");
         assert!(with.1 == without.1 && !with.1.is_empty(), "{line}");
     }
-    // What cannot do without says so.
+    // `ekctl` needs a thread, and reports that without a panic.
     let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
     command.args(["--endpoints", "localhost:9", "get", "k"]);
     let done = command.env("RUST_MIN_STACK", "1152921504606846976").output().unwrap();
@@ -344,19 +345,19 @@ fn without_a_thread_the_work_is_done_by_one() {
     assert!(stderr.contains("cannot start a thread: ") && !stderr.contains("panicked"), "{stderr}");
 }
 
-/// Field for field: what protobuf would encode of the whole, which is what etcdctl prints.
+/// etcdctl prints the canonical encoding of the whole response.
 #[test]
-fn the_protobuf_of_an_answer_is_that_of_a_response() {
+fn protobuf_output_is_a_canonical_range_response() {
     use etcdkit::pb::etcdserverpb::RangeResponse;
     use prost::Message as _;
-    let folder = place();
+    let temp = workspace();
     for (args, pairs) in [
         (&["get", "", "--from-key", "-w", "protobuf", "d"][..], true),
         (&["get", "", "--from-key", "--limit", "2", "-w", "protobuf", "d"], true),
         (&["get", "no such key", "-w", "protobuf", "d"], false),
     ] {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
-        let done = command.args(args).current_dir(folder.path()).output().unwrap();
+        let done = command.args(args).current_dir(temp.path()).output().unwrap();
         let response = RangeResponse::decode(&done.stdout[..]).unwrap();
         assert_eq!(response.encode_to_vec(), done.stdout, "{args:?}");
         assert_eq!((response.count > 0, !response.kvs.is_empty()), (pairs, pairs), "{args:?}");

@@ -109,7 +109,7 @@ fn zero_sector(sandbox: &Sandbox, key: &str) {
     zero_from(sandbox, (frame_of(sandbox, key) + 64).next_multiple_of(512));
 }
 
-/// What one program made of the directory.
+/// The result of one program on the directory.
 #[derive(Debug)]
 struct Reading {
     name: &'static str,

@@ -1,4 +1,4 @@
-//! Three real members in one directory, and an operator who follows printed advice.
+//! A cluster of three real members in one directory, which can follow the advice of the doctors.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -41,14 +41,14 @@ async fn context_selects_the_cluster() {
     assert!(unknown.stderr.contains("there is no context \"three\""), "{unknown:?}");
     assert_eq!(at(words("context use two")).await.code, 0);
     assert_eq!(at(words("get k")).await.code, 1);
-    // Nor does the current context's password go to a cluster that DNS is asked for.
+    // The password of the current context must not go to another cluster.
     let guarded = "context add guarded --endpoints=127.0.0.1:1 --user=root";
     let mut guarded = words(&format!("{guarded} --use --password-command=CMD"));
     *guarded.last_mut().unwrap() = "--password-command=echo ASKED >&2; echo pw".to_owned();
     assert_eq!(at(guarded).await.code, 0);
     assert!(at(words("get k")).await.stderr.contains("ASKED"));
     let address = fake.address.to_string();
-    // One that is typed excludes another cluster, and goes before variables that name one.
+    // `--context` conflicts with flags that name another cluster, and overrides such variables.
     for flag in [&*endpoints, "--discovery-srv=a..b"] {
         let both = at(words(&format!("get k --context guarded {flag}"))).await;
         let part = "name different clusters";
@@ -92,12 +92,12 @@ async fn context_selects_the_cluster() {
     let elsewhere = at(words("get k --discovery-srv=a..b")).await;
     assert!(elsewhere.code != 0 && !elsewhere.stderr.contains("ASKED"), "{elsewhere:?}");
     assert_eq!(at(words("context remove guarded")).await.code, 0);
-    // What is said on the line goes before.
+    // Flags override the current context.
     assert_eq!(at(words(&format!("get k {endpoints}"))).await, said("k\nv\n", "", 0));
     assert_eq!(at(words("context show one")).await.code, 0);
     let kept = at(words("context add three --endpoints=127.0.0.1:1 --user=root:pw")).await;
     assert!(kept.stderr.contains("--store-password"), "{kept:?}");
-    // A relative path is one of the folder where it was typed.
+    // A relative path is saved as an absolute path.
     let add = "context add four --endpoints=127.0.0.1:1 --user=root --password-file=";
     assert_eq!(at(words(&format!("{add}Cargo.toml"))).await.code, 0);
     let shown = at(words("context show four")).await.stdout;
@@ -106,11 +106,11 @@ async fn context_selects_the_cluster() {
     let missing = at(words(&format!("{add}Cargo.none --force"))).await;
     assert!(missing.code == 128 && missing.stderr.contains("Cargo.none: No such"), "{missing:?}");
     assert_eq!(at(words("context remove two")).await.code, 0);
-    // Whoever asks to wait is not told at once.
+    // With `--wait-for-ready`, a refused connection is retried until the timeout.
     let waiting = "get k --endpoints=127.0.0.1:1 --wait-for-ready --command-timeout=300ms";
     let waited = at(words(waiting)).await;
     assert!(waited.stderr.contains("timed out after"), "{waited:?}");
-    // The original's name knows nothing of contexts.
+    // Compatibility mode has no contexts.
     let original = call_in("etcdctl", &fake, &["context", "list"], "", Some(home.path())).await;
     assert_eq!((original.code, original.stdout.as_str()), (1, ""));
     std::fs::write(&file, "contexts: [").unwrap();

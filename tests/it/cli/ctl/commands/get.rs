@@ -40,7 +40,8 @@ async fn paged_output_equals_unpaged_output() {
                 "/etcdserverpb.KV/Range" => {
                     // The client may cancel its revision probe before sending it.
                     let Some(request) = exchange.message::<RangeRequest>().await else { return };
-                    // Where the first page is slow to come, a single key is asked for beside it.
+                    // If the first page is slow, the client also probes the revision with a single
+                    // key.
                     if !request.range_end.is_empty() {
                         seen.lock().unwrap().push((request.limit, request.revision));
                     }
@@ -75,7 +76,7 @@ async fn paged_output_equals_unpaged_output() {
     .await;
     assert!(limited.stdout.ends_with("\"More\" : true\n\"Count\" : 2500\n"), "{}", limited.stdout);
     assert_eq!(limited.stdout.matches("\"Key\"").count(), 5);
-    // Etcdctl's way is one call.
+    // Compatibility mode sends one request, as etcdctl does.
     asked.lock().unwrap().clear();
     call("etcdctl", &fake, &["get", "k", "--prefix"], "").await;
     assert_eq!(*asked.lock().unwrap(), [(0, 0)]);

@@ -8,7 +8,7 @@ use etcdkit::pb::etcdserverpb::*;
 use crate::cli::ctl::harness::{call, header, said, unexpected};
 use crate::support::fake_server::Fake;
 
-/// Locks for whoever asks, and notes the keys that were deleted.
+/// Starts a server that grants every lock, and records the deleted keys.
 async fn lock_server() -> (Fake, Arc<Mutex<Vec<String>>>) {
     let deleted = Arc::new(Mutex::new(Vec::new()));
     let seen = deleted.clone();
@@ -75,14 +75,14 @@ async fn command_runs_under_the_lock() {
     assert_eq!(deleted.lock().unwrap().len(), 1);
     assert!(deleted.lock().unwrap()[0].starts_with("l/"));
     assert!(!fake.seen.lock().unwrap().iter().any(|path| path.ends_with("LeaseRevoke")));
-    // Ours takes its lease back as well.
+    // Native mode also revokes the lease.
     assert_eq!(call("ekctl", &fake, &["lock", "l", "true"], "").await, said("", "", 0));
     let revoked = || {
         let seen = fake.seen.lock().unwrap();
         seen.iter().filter(|path| path.ends_with("LeaseRevoke")).count()
     };
     assert_eq!(revoked(), 1);
-    // A signal that comes meanwhile is the command's: how that ends counts, and the lease is given back.
+    // After a signal, `lock` still exits with the command's status and revokes the lease.
     for status in [0, 7] {
         let script = format!("kill -TERM $PPID; sleep 0.2; exit {status}");
         let got = call("ekctl", &fake, &["lock", "l", "--", "sh", "-c", &script], "").await;
