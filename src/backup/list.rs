@@ -1,11 +1,11 @@
-//! Lists the restorable ranges of a backup, and judges its age.
+//! Lists the restorable ranges of a backup, and checks its age.
 
 use std::time::Duration;
 
 use serde::Serialize;
 
 use super::chain::{Chain, Extent};
-use super::format::Period;
+use super::format::{Period, reason};
 use super::{Backup, Error, Time};
 
 /// How far the writer's clock may be ahead of the reader's.
@@ -28,6 +28,8 @@ pub(crate) struct ChainSummary {
     pub(crate) size_bytes: u64,
     pub(crate) restorable: Option<Range>,
     pub(crate) imprecise: Vec<Range>,
+    /// The first and last revision that are missing between the earlier chains and this one.
+    pub(crate) gap_before: Option<[i64; 2]>,
     /// Only `verify` compares hashes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) hashes: Option<Hashes>,
@@ -80,6 +82,7 @@ impl Listing {
             summary.cluster_id = format!("{:x}", head.origin.cluster_id);
         }
         if let Some(head) = &extent.intact {
+            summary.gap_before = self.gap_before(&summary.reason, head.origin.revision);
             summary.restorable = Some(Range {
                 first_revision: head.origin.revision,
                 last_revision: head.state.revision,
@@ -97,6 +100,15 @@ impl Listing {
         }
         self.problems.extend(extent.problem);
         self.chains.push(summary);
+    }
+
+    /// Returns the revisions that no listed chain covers before a chain that starts at `first`.
+    fn gap_before(&self, reason: &str, first: i64) -> Option<[i64; 2]> {
+        // After a change of history, the revision numbers of earlier chains are unrelated.
+        let start = self.chains.iter().rposition(|chain| chain.reason == reason::HISTORY_CHANGED);
+        let ranges = self.chains[start.unwrap_or(0)..].iter().flat_map(|chain| &chain.restorable);
+        let next = ranges.map(|range| range.last_revision).max()?.saturating_add(1);
+        (reason != reason::HISTORY_CHANGED && next < first).then(|| [next, first - 1])
     }
 
     /// Adds a problem unless the backup was up to date within `max_age` before `now`.

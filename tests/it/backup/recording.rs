@@ -106,6 +106,7 @@ fn compactions(setup: &mut Setup) {
     let between = now();
     setup.run("once");
     assert_eq!(setup.reasons(), ["first", "compacted"]);
+    setup.expect(0, "ekutl backup list b", "gap: revisions 7 to 7 cannot be restored");
     setup.assert_equals_server("b", 8);
     setup.expect(
         1,

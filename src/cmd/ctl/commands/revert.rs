@@ -25,7 +25,7 @@ pub struct RevertArgs {
     /// Revision to return to
     #[arg(long, value_name = "int")]
     rev: Option<i64>,
-    /// Snapshot or data directory to return to
+    /// Snapshot, data directory or continuous backup (LOCATION@TIME) to return to
     #[arg(long, value_name = "file")]
     from: Option<OsString>,
     #[command(flatten)]

@@ -54,6 +54,9 @@ fn report(
 
 fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
     for chain in &listing.chains {
+        if let Some([first, last]) = chain.gap_before {
+            writeln!(out, "gap: revisions {first} to {last} cannot be restored\n")?;
+        }
         let Some(range) = &chain.restorable else {
             writeln!(out, "{} cannot be restored\n", chain.name)?;
             continue;
@@ -89,7 +92,9 @@ fn write_text(listing: &Listing, out: &mut dyn Write) -> io::Result<()> {
     }
     match listing.current_at {
         Some(time) if listing.problems.is_empty() => {
-            writeln!(out, "No problems found. The backup was up to date at {time}.")
+            let is_verified = listing.chains.iter().any(|chain| chain.hashes.is_some());
+            let verdict = if is_verified { "No problems found" } else { "No file is missing" };
+            writeln!(out, "{verdict}. The backup was up to date at {time}.")
         }
         _ => listing.problems.iter().try_for_each(|problem| writeln!(out, "problem: {problem}")),
     }
