@@ -490,8 +490,7 @@ impl Task {
 mod tests {
     use super::*;
 
-    /// The server restarts its timer at the first request, so a resend must not extend the
-    /// deadline.
+    /// The server restarts its timer at the first request, so a resend must not move the deadline.
     #[test]
     fn deadline_counts_from_the_matching_request() {
         let start = Instant::now();

@@ -17,7 +17,6 @@ use crate::pb::etcdserverpb::AuthenticateRequest;
 /// How many new tokens in a row a server may reject before the client gives up.
 pub(crate) const MAX_LOGIN_ATTEMPTS: u32 = 3;
 
-/// An auth token.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Token {
     pub(crate) value: Option<HeaderValue>,
@@ -26,7 +25,6 @@ pub(crate) struct Token {
 }
 
 impl Token {
-    /// Returns whether the token looks like a JWT.
     pub(crate) fn is_jwt(&self) -> bool {
         let value = self.value.as_ref().map(HeaderValue::as_bytes).unwrap_or_default();
         value.starts_with(b"ey") && value.iter().filter(|byte| **byte == b'.').count() == 2

@@ -102,6 +102,6 @@ pub use transport::proxy::Proxy;
 pub(crate) use watch::{ConnectionId, PinnedWatch};
 pub use watch::{WatchError, Watcher};
 
-// Released names.
+// Former names, kept for compatibility.
 #[doc(hidden)]
 pub use self::{KeepAliveError as Gone, RetryCallback as Told, run_on_thread as aside};

@@ -14,7 +14,6 @@ use crate::pb::etcdserverpb::range_request::{SortOrder, SortTarget};
 use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 use prost::Message;
 
-/// The target size of a page.
 const PAGE_BYTES: usize = 1 << 20;
 const FIRST_PAGE: i64 = 1000;
 const LARGEST_PAGE: i64 = 100_000;

@@ -150,8 +150,7 @@ fn rewrite(
     Ok(Defragmented { before, after })
 }
 
-/// Gives `file` the mode and owner of `original`. Does nothing if they are not on a real
-/// filesystem.
+/// Gives `file` the mode and owner of `original`, if both are on a real filesystem.
 fn copy_mode_and_owner(original: &Path, file: &Path) -> Result<(), disk::Error> {
     let (Ok(old), Ok(new)) = (std::fs::metadata(original), std::fs::metadata(file)) else {
         return Ok(());

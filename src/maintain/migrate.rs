@@ -40,7 +40,7 @@ pub enum MigrateError {
     Write(#[from] bolt::WriteError),
     #[error("{}: {source}", file.display())]
     Schema { file: PathBuf, source: Undecodable },
-    /// The database has no storage version and no term. It is from etcd 3.4, or has no entry yet.
+    /// The database has no storage version and no term. It is new, or from etcd 3.4.
     #[error("missing term information")]
     Unmarked,
     #[error("{0}")]
@@ -114,8 +114,7 @@ impl fmt::Display for Obstacle {
 pub struct Plan {
     pub current: Version,
     pub target: Version,
-    /// The versions to pass through, ending with the target. Empty if no step is needed or
-    /// possible.
+    /// The versions to pass through, ending with the target. Empty if there is no step to take.
     pub steps: Vec<Version>,
     /// The problems that block the migration unless it is forced.
     pub obstacles: Vec<Obstacle>,

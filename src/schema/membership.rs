@@ -19,8 +19,7 @@ pub struct Member {
     /// The name, which is empty until the member has started and published it.
     #[serde(deserialize_with = "null_is_default")]
     pub name: String,
-    /// The client URLs, which are empty until published. etcd 3.5.1 to 3.5.19 never store them
-    /// here.
+    /// The client URLs, which are empty until published. etcd 3.5.1 to 3.5.19 never store them.
     #[serde(rename = "clientURLs", deserialize_with = "null_is_default")]
     pub client_urls: Vec<String>,
 }

@@ -319,8 +319,7 @@ impl Node {
         (self.state.next_id() & (u64::MAX >> 1)).cast_signed()
     }
 
-    /// Runs `query` on the apply thread between two batches. It blocks all writes, so keep it
-    /// short.
+    /// Runs `query` on the apply thread between batches. It blocks all writes, so keep it short.
     pub async fn ask<T: Send + 'static>(
         &self,
         query: impl FnOnce(&mut Applier) -> T + Send + 'static,
@@ -362,8 +361,7 @@ impl Node {
         }
     }
 
-    /// Returns the hash of a recent compaction by this process. Waits if it is still being
-    /// computed.
+    /// Returns the hash of a recent compaction by this process, waiting for it if necessary.
     pub async fn compaction_hash(&self, revision: i64) -> Option<CompactionHash> {
         self.state.hashes.get(revision).await
     }

@@ -430,7 +430,6 @@ pub(crate) fn compare_missing_key(compare: &Compare) -> bool {
     !value && compare_record(compare, &KeyValue::default())
 }
 
-/// Evaluates a comparison for one existing key.
 pub(crate) fn compare_record(compare: &Compare, record: &KeyValue<'_>) -> bool {
     let target = compare.target_union.as_ref();
     let number = |own: i64, pick: fn(&TargetUnion) -> Option<i64>| {
@@ -471,10 +470,9 @@ pub(crate) fn compare_record(compare: &Compare, record: &KeyValue<'_>) -> bool {
 
 /// Rejects the transaction if any chosen operation would fail. Runs before the first write.
 ///
-/// `deleted_from` is the lowest start key of the open-ended deletes so far. Request validation
-/// rejects a put into any other deleted range as a duplicate key. Like etcd, it misses deletes
-/// whose `range_end` is `\0`, and etcd then crashes if such a put reuses the deleted value or
-/// lease.
+/// `deleted_from` is the lowest start key of the open-ended deletes so far. As in etcd, request
+/// validation rejects a put into a deleted range only if `range_end` is not `\0`. etcd crashes if a
+/// put after an open-ended delete reuses the deleted value or lease, so that is rejected here.
 fn check<'r>(
     txn: &Txn<'_>,
     request: &'r TxnRequest,
@@ -525,8 +523,7 @@ fn run(
 ) -> Result<TxnResponse, Failure> {
     let mut response = TxnResponse { succeeded: branches.succeeded, ..TxnResponse::default() };
     let mut nested = branches.nested.iter();
-    // As in etcd, an operation's header has only the revision, and a nested transaction has an
-    // empty header.
+    // As in etcd, an operation's header has only the revision. A nested transaction's is empty.
     let header = |revision| Some(ResponseHeader { revision, ..ResponseHeader::default() });
     for op in chosen_ops(request, branches.succeeded) {
         let op_response = match &op.request {

@@ -278,14 +278,13 @@ impl Committer {
         Ok(defrag.storage.remove_all(&defrag.path)?)
     }
 
-    /// Updates the copy and replaces the database with it. Existing views keep reading the old
-    /// file.
+    /// Updates the copy and replaces the database with it. Existing views still read the old file.
     pub fn finish_defrag(&mut self, defrag: Defrag) -> Result<(), Error> {
         let new = self.carry_over(&defrag)?;
         self.take_over(defrag, new)
     }
 
-    /// Applies the changes since the copy began to the copy.
+    /// Updates the copy with the rows that changed after the defragmentation began.
     ///
     /// This writes only to the copy, so the caller can abandon the defragmentation after an error.
     pub fn carry_over(&mut self, defrag: &Defrag) -> Result<Db, Error> {
@@ -322,7 +321,7 @@ impl Committer {
         defrag.storage.rename(&defrag.path, &db_path)?;
         defrag.storage.sync_dir(parent_of(&db_path))?;
         let base = Arc::new(new.snapshot()?);
-        // Opening the copy read all its pages. Release them from this process's resident memory.
+        // Opening the copy scanned its pages. Release them from this process's resident memory.
         base.forget();
         self.db = new;
         self.shared.set_sizes(self.db.sizes());

@@ -69,7 +69,6 @@ impl Link {
     }
 }
 
-/// The result of looking up a key at a revision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Lookup {
     Row(RowId),

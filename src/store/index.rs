@@ -84,8 +84,7 @@ const MAX_LEAF_KEYS: usize = 64;
 const MAX_LEAF_BYTES: usize = 4096;
 const MAX_CHILDREN: usize = 16;
 
-/// A leaf's buffers grow by these fixed steps, because doubling would waste up to half of each
-/// leaf.
+/// A leaf's buffers grow by fixed steps, because doubling would waste up to half of each leaf.
 const SLOT_GROWTH: usize = 8;
 const KEY_BYTES_GROWTH: usize = 128;
 
@@ -251,8 +250,7 @@ impl Inner {
         self.children.insert(at, child);
     }
 
-    /// Moves the children from position `at` on into a new node. Also returns their lower
-    /// separator.
+    /// Moves the children from `at` on into a new node. Returns its separator and the node.
     fn split_off(&mut self, at: usize) -> (Vec<u8>, Self) {
         let mut separators = self.separators();
         let right = separators.split_off(at);
@@ -573,7 +571,6 @@ impl Filter {
         }
     }
 
-    /// Returns whether the subtree may contain a matching key.
     fn may_match(self, child: &Child) -> bool {
         match self {
             Self::All => true,

@@ -57,8 +57,7 @@ impl Rows {
         self.blocks[block].get()?.get(offset)?.get()
     }
 
-    /// Returns the position of the first row at or after revision `main` in the first `length`
-    /// rows.
+    /// Searches the first `length` rows for the first position at or after revision `main`.
     pub(super) fn first_of(&self, length: usize, main: i64) -> usize {
         let (mut low, mut high) = (0, length);
         while low < high {

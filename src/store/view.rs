@@ -528,8 +528,7 @@ impl View {
         Ok(deleted)
     }
 
-    /// Returns whether `row` is in HashKV's keep set: it is a put, and its key's newest row at
-    /// `at`.
+    /// Returns whether `row` is in HashKV's keep set: a put that is its key's newest row at `at`.
     fn keeps(
         &self,
         row: RowKey,

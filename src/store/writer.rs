@@ -344,8 +344,7 @@ impl Txn<'_> {
         if self.sub == 0 { self.main - 1 } else { self.main }
     }
 
-    /// Puts a key. A `lease` of 0 means no lease. The caller must check that any other lease
-    /// exists.
+    /// Puts a key. A `lease` of 0 means no lease. The caller must check that the lease exists.
     pub fn put(&mut self, key: &[u8], value: &[u8], lease: i64) {
         let (main, sub) = (self.main, self.sub);
         let writer = &mut *self.writer;

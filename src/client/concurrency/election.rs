@@ -147,8 +147,7 @@ pub struct Observer {
     /// The watch on the current leader's key.
     following: Option<Watcher>,
     waiting: std::collections::VecDeque<RangeResponse>,
-    /// The `count` of the read that found the leader. As in clientv3, every proclamation repeats
-    /// it.
+    /// The `count` of the read that found the leader. As in clientv3, later replies repeat it.
     count: i64,
 }
 

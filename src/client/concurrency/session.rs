@@ -243,7 +243,6 @@ fn seconds(ttl: i64) -> Duration {
     Duration::from_secs(ttl.clamp(1, 1 << 30).unsigned_abs())
 }
 
-/// The result of [`Session::enter`].
 #[derive(Debug)]
 pub(crate) struct Entered {
     pub(crate) header: ResponseHeader,

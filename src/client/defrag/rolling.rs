@@ -13,7 +13,6 @@ const MAX_LAG: u64 = 100;
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Why a rolling defragmentation stopped.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum DefragError {
     #[error(transparent)]
@@ -43,7 +42,6 @@ pub(crate) enum Step {
     },
 }
 
-/// A rolling defragmentation in progress.
 #[derive(Debug)]
 pub(crate) struct RollingDefrag {
     client: Client,

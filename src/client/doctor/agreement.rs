@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns how many of a cluster's voters make a majority.
 pub(crate) fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }
@@ -23,7 +22,6 @@ impl Progress {
     }
 }
 
-/// The result of comparing two members.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Relation {
     Same { revision: i64 },

@@ -7,7 +7,7 @@ use super::survey::{Member, State, Survey, names};
 use super::{integrity, membership, space};
 use crate::text::count;
 
-/// A member rejects writes when it is 5,000 entries behind.
+/// The apply lag to report, in entries. At 5,000, a member rejects writes.
 pub(super) const MAX_LAG: u64 = 1000;
 const CERTIFICATE_WARNING_DAYS: i64 = 30;
 const MAX_FSYNC_SECONDS: f64 = 0.010;

@@ -20,7 +20,6 @@ const MAX_ROUNDS: u32 = 8;
 const ROUND_INTERVAL: Duration = Duration::from_millis(100);
 const SAMPLES_PER_ROUND: usize = 5;
 
-/// The result of comparing the reachable members.
 #[derive(Debug, Default)]
 pub(super) struct Comparison {
     pub(super) agreement: Agreement,

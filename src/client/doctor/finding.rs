@@ -13,7 +13,6 @@ pub(crate) enum Severity {
     Error,
 }
 
-/// One result of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Finding {
     /// The check's name, which scripts may match.

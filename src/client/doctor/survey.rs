@@ -18,7 +18,6 @@ const FSYNC_METRIC: &str = "etcd_disk_wal_fsync_duration_seconds";
 const COMPACTION_METRIC: &str = "etcd_debugging_mvcc_compact_revision";
 const QUOTA_METRIC: &str = "etcd_server_quota_backend_bytes";
 
-/// What a survey collects.
 #[derive(Debug)]
 pub(crate) struct SurveyOptions<'a> {
     pub(crate) compare_hashes: bool,
@@ -183,7 +182,6 @@ impl State {
         header(&self.status).revision
     }
 
-    /// Returns the database size as a percentage of the quota.
     pub(crate) fn quota_percent(&self) -> Option<i64> {
         self.status.db_size.saturating_mul(100).checked_div(self.quota?)
     }

@@ -6,7 +6,6 @@ use crate::client::error::{Cause, Error, Failure, Outcome, Status};
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Broken;
 
-/// Why one attempt failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}", self.cause())]
 pub(crate) enum AttemptError {

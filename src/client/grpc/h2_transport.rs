@@ -22,7 +22,6 @@ use super::error::AttemptError;
 use crate::client::error::{Code, Status};
 use crate::client::transport::conn::{Broken, Busy, Conn};
 
-/// The transport of one attempt.
 #[derive(Debug, Clone)]
 pub(super) struct H2Transport {
     pub(super) conn: Arc<Conn>,

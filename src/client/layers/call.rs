@@ -149,7 +149,6 @@ impl Call {
         })
     }
 
-    /// Builds the error for a call that ran out of time.
     pub(crate) fn timed_out(&self) -> Error {
         let history = self.history();
         let after = self.started.elapsed();

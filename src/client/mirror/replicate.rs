@@ -15,7 +15,6 @@ use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 const BATCH_BYTES: usize = 1 << 20;
 const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 
-/// What to mirror, and how.
 #[derive(Debug)]
 pub(crate) struct MirrorOptions<'a> {
     pub(crate) prefix: &'a [u8],
@@ -31,7 +30,6 @@ pub(crate) struct MirrorOptions<'a> {
     pub(crate) retry: bool,
 }
 
-/// Why mirroring stopped.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum MirrorError {
     #[error("cannot read the source: {0}")]

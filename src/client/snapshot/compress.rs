@@ -4,7 +4,6 @@ use std::io::{self, Write};
 
 use flate2::write::GzEncoder;
 
-/// A compressed file format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Compression {
     Gzip,

@@ -31,7 +31,6 @@ const TLS_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// After this long, a first connection continues in the background and calls stop waiting for its turn.
 const SLOW_CONNECT: Duration = Duration::from_secs(2);
 
-/// How often to check whether a learner has been promoted.
 const LEARNER_CHECK_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(Debug)]
@@ -60,7 +59,7 @@ pub(crate) struct Dialing {
 enum State {
     /// Not dialed yet.
     New,
-    /// `first` is true if the endpoint has never failed, so a call may wait for it.
+    /// `first` is true for the endpoint's first dial, which a call may wait for.
     Connecting {
         first: bool,
         last: Option<Cause>,
@@ -202,8 +201,7 @@ impl Channel {
         self.shared.tasks.spawn(async move { channel.run(failures).await });
     }
 
-    /// Connects, and drives the connection until it ends. `failures` counts consecutive failed
-    /// dials.
+    /// Connects and drives the connection until it ends. `failures` counts failed dials in a row.
     async fn run(self: Arc<Self>, failures: u32) {
         let shared = self.shared.clone();
         let opened = async {

@@ -132,7 +132,6 @@ impl Conn {
         self.shared.health.subscribe()
     }
 
-    /// Returns whether a new call may use this connection.
     pub(crate) fn is_usable(&self) -> bool {
         matches!(self.health(), Health::Fresh | Health::Live)
     }
@@ -288,7 +287,6 @@ fn not_settings(first: &[u8]) -> Option<Cause> {
     }
 }
 
-/// Runs a connection until it ends.
 pub(crate) struct Driver {
     connection: h2::client::Connection<MonitoredStream>,
     shared: Arc<Shared>,

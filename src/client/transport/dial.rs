@@ -28,7 +28,6 @@ use crate::client::error::Cause;
 /// How long one address of a host may take before the next is dialed as well.
 const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(300);
 
-/// A connected socket.
 #[derive(Debug)]
 pub(crate) enum Stream {
     Tcp(TcpStream),
@@ -69,7 +68,6 @@ impl Stream {
         Some(stream.get_ref().1.peer_certificates()?.first()?.to_vec())
     }
 
-    /// Whether the peer has asked for the client's certificate.
     pub(crate) fn wants_client_certificate(&self) -> bool {
         matches!(self, Self::Tls(_, true))
     }
@@ -192,8 +190,7 @@ async fn lookup(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
 async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<TcpStream, Cause> {
     let resolve = |reason: String| Cause::Resolve { host: host.to_owned(), reason };
     let mut found = timeout_at(by, lookup(host, port)).await;
-    // SRV targets end in a dot. Go ignores the dot when it searches the hosts file, but glibc does
-    // not.
+    // SRV targets end in a dot. Unlike Go, glibc does not ignore it in a hosts file lookup.
     if let (Ok(Err(_)), Some(bare)) = (&found, host.strip_suffix('.')) {
         found = timeout_at(by, lookup(bare, port)).await;
     }

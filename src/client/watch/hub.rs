@@ -131,8 +131,7 @@ impl Hub {
         }
     }
 
-    /// Runs until the client and all watchers are dropped. The stream is closed while there is no
-    /// watch.
+    /// Runs until the client and all watchers are dropped. An idle hub holds no stream.
     pub(super) async fn run(mut self) {
         loop {
             while let Ok(command) = self.commands.try_recv() {
@@ -247,8 +246,7 @@ impl Hub {
                 self.ids.remove(&server_id);
                 self.send_cancel(server_id);
             }
-            // The server's ID is not known yet, so `created` cancels the watch when the reply
-            // arrives.
+            // The server's ID is not known yet, so `created` cancels the watch later.
             State::Creating => {
                 for (_, each) in self.creating.iter_mut().filter(|(_, each)| *each == Some(id)) {
                     *each = None;
@@ -366,7 +364,6 @@ impl Hub {
         }
     }
 
-    /// Ends a watch with an error.
     fn end(&mut self, id: u64, error: WatchError) {
         let Some(watch) = self.watches.remove(&id) else { return };
         self.forget(id, watch.at);
@@ -437,8 +434,7 @@ impl Hub {
         let status = status_of(&reply.cancel_reason);
         let text = rpc_errors::bare(&status.message).to_owned();
         // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied".
-        // Retry once with a new token, unless this is the first creation with a simple token. That
-        // denial is real.
+        // Retry once with a new token. Only the denial of a new watch with a simple token is final.
         let may_be_stale = watch.done.is_none() || self.used.is_jwt();
         let stale = text == rpc_errors::DENIED && may_be_stale && !watch.retried_denial;
         watch.retried_denial |= stale;

@@ -51,12 +51,10 @@ impl Track {
         request
     }
 
-    /// Returns the revision to resume from.
     pub(super) fn resume(&self) -> i64 {
         self.resume
     }
 
-    /// Records that the server created the watch.
     pub(super) fn created(&mut self, reply: &WatchResponse) {
         if !self.created && self.resume == 0 {
             // The start is uncertain: an event at this revision may still arrive.
@@ -86,8 +84,7 @@ impl Track {
                 // A lagging member can report a revision that the watch has passed.
                 self.resume = self.resume.max(revision.saturating_add(1));
             }
-            // Every watch gets a requested notification. Periodic ones go only to those that want
-            // them.
+            // A periodic notification is delivered only if the caller asked for those.
             return (!addressed_to_watch || self.wants_progress).then_some((reply, size));
         }
         if reply.fragment {

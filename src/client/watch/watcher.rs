@@ -69,7 +69,6 @@ struct Kind {
     number: u32,
 }
 
-/// The hubs of a client.
 #[derive(Debug, Default)]
 pub(in crate::client) struct Hubs {
     running: Mutex<HashMap<Kind, mpsc::UnboundedSender<Command>>>,

@@ -13,7 +13,6 @@ const COPY_CHUNK: u64 = 4 << 20;
 /// The limit on unused bytes to copy after the last page. etcd grows its file 16 MiB at a time.
 const MAX_UNUSED: u64 = 32 << 20;
 
-/// The database to restore.
 pub(super) enum Source {
     File(SnapshotFile),
     Image(Arc<dyn Image>),

@@ -54,7 +54,6 @@ fn lock_new_database(file: &dyn Handle) -> Result<(), disk::Error> {
     Err(disk::Error::Locked { file: file.path().to_owned() })
 }
 
-/// The directories that one restore creates.
 #[derive(Debug)]
 pub(super) struct Target<'s> {
     storage: &'s dyn Storage,
@@ -66,8 +65,7 @@ pub(super) struct Target<'s> {
     staging: PathBuf,
     /// The WAL directory, if it is not the default.
     wal_dir: Option<PathBuf>,
-    /// The missing directories that this restore created on the way to its targets, outermost
-    /// first.
+    /// The parent directories that this restore created, outermost first.
     created_parents: Vec<PathBuf>,
     /// The unfinished directories that this restore created. A failure removes them recursively.
     unfinished_dirs: Vec<PathBuf>,

@@ -9,7 +9,6 @@ use crate::store::auth::DEFAULT_BCRYPT_COST;
 
 const DEFAULT_TOKEN_TTL: Duration = Duration::from_secs(300);
 
-/// How a server authenticates callers.
 #[derive(Debug, Clone)]
 pub(crate) struct AuthOptions {
     pub(crate) tokens: TokenProvider,

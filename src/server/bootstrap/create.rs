@@ -30,7 +30,6 @@ use crate::server::write::propose::{ClusterChange, Conf, WriteRequest};
 const DB_MODE: u32 = 0o600;
 pub(crate) const DIR_MODE: u32 = 0o700;
 
-/// The member and cluster ID of a new data directory.
 #[derive(Debug, Clone)]
 pub(crate) struct Identity {
     pub(crate) member: Member,

@@ -54,8 +54,9 @@ pub fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool {
         .any(|error| error.downcast_ref().is_some_and(full))
 }
 
-/// Returns a storage in which the empty directory `options.data_dir` holds the backup. The path is
-/// not a backup, is damaged, or is in use by a server.
+/// Returns a storage in which the empty directory `options.data_dir` holds the backup.
+///
+/// Fails if `backup` is not a backup, is damaged, or is in use by a server.
 pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, Error> {
     let kind = data_dir::Kind::with_database(backup)?;
     let file = kind.file();

@@ -211,8 +211,7 @@ pub enum Error {
     Failed { reason: String },
 }
 
-/// The components of a started server. [`Parts::run`] puts them on threads; a simulation calls them
-/// directly.
+/// The parts of a started server. [`Parts::run`] puts them on threads. A simulation steps them.
 #[derive(Debug)]
 pub struct Parts {
     pub state: Arc<State>,

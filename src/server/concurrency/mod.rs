@@ -13,7 +13,6 @@ mod watcher;
 use crate::server::grpc::Table;
 use crate::server::net::context::Local;
 
-/// Adds the methods of both services.
 pub(crate) fn methods(table: Table<Local>) -> Table<Local> {
     election::methods(lock::methods(table))
 }

@@ -31,7 +31,6 @@ pub(super) fn error(status: &Refused) -> String {
     json!({ "code": status.code as i32, "message": status.text }).to_string()
 }
 
-/// Encodes the error that ends a stream.
 pub(super) fn stream_error(status: &Refused) -> String {
     format!("{{\"error\":{}}}\n", error(status))
 }

@@ -74,7 +74,6 @@ fn success(body: Body) -> Response<Body> {
     response
 }
 
-/// Builds the response for a failed call.
 pub(crate) fn error_response(error: &Refused) -> Response<Body> {
     let mut response = with_body(http_status(error.code), JSON, encode::error(error));
     if error.code == Code::Unauthenticated

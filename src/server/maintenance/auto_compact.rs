@@ -25,7 +25,7 @@ const HOUR: Duration = Duration::from_secs(3600);
 
 const REVISION_MODE_INTERVAL: Duration = Duration::from_secs(300);
 
-/// How often the revision is sampled per retention period, or per hour if that is shorter.
+/// The number of revision samples per retention period, or per hour if that is shorter.
 const SAMPLES: u32 = 10;
 
 /// Decides when to compact and at which revision, on etcd's schedule.

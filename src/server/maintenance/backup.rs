@@ -29,7 +29,6 @@ const BLOCK_BYTES: usize = 16 * CHUNK_BYTES;
 /// How long a client may go without reading a message.
 const STALL_TIMEOUT: Duration = Duration::from_secs(600);
 
-/// Reads a snapshot and computes its checksum.
 struct SnapshotReader {
     /// Keeps the commit's pages from being reused.
     view: Arc<View>,

@@ -160,7 +160,6 @@ impl Calls {
         self.version(version)[usize::from(streams)].add(1);
     }
 
-    /// Replaces the watch metrics.
     pub(in super::super) fn watch(&self, now: WatchCounts) {
         for (own, now) in self.watched.iter().zip(now) {
             own.store(now, Ordering::Relaxed);
@@ -209,8 +208,7 @@ impl Calls {
 pub(super) struct Totals {
     /// For each of [`METHODS`]: calls started, calls by code, messages received, messages sent.
     pub(super) methods: Vec<(u64, [u64; CODES], u64, u64)>,
-    /// For each of [`METHODS`]: calls by latency bucket and total nanoseconds, if they are
-    /// recorded.
+    /// For each of [`METHODS`]: calls by latency bucket and total nanoseconds, if recorded.
     pub(super) took: Option<Vec<([u64; BUCKETS], u64)>>,
     pub(super) received: u64,
     pub(super) sent: u64,

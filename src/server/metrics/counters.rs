@@ -101,7 +101,7 @@ pub(in crate::server) struct Operations {
     pub(in crate::server) puts: Count,
     pub(in crate::server) put_bytes: Count,
     pub(in crate::server) deletes: Count,
-    /// The reads that writes perform. Range calls are counted elsewhere.
+    /// The reads within write requests. Range calls are counted elsewhere.
     pub(in crate::server) ranges: Count,
     /// The transactions that ran more than one operation.
     pub(in crate::server) txns: Count,

@@ -147,7 +147,6 @@ impl Admit for Local {
     }
 }
 
-/// Builds the method table for a kind of listener.
 pub(crate) fn table(kind: ListenerKind) -> Table<Local> {
     let table = match kind {
         ListenerKind::Client => Table::new(http::answer),

@@ -49,7 +49,6 @@ struct Connection {
 }
 
 impl Frontend {
-    /// Serves a connection until it closes.
     pub(super) async fn serve(self, stream: Stream) -> Result<(), ConnectionError> {
         let (served, address) = (Rc::clone(&self.served), stream.peer());
         let (stream, peer) = tokio::select! {

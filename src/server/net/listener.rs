@@ -74,8 +74,7 @@ impl ListenerKind {
     pub(super) const ALL: [Self; 4] = [Self::Client, Self::Grpc, Self::Http, Self::Metrics];
 }
 
-/// Starts serving on the plaintext sockets of `listen`. Fails if a thread or a runtime cannot be
-/// created.
+/// Serves the plaintext sockets of `listen`. Fails if a thread or a runtime cannot be created.
 pub fn serve(listen: Listen, node: Node, running: Running) -> Result<Serving, Error> {
     ServerBuilder::new(listen).serve(node, running)
 }
@@ -119,7 +118,6 @@ impl ServerBuilder {
         self
     }
 
-    /// Enables or disables the JSON gateway.
     pub(crate) fn gateway(mut self, enabled: bool) -> Self {
         self.gateway = enabled;
         self

@@ -79,7 +79,6 @@ impl Balancer {
     }
 }
 
-/// Everything one runtime thread needs.
 pub(super) struct Runtime {
     pub(super) node: Node,
     pub(super) inbox: Inbox,
@@ -97,7 +96,6 @@ pub(super) struct Runtime {
 }
 
 impl Runtime {
-    /// Serves connections until shutdown.
     pub(super) async fn run(self) {
         let Self { node, inbox, index, balancer, mut queue, mut shutdown, .. } = self;
         let mut listeners = JoinSet::new();

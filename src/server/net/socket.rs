@@ -55,7 +55,7 @@ impl fmt::Display for Address {
     }
 }
 
-/// A bound socket. Binding before startup reports a port conflict before any file changes.
+/// A bound socket. The server binds first, so that a port conflict leaves its data unchanged.
 #[derive(Debug)]
 pub enum Socket {
     Tcp(TcpListener),
@@ -83,8 +83,7 @@ impl Drop for SocketFile {
 }
 
 impl Socket {
-    /// Binds and listens. `reuse_port` sets `SO_REUSEPORT`. Fails if the address is in use or not
-    /// permitted.
+    /// Binds and listens. `reuse_port` sets `SO_REUSEPORT`.
     pub fn bind(address: &Address, reuse_port: bool) -> io::Result<Self> {
         let socket = match address {
             Address::Tcp(address) => Self::Tcp(bind_tcp(*address, reuse_port)?),

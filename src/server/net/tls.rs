@@ -21,7 +21,6 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 /// The first byte of every TLS connection.
 const HANDSHAKE_RECORD: u8 = 0x16;
 
-/// The TLS settings of a listener.
 #[derive(Debug, Clone)]
 pub(crate) struct TlsListener {
     /// Must verify every client certificate that it accepts.
@@ -32,7 +31,6 @@ pub(crate) struct TlsListener {
     pub(crate) client_cert_auth: bool,
 }
 
-/// Whether a listener uses TLS.
 #[derive(Debug, Clone)]
 pub(super) enum Security {
     Plaintext,

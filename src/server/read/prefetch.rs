@@ -21,8 +21,7 @@ use crate::store::{Error, View};
 /// The maximum number of listings that one runtime tracks.
 const MAX_LISTINGS: usize = 4;
 
-/// The page sizes that are prefetched. Smaller pages gain little, and larger ones cost too much
-/// memory.
+/// The page sizes to prefetch. Smaller pages gain little, and larger ones cost too much memory.
 const PAGE_SIZES: RangeInclusive<usize> = 32 << 10..=4 << 20;
 
 const PAGE_TTL: Duration = Duration::from_secs(1);
@@ -80,7 +79,7 @@ impl Prefetcher {
         expected.remove(at)
     }
 
-    /// Records the next request, and prefetches it if `prefetch` is set. `size` is a size estimate.
+    /// Records the next request, and reads it if `prefetch` is set. `size` is the last page's size.
     fn predict(self: &Rc<Self>, node: &Node, request: &RangeRequest, size: usize, prefetch: bool) {
         let id = self.next_id.get();
         self.next_id.set(id + 1);

@@ -58,8 +58,7 @@ pub(super) struct Scan<'q> {
     scan_limit: u64,
     scanned: u64,
     filters: bool,
-    /// The sort target and whether it is descending, or `None` if keys are emitted as they are
-    /// found.
+    /// The sort target and whether it is descending. `None` emits keys as they are found.
     sort: Option<(SortTarget, bool)>,
     projection: Projection,
     sorted: Vec<(SortKey, Revision, Box<[u8]>)>,
@@ -195,7 +194,7 @@ impl<'q> Scan<'q> {
         let at_limit = self.scanned >= self.scan_limit || self.more;
         match ended {
             WalkOutcome::Paused(key) if !at_limit => self.next = key,
-            // A single-key range has nothing left to resume.
+            // The visitor has set `next`, so the walk resumes there unless it is finished.
             WalkOutcome::Broken if end != End::One && !at_limit => {}
             _ => {
                 self.next.clear();

@@ -50,7 +50,6 @@ impl ChunkSize {
     }
 }
 
-/// A sink that splits its records into chunks.
 #[derive(Debug)]
 struct Splitter {
     chunks: VecDeque<Encoded>,
@@ -139,7 +138,6 @@ impl RangeChunks {
         Ok(Some(stream_response(&inner)))
     }
 
-    /// Reads a sorted range and splits it into chunks.
     async fn split_sorted(&self, view: &View) -> Result<VecDeque<Encoded>, Error> {
         let current = Encoded::with_capacity(INITIAL_CAPACITY);
         let mut splitter = Splitter { chunks: VecDeque::new(), current, keys: 0, size: self.size };

@@ -18,12 +18,11 @@ use super::matcher::Matcher;
 use super::response::Payload;
 use crate::store::{Error, View};
 
-/// The limits on what one step reads.
 const MAX_STEP_ROWS: usize = 2000;
 const MAX_STEP_BYTES: usize = 1 << 20;
 /// The maximum number of revisions in one response. The value is etcd's.
 const MAX_REVISIONS: u32 = 1000;
-/// Buffered events are sent once they reach this size, which is below gRPC's default 4 MiB limit.
+/// The bounds on the size at which buffered events are sent. gRPC's default limit is 4 MiB.
 const MAX_BUFFERED_BYTES: usize = 3 << 20;
 const MIN_BUFFERED_BYTES: usize = 256 << 10;
 
@@ -40,7 +39,6 @@ pub(super) struct Group {
     revisions: u32,
 }
 
-/// All groups, indexed by ID and by position.
 #[derive(Debug, Default)]
 pub(super) struct Groups {
     by_id: HashMap<u32, Group>,

@@ -18,7 +18,6 @@ use crate::store::{Change, Error, View};
 
 /// The memory budget for unsent responses. Once it is used up, each queue gets only its minimum.
 const BUDGET_BYTES: usize = 32 << 20;
-/// One queue may use the free budget divided by this number.
 const SHARE_DIVISOR: usize = 8;
 
 /// Tracks the memory that unsent responses use. A shared event is counted once.
@@ -169,7 +168,6 @@ impl Events {
         }
     }
 
-    /// Returns whether both lists are the same allocation.
     pub(super) fn ptr_eq(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::One(a), Self::One(b)) => Rc::ptr_eq(a, b),

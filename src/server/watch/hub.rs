@@ -131,8 +131,7 @@ pub struct Hub {
 }
 
 impl Hub {
-    /// Creates a hub at the revision of `view`. Responses of `limit` bytes or more may be
-    /// fragmented.
+    /// Creates a hub at the revision of `view`. `limit` is the fragmentation threshold in bytes.
     pub fn new(ids: Ids, limit: usize, view: &View) -> Self {
         Self {
             ids,
@@ -328,8 +327,7 @@ impl Hub {
         self.reply(stream, NO_WATCHER, revision, Payload::Progress);
     }
 
-    /// Sends a progress notification to each subscribed watcher that had no event since the last
-    /// call.
+    /// Sends a progress notification to each subscribed watcher with no event since the last call.
     pub fn notify(&mut self, stream: StreamId) {
         let slots: Vec<u32> = self.stream(stream.0).ids.values().copied().collect();
         let revision = self.revision;

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use super::interval::{Intervals, UpperBound};
 
-/// The key or range that a watcher watches.
 #[derive(Debug, Clone)]
 pub(super) struct Keys {
     pub(super) start: Rc<[u8]>,
@@ -63,7 +62,6 @@ impl Matcher {
         self.ranges.remove(&keys.start, end, index)
     }
 
-    /// Appends the watchers of `key` to `found`.
     pub(super) fn find(&self, key: &[u8], found: &mut Vec<u32>) {
         if let Some(members) = self.single.get(key) {
             found.extend_from_slice(members);

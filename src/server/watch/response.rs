@@ -43,7 +43,6 @@ pub(super) enum Payload {
     Events(EventList),
 }
 
-/// The events of one response.
 #[derive(Debug, Clone)]
 pub(super) struct EventList {
     pub(super) events: Events,

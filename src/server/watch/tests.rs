@@ -489,7 +489,6 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// The client's record of one watcher.
 #[derive(Debug)]
 struct ClientWatcher {
     request: WatchCreateRequest,
@@ -543,8 +542,7 @@ fn read(client: &mut Client, response: &WatchResponse, all: &[ModelEvent], compa
     }
     let seen = client.seen.get_mut(&id).unwrap();
     if seen.compacted.is_some() && response.canceled && response.compact_revision == 0 {
-        // This confirms the client's cancellation of a watcher that compaction had already
-        // canceled.
+        // The client canceled a watcher that compaction had already canceled.
         return;
     }
     assert!(!seen.canceled);

@@ -66,7 +66,7 @@ pub struct BatchResult {
     pub proposals: Vec<WriteRequest>,
     /// The number of entries by request type and success.
     pub tally: Tally,
-    /// Set if the batch had a compaction: the compacted revision before its last one, or -1.
+    /// The compacted revision before the batch's last compaction, or -1. `None` if it had none.
     pub compacted_before: Option<i64>,
 }
 

@@ -44,7 +44,7 @@ pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(1);
 /// The number of uncommitted rows above which applying waits for the commit thread.
 const MAX_PENDING_ROWS: usize = 80_000;
 
-/// The same limit in bytes.
+/// The size of the uncommitted rows above which applying waits for the commit thread.
 const MAX_PENDING_BYTES: usize = 4 * store::BATCH_BYTES;
 
 impl ApplyThread {
@@ -214,8 +214,7 @@ impl ApplyThread {
                     state.counters.snap_saves.record(written.took);
                     let index = written.record.index;
                     tracing::info!(snapshot_index = index, "saved snapshot to disk");
-                    // If the persist thread has stopped, the file gets no WAL record and is
-                    // ignored.
+                    // If the persist thread has stopped, recovery ignores the unrecorded file.
                     let _ = persist_tx
                         .send(PersistMessage::RecordSnapshot(written.record, written.purge));
                     Ok(snapshots)

@@ -2,7 +2,8 @@
 //!
 //! The checks run in etcd's order, because the client sees only the first failure.
 //!
-//! Only this module constructs [`Validated`], and a client's write cannot be proposed without one.
+//! Only this module constructs [`Validated`], which `Node::write_for` and `Node::enqueue_for`
+//! require. `Node::propose` does not, so it is only for requests that the server builds itself.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Bound, Deref};
@@ -21,7 +22,7 @@ use crate::server::error::{Refused, texts};
 use crate::server::read::has_filters;
 use crate::store::auth::AuthChange;
 
-/// A request that has passed every check that does not depend on the store or the caller.
+/// A request that has passed this module's checks. Size, quota and permissions are separate checks.
 #[derive(Debug)]
 pub(crate) struct Validated<T = Command>(T);
 
@@ -40,7 +41,6 @@ impl Validated {
 }
 
 impl Validated<TxnRequest> {
-    /// Prepares the transaction for the WAL.
     pub(crate) fn into_write(self) -> Validated {
         Validated(WriteRequest::Txn(Box::new(self.0)).into())
     }
@@ -113,7 +113,7 @@ pub(crate) fn lease_revoke(request: LeaseRevokeRequest) -> Validated {
     Validated(WriteRequest::LeaseRevoke(request).into())
 }
 
-/// Rejects the alarm requests on which etcd `release` would crash, at once and at every replay.
+/// Keeps an alarm request out of the WAL if etcd `release` would crash on applying it.
 ///
 /// Returns `None` for a request that succeeds without a WAL entry.
 pub(crate) fn alarm(request: AlarmRequest, release: Release) -> Result<Option<Validated>, Refused> {

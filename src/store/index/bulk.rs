@@ -6,8 +6,7 @@ use super::{Child, Entry, Index, Inner, Leaf, MAX_CHILDREN, MAX_LEAF_BYTES, MAX_
 #[derive(Debug, Default)]
 pub(in crate::store) struct SortedLeaves {
     full: Vec<Leaf>,
-    /// The leaf being filled. Reusing its buffers lets each full leaf be allocated at its exact
-    /// size.
+    /// The leaf being filled. Its buffers are reused, so full leaves get exact-size allocations.
     open: Leaf,
 }
 

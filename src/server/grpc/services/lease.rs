@@ -128,8 +128,7 @@ async fn keep_alive(
 ) -> Result<(), Refused> {
     let work = async {
         while let Some(LeaseKeepAliveRequest { id }) = requests.next().await? {
-            // As in etcd, take the revision before renewing, so that the lease exists at that
-            // revision.
+            // As in etcd, read the revision first, so that the lease exists at that revision.
             let header = Some(local.node.header_now());
             local.node.check_renewal(&call, id).await?;
             let ttl = renew(&local, id).await?;

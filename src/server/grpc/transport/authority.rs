@@ -380,7 +380,7 @@ mod tests {
         assert_eq!(filter(&refused, 1000), (refused.clone(), false));
     }
 
-    /// Generates a header field of any representation other than `:authority`.
+    /// Generates a header field that is not `:authority`, in any HPACK representation.
     fn other() -> impl Strategy<Value = Vec<u8>> {
         let name = prop_oneof![2..70usize, 100..1000usize];
         let value = || vec(any::<u8>(), 0..300);

@@ -129,8 +129,8 @@ impl<F: Future<Output = ()> + 'static> hyper::rt::Executor<F> for LocalExecutor 
     }
 }
 
-/// Serves a plaintext connection until it closes. Must run on a [`tokio::task::LocalSet`]. Returns
-/// the I/O or protocol error that ended the connection.
+/// Serves a plaintext connection until it closes. Must run on a [`tokio::task::LocalSet`].
+/// Fails if an I/O or protocol error ends the connection.
 pub async fn connection<S: Admit, T>(
     served: Rc<Served<S>>,
     stream: T,

@@ -224,7 +224,6 @@ impl<S: Admit> Table<S> {
         self.methods.get(path).is_some_and(|entry| entry.streams)
     }
 
-    /// Returns the paths of all methods.
     pub(crate) fn paths(&self) -> impl Iterator<Item = &'static str> {
         self.methods.keys().copied()
     }
