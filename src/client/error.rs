@@ -94,7 +94,8 @@ pub enum Cause {
     /// The deadline passed this long after the request was sent.
     #[error("no response within {}", seconds(.0))]
     Pending(Duration),
-    /// Like `Pending`, on a member without a leader. Only callers that check the status create this.
+    /// Like `Pending`, on a member without a leader. The client never returns this variant. A
+    /// caller can replace `Pending` with it after the member's Status RPC reports no leader.
     #[error("no response within {}: it has no leader", seconds(.0))]
     Leaderless(Duration),
     /// The server returned an error.

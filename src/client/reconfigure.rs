@@ -13,9 +13,10 @@ pub(crate) const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Repeats `change` until it succeeds, fails permanently or reaches `deadline`.
 ///
-/// Raft drops a change without a reply during an election, or while another change is pending.
-/// After such an attempt, `applied` builds the reply if the member list shows the change. A repeat
-/// is safe, because etcd rejects a change that it has already made.
+/// Raft drops a change without a reply during an election, or while another change is pending. An
+/// unanswered attempt may also have succeeded, so this function then passes the member list to
+/// `applied`. That callback returns a reply if the list shows the change. A repeat is safe, because
+/// etcd rejects a change that it has already made.
 pub(crate) async fn retry<T>(
     client: &Client,
     deadline: Instant,
@@ -59,7 +60,8 @@ async fn leader_endpoint(client: &Client) -> Option<String> {
     location.status.is_ok().then_some(location.endpoint)
 }
 
-/// etcd counts as unhealthy until its members have been connected for five seconds.
+/// Returns whether a retry may succeed. That includes "unhealthy cluster", which etcd returns until
+/// its members have been connected for five seconds.
 pub(crate) fn is_temporary(error: &Error) -> bool {
     let text = error.to_string();
     let rejections = [errors::UNHEALTHY, errors::NO_LEADER, errors::LEARNER_NOT_READY];

@@ -88,7 +88,8 @@ impl Client {
 }
 
 impl<M: Message + Default> Messages<M> {
-    /// Makes the stream fail with [`Cause::Unanswered`] if two messages are more than `time` apart.
+    /// Limits each call to `next` to `time`. A timeout before the first message returns
+    /// [`Error::Deadline`]. A later timeout fails with [`Cause::Unanswered`].
     #[must_use]
     pub fn stall_after(mut self, time: Duration) -> Self {
         self.stall = Some(time);

@@ -10,8 +10,8 @@
 //! `Roster::replay` decides whether the entries above the commit index are replayed.
 //!
 //! If the database is older than the newest snapshot record, a matching `.snap.db` replaces it.
-//! Without that file, the WAL must hold every entry in between. This happens in a copy of a running
-//! member's directory.
+//! Without that file, the WAL must hold every entry from the consistent index to the snapshot. A
+//! copy of a running member's directory can have an older database and no `.snap.db`.
 
 pub(super) mod replayer;
 mod tail;

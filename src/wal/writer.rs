@@ -8,7 +8,7 @@
 //! ```
 //!
 //! A batch that needs a sync is durable when `append` returns. After a write or sync fails, every
-//! call returns that first error. The next start reads the tail and rewrites it.
+//! later append or flush returns that first error. The next start reads the tail and rewrites it.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -159,7 +159,8 @@ impl Call {
         {
             maybe_applied |= self.method.writes;
             let endpoint = &channel.endpoint.text;
-            // A retry that the deadline cut short says less than the failure that caused it.
+            // If this attempt ran for less than half of the call, report the endpoint's earlier
+            // failure instead of the timeout.
             let cut_short = waited < after / 2;
             failures.retain(|failure| {
                 failure.endpoint != *endpoint

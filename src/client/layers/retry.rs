@@ -18,8 +18,9 @@ use crate::client::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Broken;
 
-/// A write is not retried this close to its deadline, where the retry would probably turn a
-/// known outcome into an unknown one. Short deadlines use a tenth of their length instead.
+/// After a backoff delay, a write is not retried this close to its deadline, where the retry would
+/// probably turn a known outcome into an unknown one. If the call's timeout is under one second,
+/// the margin is a tenth of the timeout.
 const WRITE_MARGIN: Duration = Duration::from_millis(100);
 
 /// Retries within the limits of a [`Config`].
@@ -157,7 +158,8 @@ async fn wait(call: &Call, delay: Duration) -> Result<(), Error> {
     Ok(())
 }
 
-/// Returns the delay after `failures` attempts. Like clientv3, it waits once per quorum of endpoints.
+/// Returns the delay after `failures` attempts. Like clientv3, the client waits only after every
+/// `endpoints / 2 + 1` failed attempts.
 pub(crate) fn backoff(config: &Config, failures: u32, endpoints: usize) -> Option<Duration> {
     let quorum = u32::try_from(endpoints / 2 + 1).unwrap_or(u32::MAX);
     failures.is_multiple_of(quorum).then(|| {

@@ -18,7 +18,8 @@ use crate::pb::etcdserverpb::{RangeRequest, WatchCreateRequest, WatchResponse};
 /// Why a watch ended.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum WatchError {
-    /// Undelivered events were compacted. Read the keys again, and watch from that revision plus one.
+    /// Undelivered events were compacted. Read the keys again, then start a new watch at the
+    /// revision of that read plus one.
     #[error(
         "revisions {wanted} to {} are gone: required revision has been compacted; the oldest available revision is {compacted}",
         .compacted - 1

@@ -1,4 +1,4 @@
-//! Lists the levels of a database file.
+//! Provides the keys of a database file to the terminal browser.
 
 use std::sync::{Arc, OnceLock};
 
@@ -12,7 +12,8 @@ use crate::pb::mvccpb::KeyValue;
 pub(crate) struct FileStore<'a> {
     rows: &'a Rows<'a>,
     selector: Selector,
-    /// The live keys, newest first. One sort would cost as much as many passes over them.
+    /// The live keys, newest first. Each lookup scans the list, because sorting it by key would
+    /// cost as much as many scans.
     keys: OnceLock<Result<KeyList<RowId>, Arc<HistoryError>>>,
 }
 
@@ -41,7 +42,7 @@ impl Store for FileStore<'_> {
     }
 
     fn list(&self, listing: &Listing) -> Result<Page, SourceError> {
-        // Keys are more often written in ascending order than in descending order.
+        // `Page::select` is fastest on ascending keys, which is the usual order of writing.
         Ok(Page::select(listing, self.keys()?.iter().rev().map(|(key, _)| key)))
     }
 

@@ -64,8 +64,8 @@ pub enum SortBy {
 /// The sort direction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Order {
-    /// No direction was given. As in etcd, the limit is applied in key order before an ascending
-    /// sort.
+    /// No direction was given, so the sort is ascending. As in etcd, a request with a limit and no
+    /// revision filter sorts only the first `limit + 1` keys in key order.
     #[default]
     Unsaid,
     Ascending,

@@ -74,7 +74,7 @@ impl Findings {
         self.add(Severity::Note, Cause::Other, file, None, what);
     }
 
-    /// Adds that a file could not be read.
+    /// Adds a finding for a file that could not be read.
     pub(super) fn unread(&mut self, file: &Path, error: &dyn std::fmt::Display) {
         self.add(Severity::Unread, Cause::Other, file, None, without_path(file, error));
     }

@@ -78,8 +78,8 @@ impl Sources<'_> {
         if newer { Severity::Note } else { Severity::Damaged }
     }
 
-    /// Applies the changes after entry `from`, up to `to`, to `roles`. Skips those that `roster`
-    /// rejects, because etcd does not pass them to raft.
+    /// Updates `roles` with the changes whose index is in `from + 1..=to`. Skips those that
+    /// `roster` rejects, because etcd does not pass them to raft.
     fn changed(&self, mut roles: Roles, mut roster: Roster, from: u64, to: u64) -> Roles {
         for change in self.changes.iter().filter(|change| (from + 1..=to).contains(&change.index)) {
             let id = change.node_id;
@@ -131,8 +131,8 @@ impl Sources<'_> {
         }
         let relied_on = self.up_to(6) == Severity::Note;
         if roles.is_empty() && !relied_on {
-            // etcd 3.5 and older can leave the bucket empty. 3.6 then exits when it publishes its
-            // name.
+            // etcd 3.5 and older can leave the bucket empty. With an empty bucket, etcd 3.6 exits
+            // when it publishes the member's attributes at startup.
             if self.up_to(5) == Severity::Note {
                 let what = "bucket members is empty, so etcd 3.6 and later do not start";
                 found.damaged(Cause::Membership(6..=7), self.database_file, what.to_owned());

@@ -114,7 +114,8 @@ impl AuthState {
     ) -> Result<(), AuthError> {
         let key = KeyRange::one(&put.key);
         self.check_range(who, Access::Write, key)?;
-        // A foreign key on a lease would stop the lease's owner from renewing or revoking it.
+        // Otherwise, a user could attach a key that the lease's owner cannot write. The owner could
+        // then no longer renew or revoke the lease.
         self.check_lease(who, Access::Write, leases.and_then(|all| all.get(put.lease)))?;
         if put.prev_kv { self.check_range(who, Access::Read, key) } else { Ok(()) }
     }
