@@ -75,8 +75,8 @@ impl Error {
     }
 }
 
-/// The maximum size of a `.snap` file, which is decoded in memory. It holds only the members and
-/// the v2 store, so real files are smaller.
+/// The size limit of a `.snap` file, which is decoded in memory. Real files are smaller, because
+/// they hold only the members and the v2 store.
 const MAX_FILE_BYTES: u64 = 1 << 32;
 
 /// The term and index in the name of a `.snap` file.
@@ -143,7 +143,7 @@ impl FileKind {
     }
 }
 
-/// Returns whether `name` is that of a `.snap` file, or of one that a server renamed as broken.
+/// Returns whether `name` ends in `.snap`, or in `.snap.broken` as etcd names an unreadable file.
 pub fn is_named_snap(name: &str) -> bool {
     name.ends_with(".snap") || name.ends_with(".snap.broken")
 }
@@ -210,7 +210,7 @@ impl Snap {
         errors.into_iter().next().map_or(Ok(snap), Err)
     }
 
-    /// Decodes as much as possible despite a checksum mismatch, and also returns the errors found.
+    /// Decodes a file despite a bad checksum or raft message, and also returns those errors.
     pub(crate) fn decode_leniently(image: &dyn Image) -> Result<(Self, Vec<Error>), Error> {
         let file = || image.path().to_owned();
         if image.len() > MAX_FILE_BYTES {

@@ -46,7 +46,7 @@ pub(crate) struct Node {
 }
 
 impl Node {
-    /// Decodes the tree without interpreting it. The JSON parser limits its depth.
+    /// Returns the root node without interpreting any key. The JSON parser limits the depth.
     pub(crate) fn root(json: &[u8]) -> Option<Self> {
         serde_json::from_str::<StoreJson>(&String::from_utf8_lossy(json)).ok().map(|top| top.root)
     }
@@ -85,7 +85,7 @@ impl Attributes {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Member {
     pub id: u64,
-    /// The name. It and `client_urls` are empty until the member has published its attributes.
+    /// Empty, like `client_urls`, until the member has published its attributes.
     pub name: String,
     pub peer_urls: Vec<String>,
     pub client_urls: Vec<String>,
@@ -114,7 +114,7 @@ pub struct Store {
     pub members: Vec<Member>,
     /// The IDs of removed members.
     pub removed: Vec<u64>,
-    /// All keys and directories other than the cluster metadata in `/0`.
+    /// All keys and directories, except top-level directories and the cluster metadata in `/0`.
     pub user_keys: Vec<Key>,
 }
 
@@ -166,7 +166,7 @@ impl Store {
         Ok(())
     }
 
-    /// Adds a tree of user keys depth first. If `top` is set, the root directory is omitted.
+    /// Adds `node` and its descendants depth first. If `top` is set, a directory `node` is omitted.
     fn add_user_keys(&mut self, node: Node, top: bool) {
         let mut stack = vec![(node, top)];
         while let Some((node, top)) = stack.pop() {

@@ -5,9 +5,9 @@
 //!   update_membership   rewrites /0 in an older store, and keeps the users' keys   etcd 3.4, 3.5
 //! ```
 //!
-//! The store's indexes count changes from 1 in this order: each member's raftAttributes and
-//! attributes, the removed members, and the version. Members are sorted by ID. etcd's order is
-//! random.
+//! Each change gets the next store index, starting at 1, in this order: each member's
+//! raftAttributes and attributes, the removed members, and the version. Members are written in ID
+//! order, whereas etcd writes them in random order.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -314,7 +314,7 @@ fn parse_node(json: &str) -> Result<Node, serde_json::Error> {
     Ok(Node { created, modified, value, children, raw })
 }
 
-/// Returns the store `json` with its membership replaced. `file` is used in error messages.
+/// Replaces the membership in the v2 store `json`. `file` is used only in error messages.
 ///
 /// Only `/0` and the current index change. User keys, TTLs, the event history and the counters are
 /// kept byte for byte. If the membership is unchanged, the input is returned as is.
@@ -361,7 +361,7 @@ pub fn update_membership(
 }
 
 impl Node {
-    /// Updates the `/0` directory to match `membership`. Each change uses the next index.
+    /// Updates the `/0` directory to match `membership`. Each change increments `index`.
     fn apply_membership(&mut self, membership: &Membership<'_>, index: &mut u64) {
         if let Some(members) = self.child("members") {
             let stays = |name: &str| {
@@ -370,7 +370,7 @@ impl Node {
             };
             let children = members.children.get_or_insert_default();
             children.retain(|(name, _)| {
-                // A removal uses one index here, and another for its key in `removed_members`.
+                // A removal increments `index` here, and again below for its `removed_members` key.
                 *index += u64::from(!stays(name));
                 stays(name)
             });

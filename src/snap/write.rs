@@ -77,8 +77,8 @@ pub struct Chosen {
 /// Returns the newest `.snap` file that decodes and for which `known` is true. `known` should
 /// report whether the WAL has a record of that snapshot.
 ///
-/// This is the rule of etcd up to 3.6. etcd 3.7 starts from the WAL's last snapshot record, even if
-/// it has no file. Unlike etcd, this does not rename an unreadable file.
+/// etcd up to 3.6 chooses the same way. etcd 3.7 starts from the WAL's last snapshot record, even
+/// if that record has no file. Unlike etcd, this function does not rename an unreadable file.
 pub fn choose(
     storage: &dyn Storage,
     directory: &Path,
@@ -126,7 +126,7 @@ pub fn purge(
     Ok(files)
 }
 
-/// Removes the `.snap.db` files below `index`, and returns their paths.
+/// Removes the `.snap.db` files whose snapshot index is below `index`, and returns their paths.
 pub fn release_databases(
     storage: &dyn Storage,
     directory: &Path,

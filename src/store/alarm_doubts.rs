@@ -1,8 +1,8 @@
 //! Finds the requests that a replay rejects during an alarm, although etcd may have applied them.
 //!
-//! etcd 3.4 and 3.5 enforce only the latest change to their alarms. Raising one suspends permission
-//! checks, and disarming one kind also lifts the other. A restart enforces everything again, and
-//! the WAL does not record restarts.
+//! etcd 3.4 and 3.5 enforce only the latest change to their alarms. Raising an alarm suspends
+//! permission checks, and disarming NOSPACE or CORRUPT stops enforcing both. A restart restores all
+//! checks, but the WAL does not record restarts.
 
 use super::auth::{Verdict, is_from_ekd};
 use super::{Alarms, Op, Refusal};
@@ -12,16 +12,16 @@ use crate::schema::Version;
 /// The skipped requests whose outcome is unknown.
 #[derive(Debug, Default)]
 pub(crate) struct AlarmDoubts {
-    /// The indexes of the first and the last such request.
+    /// The WAL indexes of the first and the last of these requests.
     span: Option<(u64, u64)>,
     count: u64,
-    /// CORRUPT was active during the current NOSPACE alarm.
+    /// Whether CORRUPT was active at any time during the current NOSPACE alarm.
     overlapped: bool,
 }
 
 impl AlarmDoubts {
-    /// Examines a request before it is applied, and returns whether its outcome is unknown.
-    /// An unknown cluster `version` counts as old.
+    /// Returns whether the outcome of a request in etcd is unknown. Call this before applying the
+    /// request. An unknown cluster `version` counts as older than 3.6.
     pub(crate) fn observe(
         &mut self,
         index: u64,

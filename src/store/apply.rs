@@ -1,9 +1,10 @@
 //! Applies puts, deletes, transactions, compactions, lease changes and alarms to the key space.
 //!
-//! A CORRUPT alarm rejects all writes. A NOSPACE alarm rejects puts and lease grants.
+//! A CORRUPT alarm rejects all of these requests except alarms and lease checkpoints. A NOSPACE
+//! alarm rejects puts and lease grants.
 //!
-//! A rejected request changes nothing, and every replay rejects it again. A transaction therefore
-//! evaluates all comparisons and checks all chosen operations before its first write.
+//! A rejected request must change nothing, and every replay must reject it again. A transaction
+//! therefore evaluates all comparisons and checks all chosen operations before its first write.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -227,7 +228,8 @@ pub fn apply(
     Ok(Applied::Done)
 }
 
-/// Returns whether either branch contains a put. etcd 3.5 and earlier ignore nested transactions.
+/// Returns whether either branch contains a put. Searches nested transactions only if `nested` is
+/// set, because etcd 3.5 and earlier ignore them.
 fn contains_put(txn: &TxnRequest, nested: bool) -> bool {
     // The request decoder bounds the recursion.
     txn.success.iter().chain(&txn.failure).any(|op| match &op.request {
@@ -237,7 +239,7 @@ fn contains_put(txn: &TxnRequest, nested: bool) -> bool {
     })
 }
 
-/// Rejects a grant that is invalid in every state.
+/// Rejects a grant with an ID of 0 or too large a TTL. Neither check needs the store.
 pub(crate) fn check_grant(grant: &LeaseGrantRequest) -> Result<(), Refusal> {
     if grant.id == 0 {
         return Err(Refusal::LeaseNotFound);
@@ -313,7 +315,7 @@ fn delete_range(
     Ok(DeleteRangeResponse { deleted, prev_kvs, ..DeleteRangeResponse::default() })
 }
 
-/// The outcome of the comparisons of a transaction, and of the nested ones in its chosen branch.
+/// The branch that a transaction takes, and the branches of the transactions nested in that branch.
 struct Branches {
     succeeded: bool,
     nested: Vec<Branches>,
@@ -380,7 +382,7 @@ fn all_hold(view: &View, compare: &Compare) -> Result<bool, Error> {
     }
 }
 
-/// Evaluates a comparison on a view in bounded steps, so that a large range can yield.
+/// Evaluates a comparison in bounded steps, so that the caller can yield during a large range.
 #[derive(Debug)]
 pub struct Comparing<'c> {
     compare: &'c Compare,
@@ -470,9 +472,9 @@ pub(crate) fn compare_record(compare: &Compare, record: &KeyValue<'_>) -> bool {
 
 /// Rejects the transaction if any chosen operation would fail. Runs before the first write.
 ///
-/// `deleted_from` is the lowest start key of the open-ended deletes so far. As in etcd, request
-/// validation rejects a put into a deleted range only if `range_end` is not `\0`. etcd crashes if a
-/// put after an open-ended delete reuses the deleted value or lease, so that is rejected here.
+/// `deleted_from` is the lowest start key of the open-ended deletes (`range_end` is `\0`) so far.
+/// As in etcd, request validation allows a put into an open-ended deleted range. etcd crashes if
+/// that put reuses the deleted key's value or lease, so this function rejects the transaction.
 fn check<'r>(
     txn: &Txn<'_>,
     request: &'r TxnRequest,
@@ -523,7 +525,7 @@ fn run(
 ) -> Result<TxnResponse, Failure> {
     let mut response = TxnResponse { succeeded: branches.succeeded, ..TxnResponse::default() };
     let mut nested = branches.nested.iter();
-    // As in etcd, an operation's header has only the revision. A nested transaction's is empty.
+    // As in etcd, an operation's header has only the revision, which is 0 for a nested transaction.
     let header = |revision| Some(ResponseHeader { revision, ..ResponseHeader::default() });
     for op in chosen_ops(request, branches.succeeded) {
         let op_response = match &op.request {

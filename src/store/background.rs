@@ -46,7 +46,7 @@ impl std::fmt::Debug for Command {
 }
 
 impl Background {
-    /// Starts the thread. It calls `failed` if it exits because of an error or a panic.
+    /// Starts the commit thread, which calls `failed` if it exits because of an error or a panic.
     pub fn start(
         committer: Committer,
         failed: impl FnOnce(&Error) + Send + 'static,
@@ -158,7 +158,7 @@ fn run(mut committer: Committer, commands: &Receiver<Command>) -> Result<Committ
             Err(RecvTimeoutError::Timeout) => {}
             Ok(Command::Stop) | Err(RecvTimeoutError::Disconnected) => break,
         }
-        // Run this after jobs too, not only after a timeout, so that writes cannot starve it.
+        // Compact after a job as well as after a timeout, so that writes cannot starve compaction.
         if committer.compacts() && last_compaction.elapsed() >= pause {
             committer.compact()?;
             last_compaction = Instant::now();

@@ -23,10 +23,10 @@ pub struct Change<'v> {
 }
 
 impl View {
-    /// Calls `visit` with each row from main revision `from` on, in order, until it breaks.
+    /// Visits each row at or after main revision `from`, in order, until `visit` breaks.
     ///
-    /// Compacted rows are absent. If `from` is at least [`View::compacted`], the only rows that can
-    /// be missing are those that a later change in the compaction revision itself replaced.
+    /// Compacted rows are absent. If `from` is at least [`View::compacted`], a row is missing only
+    /// if it is at the compacted revision and a later change in the same revision replaced it.
     ///
     /// # Errors
     /// Fails if the database cannot be read or `visit` returns an error.

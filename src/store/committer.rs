@@ -6,7 +6,7 @@
 //!  defrag()        copy a pinned snapshot to db.tmp.defrag while commits continue,
 //!                  then apply the later changes to the copy, sync it and rename it
 //! ```
-//! A write error is final. The owner must stop and not touch the file again.
+//! A write error is fatal. The caller must stop, and must not use the file again.
 
 use std::collections::BTreeSet;
 use std::collections::VecDeque;
@@ -149,7 +149,7 @@ impl Committer {
 
     /// Sets whether commits store the term.
     ///
-    /// Disable this for an etcd 3.4 database, because a term marks a database as 3.5.
+    /// Pass `false` for an etcd 3.4 database, because a stored term marks a database as 3.5.
     pub fn set_stores_term(&mut self, stores: bool) {
         self.stores_term = stores;
     }
@@ -164,7 +164,7 @@ impl Committer {
         self.compaction.is_some() || !self.scheduled.is_empty()
     }
 
-    /// Deletes one batch of compacted rows. Returns the compaction's revision after its last batch.
+    /// Deletes one batch of compacted rows. Returns the compacted revision if no batch remains.
     pub fn compact(&mut self) -> Result<Option<i64>, Error> {
         if self.compaction.is_none() {
             let Some(at) = self.scheduled.pop_front() else { return Ok(None) };
@@ -250,7 +250,7 @@ impl Committer {
             }
             from = next;
         }
-        // A superseded tombstone was added twice.
+        // The loop adds a superseded tombstone twice, so remove the duplicates.
         dead.sort_unstable();
         dead.dedup();
         dead.into()

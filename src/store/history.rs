@@ -51,7 +51,7 @@ fn unpack(main: i64, sub: u32) -> RowId {
 }
 
 impl Link {
-    /// Links `row` to the previous row of its key and that row's link.
+    /// Creates the link for `row`. `previous` is the key's previous row and its link position.
     pub(super) fn new(row: RowId, previous: Option<(RowId, u64)>) -> Self {
         let (previous_main, previous_sub, previous_link) = previous
             .map_or((NO_PREVIOUS, 0, Entry::NO_LINK), |(row, link)| (row.main, pack(row), link));
@@ -99,7 +99,7 @@ impl History {
         self.chunks[at / LINKS_PER_CHUNK][at % LINKS_PER_CHUNK] = link;
     }
 
-    /// Appends a link from `row` to the `previous` row of its key, and returns its position.
+    /// Appends a link from `row` to the `previous` row of its key, and returns the link's position.
     pub(super) fn push(&mut self, row: RowId, previous: Option<(RowId, u64)>) -> u64 {
         if self.chunks.back().is_none_or(|chunk| chunk.len() == LINKS_PER_CHUNK) {
             self.chunks.push_back(Vec::with_capacity(if self.chunks.is_empty() {
@@ -139,10 +139,9 @@ impl History {
         Lookup::Row(row)
     }
 
-    /// Returns the links from position `from` on whose rows are at or before revision `main`.
+    /// Returns the links for rows up to revision `main`, starting at position `from`.
     ///
-    /// One call reads at most one chunk. It also returns the position to resume at, if more may
-    /// follow.
+    /// One call reads at most one chunk. If more links may follow, it also returns where to resume.
     pub(super) fn up_to(&self, from: u64, main: i64) -> (Vec<Link>, Option<u64>) {
         let from = from.max(self.first);
         let at = usize::try_from(from - self.first).expect("an in-memory position fits in usize");

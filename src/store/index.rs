@@ -96,7 +96,7 @@ struct Leaf {
 }
 
 impl Clone for Leaf {
-    /// Reserves spare capacity, because a leaf is cloned only just before it is modified.
+    /// Copies the leaf with spare capacity, because a leaf is cloned only just before it changes.
     fn clone(&self) -> Self {
         let slots = (self.slots.len() + 1).next_multiple_of(SLOT_GROWTH);
         let keys = (self.keys.len() + self.keys.len() / 16).next_multiple_of(KEY_BYTES_GROWTH);
@@ -250,7 +250,7 @@ impl Inner {
         self.children.insert(at, child);
     }
 
-    /// Moves the children from `at` on into a new node. Returns its separator and the node.
+    /// Moves the children from `at` on into a new node, and returns that node with its separator.
     fn split_off(&mut self, at: usize) -> (Vec<u8>, Self) {
         let mut separators = self.separators();
         let right = separators.split_off(at);
@@ -398,7 +398,7 @@ impl Index {
         }
     }
 
-    /// Calls `visit` with each key in `start..end`, in order, until it breaks.
+    /// Calls `visit` with each key in `start..end`, in order, until `visit` breaks.
     pub(super) fn visit<'i, B>(
         &'i self,
         start: &[u8],

@@ -21,7 +21,7 @@ pub struct Leases {
 }
 
 impl Leases {
-    /// Returns a single lease with one key, for a permission check.
+    /// Creates a `Leases` that holds only lease `id` with `key` attached, for a permission check.
     pub(crate) fn with_key(id: i64, key: &[u8]) -> Self {
         let mut leases = Self::default();
         leases.grant(id, 0, 0);
@@ -70,8 +70,7 @@ impl Leases {
         Some(lease)
     }
 
-    /// Attaches `key` to lease `id` instead of its current lease. An `id` of 0 only detaches the
-    /// key.
+    /// Moves `key` from its current lease, if any, to lease `id`. An `id` of 0 only detaches it.
     ///
     /// Returns false, and leaves the key detached, if the lease does not exist.
     pub(super) fn attach(&mut self, key: &[u8], id: i64) -> bool {

@@ -24,7 +24,7 @@ pub struct Loaded {
     pub committer: Committer,
     /// The contents of the `meta` bucket.
     pub meta: schema::Meta,
-    /// Problems that etcd also tolerates: keys attached to a missing lease.
+    /// One warning for each key that is attached to a missing lease. etcd also tolerates those.
     pub warnings: Vec<String>,
 }
 

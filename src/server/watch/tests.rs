@@ -503,7 +503,7 @@ struct ClientWatcher {
 
 #[derive(Debug, Default)]
 struct Client {
-    /// The create requests that are not yet confirmed, each with the revision when it was sent.
+    /// The unconfirmed create requests, each with the store's revision when the request was sent.
     unconfirmed: Vec<(WatchCreateRequest, i64)>,
     seen: BTreeMap<i64, ClientWatcher>,
 }
@@ -592,10 +592,10 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
 
     /// Each watcher receives its events once, in order and in whole revisions, however slowly its
-    /// client reads. Progress never passes an undelivered event.
+    /// client reads. A progress response never reports a revision with undelivered events.
     #[test]
     fn every_watcher_receives_every_event_once(steps in prop::collection::vec(step(), 1..250)) {
-        // A budget of zero leaves each queue its minimum size.
+        // With a memory budget of zero, each queue is limited to its minimum size.
         let mut fixture = Fixture::new(0);
         let mut streams: Vec<StreamId> = Vec::new();
         let mut clients: BTreeMap<StreamId, Client> = BTreeMap::new();

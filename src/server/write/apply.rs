@@ -1,7 +1,7 @@
 //! Applies durable entries to the key space, the cluster and the auth state.
 //!
-//! After a batch, the server publishes its view, then queues watch events, then sends replies. A
-//! client that has a reply or an event can therefore read its effect.
+//! After a batch, the server publishes the new view, then queues watch events, then sends replies.
+//! A client that has received a reply or an event can therefore read the change behind it.
 //!
 //! [`Applier`] has no thread or clock. The apply thread, recovery and simulations all drive it.
 
@@ -52,8 +52,8 @@ pub enum LeaseChange {
     },
 }
 
-/// Observes lease changes. It runs on the apply thread, after the view is published and before the
-/// replies are sent, so it must not block.
+/// A callback for lease changes. It runs on the apply thread, after the view is published and
+/// before the replies are sent, so it must not block.
 pub type LeaseHook = Arc<dyn Fn(&[LeaseChange]) + Send + Sync>;
 
 /// The results of a batch, before they are delivered to clients.
@@ -66,7 +66,8 @@ pub struct BatchResult {
     pub proposals: Vec<WriteRequest>,
     /// The number of entries by request type and success.
     pub tally: Tally,
-    /// The compacted revision before the batch's last compaction, or -1. `None` if it had none.
+    /// The compacted revision just before the batch's last compaction, or -1 if the store had never
+    /// been compacted. `None` if the batch had no compaction.
     pub compacted_before: Option<i64>,
 }
 
@@ -89,13 +90,13 @@ pub struct Applier {
     pub(crate) alarms: Alarms,
     pub(crate) cluster: Cluster,
     pub(crate) auth: Arc<AuthState>,
-    /// `auth` differs from the published state.
+    /// Whether `auth` differs from the published state.
     auth_changed: bool,
     options: ApplyOptions,
     leases: Vec<LeaseChange>,
     proposals: Vec<WriteRequest>,
     compacted_before: Option<i64>,
-    /// `cluster` or `alarms` differs from the published state.
+    /// Whether `cluster` or `alarms` differs from the published state.
     cluster_changed: bool,
 }
 
@@ -135,8 +136,8 @@ impl Applier {
 
     /// Applies a batch and publishes it.
     ///
-    /// An error means that the store failed and the server must stop. Rejected requests are
-    /// reported in the result instead.
+    /// An error means that the store failed and the server must stop. A rejected request is not an
+    /// error: its caller receives the rejection as the outcome.
     pub fn step(
         &mut self,
         batch: Durable,
@@ -198,7 +199,7 @@ impl Applier {
 
     /// Makes everything applied so far visible.
     pub(crate) fn publish(&mut self, state: &State) -> Arc<Changes> {
-        // Permissions first: no reader may pair new keys with revoked permissions.
+        // Publish auth first, so that no reader can use a revoked permission on the new keys.
         if std::mem::take(&mut self.auth_changed) {
             state.auth.publish(&self.auth);
         }
@@ -222,7 +223,8 @@ impl Applier {
         Ok(outcome.map_err(ProposalError::into_unanswered))
     }
 
-    /// Applies one entry on behalf of `who`. A replay clears `respond` to skip building responses.
+    /// Applies one entry on behalf of `who`. A replay passes `respond = false`, which skips the
+    /// quota check and the range operations of transactions.
     pub(crate) fn apply(
         &mut self,
         index: u64,

@@ -21,10 +21,10 @@ pub(crate) struct ApplyThread {
     pub(crate) apply_rx: Receiver<ApplyMessage>,
     pub(crate) in_flight_rx: Receiver<()>,
     pub(crate) background: Background,
-    /// `None` while the snapshot thread owns it, and during shutdown.
+    /// `None` while the snapshot thread owns the value, and during shutdown.
     pub(crate) snapshots: Option<Snapshots>,
     pub(crate) snapshot: SnapshotStage,
-    /// When to propose the next cluster version, and that version.
+    /// The next cluster version to propose, and the time at which to propose it.
     pub(crate) next_version: Option<(Instant, Version)>,
 }
 
@@ -41,10 +41,10 @@ const VERSION_CHECK_INTERVAL: Duration = Duration::from_secs(4);
 /// How often to check whether the commit thread has finished its job.
 pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
-/// The number of uncommitted rows above which applying waits for the commit thread.
+/// The apply thread waits for the commit thread while more rows than this are uncommitted.
 const MAX_PENDING_ROWS: usize = 80_000;
 
-/// The size of the uncommitted rows above which applying waits for the commit thread.
+/// The apply thread waits for the commit thread while more bytes than this are uncommitted.
 const MAX_PENDING_BYTES: usize = 4 * store::BATCH_BYTES;
 
 impl ApplyThread {
@@ -145,8 +145,8 @@ impl ApplyThread {
 
     /// Moves the cluster version toward its target after a downgrade is enabled or canceled.
     ///
-    /// As in etcd, the change is proposed after a delay, and the storage version follows it. A disk
-    /// snapshot is forced once the new version is applied.
+    /// As in etcd, the change is proposed after a delay, and the storage version follows the
+    /// cluster version. A disk snapshot is forced once the new version is applied.
     fn update_cluster_version(&mut self) {
         let cluster = self.applier.cluster();
         match (downgrade::target_version(cluster, self.node.state.release), &self.next_version) {
@@ -214,7 +214,8 @@ impl ApplyThread {
                     state.counters.snap_saves.record(written.took);
                     let index = written.record.index;
                     tracing::info!(snapshot_index = index, "saved snapshot to disk");
-                    // If the persist thread has stopped, recovery ignores the unrecorded file.
+                    // If the persist thread has stopped, the WAL gets no record of the file, and
+                    // recovery ignores the file.
                     let _ = persist_tx
                         .send(PersistMessage::RecordSnapshot(written.record, written.purge));
                     Ok(snapshots)

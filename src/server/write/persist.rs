@@ -1,10 +1,11 @@
 //! Appends a batch of proposals to the WAL with one write and one fsync.
 //!
 //! With a single voter, a durable entry is committed. Each batch therefore ends with a hard state
-//! that commits it. etcd writes that hard state with the next batch, so forcing a new cluster from
-//! its directory can drop acknowledged entries.
+//! that commits the batch. etcd writes that hard state only with the next batch, so
+//! `--force-new-cluster` on a directory that etcd wrote can drop acknowledged entries.
 //!
-//! Only this module constructs [`Durable`], after the fsync, and never again after a failure.
+//! Only this module constructs [`Durable`], and only after the fsync. Once a write or an fsync has
+//! failed, no later batch succeeds.
 
 use std::time::Duration;
 
@@ -73,7 +74,7 @@ impl Persister {
         self.appender.took()
     }
 
-    /// Appends a snapshot record and releases the segments before its index.
+    /// Appends a snapshot record, and unlocks the older segments so that they can be purged.
     ///
     /// The `.snap` file must already be durable.
     pub fn mark(&mut self, snapshot: &SnapshotRecord) -> Result<(), WriteError> {
@@ -83,7 +84,8 @@ impl Persister {
         Ok(())
     }
 
-    /// Deletes released segments down to a total of `keep` (0 keeps all). Returns their paths.
+    /// Deletes the oldest unlocked segments while more than `keep` segments exist, and returns
+    /// their paths. A `keep` of 0 deletes none.
     pub fn purge(&mut self, keep: usize) -> Result<Vec<std::path::PathBuf>, WriteError> {
         self.appender.purge(keep)
     }

@@ -53,8 +53,8 @@ impl PersistThread {
                 };
                 match message {
                     Some(PersistMessage::Propose(proposal)) => {
-                        // A membership change gets its own batch. If it adds a voter, later entries
-                        // must not be committed.
+                        // A membership change gets its own batch, because this member can no longer
+                        // commit entries alone once a voter is added.
                         let is_conf_change = proposal.command.kind() != EntryKind::Normal;
                         if is_conf_change && !batch.is_empty() {
                             deferred = Some(proposal);
@@ -93,8 +93,8 @@ impl PersistThread {
                     counters.log_syncs.record(synced);
                     counters.log_bytes.add(bytes as u64);
                     self.node.state.set_durable(self.persister.last_index());
-                    // This blocks while the apply thread is too far behind. If that thread has
-                    // stopped, it has already reported the reason.
+                    // Sending blocks while the apply thread is too far behind. It fails only if the
+                    // apply thread has stopped and has already reported why.
                     if self.in_flight_tx.send(()).is_err()
                         || self.apply_tx.send(ApplyMessage::Batch(durable)).is_err()
                     {
@@ -135,7 +135,7 @@ impl PersistThread {
         let (reply, answer) = mpsc::sync_channel(1);
         let query = Box::new(move |_: &mut Applier| reply.send(()).unwrap_or_default());
         if self.apply_tx.send(ApplyMessage::Query(query)).is_ok() {
-            // If the apply thread stops first, sending the next batch detects it.
+            // Ignore an error: sending the next batch also detects that the apply thread stopped.
             let _ = answer.recv();
         }
     }

@@ -1,7 +1,7 @@
 //! Encodes a validated request as a proposal for the WAL.
 //!
-//! Encoding happens on the runtime's thread. The proposal also keeps the decoded request, so the
-//! apply thread does not decode it again.
+//! The calling thread does the encoding. The proposal also keeps the decoded request, so the apply
+//! thread does not decode it again.
 
 use prost::Message;
 use tokio::sync::oneshot;
@@ -119,7 +119,7 @@ impl WriteRequest {
         }
     }
 
-    /// Returns the bytes that the request counts against the quota, by etcd's formula.
+    /// Returns the request's cost against the quota in bytes, by etcd's formula.
     ///
     /// A put costs 256 plus its key and value, and a lease grant costs 64. A transaction costs as
     /// much as its more expensive branch. Everything else is free.
@@ -179,7 +179,7 @@ impl Command {
         match self {
             Self::Request(request) => request.encode_as(identity, id, release),
             Self::Auth(change) => {
-                // Auth fields have higher numbers than the header.
+                // Write the header first, because the auth fields have higher field numbers.
                 let mut out = Vec::new();
                 write_header(&mut out, id, identity);
                 change.to_request().encode(&mut out).expect("encoding into a Vec cannot fail");
@@ -310,15 +310,15 @@ fn v2_put(id: u64, path: &str, value: &str) -> Vec<u8> {
 pub struct Outcome {
     /// The store's revision after the entry, for the response header.
     pub revision: i64,
-    /// The response. The handler sets its header; nested transaction responses already have theirs.
+    /// The response. The handler must set the outer header. Nested headers are already set.
     pub applied: Applied,
 }
 
 /// Why a proposal failed. The messages are etcd's.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unanswered {
-    /// The store rejected the request, and nothing changed. The exception is a write that first
-    /// exceeds the quota at apply time: as in etcd, it takes effect but returns NOSPACE.
+    /// The store rejected the request, and nothing changed. The exception is a write that is found
+    /// to exceed the quota only at apply time: as in etcd, it takes effect but returns NOSPACE.
     #[error(transparent)]
     Refused(#[from] Refusal),
     /// The encoded request exceeds `--max-request-bytes`.
@@ -341,7 +341,7 @@ pub enum Unanswered {
     Members(#[from] crate::server::cluster::members::Refused),
 }
 
-/// Why a proposal failed. The public [`Unanswered`] has no variant for auth errors.
+/// Extends the public [`Unanswered`] with auth errors, for which it has no variant.
 #[derive(Debug)]
 pub(crate) enum ProposalError {
     Auth(AuthError),
@@ -357,8 +357,8 @@ impl From<Unanswered> for ProposalError {
 impl ProposalError {
     /// Converts the error of a request that the server made itself.
     ///
-    /// Such a request is only denied if an auth change overtakes it. The remedy is to retry, as
-    /// after a timeout.
+    /// The server's own request is denied only if an auth change is applied while it is in flight.
+    /// A denial is reported as a timeout, because the caller should retry in both cases.
     pub(crate) fn into_unanswered(self) -> Unanswered {
         match self {
             Self::Auth(_) => Unanswered::TimedOut,

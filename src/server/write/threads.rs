@@ -68,7 +68,7 @@ impl Parts {
             let run = move || {
                 if catch_unwind(AssertUnwindSafe(run)).is_err() {
                     state.fail(&format!("the {name} thread panicked"));
-                    // The persist thread normally stops the apply thread, but it may have panicked.
+                    // Stop the apply thread here, because a panicked persist thread cannot do so.
                     let _ = apply_tx.send(ApplyMessage::Stop);
                 }
             };
@@ -92,12 +92,12 @@ impl Running {
             }
             serving
         });
-        // A snapshot in progress must send its record before the persist thread stops.
+        // A snapshot in progress must queue its WAL record before the persist thread stops.
         let (reply, finished) = mpsc::sync_channel(1);
         if node.apply_tx.send(ApplyMessage::FinishSnapshots(reply)).is_ok() {
             let _ = finished.recv();
         }
-        // If the thread has already stopped, it has reported the reason.
+        // Sending fails only if the persist thread has stopped and has already reported why.
         let _ = node.persist_tx.send(PersistMessage::Stop);
         for thread in [persist, apply] {
             if thread.join().is_err() {

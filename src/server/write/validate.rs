@@ -3,7 +3,7 @@
 //! The checks run in etcd's order, because the client sees only the first failure.
 //!
 //! Only this module constructs [`Validated`], which `Node::write_for` and `Node::enqueue_for`
-//! require. `Node::propose` does not, so it is only for requests that the server builds itself.
+//! require. `Node::propose` skips validation, so it is only for the server's own requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Bound, Deref};
@@ -133,7 +133,7 @@ pub(crate) fn alarm(request: AlarmRequest, release: Release) -> Result<Option<Va
     Ok(Some(Validated(WriteRequest::Alarm(request).into())))
 }
 
-/// Rejects a user or role name that is too long to store. etcd would crash on replaying it.
+/// Rejects a user or role name that is too long to store. etcd would crash replaying the entry.
 pub(crate) fn auth_change(change: AuthChange) -> Result<Validated, Refused> {
     change.check_names()?;
     Ok(Validated(Command::Auth(Box::new(change))))
@@ -154,7 +154,7 @@ fn check_txn(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
 
 fn check_operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
     let count = request.compare.len().max(request.success.len()).max(request.failure.len());
-    // As in etcd, each nested transaction gets the whole remainder. Siblings are not added up.
+    // As in etcd, each nested transaction may use all of `remaining`, whatever its siblings use.
     let Some(remaining) = max_ops.checked_sub(count) else { return Err(texts::TOO_MANY_OPS) };
     if request.compare.iter().any(|compare| compare.key.is_empty()) {
         return Err(texts::EMPTY_KEY);
@@ -172,7 +172,7 @@ fn check_operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused>
     Ok(())
 }
 
-/// Returns whether a transaction can bypass the WAL. As in etcd, any nested one counts as a write.
+/// Returns whether a transaction only reads. As in etcd, any nested transaction counts as a write.
 pub(crate) fn reads_only(request: &TxnRequest) -> bool {
     let reads = |op: &RequestOp| matches!(op.request, Some(Request::RequestRange(_)));
     request.success.iter().chain(&request.failure).all(reads)
@@ -198,7 +198,7 @@ struct Writes<'r> {
 #[derive(Debug, Default)]
 struct Deletes<'r>(BTreeMap<&'r [u8], RangeEnd<'r>>);
 
-/// The end of a range. Ends are ordered by the first key after the range.
+/// The end of a range. An inclusive end sorts after an exclusive end with the same key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct RangeEnd<'r> {
     key: &'r [u8],
@@ -207,7 +207,7 @@ struct RangeEnd<'r> {
 
 impl<'r> Deletes<'r> {
     fn add(&mut self, request: &'r DeleteRangeRequest) {
-        // etcd's duplicate check does not treat `\0` as an open end, so such a range is empty here.
+        // As in etcd's duplicate key check, a `range_end` of `\0` counts as an empty range.
         let (start, end) = (&request.key[..], &request.range_end[..]);
         let end = match end {
             [] => RangeEnd { key: start, inclusive: true },
@@ -379,7 +379,7 @@ mod tests {
             check_txn(&TxnRequest { compare: vec![Compare::default()], ..compares }, 128),
             Err(texts::EMPTY_KEY)
         );
-        // A level of 100 leaves 28 for each of two siblings.
+        // The 100 outer operations leave 28 for each of the two nested transactions.
         for (inside, want) in [(28, Ok(())), (29, Err(texts::TOO_MANY_OPS))] {
             let mut ops = many(98);
             ops.extend([nested(many(inside), vec![]), nested(many(inside), vec![])]);

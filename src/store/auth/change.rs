@@ -32,17 +32,17 @@ macro_rules! auth_changes {
         }
 
         impl AuthChange {
-            /// Takes the change out of a logged request, if it holds one.
+            /// Removes and returns the auth change in a WAL request, if there is one.
             pub(crate) fn take_from(request: &mut InternalRaftRequest) -> Option<Self> {
                 None$(.or_else(|| request.$field.take().map(Self::$variant)))*
             }
 
-            /// Returns whether a logged request holds a change.
+            /// Returns whether a WAL request holds an auth change.
             pub(super) fn is_in(request: &InternalRaftRequest) -> bool {
                 $(request.$field.is_some())||*
             }
 
-            /// Builds the request to log, without a header.
+            /// Builds the request for the WAL, without a header.
             pub(crate) fn to_request(&self) -> InternalRaftRequest {
                 let mut request = InternalRaftRequest::default();
                 match self.clone() {
@@ -102,7 +102,7 @@ impl AuthChange {
 
 impl fmt::Debug for AuthChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // The messages hold passwords.
+        // Omit the request, because it can hold a password.
         f.debug_tuple(self.name()).field(&self.subjects()).finish()
     }
 }
@@ -137,14 +137,14 @@ impl AuthState {
     }
 }
 
-/// Changes the state in memory and its rows together.
+/// Applies each change to both the in-memory state and the database rows.
 struct Edit<'a> {
     state: &'a mut AuthState,
     writer: &'a mut Writer,
 }
 
 impl Edit<'_> {
-    /// As in etcd, enabling auth does not advance the auth revision.
+    /// Enables auth. As in etcd, this does not advance the auth revision.
     fn enable(&mut self) -> Result<(), AuthError> {
         if !self.state.enabled {
             let root = self.state.user(ROOT).map_err(|_| AuthError::RootUserMissing)?;
@@ -204,7 +204,7 @@ impl Edit<'_> {
 
     fn grant_role(&mut self, name: &str, role: &str) -> Result<(), AuthError> {
         let account = self.state.user(name)?;
-        // The root role works without a record.
+        // The root role can be granted even if it was never added.
         if role != ROOT {
             self.state.role(role)?;
         }
@@ -255,8 +255,8 @@ impl Edit<'_> {
         reject_if(!is_valid_range(permission), AuthError::InvalidManagement)?;
         let Permission { perm_type, key, range_end } = permission;
         let mut permissions = self.state.role(&grant.name)?.key_permission.clone();
-        // etcd only considers the first permission with this key for replacement. Replacing a
-        // later one would make a replay reject writes that etcd accepted.
+        // Like etcd, replace only the first permission with this key. Replacing a later permission
+        // would make a replay reject writes that etcd accepted.
         match permissions.iter_mut().find(|old| old.key == *key) {
             Some(old) if old.range_end == *range_end => old.perm_type = *perm_type,
             _ => {
@@ -326,7 +326,7 @@ fn without_role(account: &Account, role: &str) -> User {
     user
 }
 
-/// Returns the hash to store. etcd 3.4 logs the password, and later releases log its hash.
+/// Returns the hash to store. The WAL holds the plain password in etcd 3.4, and its hash since 3.5.
 fn logged_hash(password: &str, encoded_hash: &str) -> Result<Bytes, AuthError> {
     let hash = if encoded_hash.is_empty() {
         hash_password(password.as_bytes(), DEFAULT_BCRYPT_COST).ok().map(String::into_bytes)

@@ -1,11 +1,11 @@
 //! The reasons for which the auth state machine rejects a request.
 
-/// A rejection. `server::error` maps each one to etcd's status code and message.
+/// Why a request was rejected. `server::error` maps each variant to etcd's gRPC code and message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum AuthError {
     /// The request has no user, or adds a user without a name.
     UserEmpty,
-    /// Users or roles changed after the caller was identified.
+    /// Users or roles changed after the caller was authenticated.
     OldRevision,
     PermissionDenied,
     UserExists,

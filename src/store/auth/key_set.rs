@@ -60,7 +60,7 @@ impl KeySet {
         self.0[..after].last().filter(|interval| interval.ends_after(key))
     }
 
-    /// Returns whether the set contains the start of `range` and every key in it.
+    /// Returns whether the set contains every key in `range`, or `range.start` if it is empty.
     pub(crate) fn covers(&self, range: KeyRange<'_>) -> bool {
         self.interval_of(range.start).is_some_and(|interval| match range.end {
             End::One => true,
@@ -71,7 +71,7 @@ impl KeySet {
 
     /// Returns whether the set contains all of `keys`.
     ///
-    /// It looks up one key per interval, so a put stays cheap on a lease with many keys.
+    /// Only one key per interval is looked up, so checking a lease with many keys stays cheap.
     pub(super) fn covers_all(&self, keys: &BTreeSet<Box<[u8]>>) -> bool {
         let mut next = keys.first();
         while let Some(key) = next {
@@ -90,7 +90,8 @@ mod tests {
 
     use super::*;
 
-    /// Every key of up to three bytes below 4. It has a key in each gap between generated keys.
+    /// Returns all keys of 1 to 3 bytes with values below 4. Each gap between the keys that the
+    /// test generates contains one of them.
     fn universe() -> impl Iterator<Item = Vec<u8>> {
         (0..64u8).flat_map(|n| (1..=3).map(move |len| [n / 16, n / 4 % 4, n % 4][..len].to_vec()))
     }

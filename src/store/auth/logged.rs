@@ -1,8 +1,8 @@
-//! Decides whether the server that logged a request also permitted it.
+//! Decides whether the server that wrote a request to its WAL also permitted the request.
 //!
-//! etcd logs a request before it checks permissions, and does not log the outcome. Some checks
-//! changed in patch releases, but a data directory records only the minor version. A replay cannot
-//! know the outcome of a request that such a check decides, so it must report the request.
+//! etcd writes a request to the WAL before it checks permissions, and does not record the outcome.
+//! Some checks changed in patch releases, but a data directory records only the minor version. If
+//! the outcome depends on one of those checks, a replay cannot know it and must report the request.
 
 use std::fmt;
 
@@ -14,14 +14,15 @@ use crate::pb::etcdserverpb::{InternalRaftRequest, TxnRequest};
 use crate::schema::Version;
 use crate::store::{Leases, Op};
 
-/// The bits of a request ID in which etcd stores the upper part of its start time.
+/// The bits of a request ID in which etcd stores the high bits of the server's start time.
 const ID_TIME_BITS: u64 = 0xff_ffff << 24;
-/// "ekd" in ASCII. As a start time, it is one minute in 2018, before etcd 3.4 was released.
+/// "ekd" in ASCII. As a start time, it falls in 2018, so no ID from etcd 3.4 or later contains it.
 const ID_MARK: u64 = 0x65_6b64 << 24;
 
-/// Marks a request ID as `ekd`'s, which applies the checks of etcd 3.7 at every cluster version.
+/// Marks a request ID as coming from `ekd`.
 ///
-/// Without the mark, a replay could apply a write that `ekd` denied.
+/// `ekd` applies the checks of etcd 3.7 at every cluster version. Without the mark, a replay could
+/// assume older checks and apply a write that `ekd` denied.
 pub(crate) fn mark_request_id(id: u64) -> u64 {
     (id & !ID_TIME_BITS) | ID_MARK
 }
@@ -49,7 +50,8 @@ enum Rule {
     NestedTxn,
     /// A permission must cover at least one key.
     EmptyRange,
-    /// Root may revoke a lease with an outdated auth revision. Only this change allows more.
+    /// Root may revoke a lease even if root's auth revision is outdated. This is the only change
+    /// that made a check less strict.
     OutdatedRoot,
 }
 
@@ -80,9 +82,9 @@ pub(crate) struct Ambiguity {
 impl Ambiguity {
     /// Returns whether a replay applies the request.
     ///
-    /// It keeps a write that may have been acknowledged, unless that would bypass the user's key
-    /// ranges. It skips an empty grant, because wrongly advancing the auth revision would deny
-    /// every later write.
+    /// A replay applies a write that may have been acknowledged, unless the write would bypass the
+    /// user's key ranges. A replay skips a grant on an empty range, because wrongly advancing the
+    /// auth revision would deny every later write.
     pub(crate) fn is_applied(&self) -> bool {
         matches!(self.rule, Rule::TxnPutOptions | Rule::OutdatedRoot)
     }
@@ -111,9 +113,9 @@ impl fmt::Display for Ambiguity {
 impl AuthState {
     /// Returns whether a server at cluster `version` permitted a request from its WAL.
     ///
-    /// `self` and `leases` are the state just before the request. Without `leases`, the rules for
-    /// leases are skipped. An unknown version counts as the oldest. An allowed request can still
-    /// fail for other reasons.
+    /// `self` and `leases` are the state just before the request. Without `leases`, the checks on
+    /// leases are skipped. An unknown version counts as 3.4. An allowed request can still fail for
+    /// other reasons.
     pub(crate) fn check_logged(
         &self,
         version: Option<&Version>,

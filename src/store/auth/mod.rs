@@ -1,9 +1,9 @@
 //! The auth state machine: users, roles, permissions and the checks against them.
 //!
-//! Every WAL entry names its user and the auth revision at which that user was identified. The
-//! permission check depends only on that header and on earlier entries. The server, a replay and
-//! etcd therefore accept and reject the same entries. `logged` handles the checks that differ
-//! between etcd releases.
+//! The header of a WAL entry names the user and the auth revision at which that user was
+//! authenticated. The permission check depends only on that header and on earlier entries. The
+//! server, a replay and etcd therefore accept and reject the same entries. The `logged` module
+//! handles the checks that differ between etcd releases.
 //!
 //! Tokens are not part of this state. They live in `server::auth`.
 

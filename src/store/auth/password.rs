@@ -3,7 +3,7 @@
 /// The default of `--bcrypt-cost`.
 pub(crate) const DEFAULT_BCRYPT_COST: u32 = 10;
 
-/// bcrypt ignores every byte after this many.
+/// The number of password bytes that bcrypt uses. It ignores the rest.
 pub(crate) const MAX_PASSWORD_BYTES: usize = 72;
 
 /// Hashes a password with a random salt. The result starts with `$2a$`.

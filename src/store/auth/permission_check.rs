@@ -13,7 +13,7 @@ use crate::store::{KeyRange, Lease, Leases, Op};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Identity {
     pub(crate) user: Arc<str>,
-    /// The auth revision at which the user was identified.
+    /// The auth revision at which the user was authenticated.
     pub(crate) revision: u64,
 }
 
@@ -38,9 +38,9 @@ pub(crate) enum Access {
 pub(super) enum TxnChecks {
     /// The keys of the outermost transaction.
     TopLevel,
-    /// The keys of nested transactions too.
+    /// `TopLevel`, plus the keys of nested transactions.
     Nested,
-    /// The lease and `prev_kv` of each put too.
+    /// `Nested`, plus the lease and `prev_kv` of each put.
     All,
 }
 
@@ -79,7 +79,7 @@ impl AuthState {
         }
     }
 
-    /// Checks an operation on the key space. Without `leases`, it skips the rules for leases.
+    /// Checks an operation on the key space. Without `leases`, the checks on leases are skipped.
     pub(crate) fn check_op(
         &self,
         who: Option<&Identity>,
@@ -96,8 +96,8 @@ impl AuthState {
             Op::LeaseRevoke(revoke) => {
                 self.check_lease(who, Access::Write, leases.and_then(|all| all.get(revoke.id)))
             }
-            // A server checks these before it logs them. When etcd itself issues one, the entry has
-            // no user.
+            // A server checks these requests before it writes them to the WAL. They cannot be
+            // checked here, because the entry has no user when etcd itself issues the request.
             Op::Compact(_)
             | Op::LeaseGrant(_)
             | Op::LeaseCheckpoint(_)
@@ -114,8 +114,8 @@ impl AuthState {
     ) -> Result<(), AuthError> {
         let key = KeyRange::one(&put.key);
         self.check_range(who, Access::Write, key)?;
-        // Otherwise, a user could attach a key that the lease's owner cannot write. The owner could
-        // then no longer renew or revoke the lease.
+        // Require write access to the lease's other keys. Otherwise, a user could attach a key that
+        // the lease's owner cannot write, and the owner could no longer renew or revoke the lease.
         self.check_lease(who, Access::Write, leases.and_then(|all| all.get(put.lease)))?;
         if put.prev_kv { self.check_range(who, Access::Read, key) } else { Ok(()) }
     }

@@ -13,7 +13,7 @@ use crate::pb::authpb::{Role, User, permission};
 use crate::schema::{Bucket, Row, keys};
 use crate::store::{Error, KeyRange, load};
 
-/// The name of the administrator and of the role that permits everything.
+/// The name of both the administrator and the role that permits everything.
 pub(crate) const ROOT: &str = "root";
 
 /// The auth state as of one WAL entry. Clones share the records.
@@ -21,7 +21,7 @@ pub(crate) const ROOT: &str = "root";
 pub(crate) struct AuthState {
     pub(super) enabled: bool,
     pub(super) revision: u64,
-    /// The auth revision at which auth was last disabled, or 0 if that was before the load.
+    /// The auth revision at which auth was last disabled, or 0 if not since the state was loaded.
     pub(super) disabled_at: u64,
     pub(super) users: BTreeMap<Bytes, Arc<Account>>,
     pub(super) roles: BTreeMap<Bytes, Arc<Role>>,
@@ -30,7 +30,7 @@ pub(crate) struct AuthState {
 /// A user, with the permissions of all its roles merged.
 pub(crate) struct Account {
     pub(super) record: User,
-    /// The auth revision at which the password was set, or 0 if that was before the load.
+    /// The auth revision at which the password was set, or 0 if not since the state was loaded.
     pub(super) password_set_at: u64,
     pub(super) readable: KeySet,
     pub(super) writable: KeySet,
@@ -62,7 +62,7 @@ impl Default for AuthState {
 
 impl fmt::Debug for AuthState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // The records hold password hashes.
+        // Omit the users and roles, because user records hold password hashes.
         f.debug_struct("AuthState")
             .field("enabled", &self.enabled)
             .field("revision", &self.revision)
@@ -71,7 +71,7 @@ impl fmt::Debug for AuthState {
 }
 
 impl AuthState {
-    /// Reads the auth buckets. Also returns the buckets in which it had to skip damaged records.
+    /// Reads the auth buckets. Skips damaged records, and also returns the buckets that had any.
     ///
     /// # Errors
     /// Fails if it cannot read whether auth is enabled.
@@ -127,7 +127,7 @@ impl AuthState {
         self.enabled
     }
 
-    /// Counts the changes to users and roles. It is unrelated to the key space's revision.
+    /// Returns the auth revision, a count of auth changes that is unrelated to key revisions.
     pub(crate) fn revision(&self) -> u64 {
         self.revision
     }

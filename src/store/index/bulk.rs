@@ -32,13 +32,13 @@ impl SortedLeaves {
 }
 
 impl Index {
-    /// Joins ascending key ranges into one index, passing every link through `relink`.
+    /// Joins ascending key ranges into one index. `relink` maps each entry's history position.
     pub(in crate::store) fn from_sorted(
         ranges: Vec<SortedLeaves>,
         relink: impl Fn(u64) -> u64,
     ) -> Self {
         let mut keys = 0;
-        // The nodes of one level, each with its first key.
+        // The nodes of one tree level, each with its first key.
         let mut level = Vec::new();
         for mut range in ranges {
             range.close_leaf();
