@@ -9,8 +9,9 @@
 //!   readers  <------- clone one Arc ----------+
 //! ```
 //! Only [`Writer`] changes the key space, and only [`Committer`] changes the file. Readers see a
-//! change once its batch is published as a [`View`]. A later [`Job`] commits it to the file. Until
-//! then the WAL holds the change, so a crash loses nothing. [`replay()`] applies such entries offline.
+//! change once its batch is published as a [`View`]. A later [`Job`] commits the change to the
+//! file. Until then the WAL holds the change, so a crash loses nothing. [`replay()`] applies the
+//! WAL entries that the file lacks, without a server.
 //!
 //! These types have no thread or clock of their own. [`Background`] runs the committer on a thread.
 //!

@@ -1,7 +1,7 @@
 //! A copy-on-write layer over a read-only file.
 //!
-//! Writes stay in memory. Other reads return the file's bytes, or zeros past its end. This lets the
-//! store replay a WAL without modifying the data directory.
+//! Writes stay in memory. Reads of unwritten ranges return the file's bytes, or zeros past its end.
+//! The store uses the overlay to replay a WAL without modifying the data directory.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -166,7 +166,7 @@ impl Handle for Overlay {
         Ok(())
     }
 
-    /// Always succeeds. The code that opened the underlying file holds its lock.
+    /// Always succeeds, because the code that opened the underlying file has already locked it.
     fn try_lock(&self, _: Lock) -> Result<bool, Error> {
         Ok(true)
     }

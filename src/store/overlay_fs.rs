@@ -47,7 +47,7 @@ pub struct OverlayFs<S> {
 impl<S: Storage> OverlayFs<S> {
     /// Presents the first `length` bytes of the database `file` at `mount_path`.
     ///
-    /// The overlay holds a shared lock on `file`, so no server can write to it.
+    /// The overlay holds a shared lock on `file`, so no server can write to that file.
     ///
     /// # Errors
     /// Fails if `file` cannot be opened or a server has locked it.

@@ -57,7 +57,8 @@ impl Rows {
         self.blocks[block].get()?.get(offset)?.get()
     }
 
-    /// Searches the first `length` rows for the first position at or after revision `main`.
+    /// Returns the position of the first row at or after revision `main`, or `length` if the first
+    /// `length` rows have no such row.
     pub(super) fn first_of(&self, length: usize, main: i64) -> usize {
         let (mut low, mut high) = (0, length);
         while low < high {

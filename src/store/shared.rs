@@ -50,13 +50,13 @@ impl Shared {
         self.finished_compaction.load(Ordering::Relaxed)
     }
 
-    /// Replaces the current view with one that `change` derives from it.
+    /// Replaces the current view with the result of calling `change` on it.
     pub(super) fn publish(&self, change: impl FnOnce(&View) -> View) {
         let mut slot = self.view.lock().unwrap_or_else(PoisonError::into_inner);
         let new = Arc::new(change(&slot));
         let old = std::mem::replace(&mut *slot, new);
         drop(slot);
-        // Dropping the last reference frees pages and index nodes, so do it outside the lock.
+        // Drop the old view outside the lock, because freeing its pages and index nodes takes time.
         drop(old);
     }
 }

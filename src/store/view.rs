@@ -31,7 +31,7 @@ pub(super) struct RowsSnapshot {
 }
 
 impl RowsSnapshot {
-    /// Returns whether the first row is at or before this revision.
+    /// Returns whether the first row is at or before the revision `(main, sub)`.
     fn starts_at_or_before(&self, main: i64, sub: u32) -> bool {
         let first = if self.length == 0 { None } else { self.rows.get(0) };
         first.is_some_and(|first| (first.id.main, first.id.sub) <= (main, sub))
@@ -95,20 +95,20 @@ const FIRST_BATCH_KEYS: usize = 16;
 /// A walk at an older revision pauses after examining this many keys, which takes 1 to 2 ms.
 const PAUSE_AFTER_KEYS: usize = 8192;
 
-/// The reason for which [`View::walk`] returned.
+/// Why [`View::walk`] returned.
 #[derive(Debug, PartialEq, Eq)]
 pub enum WalkOutcome {
     /// All keys were visited.
     Ended,
     /// The visitor stopped the walk.
     Broken,
-    /// The walk paused so that the caller can yield. It should resume at this key.
+    /// The walk paused so that the caller can yield. The caller should resume at this key.
     Paused(Vec<u8>),
 }
 
 /// Counts the keys of a range at an older revision, in bounded steps.
 ///
-/// It starts from the current count, and corrects it for each key that changed since that revision.
+/// It starts from the current count, and corrects for each key changed after the older revision.
 #[derive(Debug)]
 pub struct Counting {
     at: i64,
@@ -190,7 +190,7 @@ impl View {
         self.compacted
     }
 
-    /// Returns the number of live keys, and the number of keys including uncompacted deletions.
+    /// Returns the number of live keys, and that number plus the deleted keys still in the index.
     pub fn keys(&self) -> (u64, u64) {
         (self.index.alive(), self.index.len())
     }
@@ -212,7 +212,7 @@ impl View {
     /// Counts the keys of `range` that exist at revision `at`.
     ///
     /// This takes logarithmic time at the view's revision. At an older revision, it also examines
-    /// each key that changed since.
+    /// each key that changed after `at`.
     pub fn count(&self, range: KeyRange<'_>, at: i64) -> Result<u64, Error> {
         let at = self.at(at)?;
         if at >= self.revision {
@@ -229,8 +229,8 @@ impl View {
 
     /// Calls `visit` with each key of `range` that exists at revision `at`, in order.
     ///
-    /// Stops after `limit` keys, unless `limit` is 0, or when `visit` breaks. [`View::at`] resolves
-    /// `at`.
+    /// Stops when `visit` breaks, or after `limit` keys. A `limit` of 0 means no limit. An `at` of
+    /// 0 or less means the view's revision.
     pub fn range<'v>(
         &'v self,
         range: KeyRange<'v>,
@@ -253,8 +253,8 @@ impl View {
 
     /// Like [`View::range`], but does not count the keys, so a long range can be read in parts.
     ///
-    /// At an older revision, the walk pauses after a bounded number of keys, even if it visited
-    /// none.
+    /// At an older revision, the walk pauses after examining a bounded number of keys, even if none
+    /// of them existed at that revision.
     pub fn walk<'v>(
         &'v self,
         range: KeyRange<'v>,
@@ -279,7 +279,7 @@ impl View {
         RangeItem { key, modified, view: self, memory: self.in_memory(row) }
     }
 
-    /// Calls `read` with the encoded `KeyValue` of each of `keys`, in order, until it breaks.
+    /// Calls `read` with the encoded `KeyValue` of each key, in order, until `read` breaks.
     ///
     /// The keys must come from this view. Rows in the database are looked up as one batch, which
     /// takes half the time of separate lookups.
@@ -366,8 +366,8 @@ impl View {
 
     /// Calls `visit` with each key of `range` that exists at revision `at`, and with its row.
     ///
-    /// At an older revision, this stops after about `max_keys` keys and returns the key to resume
-    /// at.
+    /// At an older revision, this stops after examining about `max_keys` keys, and returns the key
+    /// to resume at.
     fn rows<'v>(
         &'v self,
         range: KeyRange<'v>,
@@ -452,16 +452,16 @@ impl View {
         Ok(ControlFlow::Continue(()))
     }
 
-    /// Returns etcd's HashKV at a revision, and the revision that was hashed. 0 means the newest.
+    /// Returns etcd's HashKV and the revision that was hashed. A `requested` of 0 means the newest.
     pub fn hash_kv(&self, requested: i64) -> Result<(u32, i64), Error> {
         let at = self.bounds().hashed_at(requested)?;
         let deleted = self.keys_deleted_at(at)?;
-        // No row is at or before a negative revision.
+        // Skip the keep set lookup if `at` is negative, because no row is hashed then.
         let all_kept = self.compacted >= 0 && at >= 0 && self.keeps_nothing(at, &deleted)?;
         Ok((self.hash_rows(self.compacted, at, &deleted, all_kept)?, at))
     }
 
-    /// Returns the hash that etcd computes during a compaction, for the latest compaction.
+    /// Returns the hash that etcd would compute while running the latest compaction.
     ///
     /// `before` is the previous compaction revision. The result is valid only if the latest
     /// compaction has not yet deleted any row in this view.
@@ -473,8 +473,8 @@ impl View {
         self.hash_rows(before, at, &deleted, all_kept)
     }
 
-    /// Hashes the rows up to `at`. Set `all_kept` if the keep set is empty: etcd then includes the
-    /// rows at or before `compact` instead of skipping them.
+    /// Hashes the rows up to revision `at`. Pass `all_kept` if the keep set is empty, because etcd
+    /// then hashes the rows at or before `compact` instead of skipping them.
     fn hash_rows(
         &self,
         compact: i64,
@@ -512,8 +512,8 @@ impl View {
 
     /// Returns the keys that revision `at` deleted.
     ///
-    /// etcd's index lookup stops at the tombstone. Such a key is therefore not in the keep set,
-    /// even if the same transaction put it again.
+    /// These keys are not in HashKV's keep set, even if the same transaction put them again,
+    /// because etcd's index lookup stops at the tombstone.
     fn keys_deleted_at(&self, at: i64) -> Result<HashSet<Vec<u8>>, Error> {
         let mut deleted = HashSet::new();
         self.changes(at, |change| {
@@ -559,7 +559,7 @@ impl View {
         Ok(nothing)
     }
 
-    /// Calls `visit` with each committed row from row key `from` on, in order, until it breaks.
+    /// Visits the committed rows in order, starting at the row key `from`, until `visit` breaks.
     pub(super) fn base_rows(
         &self,
         from: &[u8],
@@ -585,7 +585,7 @@ impl View {
         Ok(ControlFlow::Continue(()))
     }
 
-    /// Calls `visit` with the row key and the raw key and value of each row up to revision `at`.
+    /// Calls `visit` with the decoded key, raw key and raw value of each row up to revision `at`.
     ///
     /// The rows come in revision order, and include the uncommitted ones.
     pub fn each_row(

@@ -9,9 +9,9 @@
 //! ```
 //! `Roster::replay` decides whether the entries above the commit index are replayed.
 //!
-//! If the database is older than the newest snapshot record, a matching `.snap.db` replaces it.
-//! Without that file, the WAL must hold every entry from the consistent index to the snapshot. A
-//! copy of a running member's directory can have an older database and no `.snap.db`.
+//! If the database is older than the newest snapshot record, the snapshot's `.snap.db` file is read
+//! instead. Without that file, the WAL must hold every entry from the consistent index to the
+//! snapshot. A copy of a running member's directory can need this fallback.
 
 pub(super) mod replayer;
 mod tail;
@@ -114,7 +114,7 @@ pub struct Replayed {
     pub term: u64,
     /// Damage that was skipped, and requests whose outcome is unknown.
     pub warnings: Vec<String>,
-    /// The index of the last readable entry. It is above `to` if entries were left out.
+    /// The index of the last readable entry. It is above `to` if some entries were not replayed.
     pub(crate) last: u64,
     /// The corruption that ended the replay early. It is also among the warnings.
     pub(crate) corruption: Option<String>,
@@ -150,7 +150,8 @@ pub struct ReplayOptions {
 ///
 /// # Errors
 /// Fails if a server has locked the database, if the database or the WAL is corrupt, or if they do
-/// not belong together.
+/// not belong together. Corruption in the last segment that etcd would take for a torn write only
+/// ends the replay early, with a warning.
 pub fn replay(
     path: &Path,
     wal: Option<&Path>,
@@ -193,7 +194,8 @@ fn replay_onto(
             path = wanted;
             (locked, loaded, overlay) = open(&path, options)?;
         } else if wal_bridges(&wal, &snapshots, index, &newest) {
-            // A running server often takes a snapshot after its database was copied.
+            // Do not warn for a running member, which often takes a snapshot after its database was
+            // copied.
             loaded.warnings.extend((!live).then(|| {
                 format!(
                     "the database (entry {index}) is older than the newest snapshot (entry {}); \
@@ -208,7 +210,7 @@ fn replay_onto(
     }
     let from = loaded.writer.applied().0;
 
-    // Start at the newest snapshot record that the database covers. The WAL is complete after it.
+    // Start at the newest snapshot record that the database covers. No later entry is missing.
     let begin = snapshots.iter().rfind(|snapshot| snapshot.index <= from).cloned();
     let begin = begin.unwrap_or_default();
     let start = Start { index: begin.index, term: begin.term };
@@ -273,7 +275,8 @@ fn wal_bridges(
     let Some(begin) = begin else { return false };
     let start = Start { index: begin.index, term: begin.term };
     let Ok(summary) = wal::read_all(wal, start) else { return false };
-    // A different term means that a leader's snapshot replaced these entries.
+    // The entry at the snapshot's index must have the snapshot's term. Otherwise a leader's
+    // snapshot replaced these entries.
     let (mut next, mut bridged) = (index + 1, false);
     let read = summary.each_entry_above(wal, index, |entry| -> Result<(), ReplayError> {
         if entry.index == next {
@@ -347,7 +350,7 @@ fn roster(
             match schema::decode(bucket.name().as_bytes(), key, value) {
                 Ok(Row::Member(_, member)) => members.push(member),
                 Ok(Row::RemovedMember(id)) => removed.push(id),
-                // A damaged member record does not prevent reading keys.
+                // Skip a damaged member record, because the keys can be read without it.
                 _ => {}
             }
             Ok(())
@@ -359,7 +362,7 @@ fn roster(
     let state = match &begin.conf_state {
         Some(state) => state.clone(),
         None if begin.index == 0 => ConfState::default(),
-        // etcd 3.4 records it only in the `.snap` file.
+        // etcd 3.4 records the conf state only in the `.snap` file.
         None => snap?.conf_state,
     };
     Ok(Roster::from_snapshot(&state, store.as_ref(), &members, &removed))

@@ -31,7 +31,7 @@ pub const BATCH_BYTES: usize = 32 << 20;
 /// The bounds on the number of compacted tombstones that one batch removes from the index.
 ///
 /// A batch removes an eighth of the backlog, so that the removal keeps up with heavy deletion. The
-/// upper bound limits the delay for each batch.
+/// upper bound limits how long the removal delays one batch.
 const SWEEP_BATCH: std::ops::Range<usize> = 512..8192;
 
 /// The delay between sweeps while the writer is idle and has a backlog.
@@ -54,7 +54,7 @@ pub struct Writer {
     pub(super) other_rows: OtherRows,
     pub(super) leases: Leases,
     pub(super) applied: (u64, u64),
-    /// The revision of a compaction that is scheduled in `other_rows`.
+    /// The revision of the compaction that the next job schedules, if any.
     pub(super) compaction: Option<i64>,
     /// The time of the oldest change that is not yet in a job.
     pub(super) pending_since: Option<Instant>,
@@ -107,7 +107,7 @@ impl Writer {
 
     /// Returns a view that includes the unpublished changes.
     ///
-    /// Drop it soon, because writes must copy the index nodes that it shares.
+    /// Drop the view soon, because a write must copy any index node that the view still shares.
     pub fn now(&self) -> View {
         let view = self.shared.view();
         self.view_over(&view)
@@ -175,8 +175,8 @@ impl Writer {
         self.pace = pace;
     }
 
-    /// Removes keys from the index whose tombstones compaction has deleted. Returns false if the
-    /// backlog was empty.
+    /// Removes one batch of keys from the index, after compaction has deleted their tombstones.
+    /// Returns false if the backlog was empty.
     fn sweep(&mut self) -> bool {
         let dead = {
             let mut list = self.shared.dead.lock().unwrap_or_else(PoisonError::into_inner);
@@ -197,7 +197,8 @@ impl Writer {
         !dead.is_empty()
     }
 
-    /// Returns how soon an idle writer should call [`Writer::tidy`], or `None` if it need not.
+    /// Returns how soon an idle writer should call [`Writer::tidy`], or `None` if no call is
+    /// needed.
     pub fn untidy(&self) -> Option<Duration> {
         if !self.shared.dead.lock().unwrap_or_else(PoisonError::into_inner).is_empty() {
             return Some(SWEEP_INTERVAL);
@@ -205,7 +206,7 @@ impl Writer {
         (self.shared.finished_compaction() < self.compacted).then_some(COMPACTION_POLL_INTERVAL)
     }
 
-    /// Removes fully compacted keys from the index. Does nothing while rows are unpublished.
+    /// Removes one batch of compacted keys from the index. Does nothing while rows are unpublished.
     pub fn tidy(&mut self) {
         if self.published == self.rows.len() && self.sweep() {
             self.shared.publish(|view| self.view_over(view));
@@ -224,7 +225,7 @@ impl Writer {
         Some(self.pace.time.saturating_sub(age))
     }
 
-    /// Starts the commit timer of [`Writer::due`] if changes are pending and it is not running.
+    /// Starts the commit timer of [`Writer::due`] if changes are pending. Never restarts the timer.
     pub fn touch(&mut self, now: Instant) {
         if self.pending_since.is_none() && (self.rows.len() > 0 || !self.other_rows.is_empty()) {
             self.pending_since = Some(now);

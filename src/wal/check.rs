@@ -45,8 +45,8 @@ pub struct Report {
     pub hard_state: Option<HardState>,
     /// The index of the first entry that is still in the log.
     pub first_index: Option<u64>,
-    /// The index from which the log has no gap. This is `first_index`, or the index after the
-    /// newest snapshot that was received from a leader.
+    /// The index from which the log should have no gap. This is `first_index`, or the index after
+    /// the newest snapshot that was received from a leader.
     pub whole_from: Option<u64>,
     /// The index and term of the last entry that etcd would read, or of a later leader snapshot.
     pub last: Option<(u64, u64)>,
@@ -54,7 +54,7 @@ pub struct Report {
     pub snapshots: Vec<SnapshotRecord>,
     /// The segment and offset of each record in `snapshots`.
     pub snapshots_at: Vec<(usize, u64)>,
-    /// The entries that later ones have not overwritten.
+    /// The entries that have not been overwritten.
     pub live: Live,
     /// All membership changes in the order written, including overwritten ones.
     pub changes: Vec<Change>,
@@ -63,11 +63,11 @@ pub struct Report {
     /// The name that the next segment would have, if the last segment ends exactly at its last
     /// record.
     ///
-    /// etcd truncates a segment that way when it starts a new one, so a segment may be missing. A
-    /// copied or trimmed segment can look the same.
+    /// etcd truncates a segment after its last record when it starts a new segment, so the named
+    /// segment may be missing. However, a copied or trimmed segment can end in the same way.
     pub follower: Option<SegmentName>,
-    /// The index of the last entry that etcd would not read, because it follows a zero length
-    /// field, a torn record or an oversized length field.
+    /// The index of the last entry beyond the point where etcd stops reading. That point is a zero
+    /// length field, a torn record or an oversized length field.
     pub beyond: Option<u64>,
     pub findings: Vec<Finding>,
 }
@@ -103,11 +103,11 @@ struct Walk<'a> {
     order: Order,
     /// The number of records with a valid checksum so far.
     valid_records: u64,
-    /// The index of each checksum finding, and the value of `valid_records` at that point.
+    /// For each checksum finding: its position in the findings, and `valid_records` at that time.
     crc_findings: Vec<(usize, u64)>,
-    /// The index of this segment's `Hidden` finding.
+    /// The position of this segment's `Hidden` finding in the findings.
     hidden_finding: Option<usize>,
-    /// Whether the previous record after the end of the readable log was a hard state.
+    /// Whether the previous record passed to `unread_record` was a hard state.
     after_state: bool,
     /// The location of an apparent torn write, and whether a hard state has followed it. An entry
     /// after that hard state belongs to a later batch, which proves that the torn batch was synced.
@@ -357,14 +357,15 @@ impl<'a> Walk<'a> {
             RecordKind::Entry => Entry::decode(located.record.data()).ok(),
             _ => None,
         };
-        // A hard state ends a batch only if an entry precedes it. A commit index update alone is
-        // buffered, and is written at the front of the next batch without an fsync.
+        // A hard state ends a batch only if an entry precedes it. A hard state that only advances
+        // the commit index is buffered, and is written at the front of the next batch.
         let follows_entry = self.report.beyond.is_some()
             || entry.is_some_and(|entry| entry.index.saturating_sub(1) > self.last_index());
         if let Some(entry) = entry {
             self.report.beyond = Some(entry.index);
         }
-        // The first record after a gap cannot be checked, but the next one continues its checksum.
+        // The checksum of the first record after a gap cannot be verified. If that record is a hard
+        // state, count it once the next record is verified against it.
         let is_state = located.record.kind == RecordKind::State;
         let after_state = std::mem::replace(&mut self.after_state, is_state);
         if let Some((at, state)) = self.torn.filter(|_| located.checked) {
@@ -390,7 +391,7 @@ impl<'a> Walk<'a> {
 
     fn entry(&mut self, located: &Located<'_>, entry: &Entry<'_>) {
         let (segment, offset) = (located.at.segment, located.at.offset);
-        // etcd skips an entry with index 0, because no snapshot can precede it.
+        // etcd skips an entry with index 0, because it reads only entries above a snapshot's index.
         if entry.index == 0 && located.checked {
             self.damaged(segment, offset, Fault::NoIndex);
             return;
@@ -460,8 +461,9 @@ impl<'a> Walk<'a> {
 
     /// Compares the index in a segment's name with its first entry.
     ///
-    /// The first entry may be lower, because a new leader can overwrite entries just after a
-    /// rotation. It must still be above the commit index in the segment's header.
+    /// The entry's index may be lower than the name's, because a new leader can overwrite entries
+    /// just after a rotation. The entry must then be above the commit index in the segment's
+    /// header.
     fn check_segment_name(&mut self, segment: usize, first: u64) {
         let Some(name) = self.name(segment) else { return };
         let replaced = self.header_commit.is_some_and(|commit| first > commit);

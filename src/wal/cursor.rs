@@ -5,10 +5,10 @@
 //!  file    [crc v0]   [metadata v1]    [entry v2]    ...   next file: [crc vn] ...
 //! ```
 //!
-//! A crc record must match the running value, unless that is 0 because older segments were purged.
-//! Anything unreadable is reported as a [`Break`], and the walk continues if it can. A record with
-//! a wrong checksum is returned next, marked as unchecked. With look-ahead, the walk resumes at
-//! the next bytes that look like a frame.
+//! A crc record must match the running checksum, unless the running checksum is 0 because older
+//! segments were purged. Anything unreadable is reported as a [`Break`], and the walk continues if
+//! it can. A record with a wrong checksum yields a break and then the record, marked as unchecked.
+//! With look-ahead, the walk resumes after damage at the next bytes that look like a frame.
 
 use std::borrow::Cow;
 
@@ -53,9 +53,9 @@ pub struct Break {
 
 /// The cause of a [`Break`].
 ///
-/// A `torn` field is set if the damage looks like an interrupted write. That means the record is in
-/// the last segment, and its part of some 512-byte sector is all zeros. The value is the offset of
-/// those zeros. etcd treats such a record as the end of the log.
+/// A `torn` field is set if the damage looks like an interrupted write: the record is in the last
+/// segment, and all of its bytes in some 512-byte sector are zero. The value is the offset of those
+/// zeros. etcd treats such a record as the end of the log.
 #[derive(Debug)]
 pub enum BreakKind {
     /// The file ends inside a length field.
@@ -90,7 +90,7 @@ pub enum BreakKind {
 }
 
 impl Break {
-    /// Returns whether read-only etcd treats this break as an end of data instead of an error.
+    /// Returns whether etcd, in read-only mode, treats this break as end of data, not as an error.
     pub fn ends_quietly(&self) -> bool {
         match &self.kind {
             BreakKind::CutLength { .. } | BreakKind::CutRecord { .. } => true,
@@ -138,8 +138,8 @@ const WINDOW_BYTES: u64 = 256 * 1024;
 impl<'a> Window<'a> {
     const EMPTY: Self = Self { segment: None, start: 0, bytes: Cow::Borrowed(&[]) };
 
-    /// Empties the window and releases its mapped pages. A log is read once, and can be larger than
-    /// a server's usual resident memory.
+    /// Empties the window and releases its mapped pages. Otherwise reading a large log would raise
+    /// resident memory above what a server usually needs.
     fn release(&mut self) {
         let Self { segment, start, bytes } = std::mem::replace(self, Self::EMPTY);
         if let Some(segment) = segment {
@@ -182,7 +182,7 @@ pub struct Cursor<'a> {
     wal: &'a Wal,
     window: Window<'a>,
     at: Position,
-    /// The index of the segment after the last one to read.
+    /// The exclusive upper bound on the index of the segments to read.
     end: usize,
     chain: Chain,
     look_ahead: bool,
@@ -369,7 +369,7 @@ impl<'a> Cursor<'a> {
             let prefix = self.window.get(segment, at, peek_len(at))?;
             if let Some((frame, _)) = plausible(prefix, length - at) {
                 let next = at + frame.length();
-                // Bypass the window. The next frame may be far away, and the scan continues here.
+                // Read without moving the window, because `next` may be far from the scan position.
                 let prefix =
                     segment.image().bytes(next, usize::try_from(peek_len(next)).unwrap_or(0))?;
                 let ends = prefix.is_empty() || prefix.first_chunk() == Some(&[0; 8]);

@@ -6,9 +6,9 @@
 //!   Appender                       +--> one write, then one fdatasync or a rotation
 //! ```
 //!
-//! The encoder does no I/O, so a server can encode one batch while the previous one syncs. The
-//! batch that fills a segment includes the header of the next, which keeps the checksum
-//! continuous.
+//! The encoder does no I/O, so a server can encode one batch while the previous batch syncs. The
+//! batch that fills a segment also holds the next segment's header, so that the running checksum
+//! continues across segments.
 
 use crate::pb::raftpb::HardState;
 use crate::pb::write::{self, Release};
@@ -28,8 +28,9 @@ pub enum EncodeError {
     NoConfState { index: u64 },
     /// A snapshot at the last entry would bring overwritten entries back.
     ///
-    /// A reader skips all entries up to the snapshot's index, including the one that overwrote the
-    /// higher entries. Appending any entry before the snapshot record avoids this.
+    /// A reader skips all entries up to the snapshot's index. It would skip the entry that
+    /// overwrote the higher entries, and would treat them as valid again. To avoid this, append any
+    /// entry before the snapshot record.
     #[error(
         "a snapshot at the last entry, {index}, would bring back overwritten entries up to {overridden_to}"
     )]
@@ -145,7 +146,8 @@ impl Encoder {
     /// Replaces the content of `batch` with the entries, followed by the hard state if there is
     /// one.
     ///
-    /// Entries may overwrite earlier ones, as a new leader's do, but must not leave a gap.
+    /// The entries may overwrite earlier entries, as after a leader change, but must not leave a
+    /// gap.
     pub fn encode<'a>(
         &mut self,
         batch: &mut Batch,

@@ -7,7 +7,7 @@
 //!          +----------+-----------------+----------+
 //!  length, u64 little-endian; bit ranges are half-open
 //!    0..56   len   bytes of the record, padding not counted
-//!    56..59  pad   0 to 7, and bit 63 set if it is not 0
+//!    56..59  pad   0 to 7; bit 63 is set if pad is not 0
 //!  record, protobuf: 1 type, 2 crc (both always written), 3 data (absent where there is none)
 //! ```
 //!
@@ -99,7 +99,8 @@ impl RecordKind {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Record<'a> {
     pub kind: RecordKind,
-    /// The running checksum after this record. A crc record holds the value before it.
+    /// The running checksum after this record. A crc record repeats the checksum without changing
+    /// it.
     pub crc: u32,
     /// The payload. Absent and empty data differ only when etcd compares metadata records.
     pub data: Option<&'a [u8]>,
@@ -167,7 +168,7 @@ pub(super) fn decode_unframed(bytes: &[u8]) -> Option<(Record<'_>, u64)> {
 }
 
 /// Returns the frame and record type, if `head` begins with a frame that etcd could have written.
-/// `left` is the number of bytes from there to the end of the file.
+/// `left` is the number of bytes from the start of `head` to the end of the file.
 ///
 /// The length field, padding and record must agree, and the type must be known. This reads only the
 /// start of the record, so it is cheap enough to try at every offset.

@@ -35,11 +35,11 @@ pub struct Start {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Live {
     start: u64,
-    /// The position and the first overwritten index of each truncation. Both ascend, because a
-    /// truncation supersedes earlier ones at the same or a higher index.
+    /// The position and the first overwritten index of each truncation. Both values ascend, because
+    /// recording a truncation removes the earlier truncations at the same or a higher index.
     truncations: Vec<(Position, u64)>,
-    /// The position of each snapshot from a leader, and the uncommitted entries that it covered.
-    /// Both ascend.
+    /// The position of each snapshot from a leader, and the indexes of the uncommitted entries that
+    /// it covered. Both values ascend.
     covered: Vec<(Position, RangeInclusive<u64>)>,
 }
 
@@ -82,7 +82,8 @@ pub struct Summary {
     pub crc: u32,
     /// The last hard state, or the default if there is none.
     pub hard_state: HardState,
-    /// The number of live entries. They follow the start without gaps, except for `absent`.
+    /// The number of live entries. Their indexes continue from the starting snapshot, with no gaps
+    /// except those in `absent`.
     pub entries: u64,
     /// The index ranges that are missing because a leader sent a snapshot instead. Only
     /// [`read_across`] continues past such a range.
@@ -98,7 +99,7 @@ pub struct Summary {
     /// The index of the last live entry.
     pub last_index: Option<u64>,
     pub live: Live,
-    /// Whether the log has a snapshot record that matches the start.
+    /// Whether the log has a record of the starting snapshot.
     pub found_start: bool,
     /// The break that ended the log, if a crash could have caused it. See [`Break::ends_quietly`].
     pub torn: Option<Break>,
@@ -115,7 +116,7 @@ const MARK_INTERVAL: u64 = 256 * 1024;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Mark {
     pub at: Position,
-    /// The index of the last live entry when this frame was written, or the start's index.
+    /// The index of the last live entry when this frame was written, or of the starting snapshot.
     last: u64,
 }
 
@@ -135,7 +136,7 @@ pub enum ReadAllError {
     Metadata {
         at: Position,
     },
-    /// The snapshot record at the start's index has a different term.
+    /// The snapshot record at the starting snapshot's index has a different term.
     SnapshotMismatch {
         at: Position,
         term: u64,
@@ -265,8 +266,8 @@ fn read(
 }
 
 impl Summary {
-    /// Returns the index after which no entry is missing. This is the index of the start, or of the
-    /// last snapshot from a leader.
+    /// Returns the index after which no entry is missing. This is the index of the starting
+    /// snapshot, or of the last snapshot from a leader.
     pub fn base(&self) -> u64 {
         self.base.max(self.live.start)
     }
@@ -294,7 +295,7 @@ impl Summary {
         self.each_entry_above(wal, 0, visit)
     }
 
-    /// Visits the live entries above `index`, and skips most of the log before them.
+    /// Visits the live entries above `index`, without reading most of the log before them.
     pub fn each_entry_above<E>(
         &self,
         wal: &Wal,
@@ -304,7 +305,7 @@ impl Summary {
         let Some(mark) = self.mark_below(index) else { return Ok(()) };
         let mut cursor = Cursor::unchecked(wal, mark.at);
         while let Some(Ok(located)) = cursor.next() {
-            // A torn record after the end could decode as an entry, since checksums are skipped.
+            // Stop at `end`. Without checksums, a torn record there could decode as an entry.
             if located.at >= self.end {
                 break;
             }
@@ -330,8 +331,8 @@ impl Summary {
 
     /// Returns the last mark that precedes every live entry above `index`.
     ///
-    /// If the log ended at or below `index` at a mark, all higher entries before that mark had been
-    /// overwritten.
+    /// A mark qualifies if its `last` is at most `index`, because any higher entry written before
+    /// that mark had already been overwritten.
     fn mark_below(&self, index: u64) -> Option<&Mark> {
         self.marks.iter().rfind(|mark| mark.last <= index).or(self.marks.first())
     }
@@ -359,7 +360,7 @@ impl Summary {
 
 /// Returns the member and cluster ID from the first metadata record with a valid checksum.
 ///
-/// Every segment starts with such a record, so this works on most damaged logs.
+/// Every segment's header has a metadata record, so this works on most damaged logs.
 pub fn first_metadata(wal: &Wal) -> Option<Metadata> {
     let mut cursor = Cursor::new(wal);
     while let Some(event) = cursor.next() {
@@ -404,7 +405,7 @@ pub fn valid_snapshots(wal: &Wal) -> Result<Vec<SnapshotRecord>, ReadAllError> {
 }
 
 impl ReadAllError {
-    /// Returns the error's position and message. `start` must be the start of the failed read.
+    /// Returns the error's position and message. Pass the same `start` as to the failed read.
     pub fn message(&self, start: Start) -> (Position, String) {
         match self {
             Self::Break(stop) => (stop.at, stop.message()),

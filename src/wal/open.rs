@@ -1,8 +1,8 @@
 //! Opens an existing WAL for appending.
 //!
 //! 1. Lock each segment from the starting snapshot on.
-//! 2. Read the log. Fail if it ends before the database's last entry.
-//! 3. If the tail is torn, save a copy of the segment and truncate it. Fail if it is corrupt.
+//! 2. Read the log. Fail if it ends before the last entry that the database has applied.
+//! 3. If the tail is torn, back up the segment and truncate it. Fail if the tail is corrupt.
 //! 4. Rewrite the last segment and fsync it.
 //!
 //! After a failed fsync, the page cache can return bytes that are not on disk. The last step makes
@@ -50,8 +50,8 @@ pub struct Opened {
     pub summary: Summary,
     /// The segments at the time of opening, for replay. Later appends are not visible.
     ///
-    /// Drop this after the replay. It shares the segments' locks with the writer, and would prevent
-    /// a purge.
+    /// Drop this value after the replay. It shares the segments' locks with the writer, so keeping
+    /// it prevents a purge.
     pub wal: Wal,
     /// The path of the backup copy, if a torn segment was repaired.
     pub repaired: Option<PathBuf>,
@@ -133,8 +133,8 @@ fn read_only(storage: &dyn Storage, listing: &Listing) -> Result<Wal, disk::Erro
 
 /// Opens the log in `folder` for a replay from `start`, and for appending.
 ///
-/// `least` is the last entry that the database has applied. If the log ends before it, this fails
-/// and changes nothing.
+/// `least` is the index of the last entry that the database has applied. If the log ends before
+/// that entry, this fails and changes nothing.
 pub fn open(
     storage: &Arc<dyn Storage>,
     folder: &Path,
@@ -206,7 +206,7 @@ pub fn open(
         offset: 0,
     };
     if end == 0 {
-        // Restore the missing header. etcd continues without it, which makes the log unreadable
+        // Restore the missing header. etcd appends without a header, which makes the log unreadable
         // once the older segments are purged.
         let mut header = Vec::new();
         encoder.encode_header(&mut header);

@@ -6,8 +6,8 @@
 //!  runs       from 7: 2   from 8: 4          the terms of the live entries, run-length encoded
 //! ```
 //!
-//! etcd does not check these at startup. A member that breaks them contradicts what it told its
-//! peers.
+//! etcd does not check these rules at startup. A member that breaks them contradicts what it told
+//! its peers.
 
 use crate::pb::raftpb::HardState;
 
@@ -95,8 +95,8 @@ impl Order {
 
     /// Compares a snapshot record's term with the entry at its index, if the log has that entry.
     ///
-    /// The terms may differ if the entry is uncommitted, because a leader's snapshot can replace an
-    /// entry of an older term.
+    /// The snapshot's term may be higher if the entry is uncommitted, because a leader's snapshot
+    /// can replace an entry of an older term.
     pub(super) fn snapshot(&self, record: &SnapshotRecord) -> Option<Fault> {
         let entry = self.term_of(record.index)?;
         let (index, term) = (record.index, record.term);

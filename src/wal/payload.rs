@@ -152,7 +152,7 @@ pub fn hard_state(bytes: &[u8]) -> Result<HardState, Bad> {
     Ok(found)
 }
 
-/// A record that a snapshot exists at this index and term.
+/// A WAL record which states that a snapshot exists at this index and term.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct SnapshotRecord {
     pub index: u64,
@@ -249,7 +249,7 @@ impl<'a> ConfChange<'a> {
         Ok(found)
     }
 
-    /// Encodes the change. etcd 3.7 omits an ID of 0, which the bootstrap changes have.
+    /// Encodes the change. For etcd 3.7, this omits an ID of 0, which occurs in bootstrap changes.
     pub fn encode(&self, release: Release) -> Vec<u8> {
         let mut out = Vec::new();
         if release.writes_unset() || self.id != 0 {

@@ -9,9 +9,9 @@
 //! A failed preallocation is retried when the segment is needed, because space may be free by
 //! then.
 //!
-//! Blocks that were written sync faster than blocks that were only allocated, because the
-//! filesystem has no extent to convert. The zeros are written in chunks so that they do not delay
-//! WAL syncs.
+//! The segment is filled with zeros because written blocks sync faster than blocks that were only
+//! allocated: the filesystem has no extent to convert. The zeros are written in chunks so that they
+//! do not delay WAL syncs.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -83,7 +83,7 @@ impl SegmentFactory {
         let _ = self.storage.remove(path);
     }
 
-    /// Performs one step on the next segment. Returns false if it is finished or the step failed.
+    /// Creates the next segment or zeroes one chunk. Returns false when done or after a failure.
     fn advance(&mut self, next: &mut Option<PreparedSegment>) -> bool {
         let outcome = match next {
             None => self.begin().map(|prepared| {
@@ -131,7 +131,7 @@ pub(super) enum Preparer {
     Thread { sender: Option<RequestSender>, thread: Option<JoinHandle<()>> },
 }
 
-/// Requests the next segment from the thread. Each message is the channel for the reply.
+/// Requests the next segment from the background thread. Each message is a reply channel.
 type RequestSender = Sender<Sender<Result<PreparedSegment, Error>>>;
 
 impl Preparer {

@@ -5,7 +5,7 @@
 //!   after    | record | record |                     the old file is copied to <name>.wal.broken
 //! ```
 //!
-//! etcd makes the same repair. Here, the copy is complete and durable before the original changes.
+//! etcd makes the same repair. etcdkit makes the copy durable before it changes the original.
 
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -43,7 +43,7 @@ impl Error {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SegmentName {
     pub sequence: u64,
-    /// The index after the last entry that was written before this segment was created.
+    /// One more than the index of the last entry written before this segment was created.
     pub index: u64,
 }
 
@@ -68,7 +68,7 @@ impl fmt::Display for SegmentName {
     }
 }
 
-/// Returns whether `name` is that of a segment, or of the copy that a repair leaves.
+/// Returns whether `name` is the file name of a segment, or of the backup that a repair leaves.
 pub fn is_named_segment(name: &str) -> bool {
     name.ends_with(".wal") || name.ends_with(".wal.broken")
 }
@@ -185,7 +185,7 @@ impl Image for Unreadable {
         &self.path
     }
 
-    /// Claims the size of one length field, so that a cursor attempts a read and gets the error.
+    /// Returns the size of one length field, so that a cursor attempts a read and gets the error.
     fn len(&self) -> u64 {
         8
     }

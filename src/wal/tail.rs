@@ -2,10 +2,10 @@
 
 use super::{Cursor, Entry, Fault, Finding, RecordKind, Severity, Wal, check};
 
-/// Returns the evidence that the log ends early in its last segment because of corruption.
+/// Returns a finding if corruption, and not a torn write, ends the log in its last segment.
 ///
-/// etcd treats any unreadable frame there as a torn write and truncates the log. If no crash can
-/// have produced the frame, truncating would discard acknowledged entries.
+/// etcd can mistake a corrupt frame in the last segment for a torn write, and truncate the log.
+/// Truncating at such a frame would discard acknowledged entries.
 pub(crate) fn corrupt_tail(wal: &Wal) -> Option<Finding> {
     let last = wal.segments().last()?.path();
     let mut breaks = check(wal).findings.into_iter().filter(|finding| {
@@ -25,22 +25,22 @@ pub(crate) fn corrupt_tail(wal: &Wal) -> Option<Finding> {
     if first.severity == Severity::Damaged {
         return Some(first);
     }
-    // Anything can follow a torn write, except entries that were written after a later fsync.
+    // The first break looks torn. It is corruption only if a later entry shows that it was synced.
     breaks
         .find(|finding| matches!(finding.fault, Fault::Synced { .. }))
         .filter(|_| has_later_batch(wal))
 }
 
-/// Returns whether the first break is followed by a whole batch and then another entry.
+/// Returns whether the first break is followed by the end of a batch and then another entry.
 ///
-/// A batch is entries and then a hard state. Hard states alone prove nothing: commit indexes are
-/// buffered, and written in front of the next batch without an fsync of their own.
+/// A batch consists of entries and then a hard state. A hard state without entries does not prove
+/// an fsync, because commit index updates are buffered and written with the next batch.
 fn has_later_batch(wal: &Wal) -> bool {
     let (mut last_index, mut broken, mut state_seen, mut entry_seen) = (None, false, false, false);
     let mut cursor = Cursor::looking_ahead(wal);
     while let Some(event) = cursor.next() {
         let Ok(located) = event else {
-            // Entries may be lost here, so an earlier hard state may have preceded their batch.
+            // Forget a hard state that followed no entry: it may start a batch that was lost here.
             (broken, state_seen) = (true, state_seen && entry_seen);
             continue;
         };

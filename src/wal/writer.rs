@@ -1,14 +1,15 @@
 //! Creates a WAL, appends to it, and rotates and purges its segments.
 //!
 //! ```text
-//!  create   <wal>.tmp/0..0-0..0.wal [crc 0][metadata][snapshot 0,0]  sync, rename to <wal>, sync parent
+//!  create   <wal>.tmp/0..0-0..0.wal [crc 0][metadata][snapshot 0,0]
+//!           synced, renamed to <wal>, parent synced
 //!  append   | ... | batch |    one write; fdatasync if it has entries, or a new term or vote
 //!  rotate   | ... | batch |<- truncated here, synced
 //!           0.tmp: [crc][metadata][state] synced, renamed to the segment's name, directory synced
 //! ```
 //!
 //! A batch that needs a sync is durable when `append` returns. After a write or sync fails, every
-//! later append or flush returns that first error. The next start reads the tail and rewrites it.
+//! later append or flush returns that first error. The next `open` rewrites the last segment.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -37,7 +38,7 @@ pub struct Options {
     pub release: Release,
     /// The strategy for preparing the next segment.
     pub ahead: Preallocation,
-    /// The preallocated size of a segment, at which it is full. etcd always uses 64,000,000.
+    /// The size to preallocate, and at which a segment is full. etcd always uses 64,000,000.
     pub segment_bytes: u64,
 }
 
@@ -189,8 +190,8 @@ impl Appender {
         })
     }
 
-    /// Unlocks the segments that a start from a snapshot at `index` does not need, so that they can
-    /// be purged. Like etcd, this keeps the last segment whose name has a lower index.
+    /// Unlocks the segments that are not needed to restart from a snapshot at `index`, so that they
+    /// can be purged. Like etcd, this keeps the last segment whose name has an index below `index`.
     pub fn release(&mut self, index: u64) {
         let needed = self.locked.iter().rposition(|(name, _)| name.index < index);
         self.locked.drain(..needed.unwrap_or(0));
@@ -200,7 +201,7 @@ impl Appender {
     /// of 0 removes none.
     ///
     /// As in etcd, locked segments count toward `keep`, and the purge stops at the first locked
-    /// one. Each removal is synced before the next, so that a crash cannot leave a gap.
+    /// segment. Each removal is synced before the next, so that a crash cannot leave a gap.
     pub fn purge(&mut self, keep: usize) -> Result<Vec<PathBuf>, WriteError> {
         let mut removed = Vec::new();
         if keep == 0 {

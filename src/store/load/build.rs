@@ -1,7 +1,8 @@
 //! The second step of a load: sorts each partition, and builds the index and the history.
 //!
-//! A link is a position in the history, which is unknown until all partitions are sorted. Until
-//! then a link holds its row's ordinal in the file, which has the same order.
+//! An index entry links to its row by the row's position in the history. Positions are unknown
+//! until all partitions are sorted. Until then a link holds the row's ordinal (its number in the
+//! `key` bucket), because ordinals and positions have the same order.
 
 use super::scan::{Record, Stripe, sort_prefix};
 use crate::parallel;
@@ -107,7 +108,8 @@ fn sorted(runs: &[Run]) -> impl Iterator<Item = Record<'_>> {
     })
 }
 
-/// Returns a key's entry after `record`. Calls `add_link` if the history needs the row.
+/// Returns a key's index entry after applying `record`. Calls `add_link` if the row belongs in the
+/// history.
 fn next_entry(
     previous: Option<Entry>,
     record: &Record<'_>,
@@ -127,9 +129,9 @@ fn next_entry(
     Entry { modified: main, sub, tombstone, created, version, link }
 }
 
-/// Maps the ordinal of a linked row to its position in the history.
+/// Maps a row's ordinal to its position in the history, which holds only the linked rows.
 struct Positions {
-    /// For every 64 rows: a bit per linked row, and the number of earlier linked rows.
+    /// For each block of 64 rows: a bitmap of its linked rows, and the count in earlier blocks.
     blocks: Vec<(u64, u64)>,
     len: usize,
 }

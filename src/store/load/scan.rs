@@ -30,7 +30,7 @@ pub(super) struct Record<'a> {
 }
 
 impl<'a> Record<'a> {
-    /// Appends the record in a compact form, which keeps the peak memory of a start low.
+    /// Appends the record to `out` in a compact form, which keeps peak memory low at startup.
     ///
     /// ```text
     /// key length: u32 | key | length of the numbers: u8 | six varints
@@ -69,7 +69,7 @@ impl<'a> Record<'a> {
     }
 }
 
-/// Returns a key's first eight bytes as a number. If two such numbers differ, they order the keys.
+/// Returns a key's first eight bytes as a number. Unequal numbers compare as their keys do.
 pub(super) fn sort_prefix(key: &[u8]) -> u64 {
     u64::from_be_bytes(key.first_chunk().copied().unwrap_or_else(|| {
         let mut padded = [0; 8];
@@ -101,7 +101,7 @@ impl Stripe {
     }
 }
 
-/// The first key of every partition but the first, with its [`sort_prefix`].
+/// The key at which each partition after the first begins, with the key's [`sort_prefix`].
 #[derive(Debug)]
 pub(super) struct Boundaries(Vec<(u64, Vec<u8>)>);
 
@@ -122,7 +122,7 @@ impl Boundaries {
 
 /// Reads every row of the `key` bucket. The stripes are in revision order.
 pub(super) fn scan(bucket: &bolt::Bucket<'_>) -> Result<Vec<Stripe>, Error> {
-    // Each `Parts` allows one pass over the file, so the sample needs its own.
+    // Sample from a separate `Parts`, because each has a page budget for only one pass.
     let boundaries = Boundaries::from_sample(sample(&bucket.parts()?));
     let leaves = bucket.parts()?;
     let read = |range: Range<usize>| {
@@ -140,7 +140,7 @@ pub(super) fn scan(bucket: &bolt::Bucket<'_>) -> Result<Vec<Stripe>, Error> {
     parallel::in_ranges(leaves.len(), read)
 }
 
-/// Returns keys from evenly spaced leaves. It skips damage, which the full scan reports.
+/// Returns keys from evenly spaced leaves. Skips damaged leaves, which the full scan reports.
 fn sample(leaves: &Parts<'_>) -> Vec<Vec<u8>> {
     let count = (leaves.len() / LEAVES_PER_PARTITION).min(MAX_PARTITIONS) * SAMPLES_PER_PARTITION;
     let first_key = |at: usize| {

@@ -11,7 +11,7 @@ use crate::store::load::{Loaded, each_row};
 use crate::store::{AlarmDoubts, Error, ReplayError};
 use crate::wal::{Entry, Payload, PayloadError};
 
-/// Applies changes to keys, leases, alarms and auth. It skips membership and version changes.
+/// Applies changes to keys, leases, alarms and auth. Does not store membership or version changes.
 pub(crate) struct Replayer {
     pub(crate) loaded: Loaded,
     /// Requests that took effect.
@@ -25,7 +25,7 @@ pub(crate) struct Replayer {
     alarms: Alarms,
     auth: AuthState,
     auth_is_damaged: bool,
-    /// etcd 3.6 and later store lease checkpoints.
+    /// Whether the storage version is 3.6 or later, which is when etcd stores lease checkpoints.
     stores_checkpoints: bool,
     path: PathBuf,
 }
@@ -36,14 +36,14 @@ impl Replayer {
         let view = loaded.writer.shared().view();
         let (auth, damaged) = AuthState::load(view.base().tx())?;
         let mut cluster_version = None;
-        // An unreadable version stays unknown, which only makes more entries ambiguous.
+        // Ignore errors. An unknown cluster version only makes more permission checks ambiguous.
         let _ = each_row(view.base().tx(), Bucket::Cluster, |row| {
             if let Row::ClusterVersion(version) = row {
                 cluster_version = Some(version);
             }
         });
         let version = loaded.meta.version();
-        // A term would make a 3.4 database look like a 3.5 one.
+        // Store no term in a 3.4 database, because a term would mark the database as 3.5.
         loaded.committer.set_stores_term(version != StorageVersion::Unmarked);
         Ok(Self {
             loaded,
@@ -76,7 +76,8 @@ impl Replayer {
         self.alarms.allow(op, self.is_3_6()).is_ok()
     }
 
-    /// Returns whether the rules of etcd 3.6 apply. The storage version lags the cluster version.
+    /// Returns whether the rules of etcd 3.6 apply. Checks the cluster version as well as the
+    /// storage version, because the storage version is updated later.
     fn is_3_6(&self) -> bool {
         self.stores_checkpoints || self.cluster_version.as_ref().is_some_and(|it| it.minor >= 6)
     }
@@ -147,7 +148,7 @@ impl Replayer {
                 .as_ref()
                 .is_none_or(|change| self.auth.apply(identity.as_ref(), change, writer).is_ok());
         match permitted {
-            // The server may have accepted this entry because of a record that is now unreadable.
+            // Fail, because a damaged user or role record may have permitted this entry.
             false if self.auth_is_damaged && self.auth.enabled() => {
                 return Err(ReplayError::Auth { file: self.path.clone(), index });
             }

@@ -42,7 +42,8 @@ impl Tail {
         let message = format!("{name}: byte {}: ignored a torn write: {problem}", at.offset);
         let tail = if live { Self::Clean } else { Self::Torn(message) };
         let Some(finding) = find_corruption(directory)? else { return Ok(tail) };
-        // An append that overtakes the reader looks like a gap, but only real damage stays in place.
+        // A concurrent append can look like a gap, so check a live WAL twice. Only real damage is
+        // found at the same offset again.
         let is_same =
             |again: wal::Finding| (&again.file, again.offset) == (&finding.file, finding.offset);
         if live && !find_corruption(directory)?.is_some_and(is_same) {

@@ -58,7 +58,7 @@ fn why_unsupported(data: &[u8]) -> Option<UnsupportedRequest> {
     }
 }
 
-/// Checks the member in a membership change. etcd ignores it in a removal.
+/// Checks the member JSON in a membership change, except in a removal, where etcd ignores it.
 fn context(entry: u64, change: &ConfChange<'_>) -> Option<Fault> {
     if !matches!(
         change.kind,

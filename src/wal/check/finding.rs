@@ -46,7 +46,7 @@ pub enum Fault {
         entry: Option<u64>,
         /// The number of later records that have valid checksums.
         whole_after: u64,
-        /// The offset of a sector of the record that is all zeros.
+        /// The offset of an all-zero sector within the record.
         empty: Option<u64>,
     },
     /// A crc record does not match the checksum of the preceding records.
@@ -57,11 +57,12 @@ pub enum Fault {
     Length { record: u64, left: u64, next_frame: Option<u64> },
     /// A frame does not contain a valid record.
     NotARecord { sentence: String },
-    /// Data that looks torn had been synced, because an entry of a later batch follows it.
+    /// Damage that looks like a torn write is corruption: an entry of a later batch follows it, so
+    /// the damaged data had been synced.
     Synced { entry: u64, byte: u64 },
     /// Records follow a zero length field, where etcd stops reading.
     Hidden { next_frame: u64, records: u64, last_entry: Option<u64> },
-    /// A record type that no version writes.
+    /// A record type that no etcd version writes.
     UnknownType { kind: i64 },
     /// A record has a valid checksum, but its content cannot be decoded.
     Payload { kind: RecordKind, sentence: String },
@@ -81,7 +82,7 @@ pub enum Fault {
     Back { what: &'static str, before: u64, found: u64 },
     /// The member voted twice in one term.
     Votes { term: u64, votes: [u64; 2] },
-    /// A snapshot record's term differs from that of the entry at its index.
+    /// A snapshot record and the entry at its index have different terms.
     SnapshotTerm { index: u64, term: u64, entry: u64 },
     /// Entries are missing between two indexes.
     Gap { after: u64, found: u64 },
