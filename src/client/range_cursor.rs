@@ -1,8 +1,8 @@
 //! Reads a range in key order, in time linear in the number of keys.
 //!
 //! etcd counts the keys up to `range_end` on every request, whatever the limit. Paging toward a
-//! fixed end is therefore quadratic. A cursor ends each request at a nearby prefix boundary, and
-//! widens that window when it runs out of keys.
+//! fixed end is therefore quadratic. The cursor limits each request to a window that ends at a
+//! nearby prefix boundary, and widens the window once all of its keys have been read.
 
 use bytes::Bytes;
 
@@ -16,7 +16,7 @@ pub(super) struct RangeCursor {
     rest: RangeRequest,
     /// The end of the next request.
     window_end: Bytes,
-    /// How many bytes to drop from the window's prefix when it runs out.
+    /// How many bytes to drop from the window's prefix the next time the window is exhausted.
     step: usize,
     is_done: bool,
 }
@@ -32,14 +32,15 @@ impl RangeCursor {
         (!self.is_done).then(|| RangeRequest { limit, range_end, ..self.rest.clone() })
     }
 
-    /// Moves past the reply to the last request. The first reply fixes the revision.
+    /// Moves past the keys in `reply`. The first reply pins the revision if the range has none.
     pub(super) fn advance(&mut self, reply: &RangeResponse) {
         if self.rest.revision <= 0 {
             self.rest.revision = reply.header.map_or(0, |header| header.revision);
         }
         if let (true, Some(first), Some(last)) = (reply.more, reply.kvs.first(), reply.kvs.last()) {
             (self.rest.key, self.step) = (next_key(&last.key), 0);
-            // Counting a few thousand keys costs less than the requests that widen a window.
+            // Narrow the window only if etcd counted many keys. Counting a few thousand costs less
+            // than the extra requests that widen the window again.
             if reply.count > 4 * reply.kvs.len().max(1000) as i64 {
                 let shared = first.key.iter().zip(&last.key).take_while(|(a, b)| a == b).count();
                 self.set_window(shared);
@@ -53,7 +54,7 @@ impl RangeCursor {
         }
     }
 
-    /// Skips the remaining keys that start with `prefix`, which the last key read must have.
+    /// Skips the remaining keys that start with `prefix`. The last key read must start with it too.
     pub(super) fn skip_prefix(&mut self, prefix: &[u8]) {
         let end = prefix_end(prefix);
         if !self.is_inside(&end) {
@@ -63,7 +64,7 @@ impl RangeCursor {
         }
     }
 
-    /// Limits requests to the keys that share `length` bytes with the next key.
+    /// Limits requests to the keys that share their first `length` bytes with the next key.
     fn set_window(&mut self, length: usize) {
         let end = prefix_end(&self.rest.key[..length]);
         self.window_end = if self.is_inside(&end) { end } else { self.rest.range_end.clone() };

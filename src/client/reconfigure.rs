@@ -15,8 +15,8 @@ pub(crate) const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 ///
 /// Raft drops a change without a reply during an election, or while another change is pending. An
 /// unanswered attempt may also have succeeded, so this function then passes the member list to
-/// `applied`. That callback returns a reply if the list shows the change. A repeat is safe, because
-/// etcd rejects a change that it has already made.
+/// `applied`, which returns a reply if the list shows the change. Retrying is safe, because etcd
+/// rejects a change that it has already made.
 pub(crate) async fn retry<T>(
     client: &Client,
     deadline: Instant,
@@ -43,7 +43,7 @@ pub(crate) async fn retry<T>(
     }
 }
 
-/// Promotes a learner, through the leader if that can be reached.
+/// Promotes a learner. The request goes directly to the leader if the leader is reachable.
 ///
 /// Followers of older etcd releases forward the request without its credentials, and then time out.
 pub(crate) async fn promote(client: &Client, id: u64) -> Result<MemberPromoteResponse, Error> {
@@ -60,7 +60,7 @@ async fn leader_endpoint(client: &Client) -> Option<String> {
     location.status.is_ok().then_some(location.endpoint)
 }
 
-/// Returns whether a retry may succeed. That includes "unhealthy cluster", which etcd returns until
+/// Returns whether a retry may succeed. For example, etcd returns "unhealthy cluster" only until
 /// its members have been connected for five seconds.
 pub(crate) fn is_temporary(error: &Error) -> bool {
     let text = error.to_string();

@@ -87,7 +87,8 @@ impl Client {
 
     /// Returns a handle that overrides [`Config::require_leader`].
     ///
-    /// Unlike that setting, this also applies to serializable reads, so they avoid a partitioned member.
+    /// Unlike the `Config` field, this override also applies to serializable reads, so they avoid a
+    /// partitioned member.
     #[must_use]
     pub fn require_leader(&self, require: bool) -> Self {
         self.with(|options| options.leader = Some(require))
@@ -213,7 +214,7 @@ impl Client {
         request: LeaseRevokeRequest,
     ) -> Result<LeaseRevokeResponse, Error> {
         match self.call(request).await {
-            // The outcome is unknown only if an earlier attempt may have revoked the lease.
+            // `Unknown` means that an earlier attempt may have revoked the lease.
             Err(error)
                 if error.outcome() == Outcome::Unknown
                     && error.is_text(rpc_errors::LEASE_NOT_FOUND) =>

@@ -6,7 +6,7 @@ use crate::pb::errors;
 /// An error message that clientv3 knows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct KnownError {
-    /// Without the prefix `etcdserver: `.
+    /// The message without the prefix `etcdserver: `.
     pub(super) text: &'static str,
     /// The code that clientv3 assigns, regardless of the code that the server sent.
     pub(super) code: Code,
@@ -32,7 +32,7 @@ pub(super) const AUTH_NOT_ENABLED: &str = unprefixed(errors::AUTH_NOT_ENABLED);
 pub(super) const LEASE_NOT_FOUND: &str = unprefixed(errors::LEASE_NOT_FOUND);
 pub(super) const LEASE_EXISTS: &str = unprefixed(errors::LEASE_EXISTS);
 pub(super) const COMPACTED: &str = unprefixed(errors::COMPACTED);
-/// The member is too far behind in applying. It rejects the write before proposing it.
+/// The member's apply backlog is too long, so it rejects the write before proposing it.
 pub(super) const TOO_MANY: &str = unprefixed(errors::TOO_MANY_REQUESTS);
 const NO_SPACE: &str = unprefixed(errors::NO_SPACE);
 pub(super) const DROPPED: &str = "raft proposal dropped";
@@ -84,7 +84,7 @@ pub(super) fn known(message: &str) -> Option<KnownError> {
 /// Returns the outcome of a write that failed with this status. Unrecognized errors give `Unknown`.
 pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -> Outcome {
     if let Some(known) = known(message) {
-        // With `hasleader`, the member rejects the call before it reads the request.
+        // If the call requires a leader, the member rejects it before reading the request.
         return if known.text == NO_LEADER && asked_for_leader {
             Outcome::NotApplied
         } else {
@@ -93,7 +93,7 @@ pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -
     }
     match bare(message) {
         text if REJECTED_EARLY.contains(&text) => Outcome::NotApplied,
-        // The receiver's limit is checked before the request is decoded.
+        // The server checks its size limit before it decodes the request.
         text if text.starts_with(TOO_LARGE_REPLY) => Outcome::NotApplied,
         // An old server does not have the method.
         _ if code == Code::Unimplemented => Outcome::NotApplied,

@@ -1,4 +1,4 @@
-//! Lists the ways to continue a key prefix up to the next slash.
+//! Lists the children of a key prefix, treating `/` as a directory separator.
 
 use super::error::Error;
 use super::keys::{next_key, prefix_end, range_of_prefix};
@@ -17,8 +17,8 @@ pub(crate) struct Segments {
 }
 
 impl Client {
-    /// Lists about `limit` continuations of `prefix`. It skips the keys below each one, reads no
-    /// values and needs no quorum.
+    /// Lists about `limit` children of `prefix`. The listing skips the keys below each child, reads
+    /// no values and needs no quorum.
     pub(crate) async fn next_segments(
         &self,
         prefix: &[u8],

@@ -23,9 +23,9 @@ use crate::pb::v3electionpb::{LeaderRequest, LeaderResponse};
 
 /// A stream of messages from one server.
 ///
-/// The first call to [`next`](Self::next) sends the request. Failures are retried like those of a
-/// read until the first message arrives, and are returned after that. Dropping the stream cancels
-/// it on the server.
+/// The first call to [`next`](Self::next) sends the request. Until the first message arrives, the
+/// request is retried like a read. Later failures are returned to the caller. Dropping the stream
+/// cancels it on the server.
 pub struct Messages<M> {
     call: Arc<Call>,
     state: State<M>,
@@ -88,7 +88,7 @@ impl Client {
 }
 
 impl<M: Message + Default> Messages<M> {
-    /// Limits each call to `next` to `time`. A timeout before the first message returns
+    /// Makes each call to `next` time out after `time`. A timeout before the first message returns
     /// [`Error::Deadline`]. A later timeout fails with [`Cause::Unanswered`].
     #[must_use]
     pub fn stall_after(mut self, time: Duration) -> Self {

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use tokio::task::JoinSet;
 
-/// A set of tasks that are aborted when it is dropped.
+/// A set of tasks. Dropping the set aborts them.
 #[derive(Debug, Default)]
 pub(super) struct Tasks {
     running: Mutex<JoinSet<()>>,

@@ -113,10 +113,10 @@ impl Client {
         Ok(saved)
     }
 
-    /// Writes a verified snapshot to `out`, which errors refer to as `name`.
+    /// Writes a snapshot to `out` and verifies its hash. Error messages refer to `out` as `name`.
     ///
-    /// [`SaveError::Refused`] means that nothing was written. After any other error, the output
-    /// lacks a valid hash or the trailer of its compression format.
+    /// [`SaveError::Refused`] means that nothing was written. After any other error, discard the
+    /// output. Compressed output gets its trailer only once the hash is verified.
     pub(crate) async fn stream_snapshot(
         &self,
         out: &mut impl Write,

@@ -1,4 +1,4 @@
-//! Checks the SHA-256 that a server appends to its database.
+//! Checks the SHA-256 that a server appends to a snapshot.
 
 use sha2::{Digest, Sha256};
 

@@ -6,7 +6,7 @@ use tokio::sync::oneshot;
 
 /// Runs `work` on a new thread. Dropping the future detaches the thread.
 ///
-/// Unlike tokio's `spawn_blocking`, this does not panic if the system has no thread to spare.
+/// Unlike tokio's `spawn_blocking`, this function does not panic if the OS cannot create a thread.
 ///
 /// # Errors
 ///

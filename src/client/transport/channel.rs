@@ -21,14 +21,14 @@ use super::tls::{HUNG_UP, HUNG_UP_ON_IT, Trust};
 use crate::client::error::{Cause, Failure};
 use crate::client::tasks::Tasks;
 
-/// grpc-go waits from 1 s to 120 s, which is too long for a cluster with few members.
+/// The base of the redial backoff. grpc-go's 1 s to 120 s is too slow with so few endpoints.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 
 /// The timeout for probing whether a server that closed the connection expects TLS.
 const TLS_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// After this long, a first connection continues in the background and calls stop waiting for its turn.
+/// How long calls wait for an endpoint's first dial. A slower dial continues in the background.
 const SLOW_CONNECT: Duration = Duration::from_secs(2);
 
 const LEARNER_CHECK_INTERVAL: Duration = Duration::from_secs(3);
@@ -39,7 +39,7 @@ pub(crate) struct Channel {
     state: Mutex<State>,
     /// The total number of failed dials.
     failed_dials: AtomicU64,
-    /// When the member last reported that it is a learner. `None` for a voter.
+    /// When the member's learner status was last reported or checked. `None` for a voter.
     learner: Mutex<Option<Instant>>,
     shared: Arc<Dialing>,
 }
@@ -223,8 +223,8 @@ impl Channel {
                     }
                 };
                 let silent = matches!(cause, Cause::Silent(_));
-                // The server closed the connection without a byte. A stopping server does that too,
-                // and the next dial then reports the real cause.
+                // A close before the first byte counts as a failed dial. If the server was only
+                // shutting down, the next dial reports the real cause.
                 let closed_early = !spoke && !silent;
                 if closed_early && matches!(cause, Cause::Lost(_)) {
                     cause = self.diagnose_early_close(cause, wants_client_certificate).await;
@@ -247,7 +247,8 @@ impl Channel {
     /// Finds out why a server closed the connection before sending anything.
     async fn diagnose_early_close(&self, cause: Cause, wants_client_certificate: bool) -> Cause {
         if self.endpoint.tls {
-            // The server's TLS alert is lost if the client has already sent more data.
+            // Infer the cause, because the server's TLS alert is lost if the client has already
+            // sent more data.
             let given = self.shared.trust.has_certificate();
             let text = if given { HUNG_UP_ON_IT } else { HUNG_UP };
             return if wants_client_certificate {
@@ -278,7 +279,7 @@ impl Channel {
             return;
         }
         let current = matches!(&*self.state(), State::Ready(now) if Arc::ptr_eq(now, conn));
-        // If the server never responded, `run` reports this as a failed dial.
+        // If the server never responded, leave it to `run` to record a failed dial.
         if current && conn.is_established() {
             self.change(State::lost(cause));
         }
@@ -298,7 +299,7 @@ impl Channel {
     }
 }
 
-/// Returns whether the cause is a protocol mismatch, which an immediate redial cannot fix.
+/// Returns whether the cause is a protocol or TLS error, which an immediate redial cannot fix.
 fn never_worked(cause: &Cause) -> bool {
     matches!(
         cause,

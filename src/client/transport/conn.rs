@@ -7,9 +7,9 @@
 //!    └──────────────────────┴──────────────┴──▶ Dead   closed, broken or silent for too long
 //! ```
 //!
-//! A read is sent on a `Fresh` connection at once. A write waits for the server's SETTINGS frame.
-//! Reads and watches leave a `Suspect` connection. A write in flight stays, because leaving would turn
-//! a late reply into an unknown outcome.
+//! A read request is sent on a `Fresh` connection at once. A write waits for the server's SETTINGS
+//! frame. Reads and watches move from a `Suspect` connection to another endpoint. A write in flight
+//! keeps waiting, because its outcome would be unknown if it gave up on a late reply.
 
 use std::io;
 use std::pin::{Pin, pin};
@@ -31,11 +31,11 @@ use super::tls;
 use crate::client::config::Keepalive;
 use crate::client::error::Cause;
 
-/// etcd closes a connection after three pings that each follow another within 5 s.
+/// etcd closes a connection after three pings that each come within 5 s of the previous ping.
 const MIN_PING_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Flow-control windows. A `RangeStream` chunk has up to 3 MiB, and a smaller window stalls the
-/// server in the middle of it.
+/// The HTTP/2 flow-control windows. They fit a whole `RangeStream` chunk of up to 3 MiB, so the
+/// server does not stall in the middle of a chunk.
 const STREAM_WINDOW: u32 = 4 << 20;
 const CONNECTION_WINDOW: u32 = 8 << 20;
 
@@ -60,7 +60,7 @@ pub(crate) struct Conn {
 #[derive(Debug)]
 struct Shared {
     health: watch::Sender<Health>,
-    /// Notified by a call that has waited for `patience`.
+    /// Requests a ping. A call notifies it after waiting `patience` for a reply.
     probe: Notify,
     created: Instant,
     /// The time of the last read, in microseconds after `created`. 0 means never.
@@ -80,7 +80,7 @@ pub(crate) struct Times {
     pub(crate) keepalive: Option<Keepalive>,
 }
 
-/// Counts a call as active until it is dropped.
+/// A guard that counts a call as active until the guard is dropped.
 #[derive(Debug)]
 pub(crate) struct Busy(Arc<Shared>);
 
@@ -165,7 +165,7 @@ impl Conn {
 
     /// Waits until a call should move to another endpoint.
     ///
-    /// A call that started on a suspect connection had no alternative, so it stays until that is dead.
+    /// If `was_suspect`, the call had no better endpoint, so it stays until the connection is dead.
     pub(crate) async fn unresponsive(&self, was_suspect: bool) -> Cause {
         let over = |now: &Health| match now {
             Health::Suspect => !was_suspect,
@@ -358,7 +358,8 @@ enum Check {
     Dead,
 }
 
-/// Returns since when a reply is awaited, and the delays until `Suspect` and until `Dead`.
+/// If the server owes a reply, returns the start of the wait and the delays from then until
+/// `Suspect` and until `Dead`.
 fn awaited_reply(
     shared: &Shared,
     times: &Times,

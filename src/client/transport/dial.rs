@@ -25,14 +25,14 @@ use super::proxy::Proxy;
 use super::tls::{self, io_text};
 use crate::client::error::Cause;
 
-/// How long one address of a host may take before the next is dialed as well.
+/// How long to wait for one of a host's addresses before also dialing the next.
 const NEXT_ADDRESS_DELAY: Duration = Duration::from_millis(300);
 
 #[derive(Debug)]
 pub(crate) enum Stream {
     Tcp(TcpStream),
     Unix(UnixStream),
-    /// A tunnel, and the connection to its proxy.
+    /// A tunnel, and the addresses of the connection to its proxy.
     Tunnel(TokioIo<Upgraded>, Option<Peer>),
     /// A TLS stream, and whether the server requested a client certificate.
     Tls(Box<TlsStream<Stream>>, bool),
@@ -50,7 +50,7 @@ pub struct Peer {
 }
 
 impl Stream {
-    /// Returns `None` for a Unix socket.
+    /// Returns the addresses of the TCP connection, or `None` for a Unix socket.
     pub(crate) fn peer(&self) -> Option<Peer> {
         match self {
             Self::Tcp(stream) => tcp_peer(stream),
@@ -138,7 +138,7 @@ async fn socket(
 /// The message for a server that closes the connection without a TLS alert.
 const CLOSED: &str = "it closed the connection during the handshake";
 
-// `Cause` is released and cannot gain variants, so the module that writes a message also detects it.
+// Adding a `Cause` variant would break the public API, so this case is detected by its message.
 impl Cause {
     /// Returns whether the server closed the connection during the TLS handshake.
     pub(crate) fn is_closed_handshake(&self) -> bool {
@@ -164,7 +164,8 @@ async fn answers_to_plaintext(
     timeout_at(by, ask).await.ok().flatten().unwrap_or(false)
 }
 
-/// Returns whether the endpoint uses TLS. Go's TLS servers close plaintext connections silently.
+/// Returns whether the endpoint answers a TLS hello. This probe is needed because Go's TLS servers
+/// close plaintext connections without an alert.
 pub(crate) async fn answers_to_tls(endpoint: &Endpoint, proxy: &Proxy, limit: Duration) -> bool {
     let Ok(settings) = tls::probing() else { return false };
     let Ok(name) = ServerName::try_from("localhost") else { return false };
@@ -186,11 +187,11 @@ async fn lookup(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
     run_on_thread(move || Ok((host.as_str(), port).to_socket_addrs()?.collect())).await?
 }
 
-/// Resolves `host` and connects to one of its addresses.
 async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<TcpStream, Cause> {
     let resolve = |reason: String| Cause::Resolve { host: host.to_owned(), reason };
     let mut found = timeout_at(by, lookup(host, port)).await;
-    // SRV targets end in a dot. Unlike Go, glibc does not ignore it in a hosts file lookup.
+    // Retry without the trailing dot that SRV targets have. Unlike Go, glibc does not ignore the
+    // dot when it searches the hosts file.
     if let (Ok(Err(_)), Some(bare)) = (&found, host.strip_suffix('.')) {
         found = timeout_at(by, lookup(bare, port)).await;
     }

@@ -71,7 +71,7 @@ impl Endpoint {
             other => (Target::Bad(format!("unsupported URL scheme {other}")), rest),
         };
         let name = match &target {
-            // A certificate's names have no dot at the end; the targets of SRV records do.
+            // Strip the trailing dot of an SRV target, because names in certificates have none.
             Target::Tcp { host, .. } => host.trim_end_matches('.').to_owned(),
             _ => authority.split(':').next().unwrap_or(authority).to_owned(),
         };

@@ -77,7 +77,7 @@ impl Proxy {
         let (uri, authorization) = (proxy.uri(), proxy.basic_auth().cloned());
         let default_port = match uri.scheme_str() {
             Some("http") => 80,
-            // grpc-go ignores the scheme, so such URLs work with etcdctl over plain TCP.
+            // Accept `https` but use plain TCP, as etcdctl does: grpc-go ignores the scheme.
             Some("https") if authorization.is_none() => 443,
             Some("https") => {
                 return Err(invalid("has a password, and TLS to a proxy is unsupported"));
@@ -116,8 +116,8 @@ impl fmt::Debug for Proxy {
 
 /// Converts a `NO_PROXY` entry from Go's syntax to curl's, which [`Matcher`] implements.
 ///
-/// Returns `None` if Go's extra rules exclude the endpoint: a port must match, and `.domain` or
-/// `*.domain` covers only subdomains.
+/// Returns `None` if the entry does not apply to the endpoint under Go's extra rules: the entry's
+/// port must match, and `.domain` or `*.domain` covers only subdomains.
 fn to_curl_syntax<'a>(entry: &'a str, host: &str, port: u16) -> Option<&'a str> {
     let name = match entry.rsplit_once(':') {
         Some((name, only)) if name.ends_with(']') || !name.contains(':') => {

@@ -1,7 +1,7 @@
 //! The client's TLS configuration, and the causes of failed handshakes.
 //!
-//! The files are read for every connection, so a rotated certificate or CA applies from the next
-//! one. The configuration is rebuilt only if their contents changed.
+//! The PEM files are read for every connection, so the next connection picks up a rotated
+//! certificate or CA. The configuration is rebuilt only if the files have changed.
 
 use std::io;
 use std::path::PathBuf;
@@ -172,9 +172,9 @@ pub(crate) fn is_alert(error: &io::Error) -> bool {
 
 fn client_certificate_problem(alert: AlertDescription) -> Option<&'static str> {
     Some(match alert {
-        // The alert races with the connection reset, so both give the same message.
+        // The client sees either this alert or a connection reset, so both use the same message.
         AlertDescription::CertificateRequired => HUNG_UP,
-        // `DecryptError` means a CA with the trusted CA's name and another key.
+        // `DecryptError` means that the issuer has a trusted CA's name but a different key.
         AlertDescription::UnknownCA | AlertDescription::DecryptError => {
             "the server does not trust the CA that signed it"
         }
@@ -207,7 +207,6 @@ fn server_certificate_cause(error: &CertificateError) -> Option<Cause> {
     })
 }
 
-/// Formats Unix seconds in UTC.
 fn date(seconds: u64) -> String {
     let ((year, month, day), hour, minute, _) = date_time(seconds.cast_signed());
     format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02} UTC")

@@ -6,9 +6,9 @@
 //!     └──── stream failed ──────────────────────┴────── queue is empty ────┘
 //! ```
 //!
-//! Each creation request carries an ID that etcd 3.4 and later echo. Rejections carry -1, and arrive
-//! in request order. etcd 3.3 and grpc-proxy assign their own IDs, and the proxy replies in any order,
-//! so with them the hub creates one watch at a time.
+//! Each create request carries a watch ID, which etcd 3.4 and later echo. Rejections carry the ID
+//! -1, and arrive in request order. etcd 3.3 and grpc-proxy assign their own IDs, and the proxy
+//! replies in any order, so the hub creates one watch at a time on those servers.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::atomic::Ordering;
@@ -33,7 +33,8 @@ use crate::pb::etcdserverpb::{
     WatchCancelRequest, WatchCreateRequest, WatchProgressRequest, WatchRequest, WatchResponse,
 };
 
-/// A watcher is parked once its queue holds this many bytes.
+/// A watch whose queue exceeds this many bytes is parked: it is canceled on the server until the
+/// reader has emptied the queue.
 const MAX_QUEUED: usize = 32 << 20;
 
 /// The maximum number of unanswered create requests.
@@ -101,7 +102,7 @@ enum Step {
     Command(Option<Command>),
     Message(Result<Option<WatchResponse>, AttemptError>),
     Opened(Result<Duplex<WatchRequest>, Error>),
-    /// A creation has gone unanswered for a while.
+    /// A create request has gone unanswered for `patience`.
     Quiet,
 }
 
@@ -228,8 +229,9 @@ impl Hub {
                 {
                     watch.at = State::Waiting;
                     self.waiting.push_back(id);
-                    // The stream can still hold progress notifications that followed the dropped
-                    // events. A watch that is alone resumes on a new stream, so it cannot get them.
+                    // The stream may still carry progress notifications that are newer than the
+                    // events dropped while parked. If this is the only watch, it resumes on a new
+                    // stream so that it cannot receive those notifications.
                     self.stream.take_if(|_| self.watches.len() == 1);
                 }
             }
@@ -418,7 +420,7 @@ impl Hub {
     }
 
     fn canceled(&mut self, reply: WatchResponse) {
-        // An unknown ID acknowledges a cancel request.
+        // A reply with an unknown ID only acknowledges the hub's own cancel request.
         let Some(id) = self.ids.remove(&reply.watch_id) else { return };
         self.rejected(id, reply);
     }
@@ -433,13 +435,13 @@ impl Hub {
         }
         let status = status_of(&reply.cancel_reason);
         let text = rpc_errors::bare(&status.message).to_owned();
-        // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied".
-        // Retry once with a new token. Only the denial of a new watch with a simple token is final.
+        // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied", so
+        // retry once with a new token. A new watch with a simple (non-JWT) token is not retried.
         let may_be_stale = watch.done.is_none() || self.used.is_jwt();
         let stale = text == rpc_errors::DENIED && may_be_stale && !watch.retried_denial;
         watch.retried_denial |= stale;
         if (stale || rpc_errors::is_stale_token(&text)) && self.may_log_in() {
-            // A stream keeps the token it was opened with.
+            // Reopen the stream, because a stream keeps the token it was opened with.
             self.log_in = true;
             return self.broke(None);
         }
@@ -461,8 +463,8 @@ impl Hub {
         self.ids.remove(&server_id);
         self.send_cancel(server_id);
         gauge.parked.store(true, Ordering::SeqCst);
-        // The reader may have emptied the queue before it could see the flag. `SeqCst` ensures that
-        // one side notices: the reader subtracts the bytes and then checks the flag.
+        // Check again, because the reader may have emptied the queue before `parked` was set. The
+        // reader subtracts its bytes and then checks `parked`, so with `SeqCst` one side notices.
         if gauge.bytes.load(Ordering::SeqCst) == 0 && gauge.parked.swap(false, Ordering::SeqCst) {
             self.command(Command::Unpark(id));
         }

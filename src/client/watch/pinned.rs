@@ -36,7 +36,7 @@ impl PinnedWatch {
         ConnectionId(self.0.stub.conn.clone())
     }
 
-    /// Lowers the largest accepted response. Call this before [`PinnedWatch::create`].
+    /// Lowers the size limit for responses. Call this before [`PinnedWatch::create`].
     pub(crate) fn limit_responses(&mut self, bytes: usize) {
         let mut stub = self.0.stub.clone();
         stub.max_reply = stub.max_reply.min(bytes);

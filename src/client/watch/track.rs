@@ -1,8 +1,8 @@
 //! Tracks what one watcher has received, and where it resumes after a reconnect.
 //!
-//! An event below `floor` is a duplicate and is dropped. Progress notifications move `resume` ahead
-//! of `floor`. Only those addressed to this watcher count: before 3.4.25 and 3.5.8, a notification
-//! to the whole stream could overtake events.
+//! An event below revision `floor` is a duplicate and is dropped. A progress notification advances
+//! `resume` but not `floor`, and only if it is addressed to this watcher. Before etcd 3.4.25 and
+//! 3.5.8, a notification to the whole stream could overtake events.
 
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;
@@ -16,12 +16,12 @@ pub(super) struct Track {
     fragments: Vec<Event>,
     /// The size of `fragments` in bytes.
     held: usize,
-    /// Whether the caller requested progress notifications. The client always receives them.
+    /// Whether the caller wants progress notifications. The client always asks the server for them.
     wants_progress: bool,
 }
 
 impl Track {
-    /// `now` is the store's revision just before a request that has no start revision.
+    /// If `request` has no start revision, `now` is the store's revision, read just beforehand.
     pub(super) fn new(mut request: WatchCreateRequest, now: Option<i64>) -> Self {
         let start = match (request.start_revision, now) {
             (0, Some(now)) => now + 1,
@@ -57,7 +57,7 @@ impl Track {
 
     pub(super) fn created(&mut self, reply: &WatchResponse) {
         if !self.created && self.resume == 0 {
-            // The start is uncertain: an event at this revision may still arrive.
+            // Resume at this revision, not after it, because its event may still arrive.
             self.resume = reply.header.as_ref().map_or(0, |header| header.revision);
         }
         self.created = true;
@@ -84,7 +84,7 @@ impl Track {
                 // A lagging member can report a revision that the watch has passed.
                 self.resume = self.resume.max(revision.saturating_add(1));
             }
-            // A periodic notification is delivered only if the caller asked for those.
+            // Deliver periodic notifications only if the caller set `progress_notify`.
             return (!addressed_to_watch || self.wants_progress).then_some((reply, size));
         }
         if reply.fragment {

@@ -55,14 +55,14 @@ pub struct Watcher {
     _core: Arc<Core>,
 }
 
-/// The size of a watcher's queue, and whether the watch is parked because of it.
+/// The size of a watcher's queue, and whether the watch is parked because the queue is full.
 #[derive(Debug, Default)]
 pub(super) struct Gauge {
     pub(super) bytes: AtomicUsize,
     pub(super) parked: AtomicBool,
 }
 
-/// The settings that apply to a whole stream. Watches with equal settings share one.
+/// The settings that apply to a whole stream. Watches with equal settings share a stream.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 struct Kind {
     leader: bool,
@@ -79,8 +79,8 @@ pub(in crate::client) struct Hubs {
 impl Client {
     /// Starts a watch, and returns when the server has created it.
     ///
-    /// The handle's deadline applies only to the creation. By default, the watch leaves a member that has
-    /// no leader. The client overrides the request's `fragment` and `watch_id`.
+    /// The handle's deadline applies only to the creation. By default, the watch moves away from a
+    /// member that has no leader. The client overrides the request's `fragment` and `watch_id`.
     ///
     /// # Errors
     ///
@@ -233,7 +233,7 @@ impl Watcher {
 
     /// Requests a progress notification for all watches on this stream.
     ///
-    /// The server sends one only if all of them are up to date.
+    /// The server sends the notification only if all of those watches are up to date.
     pub fn request_progress(&self) {
         let _ = self.hub.send(Command::Progress);
     }

@@ -42,7 +42,7 @@ impl Store for FileStore<'_> {
     }
 
     fn list(&self, listing: &Listing) -> Result<Page, SourceError> {
-        // `Page::select` is fastest on ascending keys, which is the usual order of writing.
+        // List the oldest first. That is usually key order, which `Page::select` handles fastest.
         Ok(Page::select(listing, self.keys()?.iter().rev().map(|(key, _)| key)))
     }
 

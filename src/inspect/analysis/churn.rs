@@ -67,7 +67,8 @@ pub(crate) fn churn(log: &Log, query: &Query, progress: OnProgress<'_>) -> WalCh
         }
         Ok(())
     });
-    // A lone segment lacks records that a complete WAL needs, but its entries are intact.
+    // Ignore the faults that only mean the rest of the WAL is missing, as with a single segment.
+    // They do not affect the entries.
     let damage = survey.findings.iter().filter(|finding| {
         finding.severity == Severity::Damaged
             && !matches!(
@@ -94,8 +95,8 @@ fn count_request(request: &InternalRaftRequest, counter: &mut ChurnCounter<'_>) 
     }
 }
 
-/// Counts the first branch that writes, because the WAL does not record which branch ran.
-/// Returns whether there is one. The decoder has already limited the nesting depth.
+/// Counts the first branch that writes, because the WAL does not record which branch ran. Returns
+/// whether a branch was counted. The decoder's nesting limit bounds the recursion.
 fn count_txn(txn: &TxnRequest, counter: &mut ChurnCounter<'_>) -> bool {
     count_branch(&txn.success, counter)
         || (!txn.compare.is_empty() && count_branch(&txn.failure, counter))

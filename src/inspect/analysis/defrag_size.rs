@@ -18,7 +18,7 @@ const BRANCH_ELEMENT: u64 = HEADER + Revision::LENGTH as u64;
 /// Two meta pages, the root bucket, and the pages that the first commit frees.
 const FIXED_PAGES: u64 = 5;
 
-/// Counts the pages of one bucket.
+/// Simulates how defragmentation packs one bucket, and counts the pages.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Packer {
     page_size: u64,

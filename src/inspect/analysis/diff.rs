@@ -1,6 +1,6 @@
 //! Compares the keys of two databases, or of one database at two revisions.
 //!
-//! A file is ordered by revision. A hash join avoids holding and sorting the keys that are equal.
+//! Rows are in revision order, so the diff uses a hash join. It copies and sorts only changed keys.
 
 use std::thread;
 
@@ -12,7 +12,7 @@ use crate::analysis::{DiffTotals, KeyList, OnProgress, Selector, is_unchanged};
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
 
-/// A database at a revision that it can answer for.
+/// A database and a revision that it retains.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Side<'r> {
     pub(crate) rows: &'r Rows<'r>,
@@ -35,7 +35,7 @@ pub(crate) struct Diff {
     pub(crate) divergence: Option<Divergence>,
 }
 
-/// Compares values and leases. With `strict`, it also compares revisions and versions.
+/// Finds the keys whose value or lease differs. `strict` also compares revisions and versions.
 pub(crate) fn diff(
     [a, b]: [Side<'_>; 2],
     selector: &Selector,

@@ -7,8 +7,8 @@
 //!   keys must match                               merely ahead
 //! ```
 //!
-//! Healthy members can hold different rows up to the later compaction, because one of them may
-//! not have applied or finished it.
+//! Healthy members can hold different rows up to the later of their compact revisions, because one
+//! member may not have applied or finished that compaction.
 
 use std::ops::RangeInclusive;
 
@@ -33,7 +33,7 @@ pub(crate) enum Divergence {
         #[serde(flatten, serialize_with = "json::key")]
         key: Vec<u8>,
     },
-    /// One side has compacted all revisions of the other.
+    /// One side is compacted past the other's last revision, so nothing can be compared.
     Unknown,
 }
 
@@ -51,7 +51,7 @@ pub(crate) fn divergence(
         return Ok(Divergence::Unknown);
     }
     let mut cursors = sides.map(|side| Cursor::new(side.rows));
-    // Equal rows imply equal keys, and comparing rows needs no index.
+    // Compare the rows first, which needs no index. If they are equal, so are the resulting keys.
     if first_unequal_row(&mut cursors, selector, 0..=compacted)?.is_some()
         && let Some((revision, key)) = first_unequal_key(sides, selector, compacted)?
     {

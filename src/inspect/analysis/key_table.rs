@@ -5,7 +5,7 @@ use crate::analysis::{HashIndex, OnProgress};
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
 
-/// Maps keys to values. Keys are compared in the file, so memory is independent of their length.
+/// Maps keys to values. It reads keys from the file, so memory use does not depend on key length.
 pub(super) struct KeyTable<'r, V> {
     rows: &'r Rows<'r>,
     index: HashIndex,
@@ -17,9 +17,10 @@ impl<'r, V: Default> KeyTable<'r, V> {
         Self { rows, index: HashIndex::default(), entries: Vec::new() }
     }
 
-    /// Visits the wanted rows of any database, newest first, each with the hash of its key.
+    /// Visits the wanted `rows`, newest first, each with the hash of its key. `rows` need not be
+    /// this table's database.
     ///
-    /// The slots for a whole page are prefetched, so lookups stay fast in a table of any size.
+    /// The hash slots for a page's rows are prefetched together to hide cache misses.
     pub(super) fn scan(
         &mut self,
         rows: &Rows<'_>,

@@ -1,4 +1,4 @@
-//! Collects the facts for the HTML report. It reads no values into the result.
+//! Collects the data for the HTML report. The result contains no values of user keys.
 
 use super::{Rows, Top, top};
 use crate::analysis::{
@@ -11,7 +11,7 @@ use crate::schema::{Bucket, Member, Row, Version};
 
 // These limits keep the report's size independent of the database's.
 const TABLE_ROWS: usize = 100;
-/// A table of keys has more rows while their names fit in this many bytes.
+/// A table of keys may exceed `TABLE_ROWS` as long as its key names fit in this many bytes.
 const TABLE_KEY_BYTES: usize = 48 << 10;
 const TREE_DEPTH: usize = 6;
 const TREE_PREFIXES: usize = 3000;
@@ -24,7 +24,7 @@ pub(crate) struct LeaseUsage {
     pub(crate) keys: u64,
 }
 
-/// A part is empty or incomplete if damage prevented reading it.
+/// The report's data. A field is empty or incomplete if damage prevented reading it.
 #[derive(Debug, Default)]
 pub(crate) struct Overview {
     pub(crate) top: Option<Top>,
@@ -78,7 +78,7 @@ fn truncate_keys<T>(rows: &mut Vec<T>, key_length: fn(&T) -> usize) {
 fn summarize(mut top: Top, delimiter: u8) -> Overview {
     let prefixes = std::mem::take(&mut top.usage.all_groups);
     let all = Selector::all();
-    // A prefix that ends before the object's name still has its resource and namespace.
+    // Group by prefix: even without the object's name, a prefix gives the resource and namespace.
     let [resources, namespaces] = [Grouping::Resource, Grouping::Namespace].map(|grouping| {
         let mut groups = KeyMap::<Usage>::default();
         for (prefix, usage) in prefixes.iter() {

@@ -1,4 +1,4 @@
-//! Scans the `key` bucket and reads single rows again.
+//! Scans the `key` bucket and reads individual rows by ID.
 
 use std::num::NonZeroU64;
 
@@ -40,12 +40,12 @@ impl<'i> Rows<'i> {
         self.bounds.current
     }
 
-    /// Returns 0 if the database was never compacted.
+    /// Returns the compact revision, or 0 if the database was never compacted.
     pub(crate) fn compact_revision(&self) -> i64 {
         self.bounds.compact.max(0)
     }
 
-    /// Checks that a revision can be read. 0 means the current revision.
+    /// Returns `revision` if it can be read, or the current revision for 0.
     pub(crate) fn resolve(&self, revision: i64) -> Result<i64, HistoryError> {
         Ok(self.bounds.read_at(revision)?)
     }
@@ -98,7 +98,7 @@ impl<'i> Rows<'i> {
             for element in (0..page.count()).rev() {
                 let row = self.history.row(page, element)?;
                 if newer.replace(row.row).is_some_and(|newer| newer <= row.row) {
-                    // The forward walk fails with the location of the misplaced row.
+                    // The rows are out of order. Walk forward to get an error with the location.
                     self.history.each(|_| Ok(()))?;
                 }
                 rows.push(row);
@@ -128,7 +128,6 @@ impl<'i> Rows<'i> {
         Ok(ids)
     }
 
-    /// Visits the decoded rows of another bucket.
     pub(super) fn scan_bucket(
         &self,
         name: Bucket,
@@ -145,7 +144,7 @@ impl<'i> Rows<'i> {
     }
 }
 
-/// Returns whether a row is a put. `snapshot restore --bump-revision` adds a row without a key.
+/// Returns whether a row is a put, excluding the keyless row of `snapshot restore --bump-revision`.
 pub(super) fn is_put(row: &Row<'_>) -> bool {
     !row.row.tombstone && !row.kv.key.is_empty()
 }
@@ -154,7 +153,7 @@ fn to_pair(row: &Row<'_>) -> KeyValue {
     KeyValue {
         key: Bytes::copy_from_slice(row.kv.key),
         create_revision: row.kv.create,
-        // A tombstone stores only its key.
+        // Use the row's revision, because a tombstone's `KeyValue` holds only the key.
         mod_revision: row.row.revision.main,
         version: row.kv.version,
         value: Bytes::copy_from_slice(row.kv.value),

@@ -28,7 +28,7 @@ pub(crate) struct DeletedKey<R = RowId> {
     pub(crate) last_value: R,
     /// `None` if the revision cannot be determined.
     pub(crate) deleted_revision: Option<i64>,
-    /// The value comes from the WAL, and may not be the one that the key had last.
+    /// The value comes from the WAL, and may not be the key's actual last value.
     pub(crate) outcome_unknown: bool,
 }
 
@@ -39,14 +39,14 @@ pub(crate) struct DeletedKeys<R = RowId> {
     pub(crate) count: usize,
     /// Whether the limit left keys out.
     pub(crate) more: bool,
-    /// The number of other deleted keys, whose last value was compacted.
+    /// The number of deleted keys that are omitted because their last value was compacted.
     pub(crate) compacted: u64,
 }
 
 /// The state of a key during a scan from its newest row to its oldest.
 #[derive(Debug, Clone, Copy, Default)]
 enum Trail {
-    /// The key exists, or the older rows belong to an earlier generation.
+    /// Older rows are ignored: the key is live, or they belong to an earlier generation of it.
     #[default]
     Closed,
     DeletedAt(i64),
@@ -55,7 +55,7 @@ enum Trail {
 
 /// Returns the wanted keys whose newest row at `revision` is a tombstone, in key order.
 ///
-/// `earlier` receives a key's last value with each value before it, newest first.
+/// `earlier(last, older)` is called for each value that precedes a key's last value, newest first.
 pub(super) fn find_deleted(
     rows: &Rows<'_>,
     wanted: impl Fn(&[u8]) -> bool,
@@ -93,7 +93,7 @@ pub(super) fn find_deleted(
     Ok(DeletedKeys { keys, count, more: false, compacted: tombstones - count as u64 })
 }
 
-/// Answers a request with deleted keys. Its filters and sort order apply to their last values.
+/// Returns the deleted keys in the request's range, filtered and sorted by their last values.
 pub(crate) fn deleted(
     rows: &Rows<'_>,
     request: &GetRequest,

@@ -14,7 +14,7 @@ use crate::parallel;
 use crate::pb::mvccpb::KeyValue;
 use crate::schema::{Bucket, Row};
 
-/// How many rows are tested in parallel. The scan reports its progress between batches.
+/// The number of rows in a batch that is matched in parallel. Progress is reported between batches.
 const MATCH_BATCH: usize = 1 << 15;
 
 impl From<HistoryError> for SourceError {
@@ -23,7 +23,7 @@ impl From<HistoryError> for SourceError {
     }
 }
 
-/// Each read is one pass over the file. It keeps the names of its keys, but no values.
+/// A file at one revision. Each query scans it once, and holds keys but no values in memory.
 #[derive(Debug)]
 pub(crate) struct FileSource<'r> {
     pub(crate) rows: &'r Rows<'r>,
@@ -32,7 +32,7 @@ pub(crate) struct FileSource<'r> {
 }
 
 impl<'r> FileSource<'r> {
-    /// 0 means the current revision.
+    /// Creates a source that reads at `revision`, or at the current revision for 0.
     pub(crate) fn new(rows: &'r Rows<'r>, revision: i64) -> Result<Self, HistoryError> {
         Ok(Self { rows, revision: rows.resolve(revision)?, lease_ttls: OnceLock::new() })
     }

@@ -1,4 +1,4 @@
-//! Measures what fills a database, in one pass.
+//! Measures which keys take up a database's space, in one pass.
 
 use std::collections::HashMap;
 
@@ -12,7 +12,7 @@ use crate::analysis::{OnProgress, Query, Ranking, Usage, UsageCounter, UsageSumm
 use crate::inspect::HistoryError;
 use crate::inspect::keyspace::history::Row;
 
-/// The sizes cover the whole database. The other figures cover the selected keys.
+/// Space usage. The size fields cover the whole database, and the rest covers the selected keys.
 #[derive(Debug, Serialize)]
 pub(crate) struct Top {
     pub(crate) revision: i64,
@@ -42,7 +42,7 @@ pub(crate) struct KeyUsage {
     pub(crate) version: i64,
 }
 
-/// The state kept for each key. Ten million of these must fit in memory.
+/// The totals of one key. Keep this small: it must fit in memory for ten million keys.
 #[derive(Debug, Clone, Copy, Default)]
 struct Tally {
     bytes: u64,

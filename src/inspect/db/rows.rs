@@ -72,7 +72,7 @@ pub enum Direction {
 const LEAVES_PER_JOB: usize = 32;
 const FLUSH_BYTES: usize = 128 * 1024;
 const MAX_THREADS: usize = 16;
-/// A smaller bucket is not worth starting threads for.
+/// A bucket with fewer leaves is formatted on one thread.
 const MIN_PARALLEL_LEAVES: usize = 4 * LEAVES_PER_JOB;
 
 /// Records the first key that is out of order.
@@ -142,7 +142,7 @@ fn key_before(parts: &Parts<'_>, direction: Direction, range: &Range<usize>) -> 
 
 /// Formats the rows of `bucket` in parallel, and passes the text to `sink` in order.
 ///
-/// A `limit` of 0 means all rows.
+/// A `limit` of 0 means all rows. With any other limit, the rows are formatted on one thread.
 ///
 /// # Errors
 ///

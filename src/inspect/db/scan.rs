@@ -8,7 +8,7 @@ use crate::schema::Bucket as EtcdBucket;
 /// An item that [`scan_keys`] finds.
 #[derive(Debug)]
 pub enum Scanned<'p> {
-    /// A row of bucket `key`, or one that looks like it.
+    /// An element whose key is a revision, as in the `key` bucket.
     Row { place: ScanPlace, row: RowKey, key: &'p [u8], value: &'p [u8] },
     /// A key that is neither a revision nor a bucket name.
     NotRevision { place: ScanPlace, key: &'p [u8], error: BadRowKey },
@@ -35,8 +35,8 @@ pub struct ScanPlace {
 
 /// Searches every leaf page for revisions, whether or not the page is reachable.
 ///
-/// Like `etcd-dump-db scan-keys`, it leaves a page at the first bucket name. With `inline`, it also
-/// scans a `key` bucket that is stored inline.
+/// Like `etcd-dump-db scan-keys`, it skips the rest of a page once a key is the name of an etcd
+/// bucket. With `inline`, it also scans a `key` bucket that is stored inline.
 pub fn scan_keys<E: From<Error>>(
     tx: &Tx<'_>,
     inline: bool,

@@ -9,7 +9,7 @@ use crate::inspect::keyspace::leaves::{Leaves, absent, bucket_in};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Node {
     pub name: Vec<u8>,
-    /// The number of keys, without nested buckets.
+    /// The number of keys, not counting nested buckets or their keys.
     pub keys: u64,
     pub buckets: Vec<Node>,
 }

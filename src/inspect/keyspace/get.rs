@@ -1,7 +1,7 @@
 //! Reads a range of keys at a retained revision, with the result that a server would return.
 //!
 //! ```text
-//!  rows, newest first -> the first of each wanted key, up to the revision -> not a tombstone
+//!  rows, newest first -> each wanted key's newest row at the revision -> not a tombstone
 //!     -> counted -> filtered by revisions -> sorted -> limited -> visited, one pair at a time
 //! ```
 //! Only keys and row locations stay in memory. Values are read when they are visited.
@@ -130,9 +130,9 @@ pub struct Found<'i> {
     keys_only: bool,
     /// The latest revision of the database.
     pub revision: i64,
-    /// Raft term of the last entry that the database reflects; 0 before 3.5.
+    /// The Raft term of the last applied entry. 0 before etcd 3.5.
     pub term: u64,
-    /// The index of that entry, if the database records it.
+    /// The index of the last applied entry, if the database records it.
     pub consistent_index: Option<u64>,
     /// The number of keys in the range, before the filters and the limit.
     pub count: i64,
@@ -189,7 +189,7 @@ fn collect(
     at: i64,
     mut found: impl FnMut(Option<Hit>),
 ) -> Result<(), HistoryError> {
-    // etcd's index starts at revision 1.
+    // Skip rows below revision 1, as etcd's key index does.
     let wanted = |row: &Row<'_>| {
         (1..=at).contains(&row.row.revision.main) && request.keys.contain(row.kv.key)
     };

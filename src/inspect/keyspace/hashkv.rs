@@ -37,10 +37,11 @@ pub(crate) fn current_revision(tx: Tx<'_>) -> Result<i64, HistoryError> {
     Ok(History::open(tx)?.bounds()?.current)
 }
 
-/// Computes the hash at `revision` of a server that has since compacted this history to `compact`.
+/// Computes the hash that a server would return at `revision` after compacting to `compact`.
 ///
-/// Returns `None` if this database is compacted further. It also does so if no key exists, because
-/// etcd then hashes whichever rows its compaction has left so far.
+/// Returns `None` if this database is already compacted past `compact`. Also returns `None` if
+/// `compact` is positive and no key exists at `revision`, because etcd's hash then depends on how
+/// far its compaction has progressed.
 pub(crate) fn hashkv_after_compaction(
     tx: Tx<'_>,
     revision: i64,

@@ -6,7 +6,7 @@
 //!                            | rows | rows | rows | rows |   -> sum: forward, ranges in parallel
 //!                            +------+------+------+------+   <- newest: backward, on one thread
 //! ```
-//! A backward walk meets the newest row of each user key first. That finds the live keys and the
+//! A backward walk meets the newest row of each user key first. It finds the live keys and the
 //! rows that HashKV keeps, using a set that stores only an eight-byte location per key.
 
 use std::ops::Range;
@@ -168,7 +168,7 @@ impl<'i> History<'i> {
         }
     }
 
-    /// Returns the number of leaves. The ranges of [`History::sum`] index them.
+    /// Returns the number of leaves. [`History::sum`] takes a range of indexes below this number.
     pub(crate) fn leaf_count(&self) -> usize {
         self.leaves.as_ref().map_or(0, Leaves::len)
     }
@@ -228,7 +228,7 @@ impl<'i> History<'i> {
         Ok(key.and_then(|key| RowKey::decode(&key).ok()))
     }
 
-    /// Returns the error for a row that is not on `side` of the previously visited row.
+    /// Returns the error for a row that should sort `side` ("above" or "below") the row `before`.
     #[cold]
     fn out_of_order(
         &self,
@@ -258,7 +258,8 @@ impl<'i> History<'i> {
         Ok(())
     }
 
-    /// Visits every row, newest first. The flag is true for each key's newest `wanted` row.
+    /// Visits every row, newest first. `visit` receives the index of the leaf, the row, and whether
+    /// the row is its key's newest `wanted` row.
     fn each_back(
         &self,
         wanted: impl Fn(&Row<'_>) -> bool,
@@ -294,7 +295,7 @@ impl<'i> History<'i> {
     }
 }
 
-/// Loads the first byte of each row into the cache. The result only keeps the loads alive.
+/// Loads each row's first byte into the cache. The result stops the loads being optimized away.
 fn prefetch(page: &Page<'_>) -> u8 {
     let first = |element| page.leaf(element).ok()?.key.first().copied();
     (0..page.count()).filter_map(first).fold(0, |all, byte| all ^ byte)
@@ -394,7 +395,7 @@ impl History<'_> {
                     next -= 1;
                 }
                 let main = row.row.revision.main;
-                // etcd's index starts at revision 1.
+                // Skip rows below revision 1, as etcd's key index does.
                 kept.push(first && main >= 1 && !row.row.tombstone);
                 // A transaction can both put a key and delete it with an open-ended range. etcd's
                 // index then decides which row is kept, so this rare case builds the index.
@@ -479,8 +480,8 @@ impl History<'_> {
     }
 }
 
-/// The rows at or below the compacted revision that HashKV includes: each key's newest row, unless
-/// it is a tombstone. There is one bit per row, from the last row to the first.
+/// Marks each key's newest row up to the hashed revision, unless it is a tombstone. At or below the
+/// compact revision, HashKV includes only marked rows. The bits run from the last row to the first.
 #[derive(Debug, Default)]
 pub(crate) struct KeepSet {
     bits: Vec<u64>,

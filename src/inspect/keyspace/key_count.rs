@@ -24,7 +24,7 @@ pub(super) struct KeyCount {
     pub(super) has_empty_key: bool,
 }
 
-/// The rows of consecutive leaves.
+/// The result of scanning a range of consecutive leaves.
 struct Stripe {
     checksum: Checksum,
     has_empty_key: bool,

@@ -12,7 +12,7 @@ use crate::parallel::in_ranges;
 pub(crate) struct Leaves<'i> {
     tx: Tx<'i>,
     parts: Parts<'i>,
-    /// The one page of an inline bucket.
+    /// The only page of an inline bucket.
     inline: Option<Page<'i>>,
 }
 
@@ -67,8 +67,8 @@ impl<'i> Leaves<'i> {
         Ok(page.is_leaf().then_some(page))
     }
 
-    /// Returns the leaves under a branch page at leaf level. bbolt reads such trees but never
-    /// writes them.
+    /// Returns the leaves under a part that is a branch page, which happens in an unbalanced tree.
+    /// bbolt reads such trees but never writes them.
     fn leaves_below(&self, part: usize) -> Result<Vec<Page<'i>>, bolt::Error> {
         let mut pages = Vec::new();
         let mut cursor = self.parts.cursor(part);
@@ -179,7 +179,7 @@ fn is_above(key: &[u8], before: &[u8]) -> bool {
     }
 }
 
-/// Returns the error for a key that is not on `side` ("above" or "below") of the previous key.
+/// Returns the error for a key that should sort `side` ("above" or "below") the key `before`.
 #[cold]
 pub(crate) fn out_of_order(
     tx: &Tx<'_>,
@@ -188,7 +188,7 @@ pub(crate) fn out_of_order(
     side: &str,
     before: &[u8],
 ) -> bolt::Error {
-    // A key may be as long as a page.
+    // Truncate the keys in the message, because a key may be as long as a page.
     let shown = |key: &[u8]| format!("\"{}\"", key[..key.len().min(64)].escape_ascii());
     let (key, start) = match (page.leaf(element), page.leaf_range(element)) {
         (Ok(leaf), Ok((_, start, ..))) => (leaf.key, start),
@@ -207,7 +207,7 @@ pub(crate) fn out_of_order(
     })
 }
 
-/// Looks up a nested bucket. A search can miss it if keys are out of order, so a miss is verified.
+/// Looks up a nested bucket. A full scan confirms a miss, because misordered keys can hide it.
 pub(crate) fn bucket_in<'i>(
     parent: &Bucket<'i>,
     name: &[u8],
