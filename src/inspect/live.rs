@@ -16,8 +16,8 @@
 //! ```
 //!
 //! The copied pages, laid over the file, are an exact image of one commit. A compaction records its
-//! revision before it deletes a row, so the reader can check afterwards that none interfered. A
-//! defragmentation replaces the file and leaves the open one unchanged.
+//! revision before it deletes a row, so the reader can check afterwards that no compaction ran
+//! during the read. A defragmentation writes a new file, so it does not change the file being read.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -33,17 +33,17 @@ use crate::bolt::{Metas, Page, Pgid, Reader, Root, Tx};
 use crate::disk::{self, Image, Lockable};
 use crate::schema::Bucket;
 
-/// How often a whole read is attempted.
+/// The maximum number of attempts to read the whole database.
 pub(super) const MAX_ATTEMPTS: u32 = 5;
-/// How often a read of a few pages is attempted between two commits.
+/// The maximum number of attempts to fit a read of a few pages between two commits.
 const MAX_SHORT_ATTEMPTS: u32 = 1000;
 const MAX_VOLATILE_BYTES: usize = 256 << 20;
 const MAX_TREE_DEPTH: usize = 64;
 const COMPACTION_TIMEOUT: Duration = Duration::from_secs(120);
-/// This does not divide etcd's commit interval, so each retry starts at another point of it.
+/// etcd's commit interval is not a multiple of this delay, so retries drift relative to commits.
 const RETRY_DELAY: Duration = Duration::from_millis(30);
 
-/// Calls `read` until it has seen one consistent commit. Errors from other attempts are dropped.
+/// Retries `read` until one attempt sees a consistent commit, and returns that attempt's result.
 pub(super) fn read_consistently<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,
@@ -74,7 +74,8 @@ fn wait_for_compaction(path: &Path, deadline: Instant) -> Result<(), OpenError> 
     }
 }
 
-/// Repeats a short read until no commit overlaps it. The result is `None` for a damaged database.
+/// Repeats a short read until no commit overlaps it. Returns the meta pages and the result of
+/// `read`, which is `None` for a damaged database.
 fn between_commits<T>(
     path: &Path,
     file: &File,
@@ -100,7 +101,7 @@ struct Compaction {
 }
 
 impl Compaction {
-    /// Returns `None` unless this is an etcd database.
+    /// Returns `None` if the `meta` bucket is missing or unreadable.
     fn read(tx: &Tx<'_>) -> Option<Self> {
         tx.bucket(Bucket::Meta.name().as_bytes()).ok()??;
         let (meta, _) = read_meta(tx).ok()?;
@@ -162,7 +163,8 @@ impl VolatilePages {
         Some(pages)
     }
 
-    /// Fails on a page that was seen before, which ends the walk of a damaged tree.
+    /// Copies a page. Returns `None` if the size limit is exceeded, or if the page was already
+    /// copied, which stops a cycle in a damaged tree.
     fn keep(&mut self, page: &Page<'_>) -> Option<()> {
         self.size += page.bytes().len();
         let is_new = self.by_offset.insert(page.offset(), page.bytes().to_vec()).is_none();
@@ -192,7 +194,7 @@ pub(super) struct PinnedCommit {
     file: Lockable,
     image: Box<dyn Image>,
     metas: Metas,
-    /// Without these, the image is valid only until the next commit.
+    /// If this is `None`, the image is valid only until the next commit.
     volatile: Option<VolatilePages>,
 }
 
@@ -213,7 +215,8 @@ impl PinnedCommit {
         if compaction != Some(volatile.compaction) {
             return Ok(false);
         }
-        // This catches a writer that changes old rows without recording a compaction.
+        // Check that each sealed subtree is still in the tree. This catches a writer that changes
+        // old rows without recording a compaction.
         for (key, root) in &volatile.sealed {
             let in_place = |tx: &Tx<'_>| Some(reaches(tx, key, *root));
             if between_commits(self.path(), &self.file, in_place)?.1 != Some(true) {
@@ -223,7 +226,7 @@ impl PinnedCommit {
         Ok(true)
     }
 
-    /// Copies the image to an unnamed file, which disappears however the process ends.
+    /// Copies the image to an unnamed file, which is freed even if the process is killed.
     pub(super) fn copy_into(&self, directory: &Path) -> io::Result<File> {
         let mut copy = tempfile::tempfile_in(directory)?;
         let mut source: &File = &self.file;

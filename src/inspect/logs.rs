@@ -89,7 +89,7 @@ pub fn find_snapshot(folder: &Path) -> io::Result<Found> {
 #[derive(Debug)]
 pub struct Log {
     wal: Wal,
-    /// The log is one segment, opened without its neighbors.
+    /// Whether the log is a single segment that was opened without the rest of its directory.
     is_fragment: bool,
     /// Files in the directory that are neither segments nor `.tmp` files.
     pub ignored: Vec<PathBuf>,
@@ -149,7 +149,7 @@ impl Log {
         wal::read_all(&self.wal, start)
     }
 
-    /// Like [`Log::summarize`], but starts after any index. See [`wal::read_across`].
+    /// Like [`Log::summarize`], but can start after any entry. See [`wal::read_across`].
     pub fn summarize_across(&self, index: u64) -> Result<Summary, ReadAllError> {
         wal::read_across(&self.wal, index)
     }
@@ -158,7 +158,7 @@ impl Log {
     pub fn survey(&self) -> Report {
         let mut report = wal::check(&self.wal);
         if self.is_fragment {
-            // The records that these findings expect may be in an earlier segment.
+            // The snapshot record and the committed entries may be in an earlier segment.
             let has_entries = report.first_index.is_some();
             report.findings.retain(|finding| match finding.fault {
                 Fault::NoSnapshotRecord => false,
@@ -171,7 +171,7 @@ impl Log {
 
     /// Returns the index of the first entry written, and the lowest index of any entry.
     ///
-    /// They differ if a new leader rewrote entries of an earlier segment.
+    /// The two indexes differ if a new leader rewrote entries of an earlier segment.
     pub(crate) fn first_and_lowest_index(&self) -> Option<(u64, u64)> {
         let mut found = None;
         let mut cursor = wal::Cursor::new(&self.wal);
@@ -226,7 +226,7 @@ pub enum Content<'a> {
     Metadata(Metadata),
     Entry(Entry<'a>),
     State(HardState),
-    /// The checksum so far.
+    /// The running CRC of all earlier records.
     Crc(u32),
     Snapshot(SnapshotRecord),
     Unknown(i64),
@@ -246,7 +246,7 @@ impl<'a> Content<'a> {
     }
 }
 
-/// The segments of a raw dump.
+/// The result of `open_raw`.
 pub struct RawLog {
     /// The segments before the first one that cannot be opened.
     pub log: Log,

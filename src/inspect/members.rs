@@ -6,9 +6,9 @@
 //! | `.snap` | The v2 store of the newest readable file | That file's index |
 //! | WAL | The changes since its first entry or first conf state | The commit index |
 //!
-//! A purged 3.4 WAL has no conf state, so it starts from the `.snap` file. A difference is reported
-//! unless the WAL changes that member between the two indexes. [`Roster`] skips the changes that
-//! etcd rejects.
+//! A purged 3.4 WAL has no conf state, so its initial members come from the `.snap` file. If two
+//! sources differ on a member, that is reported unless a WAL entry between their indexes changes
+//! the member. [`Roster`] skips the changes that etcd rejects.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -124,8 +124,8 @@ pub fn members(
     let mut log = WalMembership::default();
     let others = [snap.as_ref().ok(), database.as_ref().ok()];
     let read = log.read(data_dir.wal(), others).map_err(|error| error.to_string());
-    // A server accepts a torn tail. But the WAL must reach every entry that the database or the
-    // `.snap` file has applied.
+    // A server accepts a torn tail, but the WAL must still reach the index of the database and of
+    // the `.snap` file.
     let applied = [&database, &snap].into_iter().flatten().map(|source| source.index).max();
     let read = read.and_then(|()| match (applied, log.torn.take()) {
         (Some(applied), torn) if log.last < applied => Err(torn.unwrap_or_else(|| {
@@ -160,8 +160,8 @@ fn of_database(path: &Path, opening: &Opening) -> Result<(Membership, Vec<String
         for error in undecodable.iter().filter(|error| error.key == "consistent_index") {
             problems.push(format!("{}: {error}", path.display()));
         }
-        // etcd 3.5 stores a term but no storage version. It never writes client URLs to this
-        // bucket.
+        // etcd 3.5 never writes client URLs to the `members` bucket. A 3.5 database has a term but
+        // no storage version.
         let without_clients = meta.term.is_some() && meta.storage_version.is_none();
         for bucket in [Bucket::Members, Bucket::MembersRemoved] {
             let name = bucket.name().as_bytes();
@@ -217,10 +217,11 @@ impl From<schema::Member> for MemberFacts {
     }
 }
 
-/// Returns the membership in the newest usable `.snap` file, and whether a failure means damage.
+/// Returns the membership in the newest usable `.snap` file. The flag is true if the result is an
+/// error for any reason other than the absence of `.snap` files.
 ///
-/// Adds unreadable newer files to `left_out`, and differences from the file's conf state to
-/// `conflicts`.
+/// Adds an error to `left_out` for each unreadable newer file. Adds the differences between the
+/// file's v2 store and its conf state to `conflicts`.
 fn of_snap(
     directory: &Path,
     left_out: &mut Vec<String>,
@@ -308,8 +309,8 @@ struct WalMembership {
 }
 
 impl WalMembership {
-    /// `others` holds the membership of the `.snap` file and of the database, in that order. A
-    /// purged 3.4 WAL takes its initial members from the `.snap` file.
+    /// Replays the WAL's membership changes. `others` holds the membership of the `.snap` file,
+    /// then of the database. A purged 3.4 WAL takes its initial members from the `.snap` file.
     fn read(
         &mut self,
         directory: &Path,
@@ -327,7 +328,8 @@ impl WalMembership {
             unreadable(&wal, at, reason)
         };
         let first = listing.segments.first().map_or(0, |(name, _)| name.index);
-        // A snapshot from a leader can replace entries. `read_all` reports any error below.
+        // Start after the last snapshot from a leader, which replaces earlier entries. An error is
+        // ignored here, because `read_all` below reports it.
         let across = read_across(&wal, first.saturating_sub(1));
         let first = first.max(across.map_or(0, |summary| summary.base() + 1));
         let base = if first <= 1 {
@@ -369,8 +371,8 @@ impl WalMembership {
     /// Initializes the roster that validates the first change.
     fn begin<'m>(&mut self, others: impl Iterator<Item = &'m Membership> + Clone) {
         for (id, facts) in &self.membership.members {
-            // A conf state has no peer URLs. A later source has the right ones unless they were
-            // updated.
+            // A conf state has no peer URLs, so take them from the `.snap` file or the database.
+            // Those URLs are correct unless the member was updated in between.
             let later =
                 || others.clone().find_map(|other| other.members.get(id)?.peer_urls.as_ref());
             let urls = facts.peer_urls.as_ref().or_else(later);
@@ -404,7 +406,7 @@ impl WalMembership {
         }
     }
 
-    /// Copies the outcome of a change from the roster to the report.
+    /// Applies a change to the roster. If the roster accepts it, also updates `self.membership`.
     fn change(&mut self, change: LoggedChange) {
         if !self.roster.apply(&change) || matches!(change.kind, ConfChangeType::Unknown(_)) {
             return;
@@ -494,7 +496,7 @@ fn differences(
     }
     if let (Some(a), Some(b)) = (&a.name, &b.name)
         && a != b
-        // A name is published by the member itself, which a `.snap` may not reflect yet.
+        // A name is empty in any source that was written before the member published it.
         && !a.is_empty()
         && !b.is_empty()
     {

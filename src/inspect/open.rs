@@ -64,7 +64,7 @@ pub struct Database<'i> {
     reader: Reader<'i>,
     /// The SHA-256 that `snapshot save` appends, if the file has one.
     pub trailer: Option<[u8; 32]>,
-    /// Another process has it open for writing.
+    /// Whether another process has the database open for writing.
     pub live: bool,
 }
 
@@ -115,7 +115,7 @@ pub fn database_path(path: &Path) -> PathBuf {
         Ok(found) => found.database(),
         // The database path itself is a directory.
         Err(_) if path.ends_with("snap/db") => path.to_owned(),
-        // For any other directory, the error should name the missing file.
+        // Return the usual path, so that the caller's error names the missing database file.
         Err(_) => path.join("member").join("snap").join("db"),
     }
 }
@@ -124,7 +124,7 @@ pub fn database_path(path: &Path) -> PathBuf {
 ///
 /// # Errors
 ///
-/// Fails if the path is missing or unreadable, or is something else. The error says what it is.
+/// Fails if the path is missing, unreadable or of another kind. The error names the kind found.
 pub fn expect_database(path: &Path) -> Result<(), data_dir::Error> {
     data_dir::Kind::with_database(path).map(drop)
 }
@@ -140,7 +140,7 @@ pub fn expect_data_dir(path: &Path) -> Result<DataDir, data_dir::Error> {
 
 /// Returns the SHA-256 at the end of a snapshot.
 ///
-/// A database's length is a multiple of 512, so 32 extra bytes identify the hash.
+/// A database's length is a multiple of 512, so a file with 32 extra bytes ends with a hash.
 pub fn trailer(image: &dyn Image) -> Result<Option<[u8; 32]>, disk::Error> {
     trailer::read(image)
 }
@@ -158,8 +158,8 @@ pub(crate) fn truncation(file: &Path) -> Option<(u64, u64)> {
 
 /// Calls `read` on one consistent commit of a database, snapshot or data directory.
 ///
-/// If a server is using the database, `read` may run several times and may see inconsistent pages
-/// in a run whose result is discarded. It should have no side effects.
+/// If a server is using the database, `read` may run several times, so it should have no side
+/// effects. A run may see inconsistent pages, and its result is then discarded.
 ///
 /// # Errors
 ///
@@ -220,7 +220,7 @@ pub(crate) fn consistent_copy(file: &Path, opening: &Opening) -> Result<Box<dyn 
     image(file, &copy, opening)
 }
 
-/// Takes the shared lock. Returns false if a writer holds it and there is no timeout.
+/// Takes the shared lock. Returns false if a writer holds the lock and `opening.timeout` is `None`.
 fn lock(path: &Path, file: &Lockable, opening: &Opening) -> Result<bool, OpenError> {
     match opening.timeout {
         None => Ok(file.try_lock_shared(path)?),

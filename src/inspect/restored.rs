@@ -8,7 +8,7 @@ use crate::mvcc::KeyValue;
 use crate::pb::etcdserverpb::AlarmType;
 use crate::schema::{self, Bucket, Row};
 
-/// The rows that are searched for a Kubernetes key. A full scan would slow down a large restore.
+/// The number of rows to search for a Kubernetes key. A full scan would slow down a large restore.
 const SAMPLED_ROWS: usize = 1000;
 
 /// Returns the kinds of the active alarms.

@@ -43,7 +43,7 @@ impl SnapReport {
 pub(crate) enum FileStatus {
     /// The `.snap` file to start from.
     Selected,
-    /// A valid file that a start does not need.
+    /// A valid file that a server does not need at startup.
     Unused,
     /// A `.snap` file without a committed snapshot record in the WAL.
     NotInWal,
@@ -96,7 +96,7 @@ impl SnapListing {
                 _ => {}
             }
         }
-        // Whether a database is used depends on the snapshot that was selected above.
+        // Add `.snap.db` files last, because their status depends on the selected `.snap` file.
         for (path, kind) in &names {
             if let FileKind::SnapDb(index) = kind {
                 listing.add_database(path, *index, opening);
@@ -116,7 +116,7 @@ impl SnapListing {
         self.records.as_ref().ok()?.last().copied()
     }
 
-    /// Files must be added newest first.
+    /// Classifies a `.snap` file and adds it to the listing. Files must be added newest first.
     fn add_snap(&mut self, path: &Path, opening: &Opening) {
         let mut file = SnapFile::new(path, FileStatus::Damaged);
         match SnapReport::read(path, opening.no_mmap) {
@@ -126,7 +126,8 @@ impl SnapListing {
                 file.term = has_metadata.then_some(snap.term);
                 file.index = has_metadata.then_some(snap.index);
                 let start = Start { index: snap.index, term: snap.term };
-                // etcd selects a file before it decodes the v2 store, so that error does not count.
+                // An invalid v2 store does not affect the status, because etcd selects a file
+                // before it decodes the store.
                 file.status = match &self.records {
                     _ if !has_metadata || computed_crc != snap.crc => FileStatus::Damaged,
                     _ if self.selected().is_some() => FileStatus::Unused,

@@ -24,8 +24,8 @@ pub struct Unapplied {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnappliedCount {
     pub entries: u64,
-    /// The entries known to be committed. The others may have been acknowledged too, because the
-    /// commit index reaches the disk later.
+    /// How many of `entries` are known to be committed. The others may have been acknowledged too,
+    /// because the commit index reaches the disk after the entries do.
     pub committed: u64,
 }
 
@@ -58,7 +58,7 @@ impl From<wal::Error> for UnappliedError {
 
 /// Counts the WAL entries of a data directory after `index`. Returns `None` for a file.
 ///
-/// `wal` overrides the WAL directory. Only segments that can hold such entries are read.
+/// `wal` overrides the WAL directory. Segments that end before `index` are not read.
 pub fn unapplied(path: &Path, wal: Option<&Path>, index: u64) -> Option<Unapplied> {
     if !path.is_dir() {
         return None;
@@ -70,7 +70,7 @@ pub fn unapplied(path: &Path, wal: Option<&Path>, index: u64) -> Option<Unapplie
 
 /// Returns the index of the last entry that a database has applied, or 0 if it is unknown.
 pub fn applied(database: &Database<'_>) -> u64 {
-    // The caller finds any damage when it reads the rows.
+    // Ignore errors here, because the caller finds any damage when it reads the rows.
     let found = super::keyspace::history::read_meta(&database.tx()).ok();
     found.and_then(|(meta, _)| meta.consistent_index).unwrap_or(0)
 }
@@ -91,15 +91,15 @@ fn read(
     while let Some(event) = cursor.next() {
         let located = match event {
             Ok(located) => located,
-            // A torn tail is normal, but only after the applied index. Before that, it is damage.
+            // A torn tail is normal after the applied index. A tear before that index is damage.
             Err(stop) if stop.ends_quietly() && last >= Some(index) => break,
             Err(stop) => return Err(unreadable(&wal, stop.at, stop.message())),
         };
         let (at, record) = (located.at, located.record);
         let bad = |bad: Bad| unreadable(&wal, at, format!("{}: {bad}", record.kind));
         match record.kind {
-            // A later entry replaces those of its index and above, so the last one written ends
-            // the log.
+            // An entry replaces all earlier entries with the same or a higher index, so the last
+            // entry written ends the log.
             RecordKind::Entry => last = Some(Entry::decode(record.data()).map_err(bad)?.index),
             // The WAL has no entries for a snapshot that came from a leader.
             RecordKind::Snapshot => {

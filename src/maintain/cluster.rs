@@ -209,7 +209,8 @@ impl InitialCluster {
 
 /// Derives a member ID from its sorted peer URLs.
 ///
-/// For a member that joins a running cluster, pass an empty `token` and the Unix time in seconds.
+/// For a member that joins a running cluster, `token` is empty and `now` is the Unix time in
+/// seconds.
 pub fn member_id(urls: &[String], token: &str, now: Option<u64>) -> u64 {
     let mut hash = Sha1::new();
     for url in urls {

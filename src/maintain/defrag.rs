@@ -79,7 +79,7 @@ pub(crate) struct Sizes {
     pub(crate) in_use: u64,
 }
 
-/// Like [`defrag`], but walks both files and returns their sizes, the old file's first.
+/// Like [`defrag`], but counts the pages of both files and returns the `[old, new]` sizes.
 pub(crate) fn defrag_measured(
     storage: &Arc<dyn Storage>,
     directory: &DataDir,
@@ -99,7 +99,7 @@ pub(crate) fn defrag_measured(
     Ok(sizes)
 }
 
-/// Calls `inspect` with the old and the new file before it replaces the old one.
+/// Defragments the database, and calls `inspect` with the old and the new file before the rename.
 fn rewrite(
     storage: &Arc<dyn Storage>,
     directory: &DataDir,
@@ -107,7 +107,7 @@ fn rewrite(
     inspect: impl FnOnce(&dyn Handle, &dyn Handle) -> Result<(), DefragError>,
 ) -> Result<Defragmented, DefragError> {
     let old = lock_database(&**storage, &directory.database(), Access::Write, wait)?;
-    // Replace the target of a link, so that the database stays on its own volume.
+    // If the database is a symlink, replace its target, so that the data stays on that volume.
     let path =
         if old.path().is_symlink() { storage.resolve(old.path()) } else { old.path().into() };
     let before = old.length()?;

@@ -5,7 +5,7 @@
 //!    | record | record | ...     for each record: write `size` bytes, then fdatasync
 //! ```
 //!
-//! The scratch file is always removed. An existing file is never overwritten.
+//! The scratch file is removed even after an error. An existing file is never overwritten.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -18,7 +18,7 @@ const FILE_BYTES: u64 = 64 << 20;
 /// The parameters of a measurement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Probe {
-    /// The size of each append in bytes, which stands for one proposal or one batch.
+    /// The size of each append in bytes. An append simulates one proposal or one batch of them.
     pub size: usize,
     /// The maximum number of appends.
     pub count: u64,

@@ -79,7 +79,7 @@ impl MigrateError {
 /// A problem that blocks a migration unless it is forced. The messages follow etcdutl's.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Obstacle {
-    /// The migration involves an unknown version. `step` is the first such version.
+    /// The migration passes through an unsupported version. `step` is the first one.
     Unsupported { step: Version },
     /// The migration would change the major version.
     Major,
@@ -109,7 +109,7 @@ impl fmt::Display for Obstacle {
     }
 }
 
-/// The steps of a migration, and the problems that it would meet.
+/// The steps of a migration, and the problems found while planning it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
     pub current: Version,

@@ -1,7 +1,7 @@
 //! Parses peer URLs as etcd does.
 //!
-//! A URL must first pass the syntax checks of Go's `net/url`, whose order and messages here match
-//! Go 1.26. An HTTP URL must then have a host and a port, and no path.
+//! A URL must first pass the syntax checks of Go's `net/url`. Their order and messages match Go
+//! 1.26. An HTTP URL must then have a host and a port, and no path.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -31,7 +31,7 @@ pub(super) fn quoted(text: &str) -> String {
     String::from_utf8_lossy(&out).into_owned()
 }
 
-/// Splits `host:port` or `[host]:port`. Returns `None` if there is no port or an extra colon.
+/// Splits `host:port` or `[host]:port`. Returns `None` for a missing port or an extra colon.
 pub(super) fn split_host_port(address: &str) -> Option<(&str, &str)> {
     let (host, port) = if let Some(rest) = address.strip_prefix('[') {
         let (host, rest) = rest.split_once(']')?;
@@ -84,7 +84,7 @@ fn check_bytes(text: &str, is_host: bool) -> Result<(), String> {
 
 fn check_host(scheme: &str, host: &str) -> Result<(), String> {
     let Some(open) = host.rfind('[') else {
-        // An HTTP host may have only one colon, so its port starts at the first.
+        // An HTTP host may contain only one colon, so the port starts at the first colon.
         let colon = match scheme {
             "http" | "https" => host.find(':'),
             _ => host.rfind(':'),
@@ -145,7 +145,7 @@ fn split_url(url: &str) -> Result<(String, &str, &str), String> {
 }
 
 impl PeerUrl {
-    /// Parses a URL. Like etcd, this only trims whitespace and converts the scheme to lowercase.
+    /// Parses a URL. As in etcd, normalization only trims whitespace and lowercases the scheme.
     pub fn parse(input: &str) -> Result<Self, ClusterError> {
         let url = input.trim();
         let own = || url.to_owned();

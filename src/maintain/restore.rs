@@ -2,7 +2,7 @@
 //!
 //! ```text
 //!  1. Copy the snapshot to <data-dir>/member.unfinished/snap/db, and verify its SHA-256.
-//!  2. Replace the members. Set the consistent index to n, their number, and the term to 1.
+//!  2. Replace the members with the n new ones. Set the consistent index to n and the term to 1.
 //!     With --bump-revision, add an empty row at the new revision and schedule a compaction there.
 //!  3. Write the WAL: n conf changes, a hard state (term 1, vote for the lowest ID, commit n)
 //!     and a snapshot record (index n, term 1). Write the matching .snap file.
@@ -64,13 +64,13 @@ pub struct Restore<'a> {
     pub segment_bytes: u64,
 }
 
-/// The parts of a restore that etcdutl does not have.
+/// Restore options that etcdutl does not have.
 #[derive(Default)]
 pub(crate) struct RestoreOptions {
-    /// The database to restore in place of the file [`Restore::snapshot`]. It has no hash.
+    /// A database image to restore in place of the file [`Restore::snapshot`]. It has no SHA-256.
     pub(crate) image: Option<Arc<dyn Image>>,
-    /// Treat an existing data directory as prepared for the server: ignore `lost+found` in it,
-    /// and give the new files to its owner when running as root.
+    /// Whether to treat an existing data directory as a volume prepared for the server. The restore
+    /// then ignores `lost+found` and, if run as root, gives new files to the directory's owner.
     pub(crate) adopt_directory: bool,
 }
 
@@ -151,7 +151,8 @@ pub enum RestoreError {
     NoHash,
     #[error("{}: expected SHA-256 {}, found {}", file.display(), hex::encode(expected), hex::encode(found))]
     Hash { file: PathBuf, expected: Vec<u8>, found: Vec<u8> },
-    /// A server would treat the data as new, or serve revisions that were compacted.
+    /// The `key` or `meta` bucket is missing. A server would treat the data as new, or serve
+    /// revisions that were compacted.
     #[error("{}: the required bucket {bucket} is missing", file.display())]
     NoBucket { file: PathBuf, bucket: &'static str },
     /// The last key of the `key` bucket is not a valid revision.
@@ -223,7 +224,7 @@ fn build_member(
     Ok(Restored { member_id, cluster_id, members, revision })
 }
 
-/// Makes an error about the copy name the snapshot instead.
+/// Replaces the copy's path in an error with the snapshot's path.
 ///
 /// The copy is about to be removed, and the snapshot has the same damage at the same offset.
 fn blame_snapshot(mut error: RestoreError, snapshot: &Path) -> RestoreError {
@@ -338,7 +339,7 @@ fn write_wal_and_snap(
     writer.append(entries, Some(state))?;
 
     let voters = members.iter().map(|member| member.id).collect();
-    // etcdutl 3.6 and earlier write an explicit false. Later releases omit the field.
+    // etcdutl 3.6 and earlier write `auto_leave` as false. Later releases omit the field.
     let auto_leave = release.writes_unset().then_some(false);
     let conf_state = ConfState { voters, auto_leave, ..ConfState::default() };
     let stored: Vec<snap::Member> = members

@@ -33,7 +33,7 @@ impl Bounds {
     ///
     /// `finished` and `scheduled` are the compaction revisions in the `meta` bucket. `last` is the
     /// main revision of the last row in the `key` bucket. A scheduled compaction counts as
-    /// finished, because etcd rejects reads below it while it still deletes rows.
+    /// finished, because etcd rejects reads below its revision as soon as it is scheduled.
     pub fn new(finished: Option<i64>, scheduled: Option<i64>, last: Option<i64>) -> Self {
         let finished = finished.unwrap_or(-1);
         let scheduled = scheduled.unwrap_or(0);

@@ -150,7 +150,7 @@ impl KeyIndex {
 
     /// Returns each key's newest revision at or before `at`, unless it is a tombstone.
     ///
-    /// Of the rows that compaction may delete, HashKV at revision `at` includes only these.
+    /// Of the rows that compaction may delete, HashKV at revision `at` includes only this set.
     pub fn keep(&self, at: i64) -> HashSet<Revision> {
         let mut kept = HashSet::new();
         for generations in self.keys.values() {

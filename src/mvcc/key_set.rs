@@ -20,7 +20,7 @@ pub trait KeyAt {
     /// Calls `read` with the key at `location` and returns the result.
     fn key_at<R>(&self, location: u64, read: impl FnOnce(&[u8]) -> R) -> Result<R, Self::Error>;
 
-    /// Does nothing. No table calls it.
+    /// Does nothing. `KeySet` never calls this method.
     fn warm(&self, _locations: &[u64]) {}
 }
 
@@ -49,7 +49,8 @@ impl KeySet {
 
 impl<S: BuildHasher> KeySet<S> {
     fn with_hasher(limit: u64, hasher: S) -> Self {
-        // The mask covers at least the hash bits that select the shard, so tags do not repeat them.
+        // The location mask covers at least the low hash bits that select the shard. Those bits are
+        // equal for all keys in a shard, so they would be wasted in a tag.
         let location_mask = u64::MAX >> limit.max(SHARDS as u64).leading_zeros();
         Self { shards: vec![Shard { slots: vec![0; 8], used: 0 }; SHARDS], location_mask, hasher }
     }
@@ -156,7 +157,7 @@ pub(super) fn hash(builder: &impl BuildHasher, key: &[u8]) -> u64 {
 }
 
 impl Shard {
-    /// Returns the first slot to probe. It depends only on the tag, so growing reads no key.
+    /// Returns the first slot to probe. The slot depends only on the tag, so `grow` reads no keys.
     #[inline]
     fn first_slot(&self, tag: u64) -> usize {
         ((u128::from(tag) * self.slots.len() as u128) >> 64) as usize
@@ -233,7 +234,7 @@ mod tests {
 
     #[test]
     fn finds_the_previous_row_despite_growth_and_collisions() {
-        // The second limit leaves two hash bits, so most probes collide.
+        // The second limit leaves only two bits for the tag, so most probes collide.
         for limit in [15_000, 1 << 61] {
             let mut map = KeySet::new(limit);
             for row in 0..15_000_u64 {

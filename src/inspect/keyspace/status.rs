@@ -18,13 +18,13 @@ pub struct Status {
     pub hash: u32,
     /// Main revision of the last row of bucket `key`; 0 if there is none.
     pub revision: i64,
-    /// The number of live keys. etcd 3.5 and earlier count the rows of all buckets.
+    /// The number of live keys. etcdutl 3.5 and earlier report the row count of all buckets here.
     pub total_key: u64,
-    /// Whether the count includes the empty key that `--bump-revision` adds.
+    /// Whether `total_key` includes the empty key that `--bump-revision` adds.
     pub unnamed: bool,
     /// The size in bytes, up to the high-water mark.
     pub total_size: u64,
-    /// The stored storage version; empty before 3.6.
+    /// The storage version in the `meta` bucket. It is empty for a database older than etcd 3.6.
     pub version: String,
 }
 
@@ -35,7 +35,7 @@ pub enum StatusError {
     History(#[from] HistoryError),
     #[error("{}: {} findings: {}", file.display(), findings.len(), findings[0])]
     Damaged { file: PathBuf, findings: Vec<Finding> },
-    /// The root contains a plain key.
+    /// The root bucket contains a key that is not a bucket.
     #[error("{}: expected only buckets at the top level, found the key \"{}\"", file.display(), key.escape_ascii())]
     NilBucket { file: PathBuf, key: Vec<u8> },
 }

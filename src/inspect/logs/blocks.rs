@@ -5,12 +5,13 @@ use crate::wal::{Cursor, Entry, Position, RecordKind, Summary};
 
 use super::Log;
 
-/// More workers would only wait for the thread that writes.
+/// The limit on formatting threads. More would only wait for the thread that writes the output.
 const MAX_WORKERS: usize = 8;
 
-/// Formats the entries of the final log in parallel, and passes the text to `sink` in order.
+/// Formats entries in parallel, and passes the text to `sink` in order.
 ///
-/// Returns the number of entries for which `format` returned true. Stops if `sink` fails.
+/// Skips entries that a later entry replaced. Returns the number of entries for which `format`
+/// returned true. Stops if `sink` fails.
 pub fn each_entry<E>(
     log: &Log,
     summary: &Summary,
@@ -44,7 +45,7 @@ fn format_block(
     let mut count = 0;
     let mut cursor = Cursor::unchecked(&log.wal, start.at);
     while let Some(event) = cursor.next() {
-        // The first pass read this range without error, so the file has changed since.
+        // `Log::summarize` read this range without error, so an error means that the file changed.
         let Ok(located) = event else { break };
         if located.at >= end {
             break;

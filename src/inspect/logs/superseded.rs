@@ -6,7 +6,8 @@
 use super::{Content, Log};
 use crate::wal::{Cursor, Position};
 
-/// The position of each conflicting snapshot record, with the commit index before it.
+/// The position of each snapshot record whose term conflicts with the log, and the commit index
+/// before that record.
 #[derive(Debug)]
 pub(crate) struct Superseded(Vec<(Position, u64)>);
 

@@ -20,7 +20,7 @@ use crate::schema::Bucket;
 use crate::snap::{self, FileKind, Snap};
 use crate::wal::{self, Access, Fault, Listing, Report, SnapshotRecord, Wal};
 
-/// The files that a server chooses from at start.
+/// Facts about the files that a server reads at startup.
 #[derive(Debug)]
 pub(crate) struct StartFiles {
     /// The member that wrote the WAL.
@@ -79,7 +79,7 @@ fn is_partial_write(fault: &Fault) -> bool {
 struct Snaps {
     /// The valid `.snap` files, oldest first.
     sound: Vec<Snap>,
-    /// Received databases, with the index in their names.
+    /// The `.snap.db` files that a leader sent, each with the index in its name.
     databases: Vec<(Option<u64>, PathBuf)>,
     /// Whether the directory or a file in it could not be read.
     unread: bool,
@@ -159,7 +159,7 @@ impl DirectoryCheck<'_> {
                     let before = self.findings.0.len();
                     match read_snap(&file, true, self.findings) {
                         Ok(Some(snap)) => found.sound.push(snap),
-                        // etcd never uses such a name, so it does not need this file.
+                        // etcd never gives a `.snap` file this name, so damage is only a note.
                         Ok(None) if name.is_none() => {
                             for (finding, _) in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;
@@ -198,8 +198,8 @@ impl DirectoryCheck<'_> {
         found
     }
 
-    /// Checks the databases received from a leader. A server needs one only if it belongs to the
-    /// starting snapshot and the current database is older.
+    /// Checks the `.snap.db` files that a leader sent. A server needs such a file only if it has
+    /// the index of the starting snapshot and the current database is older than that snapshot.
     fn received(&mut self, snaps: &Snaps, facts: &LogFacts, live: bool) {
         let applied = self.database.and_then(|database| database.consistent_index).unwrap_or(0);
         for (index, file) in &snaps.databases {
@@ -207,7 +207,7 @@ impl DirectoryCheck<'_> {
             let image = opened.and_then(|opened| disk::image(file, &opened, false));
             let structure = match image.and_then(|image| check::check(&*image)) {
                 Ok(structure) => structure,
-                // A running server has installed it.
+                // A running server has renamed the file to `db` since the listing.
                 Err(_) if is_gone(file, live) => continue,
                 Err(error) => {
                     self.findings.unread(file, &error);
@@ -259,8 +259,8 @@ impl DirectoryCheck<'_> {
                 return None;
             }
         };
-        // Do not map the files. A running server truncates its last segment when it starts the
-        // next.
+        // Do not map the segments, because a running server truncates its last segment when it
+        // starts a new one.
         match Wal::open(&listing, 0..listing.segments.len(), Access::Positioned) {
             Ok(wal) => Some(wal),
             Err(wal::Error::Disk(error)) => {
@@ -313,8 +313,8 @@ impl DirectoryCheck<'_> {
         commit: u64,
         live: bool,
     ) {
-        // A crash can leave the last record uncommitted, because it is written before the hard
-        // state.
+        // A crash can leave the last snapshot record uncommitted, because etcd writes that record
+        // before the hard state.
         let last = report.snapshots.last().zip(report.snapshots_at.last());
         if let Some((record, &(segment, byte))) = last
             && record.index > commit
@@ -384,7 +384,7 @@ impl DirectoryCheck<'_> {
             self.findings.damaged(Cause::IndexBeyondWal(applied - last), &db, what);
         }
         if live {
-            // The database was read first, and the server has advanced since.
+            // Stop here, because the server has advanced since the database was read.
             return;
         }
         if applied.unwrap_or(0) == 0 && database.revisions > 0 && facts.commit > 0 {
@@ -435,7 +435,7 @@ impl DirectoryCheck<'_> {
             snaps.start(report, facts.commit).map_or(0, |snap| snap.index)
         };
         let bridged = snaps.databases.iter().any(|(index, _)| *index == Some(snapshot));
-        // An invalid `.snap.db` has already been reported.
+        // `bridged` also counts an invalid `.snap.db` file, which `received` has already reported.
         if snapshot > applied.unwrap_or(0) && database.complete && !bridged {
             // etcd trusts a 3.4 database that has no consistent index.
             let enough = applied.is_none_or(|applied| start <= applied);
@@ -503,7 +503,7 @@ impl DirectoryCheck<'_> {
             let what = format!("this member ({id:x}) was removed from the cluster");
             self.findings.add(Severity::Note, Cause::MemberRemoved, &db, None, what);
         } else {
-            // 3.4 leaves the records of the cluster that a snapshot came from.
+            // This is only a note for etcd 3.4, whose restore keeps the members of the old cluster.
             let old = database.storage_version.is_none() && database.term.is_none();
             let severity = if old { Severity::Note } else { Severity::Damaged };
             let what = format!(
@@ -538,7 +538,7 @@ impl DirectoryCheck<'_> {
     }
 }
 
-/// Drops the findings after an I/O error, which may only be its consequences.
+/// Drops the findings that follow the first I/O error, because that error may have caused them.
 pub(super) fn drop_after_io_error(report: &mut Report) {
     if let Some(first) = report.findings.iter().position(is_io_error) {
         report.findings.truncate(first + 1);

@@ -24,7 +24,7 @@ pub(super) fn check(
 ) -> Result<DatabaseFacts, VerifyError> {
     let trailer = trailer(image).map_err(OpenError::from)?;
     let mut content = Findings::default();
-    // Hashing takes about as long as all other checks together.
+    // Hash on a separate thread, because hashing takes about as long as all other checks together.
     let (hash_problem, facts) = std::thread::scope(|scope| {
         let hash = || check_hash(image, kind, trailer);
         let thread = std::thread::Builder::new().spawn_scoped(scope, hash);
@@ -42,7 +42,7 @@ pub(super) fn check(
     Ok(DatabaseFacts { trailer, ..facts? })
 }
 
-/// Returns the offset and the message of a missing or wrong SHA-256.
+/// Checks the SHA-256. If it is missing or wrong, returns the offset and message of the finding.
 fn check_hash(
     image: &dyn Image,
     kind: Kind,
@@ -81,8 +81,8 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
     }
     let reader = match Reader::open(image) {
         Ok(reader) => reader,
-        // The structural check has already reported the invalid meta pages.
         Err(bolt::Error::Disk(error)) => return Err(OpenError::from(error).into()),
+        // The structural check has already reported the invalid meta pages.
         Err(_) => {
             let meta = |wrong: &Problem| matches!(wrong, Problem::Meta { fault, .. } if !matches!(fault, MetaFault::Missing | MetaFault::Magic { .. }));
             let page = |wrong: &Problem| {
@@ -162,7 +162,7 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
             if rows.seen.contains(&bucket) {
                 continue;
             }
-            // Servers create missing buckets. Without these two, they treat the data as new.
+            // etcd creates missing buckets, but treats data without `key` or `meta` as new.
             let vital = matches!(bucket, Bucket::Key | Bucket::Meta);
             let severity = if vital { Severity::Damaged } else { Severity::Note };
             let what = format!("bucket {} is missing", bucket.name());
@@ -209,7 +209,8 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
     })
 }
 
-/// Hashes the first `length` bytes, unless the file is clearly not a snapshot and may be huge.
+/// Hashes the first `length` bytes. Returns `None` if the file has no valid meta page or has a hole
+/// after its last page, because such a file is not a snapshot and may be huge.
 fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyError> {
     let Ok(reader) = Reader::open(image) else { return Ok(None) };
     // A bbolt snapshot ends exactly at the high-water mark.

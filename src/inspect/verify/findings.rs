@@ -35,15 +35,15 @@ pub(crate) enum Cause {
     SnapStore(u64),
     /// A `.snap.db` file that a leader sent is invalid.
     ReceivedDatabase,
-    /// The number of applied entries that the WAL lacks.
+    /// The WAL lacks this many of the entries that the database has applied.
     IndexBeyondWal(u64),
     IndexBelowSnapshot,
     IndexMissing,
     OtherCluster,
     MemberRemoved,
-    /// The membership keeps these minor versions of etcd 3 from serving.
+    /// The membership prevents etcd 3.x from serving, for each x in this range.
     Membership(RangeInclusive<i64>),
-    /// Nothing depends on the kind of this finding.
+    /// Any finding that `recovery` does not need to distinguish.
     Other,
 }
 
@@ -80,7 +80,7 @@ impl Findings {
     }
 }
 
-/// Returns the message of an error without its leading path, which a finding prints itself.
+/// Returns an error's message without the leading path, because a finding already prints the path.
 pub(super) fn without_path(file: &Path, error: &dyn std::fmt::Display) -> String {
     let text = error.to_string();
     text.strip_prefix(&format!("{}: ", file.display())).unwrap_or(&text).to_owned()

@@ -32,7 +32,7 @@ pub(super) fn is_revision_bump(row: RowKey, kv: &KeyValue<'_>) -> bool {
     kv.key.is_empty() && *kv == KeyValue::default() && !row.tombstone
 }
 
-/// A row that shows that earlier rows are missing.
+/// Evidence of missing rows, found at a later row.
 #[derive(Debug)]
 pub(super) struct Loss {
     /// The offset of the row's key.
@@ -45,7 +45,8 @@ pub(super) struct History {
     pub(super) rows: u64,
     pub(super) last: Option<Revision>,
     pub(super) live_keys: u64,
-    /// The last gap: the revision before it, and the revision and offset of the row after it.
+    /// The last gap in the revisions: the revision before the gap, then the revision and offset of
+    /// the row after it.
     gap: Option<(Option<Revision>, Revision, Option<u64>)>,
     /// The last update or deletion of a key that has no earlier row.
     orphan: Option<(Revision, Option<u64>)>,
@@ -53,7 +54,7 @@ pub(super) struct History {
 }
 
 impl History {
-    /// Checks the next row in file order, whose key is at offset `byte`. Returns its problem, if any.
+    /// Checks the next row in file order and returns any problem. `byte` is the offset of its key.
     pub(super) fn take(
         &mut self,
         row: RowKey,
@@ -69,7 +70,8 @@ impl History {
             Some(last) if last.main == at.main => at.sub <= last.sub.saturating_add(1),
             Some(last) => at.main <= last.main.saturating_add(1) && at.sub == 0,
         };
-        // The structural check covers order, but accepts a put and a tombstone at one revision.
+        // Check for a repeated revision. The structural check verifies the row order, but it
+        // accepts a put and a tombstone with the same revision.
         let wrong = (self.last == Some(at)).then(|| "the revision occurs twice".to_owned());
         let before_it = self.last;
         self.last = self.last.max(Some(at));
@@ -121,7 +123,7 @@ impl History {
     }
 }
 
-/// Rejects numbers that no server produces, and that `store` cannot load.
+/// Reports a revision or version so large that no server writes it and `store` cannot load it.
 fn out_of_range(at: Revision, kv: &KeyValue<'_>) -> Option<String> {
     if at.sub >= 1 << 31 {
         return Some(format!("expected a sub revision below 2^31, found {}", at.sub));

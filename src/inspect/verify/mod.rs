@@ -9,7 +9,7 @@
 //! | `.snap` file | checksum and v2 store |
 //! | data directory | all of the above, and that indexes and membership agree between files |
 //!
-//! The database is read before the WAL, so the WAL of a running server is never behind it.
+//! The database is read first, so a running server's WAL never appears older than its database.
 //!
 //! # Examples
 //!

@@ -30,7 +30,7 @@ impl From<wal::Severity> for Severity {
 }
 
 impl Severity {
-    /// Returns the name of the verdict of a report whose highest severity this is.
+    /// Returns the verdict to print when this is the highest severity in a report.
     pub(crate) fn verdict_name(self) -> &'static str {
         match self {
             Self::Note => "sound",
@@ -50,7 +50,7 @@ impl Severity {
     }
 }
 
-/// The location of a finding. The message repeats every field except `byte`.
+/// The location of a finding. The finding's message also states every field except `byte`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Place {
     /// The offset from the start of the file.
@@ -147,7 +147,7 @@ pub struct DatabaseFacts {
     pub term: Option<u64>,
     pub storage_version: Option<Version>,
     pub members: Vec<Member>,
-    /// `members` omits rows that could not be read.
+    /// Whether `members` is incomplete because some rows could not be read.
     pub members_in_part: bool,
     pub removed: Vec<u64>,
     pub trailer: Option<[u8; 32]>,
@@ -165,7 +165,7 @@ pub struct LogFacts {
     pub segments: usize,
     pub records: u64,
     pub first_index: Option<u64>,
-    /// The start of the last gapless run of entries. A snapshot from a leader starts a new run.
+    /// The index from which the WAL has no gap. A snapshot from a leader can leave a gap.
     pub whole_from: Option<u64>,
     pub last_index: Option<u64>,
     pub commit: u64,

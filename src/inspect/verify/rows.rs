@@ -13,10 +13,10 @@ use crate::schema::{Bucket, Member, Meta, Row, decode};
 
 type Find<'f> = dyn FnMut(Severity, Cause, Place, String) + 'f;
 
-/// The number of findings of one kind that are listed. The rest are only counted.
+/// The maximum number of findings of one kind to list. The rest are only counted.
 const MAX_LISTED: usize = 20;
 
-/// A user, with each of its roles and that role's file offset.
+/// A user, with the name of each of its roles and the file offset of that name.
 #[derive(Debug)]
 struct User {
     name: Vec<u8>,
@@ -68,7 +68,8 @@ impl<'i> Rows<'i> {
 
     /// Reads all buckets. Returns false if any could not be read to its end.
     ///
-    /// If `structure_is_sound` is false, the structural check has already reported why.
+    /// Read errors are reported only if `structure_is_sound` is true. Otherwise the structural
+    /// check has already reported their cause.
     pub(super) fn read(
         &mut self,
         tx: &Tx<'_>,
@@ -253,8 +254,8 @@ impl<'i> Rows<'i> {
         Ok(())
     }
 
-    /// Reports live keys whose lease is missing. A server only logs this, and the keys never
-    /// expire.
+    /// Reports live keys whose lease is missing. A server only logs the missing lease, and those
+    /// keys never expire.
     fn leases(&self, find: &mut Find<'_>) -> Result<(), disk::Error> {
         if self.incomplete.contains(&Bucket::Lease) || self.incomplete.contains(&Bucket::Key) {
             return Ok(());
@@ -344,7 +345,7 @@ fn reread<T>(
     })
 }
 
-/// Reports a page that cannot be read, although nothing was wrong with the structure.
+/// Reports a read error that the structural check did not find.
 fn report_read_error(error: &bolt::Error, find: &mut Find<'_>) {
     match error {
         bolt::Error::Corrupt(corrupt) => {

@@ -150,7 +150,8 @@ fn is_named_db(path: &Path) -> bool {
     named(path) || std::fs::canonicalize(path).is_ok_and(|target| named(&target))
 }
 
-/// Handles a file whose kind was detected from its content, and may not be what the user expects.
+/// Checks a file whose kind was detected from its content. Fails if the file is not a database, and
+/// adds a note if it is a plain database, because the user may expect a snapshot with a hash.
 fn check_detected_kind(report: &mut Report, findings: &mut Findings) -> Result<(), VerifyError> {
     if report.database.as_ref().is_some_and(|facts| facts.foreign) {
         return Err(VerifyError::Foreign { path: report.path.clone() });

@@ -61,7 +61,7 @@ pub(super) fn snap(file: &Path, findings: &mut Findings) -> Result<(), VerifyErr
     Ok(())
 }
 
-/// Reads a `.snap` file, and returns it if a server could start from it.
+/// Checks a `.snap` file, and returns it if the file and its v2 store can be decoded.
 ///
 /// With `require_name`, a file name that etcd would not use is also a finding.
 pub(super) fn read_snap(

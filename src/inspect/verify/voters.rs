@@ -6,8 +6,9 @@
 //!  3.6             ConfState of the `.snap`, and log     bucket members
 //!  3.7             bucket members                        bucket members
 //! ```
-//! The source that the database's own etcd version uses must name a voter and this member.
-//! Otherwise the server panics or hangs. A problem in any other source is only a note.
+//! Each etcd version relies on the sources in its row. For the version that wrote the database,
+//! those sources must list a voter and this member, or the server panics or hangs. A problem that
+//! affects only other versions is a note.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -70,8 +71,8 @@ fn has_voter(roles: &Roles) -> bool {
 }
 
 impl Sources<'_> {
-    /// Returns the severity of a problem that affects only etcd 3.`minor` and older. It is a note
-    /// if the database belongs to a later version.
+    /// Returns the severity of a problem that affects only etcd 3.`minor` and older. The problem is
+    /// only a note if the database is from a later version.
     fn up_to(&self, minor: i64) -> Severity {
         let version = self.database.storage_version.as_ref();
         let newer = version.is_some_and(|version| (version.major, version.minor) > (3, minor));
@@ -92,8 +93,8 @@ impl Sources<'_> {
         roles
     }
 
-    /// Returns the roster that validates the changes after the `.snap` file. It comes from the v2
-    /// store if that is readable, and otherwise from the conf state.
+    /// Builds the roster that validates the changes after the `.snap` file. The members come from
+    /// the v2 store if it is readable, and otherwise from the conf state.
     fn roster(&self, store: Option<&Store>) -> Roster {
         let mut state = self.snap.map(|snap| snap.conf_state.clone()).unwrap_or_default();
         if let Some(store) = store {
@@ -106,7 +107,7 @@ impl Sources<'_> {
         Roster::from_snapshot(&state, store, &self.database.members, &self.database.removed)
     }
 
-    /// Returns whether this member was removed from its cluster. Another check reports that.
+    /// Returns whether this member was removed from its cluster, which explains its absence.
     fn own_is_removed(&self) -> bool {
         let gone = |change: &&Change| {
             change.node_id == self.own && change.kind == ConfChangeType::RemoveNode
@@ -168,7 +169,8 @@ impl Sources<'_> {
             found.add(self.up_to(6), Cause::Membership(4..=6), file, None, what);
             return;
         }
-        // etcd 3.5 and older never read the `members` bucket, and 3.5 leaves it outdated.
+        // Compare with the `members` bucket only for etcd 3.6 and later. Older versions never read
+        // the bucket, and 3.5 leaves it outdated.
         let applied = self.database.consistent_index.unwrap_or(0);
         let Some(database) = self.by_database().filter(|_| self.up_to(5) == Severity::Note) else {
             return;

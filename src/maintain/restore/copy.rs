@@ -35,7 +35,7 @@ impl Source {
     }
 }
 
-/// Returns how much of a database to copy. This fails early for a file that is not a database.
+/// Returns how many bytes of a database to copy. Fails if the file is not a database.
 fn useful_length(image: &dyn Image) -> Result<u64, RestoreError> {
     let reader = Reader::open(image)?;
     Ok(reader.offset(reader.tx().meta().hwm).saturating_add(MAX_UNUSED).min(image.len()))
@@ -91,7 +91,7 @@ impl SnapshotFile {
                     return Err(RestoreError::Source(past_end(&*self.file, at, count, wanted)));
                 }
                 at += count;
-                // Sending fails if no thread is hashing. Any hashing error is reported below.
+                // A failed send only means that no thread is hashing. Hash errors surface below.
                 let _ = copied.send(at);
             }
             drop(copied);

@@ -1,4 +1,4 @@
-//! Gives the files that root restores to the owner of the data directory.
+//! Gives the restored files to the data directory's owner when a restore runs as root.
 
 use std::fs::File;
 use std::io;
@@ -27,7 +27,7 @@ impl Owner {
     /// Changes the owner of a directory tree that this restore created.
     pub(super) fn take_over(self, tree: &Path) -> Result<(), disk::Error> {
         match self.change(&CWD, tree) {
-            // Root may lack the capability in a container or on NFS. The data is still usable.
+            // Root may not be allowed to chown in a container or on NFS. The data is still usable.
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
             result => result.map_err(|source| disk::Error::Failed {
                 operation: "chown",
@@ -37,8 +37,9 @@ impl Owner {
         }
     }
 
-    /// The new owner can write to the parent, so this follows no links. It changes a directory
-    /// after its contents, and skips what the owner already controls.
+    /// Changes the owner of `name` recursively, contents before their directory. The new owner can
+    /// write to `parent` and could plant links there, so this follows no symlinks. It also skips
+    /// hard-linked files and anything that root does not own.
     fn change(self, parent: &dyn AsFd, name: impl rustix::path::Arg) -> io::Result<()> {
         let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
         let file = File::from(openat(parent, name, flags, Mode::empty())?);

@@ -21,7 +21,7 @@ use crate::disk::{self, Handle, Lock, Open, Storage, clean, parent_of, with_suff
 const DIR_MODE: u32 = 0o700;
 const DB_MODE: u32 = 0o600;
 
-/// The reason for which a data directory is not available for a restore.
+/// The reason why a data directory is not available for a restore.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Occupant {
     /// The path holds something other than an unfinished restore.
@@ -30,7 +30,7 @@ pub enum Occupant {
     Running,
     /// An earlier restore was interrupted.
     Interrupted,
-    /// Another restore has not written any data yet. It may be running or interrupted.
+    /// Another restore has begun but has written no data. It may be running or interrupted.
     Begun,
 }
 
@@ -80,7 +80,8 @@ impl<'s> Target<'s> {
         plan: &Restore<'_>,
         adopt: bool,
     ) -> Result<Self, RestoreError> {
-        // An overlay matches the exact path that it was given, so do not normalize that path.
+        // With `placed`, the storage presents the database only at the exact path that it was
+        // given, so do not normalize that path.
         let data_dir = if plan.placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
         let member = data_dir.join("member");
         let staging = unfinished(&member);
@@ -261,8 +262,8 @@ impl<'s> Target<'s> {
 
     /// Removes what this restore created, ignoring errors.
     ///
-    /// `member.unfinished` is the last unfinished directory to go, so it marks an incomplete
-    /// cleanup.
+    /// `member.unfinished` is removed after the other unfinished directories, so it remains as a
+    /// marker if the cleanup is interrupted.
     pub(super) fn undo(&mut self) {
         for dir in self.unfinished_dirs.drain(..).rev() {
             let _ = self.storage.remove_all(&dir);
