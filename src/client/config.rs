@@ -35,7 +35,7 @@ pub struct Config {
     ///
     /// Calls use the other endpoints while one is slow to connect.
     pub connect_timeout: Duration,
-    /// The timeout of unary calls on handles without their own. Defaults to none.
+    /// The timeout of a unary call, unless the `Client` handle sets its own. Defaults to none.
     pub call_timeout: Option<Duration>,
     /// The timeout of a login. By default, only the call's deadline applies.
     pub login_timeout: Option<Duration>,
@@ -47,7 +47,7 @@ pub struct Config {
     pub max_reply: usize,
     /// The maximum number of attempts per call, including the first. Defaults to 100.
     pub max_attempts: u32,
-    /// The delay after attempts on a majority of the endpoints have failed. Defaults to 25 ms.
+    /// The delay after every `endpoints.len() / 2 + 1` failed attempts. Defaults to 25 ms.
     pub backoff: Duration,
     /// The fraction by which `backoff` varies at random. Defaults to 0.1.
     pub jitter: f64,
@@ -61,9 +61,10 @@ pub struct Config {
     pub auto_sync: Option<Duration>,
     /// How long a call waits on a quiet connection before the client pings the server.
     ///
-    /// If the ping goes unanswered for as long again, reads move to another endpoint. Defaults to 500 ms.
+    /// If the ping is unanswered after the same time, reads move to another endpoint. Defaults to
+    /// 500 ms.
     pub patience: Duration,
-    /// A callback for each failed attempt of a unary call that is then retried.
+    /// A callback that runs when a unary call reached a server and failed with a retryable error.
     pub retried: Option<RetryCallback>,
 }
 
@@ -170,7 +171,8 @@ pub struct Keepalive {
     pub interval: Duration,
     /// How long to wait for a ping's reply before closing. Defaults to 6 s. Zero means 20 s.
     pub timeout: Duration,
-    /// Also ping while no call is active. etcd disconnects clients that do so more than every 2 hours.
+    /// Also ping while no call is active. etcd disconnects idle clients that ping more often than
+    /// every 2 hours.
     pub while_idle: bool,
 }
 

@@ -69,7 +69,7 @@ impl Core {
         for text in texts {
             if !endpoints.iter().any(|endpoint| endpoint.text == text) {
                 endpoints.push(Endpoint::parse(text, config.tls.is_set()));
-                // An endpoint without a scheme follows the first one, so a failover keeps TLS.
+                // Endpoints without a scheme inherit TLS from the first, so a failover keeps TLS.
                 config.tls.required |= endpoints[0].tls;
             }
         }
@@ -172,7 +172,7 @@ impl Core {
         })
     }
 
-    /// Combines a handle's options with the configuration. The call's time starts now.
+    /// Builds a call from a handle's options and the configuration. The timeout starts now.
     pub(super) fn new_call(&self, options: &Options, method: Method) -> Arc<Call> {
         let started = Instant::now();
         let timeout = match (options.within, options.by, method.shape) {
@@ -181,7 +181,8 @@ impl Core {
         };
         let deadline = [timeout.map(|time| started + time), options.by].into_iter().flatten().min();
         let require_leader = match options.leader {
-            // A serializable read exists to work without a leader, so only a handle can require one.
+            // A serializable read works without a leader, so it ignores `Config::require_leader`.
+            // Only the handle's option applies to it.
             Some(required) => required && (method.leader || method.path == method::RANGE),
             None => method.leader && self.config.require_leader,
         };
@@ -238,7 +239,7 @@ impl Core {
         }
     }
 
-    /// Starts the task behind [`Config::auto_sync`], unless it is already running.
+    /// Starts the [`Config::auto_sync`] task, unless it is already running.
     fn start_member_sync(self: &Arc<Self>) {
         let Some(interval) = self.config.auto_sync else { return };
         if self.sync_started.swap(true, Ordering::Relaxed) {
@@ -267,7 +268,7 @@ impl Core {
 }
 
 impl Drop for Core {
-    /// The tasks own references to their own set, so they must be stopped explicitly.
+    /// Stops the background tasks. They hold references to the task set, so it is not dropped here.
     fn drop(&mut self) {
         self.balancer.shared.tasks.stop();
     }

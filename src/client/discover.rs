@@ -77,7 +77,7 @@ pub async fn discover(domain: &str, name: Option<&str>) -> Result<Vec<String>, D
     resolver.find_endpoints(domain, name, ndots).await
 }
 
-/// Returns the system's resolver and its `ndots` option. The fallback is a server on this host.
+/// Returns the system's resolver and its `ndots` option. Falls back to a name server on 127.0.0.1.
 fn system_settings() -> (Resolver, usize) {
     let (config, options) = read_system_conf().unwrap_or_else(|_| {
         let local = NameServerConfig::udp_and_tcp([127, 0, 0, 1].into());
@@ -156,7 +156,7 @@ impl Resolver {
         Err(failure.expect("the name itself is always a candidate"))
     }
 
-    /// Returns the full names to try. A name with fewer than `ndots` dots is itself tried last.
+    /// Returns the full names to try. `name` itself comes last if it has fewer than `ndots` dots.
     fn candidates(&self, name: &str, ndots: usize) -> Vec<String> {
         if name.ends_with('.') {
             return vec![name.trim_end_matches('.').to_owned()];
@@ -243,7 +243,7 @@ mod tests {
 
     use super::*;
 
-    /// A reply with one SRV record, whose target points into the question.
+    /// Builds a reply with an SRV record per `(priority, port)`. Targets point into the question.
     fn reply(question: &[u8], flags: u16, records: &[(u16, u16)]) -> Vec<u8> {
         let mut bytes = question[..2].to_vec();
         let count = u16::try_from(records.len()).unwrap();

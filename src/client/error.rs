@@ -95,7 +95,7 @@ pub enum Cause {
     #[error("no response within {}", seconds(.0))]
     Pending(Duration),
     /// Like `Pending`, on a member without a leader. The client never returns this variant. A
-    /// caller can replace `Pending` with it after the member's Status RPC reports no leader.
+    /// caller can substitute it for `Pending` after the member's Status RPC reports no leader.
     #[error("no response within {}: it has no leader", seconds(.0))]
     Leaderless(Duration),
     /// The server returned an error.
@@ -121,7 +121,7 @@ impl Status {
         Self { code, message: message.into() }
     }
 
-    /// Formats the status as clientv3 does: etcd's own messages alone, and others with their code.
+    /// Formats the status as clientv3 does. The code is included unless the message is etcd's own.
     pub fn upstream_text(&self) -> String {
         if rpc_errors::known(&self.message).is_some() {
             self.message.clone()

@@ -48,7 +48,7 @@ fn failure_suffix(failures: &[Failure]) -> String {
     if failures.is_empty() { String::new() } else { format!(": {}", listed(failures)) }
 }
 
-/// Renews a lease in the background until it is dropped. Returned by [`Client::keep_alive`].
+/// A guard that renews a lease in the background. Returned by [`Client::keep_alive`].
 #[derive(Debug)]
 pub struct KeepAlive {
     id: i64,
@@ -200,7 +200,7 @@ struct Lease {
     asked: VecDeque<Instant>,
     /// When the lease must be treated as expired.
     deadline: Instant,
-    /// The time of the last reply, or of the start.
+    /// When the last reply arrived, or when the lease was added if there is no reply yet.
     silent_since: Instant,
     /// Whether to fail as soon as no endpoint is reachable. The first reply clears this.
     fails_fast: bool,
@@ -307,7 +307,7 @@ impl Task {
                 Duration::from_secs_f64(grown.min(0.5) * (0.5 + 0.5 * fastrand::f64()))
             }
         };
-        // A member without a leader renews nothing, and reports that only if a leader is required.
+        // Require a leader. Otherwise a leaderless member renews nothing and reports no error.
         let options = Options { leader: Some(true), wait: Some(false), ..Options::default() };
         Some(core.open_duplex(pause, old, options))
     }
@@ -404,7 +404,7 @@ impl Task {
         let now = Instant::now();
         // Cap the TTL so that adding it to an `Instant` cannot overflow.
         let ttl = Duration::from_secs(answer.ttl.unsigned_abs().min(1 << 30));
-        // A reply without a request has no send time to measure from.
+        // Ignore the TTL of an unsolicited reply, which has no send time to measure from.
         if let Some(sent) = lease.asked.pop_front() {
             lease.due = (sent + ttl / 3).max(now);
             lease.deadline = sent + ttl;

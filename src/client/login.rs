@@ -77,7 +77,7 @@ impl Login {
     }
 
     /// Logs in, unless another caller has already replaced the token `used`. Other calls keep
-    /// sending the old token until then.
+    /// sending the old token until the login completes.
     pub(crate) async fn renew(
         &self,
         core: &Arc<Core>,

@@ -9,7 +9,7 @@ use super::transport::endpoint::Endpoint;
 use super::{Client, Error};
 use crate::pb::etcdserverpb::{Member, MemberListRequest, ResponseHeader, StatusResponse};
 
-/// How long to try a member's own URLs if another endpoint already reaches it.
+/// The timeout for probing a member's advertised URLs when another endpoint already reaches it.
 const OPTIONAL_PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// An endpoint, and its reply to a status request.
@@ -60,7 +60,7 @@ pub(crate) struct Topology {
     pub(super) seeds: Vec<Probe>,
 }
 
-/// Where a member was looked for.
+/// The endpoint that was chosen for a member, and the result of probing it.
 #[derive(Debug)]
 pub(crate) struct Location {
     pub(crate) endpoint: String,
@@ -82,7 +82,7 @@ impl Topology {
             return Err(combined_error(&seeds));
         };
         own.retain(|(_, status)| header(status).cluster_id == cluster_id);
-        // A learner rejects MemberList, and a lagging member may have an old list.
+        // Ask the most up-to-date voter. Learners reject MemberList, and a lagging list may be old.
         own.sort_by_key(|(_, status)| (status.is_learner, Reverse(status.raft_applied_index)));
         let list = client.at(own[0].0).member_list(MemberListRequest { linearizable: false }).await;
         let (mut members, list_error) = match list {
@@ -96,10 +96,10 @@ impl Topology {
 
     /// Finds an endpoint that reaches `member`.
     ///
-    /// A URL that only this member advertises is best. Any other address can be a load balancer
-    /// that leads elsewhere next time, but may be the only one that works from here.
+    /// Prefers a URL that only this member advertises. Any other address may be a load balancer
+    /// that picks another member next time, so it is used only as a fallback.
     pub(crate) async fn locate(&self, client: &Client, member: &Member) -> Location {
-        // A client that connects with TLS must not send its credentials or data without it.
+        // If all endpoints use TLS, skip plaintext URLs, which would expose credentials and data.
         let is_tls = |url: &str| Endpoint::parse(url, client.core.config.tls.is_set()).tls;
         let allows_plaintext = self.seeds.iter().any(|(seed, _)| !is_tls(seed));
         let urls = member.client_ur_ls.iter().filter(|url| allows_plaintext || is_tls(url));
@@ -139,7 +139,7 @@ impl Topology {
 
     async fn probe(&self, client: &Client, urls: &[&String]) -> Vec<Probe> {
         join_all(urls.iter().map(async |&url| {
-            // Do not wait for the same timeout twice.
+            // If this address already timed out as a client endpoint, reuse that error.
             let status = match self.seeds.iter().find(|(seed, _)| same_address(seed, url)) {
                 Some((_, timed_out @ Err(Error::Deadline { .. }))) => timed_out.clone(),
                 _ => client.at(url).status().await,
@@ -171,7 +171,8 @@ pub(super) fn reason(error: &Error) -> String {
     error.failures().first().map_or_else(|| error.to_string(), |failure| failure.cause.to_string())
 }
 
-/// Prefers a server's own error, such as a failed login, to a list of connection failures.
+/// Combines the errors of all endpoints. A specific error, such as a failed login, takes precedence
+/// over connection failures.
 fn combined_error(seeds: &[Probe]) -> Error {
     let errors = || seeds.iter().filter_map(|(_, status)| status.as_ref().err());
     let specific =

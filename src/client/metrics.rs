@@ -20,7 +20,8 @@ use super::transport::endpoint::Endpoint;
 const MAX_PAGE_MIB: usize = 64;
 
 impl Client {
-    /// Returns the Prometheus metrics of the endpoint chosen with [`Client::at`], or of the first.
+    /// Returns the Prometheus metrics of the endpoint chosen with [`Client::at`], or else of the
+    /// first endpoint.
     ///
     /// # Errors
     ///
@@ -43,7 +44,8 @@ impl Client {
     }
 }
 
-/// TLS connections negotiate HTTP/2. Without TLS, etcd routes HTTP/2 to gRPC, so this uses HTTP/1.
+/// Fetches the page over HTTP/2 with TLS, or over HTTP/1 without. etcd routes plaintext HTTP/2 to
+/// its gRPC server.
 async fn fetch(endpoint: &Endpoint, dialing: &Dialing) -> Result<String, Cause> {
     let io = TokioIo::new(dial(endpoint, dialing).await?);
     let request = if endpoint.tls {

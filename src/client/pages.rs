@@ -1,6 +1,6 @@
 //! Reads a large range in pages at one revision.
 //!
-//! A page can take several requests, because [`RangeCursor`] ends each one at a prefix boundary.
+//! A page can take several requests, because [`RangeCursor`] ends requests at prefix boundaries.
 
 use bytes::Bytes;
 use tokio::sync::oneshot;
@@ -25,7 +25,7 @@ const LARGEST_PAGE: i64 = 100_000;
 pub struct Pages {
     client: Client,
     request: RangeRequest,
-    /// Keys in a page, if the caller chose it.
+    /// The number of keys per page, if the caller chose one.
     fixed: Option<i64>,
     size: i64,
     /// The number of keys left under the request's limit, if it has one.
@@ -55,7 +55,7 @@ impl Client {
     /// # Ok(()) }
     /// ```
     pub fn pages(&self, request: RangeRequest, size: Option<i64>) -> Option<Pages> {
-        // etcd sorts by any other target even if no order is given.
+        // Check the target too, because etcd sorts by a non-key target even without a sort order.
         let by_key = request.sort_target == i32::from(SortTarget::Key)
             && request.sort_order != i32::from(SortOrder::Descend);
         by_key.then(|| Pages {
@@ -105,7 +105,7 @@ impl Pages {
         let page = match self.ahead.take() {
             Some(ahead) => ahead.await.unwrap_or(Err(Error::Closed)),
             None => self.client.range_with_member(&self.page()).await.map(|(page, member)| {
-                // Another member may not have this revision yet.
+                // Stay on this member, because the others may not have this revision yet.
                 if self.request.serializable {
                     self.client = member;
                 }
@@ -152,7 +152,7 @@ impl Pages {
         self.client.core.balancer.shared.tasks.spawn(async move {
             let page = tokio::select! {
                 page = rest.take(&client, limit) => page,
-                // The pages were dropped, so the request must not keep the client alive.
+                // `Pages` was dropped. Cancel the request, which would keep the client alive.
                 () = sender.closed() => return,
             };
             let _ = sender.send(page);
@@ -165,15 +165,16 @@ impl Pages {
 #[derive(Debug)]
 struct Rest {
     cursor: RangeCursor,
-    /// The keys that are already read. `count` covers the whole rest, and `more` is the last reply's.
+    /// The keys that were fetched but not yet returned. `count` is the number of all remaining
+    /// keys, and `more` comes from the last reply.
     read: RangeResponse,
 }
 
 impl Rest {
-    /// Returns the reply that one request for the whole rest would get.
+    /// Returns the next page, as if one request with `limit` had covered the whole remaining range.
     async fn take(mut self, client: &Client, limit: i64) -> Result<(RangeResponse, Self), Error> {
         let (length, read) = (usize::try_from(limit).unwrap_or(usize::MAX), &mut self.read);
-        // A full page also has to say whether another key follows.
+        // Read until the page is full and it is known whether another key follows.
         while read.kvs.len() + usize::from(read.more) <= length
             && let Some(request) = self.cursor.request(limit)
         {

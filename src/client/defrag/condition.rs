@@ -7,7 +7,6 @@ use crate::pb::etcdserverpb::StatusResponse;
 pub(crate) struct Condition {
     quantity: Quantity,
     above: bool,
-    /// Bytes, or a share of the file.
     limit: Limit,
 }
 

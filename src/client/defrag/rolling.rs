@@ -1,4 +1,4 @@
-//! Rolling defragmentation: followers first, the leader last, and a stop at the first failure.
+//! Defragments the followers first and the leader last. Stops at the first failure.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use super::condition::Condition;
 use crate::client::{Client, Error};
 use crate::pb::etcdserverpb::StatusResponse;
 
-/// How many entries a member may be behind when the next one starts.
+/// How many raft entries a defragmented member may lag when work on the next member starts.
 const MAX_LAG: u64 = 100;
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -28,7 +28,7 @@ pub(crate) enum DefragError {
 /// What happened to one member. Sizes are in bytes.
 #[derive(Debug)]
 pub(crate) enum Step {
-    /// Learners reject the request.
+    /// The member was skipped, because learners reject defragmentation.
     Learner,
     /// The condition was false.
     Skipped {
@@ -50,7 +50,7 @@ pub(crate) struct RollingDefrag {
     position: usize,
     condition: Option<Condition>,
     whole_cluster: bool,
-    /// The member that must catch up before the next one starts.
+    /// The member that must catch up before the next member is defragmented.
     recovering: Option<String>,
 }
 
@@ -58,7 +58,7 @@ impl RollingDefrag {
     /// Orders the members behind `endpoints`. Fails if any of them is unreachable.
     ///
     /// With `whole_cluster`, the cluster must have a leader, and each member must catch up before
-    /// the next starts.
+    /// the next member is defragmented.
     pub(crate) async fn plan(
         client: Client,
         endpoints: Vec<String>,

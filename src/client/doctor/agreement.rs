@@ -14,8 +14,8 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Returns whether lag cannot explain why this revision is below the other one. An entry
-    /// raises the revision by at most one.
+    /// Returns whether this revision is further below `other`'s than lag can explain. Each raft
+    /// entry raises the revision by at most one.
     pub(crate) fn falls_short_of(self, other: Self) -> bool {
         let lag = other.index.saturating_sub(self.index);
         self.revision.saturating_add_unsigned(lag) < other.revision
@@ -28,7 +28,7 @@ pub(crate) enum Relation {
     Different { evidence: String },
 }
 
-/// The relations between members, by ID. A pair that could not be compared has none.
+/// The comparison result for each pair of member IDs. A pair that could not be compared is absent.
 #[derive(Debug, Default)]
 pub(crate) struct Agreement(BTreeMap<[u64; 2], Relation>);
 

@@ -1,4 +1,4 @@
-//! The rules that turn a survey into findings. Each check reports at least one.
+//! The checks that turn a survey into findings. Each check reports at least one finding.
 
 use std::collections::BTreeSet;
 
@@ -7,11 +7,11 @@ use super::survey::{Member, State, Survey, names};
 use super::{integrity, membership, space};
 use crate::text::count;
 
-/// The apply lag to report, in entries. At 5,000, a member rejects writes.
+/// An apply lag above this many entries is reported. At 5,000, a member rejects writes.
 pub(super) const MAX_LAG: u64 = 1000;
 const CERTIFICATE_WARNING_DAYS: i64 = 30;
 const MAX_FSYNC_SECONDS: f64 = 0.010;
-/// With fewer samples, the 99th percentile is just the slowest one.
+/// The fsync check needs this many samples. With fewer, the 99th percentile is just the maximum.
 const MIN_FSYNC_SAMPLES: u64 = 100;
 
 pub(super) const METRICS_HINT: &str =

@@ -1,7 +1,7 @@
 //! Compares the data of running members while clients write and compact.
 //!
-//! Two tests complement each other. Revisions show lost writes even if the members have no
-//! revision in common that they can hash. Hashes show any other difference.
+//! The comparison uses both revisions and hashes. Comparing revisions finds lost writes, even if
+//! the members have no common revision to hash. Comparing hashes finds any other difference.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -15,7 +15,8 @@ use crate::client::members::{header, reason};
 use crate::pb::errors;
 use crate::pb::etcdserverpb::{HashKvRequest, StatusResponse};
 
-/// A compaction can spoil a round, and a hash mismatch needs a second round to confirm it.
+/// A comparison may take several rounds, because a compaction can invalidate a round, and a hash
+/// mismatch must be confirmed by a second round.
 const MAX_ROUNDS: u32 = 8;
 const ROUND_INTERVAL: Duration = Duration::from_millis(100);
 const SAMPLES_PER_ROUND: usize = 5;
@@ -26,11 +27,11 @@ pub(super) struct Comparison {
     pub(super) hashes_requested: bool,
     /// Why some voters could not be compared.
     pub(super) obstacle: Option<String>,
-    /// Each member that has fewer revisions than another, and that other member.
+    /// The member IDs `(a, b)` where `a` trails `b` by more revisions than lag can explain.
     pub(super) shortfalls: BTreeSet<(u64, u64)>,
 }
 
-/// A hash of the key history. Two hashes are comparable only if both revisions match.
+/// A hash of the key history. Hashes are comparable only if both revision fields are equal.
 #[derive(Debug, Clone, Copy)]
 struct KeyHash {
     revision: i64,
@@ -62,11 +63,11 @@ impl<'m> Samples<'m> {
     }
 }
 
-/// Looks for proof that the member that sent `low` has fewer revisions than the other.
+/// Looks for proof that the sender of `low` lacks revisions that the sender of `high` has.
 ///
 /// A status reply is not atomic: etcd reads the revision first and the indexes later. The revision
-/// therefore includes no entry past that reply's commit index, and every entry up to the applied
-/// index of the reply before it.
+/// therefore reflects at least the previous reply's applied index, and at most the same reply's
+/// commit index.
 pub(super) fn shortfall(low: &[StatusResponse], high: &[StatusResponse]) -> Option<[Progress; 2]> {
     low.windows(2).find_map(|pair| {
         let low =
@@ -105,7 +106,7 @@ struct Run<'a> {
     /// The members that have not failed a request.
     members: Vec<&'a Member>,
     result: Comparison,
-    /// The pairs whose hashes differed once. An unfinished compaction can cause that.
+    /// The pairs whose hashes differed once. An unfinished compaction can cause a single mismatch.
     mismatches: BTreeSet<[u64; 2]>,
     failure: Option<String>,
 }
@@ -139,7 +140,7 @@ impl<'a> Run<'a> {
         samples
     }
 
-    /// Returns the pairs of voters that have no relation yet. A learner rejects `HashKV`.
+    /// Returns the pairs of voters that have no result yet. Omits learners, which reject `HashKV`.
     fn open_pairs<'s>(&self, samples: &'s [Samples<'a>]) -> Vec<[&'s Samples<'a>; 2]> {
         let can_hash = |samples: &&Samples<'_>| {
             self.members.iter().any(|member| member.id == samples.member.id && !member.is_learner)
@@ -155,11 +156,13 @@ impl<'a> Run<'a> {
     async fn compare_hashes(&mut self, samples: &[Samples<'a>], round: u32) {
         let pairs = self.open_pairs(samples);
         let common = pairs.iter().map(|[a, b]| a.revision().min(b.revision()));
-        // The newest revision covers the most data. Odd rounds give lagging members their turn.
+        // Even rounds hash the newest common revision, which covers the most data. Odd rounds hash
+        // the oldest, which lagging members also have.
         let revision = if round.is_multiple_of(2) { common.max() } else { common.min() };
         let Some(revision) = revision else { return };
-        // At the compacted revision, etcd fails or returns a cached hash. It always computes the
-        // latest one, which is comparable if no write arrives.
+        // If no writes are arriving, request revision 0 (the latest), which etcd always hashes
+        // anew. For an explicit revision that was just compacted, etcd fails or returns a cached
+        // hash.
         let mut current = pairs.iter().flatten().filter(|samples| samples.revision() >= revision);
         let is_idle = current.all(|samples| samples.is_idle_at(revision));
         let revision = if is_idle { 0 } else { revision };
@@ -211,7 +214,7 @@ impl<'a> Run<'a> {
     }
 }
 
-/// Hashes the keys at `revision`, where 0 is the latest. Returns `None` if the member lacks it.
+/// Hashes the keys at `revision` (0 is the latest). Returns `None` for a compacted or future one.
 async fn key_hash(
     client: &Client,
     member: &Member,

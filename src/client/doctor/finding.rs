@@ -25,11 +25,11 @@ pub(crate) struct Finding {
     pub(crate) commands: Vec<Command>,
     /// What to do afterwards, in order.
     pub(crate) then: Vec<Stage>,
-    /// The members that these stages remove.
+    /// The IDs of the members that the stages in `then` remove.
     pub(crate) removes: Vec<u64>,
 }
 
-/// An action or a decision for the operator, and the commands that follow it.
+/// An instruction for the operator, and the commands to run for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Stage {
     pub(crate) description: String,

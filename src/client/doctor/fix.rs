@@ -1,4 +1,4 @@
-//! The `ekctl` commands that the doctors recommend.
+//! The `ekctl` commands that `ekctl doctor` and `ekutl doctor` recommend.
 
 use std::fmt;
 
@@ -18,7 +18,8 @@ pub(crate) enum Fix {
     MoveLeader {
         to: u64,
     },
-    /// Callers pass the ID if they know it, so that a repeat cannot remove the replacement.
+    /// `member` is the ID if known, so that rerunning the command cannot remove a replacement
+    /// member with the same name.
     Remove {
         member: String,
     },
@@ -33,14 +34,14 @@ pub(crate) enum Fix {
 
 /// Returns a new name for a member that shares its name with another.
 ///
-/// etcd merges the entries of `--initial-cluster` that have one name, and then cannot join.
+/// etcd merges `--initial-cluster` entries with the same name, so the new member could not join.
 pub(crate) fn unique_name(name: &str, id: u64) -> String {
     format!("{name}-{id:x}")
 }
 
 impl fmt::Display for Fix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // A leading dash would make a flag. A new member may take any name.
+        // Strip leading dashes, which would be parsed as a flag. A new member may use any name.
         let word = |name: &str| quote(name.trim_start_matches('-'));
         match self {
             Self::Compact { revision } => {

@@ -64,7 +64,7 @@ fn divergence(survey: &Survey) -> Finding {
     replace(finding.hint(hint).commands(backups), survey, &wrong, condition)
 }
 
-/// Reports a difference for which no member can be blamed.
+/// Reports a data difference when it is not known which members are wrong.
 fn undecided(survey: &Survey) -> Finding {
     let comparison = &survey.comparison;
     let evidence: Vec<_> = comparison.agreement.differences().map(|(_, text)| text).collect();
@@ -95,8 +95,8 @@ fn undecided(survey: &Survey) -> Finding {
     )
 }
 
-/// etcd's periodic check names a follower that differs from the leader, even if the leader is the
-/// corrupt one. The advice therefore depends on the comparison, and not on that name.
+/// Reports the CORRUPT alarm. The advice is based on the data comparison, because etcd's periodic
+/// check blames the follower that differs from the leader, even if the leader is corrupt.
 pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     let alarmed = survey.alarmed("CORRUPT");
     alarmed.first()?;
@@ -110,7 +110,7 @@ pub(super) fn corrupt_alarm(survey: &Survey) -> Option<Finding> {
     let message = format!("CORRUPT: the cluster rejects writes; the alarm names {named}");
     let finding = Finding::new("alarms", Severity::Error, message);
     let (voters, mut suspects) = (survey.responding_voters(), survey.unreachable());
-    // A learner cannot be hashed, and replacing one risks nothing.
+    // Suspect any learner that the alarm names. It cannot be hashed, and replacing it is safe.
     let reachable = survey.reachable().map(|(member, _)| member);
     suspects.extend(reachable.filter(|member| member.is_learner && alarmed.contains(&member.id)));
     let disarm = [Command::new(Fix::DisarmAlarms, &voters)];

@@ -22,7 +22,7 @@ pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
         let message = format!("{} is unreachable: {reason}", member.name);
         findings.push(finding(Severity::Error, message).hint(hint));
     }
-    // One plan covers all of them, because etcd adds no member while a voter is down.
+    // Replace all unreachable members in one plan, because etcd adds none while a voter is down.
     let down = survey.unreachable();
     if survey.can_spare(&down)
         && !survey.data_is_in_doubt()
@@ -107,7 +107,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
             .hint(format!("the learner {} has caught up, so promote it", learner.name))
             .commands([promote(learner, &responding)]);
     }
-    // A single member is a deliberate choice.
+    // Do not warn about a single-voter cluster, which is a deliberate choice.
     let found =
         finding(if spare == 0 && voters > 1 { Severity::Warning } else { Severity::Ok }, message);
     match survey.members.iter().find(|member| member.is_learner) {
@@ -122,7 +122,7 @@ pub(super) fn quorum(survey: &Survey) -> Finding {
 
 /// Adds the stages that replace `targets`. The caller has checked [`Survey::can_spare`].
 ///
-/// `condition` is the start of the first instruction.
+/// `condition` is a prefix for the first instruction, such as "only if m3 cannot be started, ".
 pub(super) fn replace(
     mut finding: Finding,
     survey: &Survey,
@@ -151,7 +151,8 @@ pub(super) fn replace(
         let down = names(&down);
         finding = finding.then(format!("start or remove {down}, and run `ekctl doctor` again"), []);
     }
-    // etcd allows one learner by default, so an existing one goes first and a lasting one last.
+    // etcd allows only one learner by default. Promote an existing learner first, and add a member
+    // that will remain a learner last.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
     let mut standby = without(learners, targets);
     let mut targets = targets.to_vec();

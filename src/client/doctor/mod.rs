@@ -5,9 +5,9 @@
 //!
 //! The advice follows three rules:
 //!
-//! - Only a majority that agrees can show that a member is wrong. An alarm cannot.
+//! - A member's data is wrong only if a majority agrees on other data. An alarm is not proof.
 //! - A report has at most one plan that removes members, and that plan keeps the quorum.
-//! - No history is discarded while a smaller step suffices, or while the data is in doubt.
+//! - Compaction is not advised if defragmentation suffices, or if the members' data may differ.
 
 mod agreement;
 mod checks;

@@ -9,16 +9,16 @@ const QUOTA_WARNING_PERCENT: i64 = 80;
 const QUOTA_ERROR_PERCENT: i64 = 95;
 /// Less free space than this does not justify the pause that defragmentation causes.
 const MIN_RECLAIMABLE_BYTES: i64 = 100_000_000;
-/// etcd's default limit.
+/// etcd's default request size limit, 1.5 MiB.
 const MAX_REQUEST_BYTES: i64 = 3 << 19;
 
-/// Returns whether a database of this size is clear of the quota, with room for a large request.
+/// Returns whether `size` is safely below the quota, with room for a large request.
 pub(crate) fn fits(size: i64, quota: i64) -> bool {
     let margin = quota / 100 * (100 - QUOTA_WARNING_PERCENT);
     size.saturating_add(margin.max(MAX_REQUEST_BYTES.min(quota / 2))) < quota
 }
 
-/// What a member needs to get clear of its quota, from least to most.
+/// What a member needs to get safely below its quota, from least to most destructive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Need {
     Nothing,
@@ -75,7 +75,7 @@ pub(super) fn fragmentation(survey: &Survey) -> Finding {
     let finding = finding(Severity::Warning, message);
     let mut voters = survey.responding_voters();
     voters.retain(|member| member.state.as_ref().ok().and_then(free).is_some());
-    // Free pages can hold the last copy of lost data.
+    // Advise no defragmentation if the data is in doubt: free pages may hold the last good copy.
     if voters.is_empty() || survey.data_is_in_doubt() {
         return finding;
     }
@@ -104,8 +104,8 @@ fn make_room(finding: Finding, survey: &Survey) -> Finding {
     let disarm = survey.has_alarm("NOSPACE").then(|| Command::new(Fix::DisarmAlarms, &voters));
     let defragment = || [Command::new(Fix::Defragment, &voters)].into_iter().chain(disarm.clone());
     let revision = states().map(State::revision).max().unwrap_or(0);
-    // Compacting the same revision twice is an error. Only the member that takes the request waits
-    // for the compaction, so it must be the first one to be defragmented.
+    // Skip the compaction if it was already done, because etcd would reject it. Send it to the
+    // member that is defragmented first, because only the recipient waits for it to finish.
     let compact = states()
         .all(|state| state.compact_revision < revision)
         .then(|| Command::new(Fix::Compact { revision }, &voters[..1]));

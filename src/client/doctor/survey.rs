@@ -21,7 +21,7 @@ const QUOTA_METRIC: &str = "etcd_server_quota_backend_bytes";
 #[derive(Debug)]
 pub(crate) struct SurveyOptions<'a> {
     pub(crate) compare_hashes: bool,
-    /// Listeners that serve `/metrics` instead of the client ports, in any order.
+    /// The URLs of separate `/metrics` listeners (`--listen-metrics-urls`), in any order.
     pub(crate) metrics_urls: &'a [String],
 }
 
@@ -32,7 +32,7 @@ pub(crate) struct Survey {
     pub(crate) members: Vec<Member>,
     /// Why the member list is unavailable. `members` then covers only the client's endpoints.
     pub(super) member_list_error: Option<String>,
-    /// Failures of the client's endpoints that no member advertises, and of metrics URLs.
+    /// The errors of failed metrics URLs, and of failed client endpoints that no member advertises.
     pub(super) failed_endpoints: Vec<String>,
     /// The client's endpoints that belong to another cluster.
     pub(super) foreign_endpoints: Vec<String>,
@@ -89,7 +89,7 @@ impl Survey {
         self.members.iter().find(|member| member.id == id)
     }
 
-    /// Returns the newest term in which a member knows a leader, and that leader.
+    /// Returns the term and leader ID from the newest term in which any member reports a leader.
     pub(super) fn leader(&self) -> Option<(u64, u64)> {
         let views =
             self.reachable().map(|(_, state)| (state.status.raft_term, state.status.leader));
@@ -127,9 +127,9 @@ impl Survey {
             && without(self.active_voters(), members).len() >= quorum(self.voter_ids().len())
     }
 
-    /// Returns the members that an alarm names, where 0 is none in particular.
+    /// Returns the IDs of the members that `alarm` names. 0 means that it names no member.
     ///
-    /// The alarms come from the status, because the Alarm RPC needs a quorum and appends to the log.
+    /// This reads the status replies, because the Alarm RPC needs a quorum and appends to the log.
     pub(super) fn alarmed(&self, alarm: &str) -> BTreeSet<u64> {
         let id =
             |text: &str| text.split_once("memberID:")?.1.split_whitespace().next()?.parse().ok();
@@ -255,7 +255,7 @@ async fn metrics_page(
     Ok((id.ok_or("its metrics belong to no member of this cluster")?, page))
 }
 
-/// Fills in the state of the reachable members. `pages` has the metrics that are already known.
+/// Fills in the state of the reachable members. `pages` holds prefetched metrics by member ID.
 async fn examine(client: &Client, members: &mut [Member], pages: &BTreeMap<u64, String>) {
     // Sample all members at once, so that time spent on a dead member does not look like lag.
     join_all(members.iter_mut().filter(|member| member.state.is_ok()).map(async |member| {
@@ -287,7 +287,7 @@ async fn examine(client: &Client, members: &mut [Member], pages: &BTreeMap<u64, 
 fn read_metrics(page: Result<String, String>, state: &mut State) {
     state.metrics_error = page.as_ref().err().cloned();
     let page = page.unwrap_or_default();
-    // The status includes the quota since etcd 3.6.
+    // The status reply includes the quota since etcd 3.6. Older servers have only the metric.
     let quota = prometheus::value(&page, QUOTA_METRIC).unwrap_or(0.0) as i64;
     state.quota = [state.status.db_size_quota, quota].into_iter().find(|quota| *quota > 0);
     state.compact_revision = prometheus::value(&page, COMPACTION_METRIC).unwrap_or(0.0) as i64;
@@ -303,7 +303,7 @@ fn local_certificates(client: &Client) -> Vec<(&'static str, i64)> {
     };
     let tls = &client.core.config.tls;
     let own = expiries(tls.cert.as_deref()).min().map(|at| ("the client certificate", at));
-    // A bundle may keep retired authorities, so only the last to expire counts.
+    // A CA bundle may include retired certificates, so only the latest expiry counts.
     let authority = expiries(tls.ca.as_deref()).max().map(|at| ("the CA certificate", at));
     own.into_iter().chain(authority).collect()
 }

@@ -7,7 +7,8 @@ use super::Change;
 use super::writer::next_batch;
 use crate::kubernetes::in_restore_order;
 
-/// The time that Kubernetes' garbage collector gets to see what was written. It cannot be asked.
+/// How long to wait for Kubernetes' garbage collector to see the written objects. The delay is
+/// fixed, because the collector does not report its progress.
 const PAUSE: Duration = Duration::from_secs(2);
 
 pub(super) struct Batches<S> {
@@ -17,7 +18,7 @@ pub(super) struct Batches<S> {
     must_pause: bool,
 }
 
-/// `read` must return the same changes each time. A dry run does not pause.
+/// Batches the changes from `read`, which must be the same on each call. A dry run does not pause.
 pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
     read: impl Fn() -> Result<I, E>,
     dry_run: bool,
@@ -27,7 +28,7 @@ pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
 }
 
 impl<E, S: Iterator<Item = Result<Option<Change>, E>>> Batches<S> {
-    /// Returns an empty batch at the end. Call it only after the previous batch is written.
+    /// Returns the next batch, which is empty at the end. Write the previous batch first.
     pub(super) async fn next(&mut self) -> Result<Vec<Change>, E> {
         loop {
             if mem::take(&mut self.must_pause) && !self.dry_run {

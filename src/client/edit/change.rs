@@ -25,7 +25,7 @@ pub(crate) enum Action {
     TooLarge = 7,
 }
 
-/// This is a protobuf message so that a plan can be kept in a file.
+/// A conditional change of one key. It is a protobuf message so that plans can be stored in a file.
 #[derive(Clone, PartialEq, prost::Message)]
 pub(crate) struct Change {
     #[prost(enumeration = "Action", tag = "1")]
@@ -39,13 +39,13 @@ pub(crate) struct Change {
     pub(crate) value: Bytes,
     #[prost(int64, tag = "5")]
     pub(crate) lease: i64,
-    /// The key that a move deletes in the same transaction. It has only a name and a mod revision.
+    /// The key that a move deletes in the same transaction. Only `key` and `mod_revision` are set.
     #[prost(message, optional, tag = "6")]
     pub(crate) source: Option<KeyValue>,
 }
 
 impl Change {
-    /// Gives a key a value and a lease, if it is still in the state `current`.
+    /// Builds a put that applies only while the key is still in the state `current`.
     pub(crate) fn put(key: Bytes, value: Bytes, lease: i64, current: Option<&KeyValue>) -> Self {
         let action = match current {
             None => Action::Create,

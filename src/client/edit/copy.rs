@@ -32,7 +32,7 @@ pub(crate) fn plan_copy(
 ) -> Result<Plan, EditError> {
     let CopyOptions { from, to, .. } = options;
     let [sources, destinations] = options.selectors();
-    // Replacing a prefix keeps the keys in order.
+    // Replacing a prefix keeps the keys sorted, as `join` requires.
     let rename =
         |pair: KeyValue| KeyValue { key: [to, &pair.key[from.len()..]].concat().into(), ..pair };
     let copies = cluster.scan(&sources, Fetch::Values, progress)?.map(|pair| pair.map(rename));
@@ -48,7 +48,7 @@ pub(crate) fn plan_copy(
         if copy.key.is_empty() {
             return Err(EditError::EmptyName { key: source.key });
         }
-        // A second run would take this copy for a source.
+        // Reject a copy inside the source range, because a second run would copy it again.
         if sources.contains(&copy.key) {
             return Err(EditError::Overlap { key: copy.key });
         }
@@ -68,7 +68,8 @@ pub(crate) fn plan_copy(
     Ok(plan)
 }
 
-/// An object contains its own name, and AES-GCM authenticates the key along with the value.
+/// Returns whether the value is a Kubernetes object that is valid only under its original key. An
+/// object contains its own name, and AES-GCM encryption authenticates the etcd key.
 fn is_bound_to_key(source: &[u8], copy: &KeyValue) -> bool {
     opaque_format(&copy.value).is_some()
         || [source, &copy.key].iter().any(|key| json_identity(key, &copy.value).is_some())

@@ -6,16 +6,17 @@ use bytes::Bytes;
 
 use super::{Action, Change};
 
-/// A revision after which no write or deletion may be undone.
+/// A revision limit: writes and deletions that are newer than `revision` must not be undone.
 #[derive(Debug)]
 pub(crate) struct Cutoff {
     pub(crate) revision: i64,
-    /// The keys that were deleted later. `None` after a compaction: any absent key may be one.
+    /// The keys deleted after `revision`. `None` if that history was compacted, in which case every
+    /// absent key counts as deleted.
     pub(crate) deleted: Option<HashSet<Bytes>>,
 }
 
 impl Cutoff {
-    /// Returns whether a change would undo something newer.
+    /// Returns whether `change` would undo a write or a deletion that is newer than the cutoff.
     pub(super) fn forbids(&self, change: &Change) -> bool {
         if change.source.as_ref().is_some_and(|source| source.mod_revision > self.revision) {
             return change.writes();

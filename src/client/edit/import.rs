@@ -1,7 +1,7 @@
 //! Imports a validated file into a cluster.
 //!
-//! Each batch is read first, and keys that already match are not written. Running an interrupted
-//! import again therefore completes it.
+//! The import reads each batch's keys from the cluster first, and skips those that already match.
+//! Running an interrupted import again therefore completes it.
 
 use std::collections::HashMap;
 
@@ -25,7 +25,7 @@ pub(crate) struct ImportOptions {
     pub(crate) ignore_leases: bool,
 }
 
-/// Imports all keys, and counts them in the summary of `report`. A dry run also lists them there.
+/// Imports all keys, and counts them in `report.summary`. A dry run also lists them in `report`.
 ///
 /// After an error, the summary covers the keys whose result is known.
 pub(crate) async fn import(
@@ -101,7 +101,7 @@ impl Importer<'_> {
         Ok(writes)
     }
 
-    /// Returns the changes that must be compared again.
+    /// Writes the changes, and returns those that must be compared with the cluster again.
     async fn write(&mut self, writes: Vec<Change>) -> Result<Vec<Change>, EditError> {
         let (mut again, mut oversized) = (Vec::new(), Vec::new());
         let mut done = |change: Change| match change.action() {
@@ -121,7 +121,7 @@ impl Importer<'_> {
         Ok(again)
     }
 
-    /// A value just under the size limit leaves no room for a condition.
+    /// Writes a value with a plain put, because a transaction would exceed the request size limit.
     async fn put_unconditionally(&mut self, mut change: Change) -> Result<(), EditError> {
         let too_large = EditError::TooLarge { key: change.key.clone(), bytes: change.value.len() };
         if !self.options.overwrite {
@@ -135,7 +135,8 @@ impl Importer<'_> {
         Ok(())
     }
 
-    /// The output of `get` has no TTLs, so its leases must still exist in the cluster.
+    /// Returns whether keys can be attached to lease `id`. A file written by `get` has no TTLs, so
+    /// its leases must still exist in the cluster.
     async fn is_available(&mut self, id: i64) -> Result<bool, Error> {
         if id == 0 || !matches!(self.file, KeyFile::Get(_)) {
             return Ok(id == 0 || self.file.ttl(id).is_some());

@@ -1,6 +1,7 @@
 //! Tests whether a backup is an earlier state of a cluster.
 //!
-//! A snapshot has no cluster ID, and a restore changes the member IDs. Revisions survive both.
+//! The test compares key revisions, because a snapshot has no cluster ID, and a restore changes the
+//! member IDs.
 
 use bytes::Bytes;
 
@@ -8,7 +9,7 @@ use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) enum Lineage {
-    /// No key that was seen is old enough to tell.
+    /// No key seen so far has been unchanged since the backup's revision, so there is no evidence.
     #[default]
     Unknown,
     Shared,

@@ -1,7 +1,7 @@
 //! Changes many keys without overwriting what other clients write.
 //!
-//! `copy` and `revert` read one revision and produce a [`Plan`]. Each [`Change`] in it records the
-//! mod revisions that it expects, and the [`Writer`] applies it only while they hold.
+//! `copy` and `revert` read one revision and produce a [`Plan`]. Each [`Change`] records the mod
+//! revisions that it expects, and the [`Writer`] applies it only if the keys still have them.
 
 mod batches;
 mod change;

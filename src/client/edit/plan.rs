@@ -1,6 +1,7 @@
 //! A list of changes that is complete before the first one is written.
 //!
-//! The user confirms exactly what is written, and a later compaction cannot interrupt the writes.
+//! Planning first lets the user confirm the exact changes. It also means that a later compaction
+//! cannot interrupt the writes.
 
 use std::fs::File;
 use std::io::{self, BufReader, Read, Seek, Write};
@@ -18,7 +19,7 @@ const MEMORY_BYTES: usize = 1 << 20;
 
 #[derive(Default)]
 pub(crate) struct Plan {
-    /// Each change follows its length. The file has the earlier changes, and `tail` the rest.
+    /// The earlier changes, each with a length prefix. `tail` holds the rest in the same format.
     file: Option<File>,
     tail: Vec<u8>,
     len: u64,

@@ -1,4 +1,4 @@
-//! Plans the return of a selection to an earlier state.
+//! Plans the changes that revert the selected keys to an earlier state, called the target.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -13,14 +13,14 @@ pub(crate) struct RevertOptions<'a> {
     pub(crate) cutoff: Option<&'a Cutoff>,
 }
 
-/// A plan, and the facts that show whether its target is a mistake.
+/// A plan, and the facts that help to detect a wrong target.
 #[derive(Default)]
 pub(crate) struct Revert {
     pub(crate) plan: Plan,
     pub(crate) lineage: Lineage,
-    /// The selected key of the target that was written last. `None` if it has no selected key.
+    /// The target's most recently written key among the selected ones, if there is any.
     pub(crate) newest: Option<KeyValue>,
-    /// The named keys that are absent from both the cluster and the target.
+    /// The keys that were selected by exact name, but exist in neither the cluster nor the target.
     pub(crate) missing: BTreeSet<Vec<u8>>,
 }
 

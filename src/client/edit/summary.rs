@@ -16,7 +16,7 @@ pub(crate) struct Summary {
     pub(crate) conflicts: u64,
     /// Keys that were skipped because their lease has ended.
     pub(crate) expired: u64,
-    /// Includes the sources of a move.
+    /// Keys that were deleted, including the source keys of a move.
     pub(crate) deleted: u64,
     pub(crate) too_large: u64,
     /// The first changes that were skipped for each reason, without their values.

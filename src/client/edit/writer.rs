@@ -1,7 +1,7 @@
 //! Writes conditional changes in transactions that fit the server's limits.
 //!
 //! If a comparison fails or a reply is lost, the writer reads the keys of that transaction. It
-//! sends a change again only if its keys are untouched, and never with newer revisions.
+//! resends a change only if its keys are unmodified, and never updates the expected revisions.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -16,15 +16,15 @@ use crate::pb::etcdserverpb::{
 };
 use crate::pb::mvccpb::KeyValue;
 
-// Both are within etcd's default limits.
+// The initial limits of a transaction. Both are within etcd's default limits.
 const MAX_OPERATIONS: usize = 128;
 const MAX_BYTES: usize = 1 << 20;
 const TOO_MANY_OPERATIONS: &str = "too many operations in txn request";
-/// The pause doubles with each retry. Together, the pauses outlast an election.
+/// The first retry delay. It doubles with each retry, so that the total outlasts an election.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const MAX_RETRIES: u32 = 5;
 
-/// Takes enough changes for one transaction. Returns none at the end.
+/// Takes enough changes for one transaction. Returns an empty batch at the end.
 pub(super) fn next_batch<E>(
     changes: &mut dyn Iterator<Item = Result<Change, E>>,
 ) -> Result<Vec<Change>, E> {
@@ -70,7 +70,7 @@ impl<'a> Writer<'a> {
         let (mut queue, skipped): (VecDeque<_>, _) = changes.into_iter().partition(Change::writes);
         skipped.into_iter().for_each(&mut *done);
         if let (0, Some(first)) = (self.revision, queue.front()) {
-            // This bounds the revisions to search after a lost reply.
+            // Get the current revision. After a lost reply, only later revisions are searched.
             let range =
                 RangeRequest { key: first.key.clone(), count_only: true, ..Default::default() };
             self.revision = self.client.range(range).await?.header.unwrap_or_default().revision;
@@ -88,7 +88,7 @@ impl<'a> Writer<'a> {
                     part.drain(..).for_each(&mut *done);
                     max_changes = max_changes.saturating_mul(2);
                 }
-                // An earlier attempt with an unknown outcome may have been applied late.
+                // The comparison may have failed because an earlier attempt was applied late.
                 Ok(_) if self.retries > 0 => part = self.untouched(part, done).await?,
                 Ok(_) => part = self.untouched(part, &mut |it| done(not_written(it))).await?,
                 Err(error) if error.is_text(TOO_MANY_OPERATIONS) && length > 1 => {
@@ -98,14 +98,14 @@ impl<'a> Writer<'a> {
                     1 => done(skip(part.remove(0), Action::TooLarge)),
                     _ => self.max_bytes = part.iter().map(Change::size).sum::<usize>() / 2,
                 },
-                // The error does not name the lease.
+                // The error does not name the lease, so halve the batch to find the change.
                 Err(error) if error.is_text(LEASE_NOT_FOUND) => match length {
                     1 => done(skip(part.remove(0), Action::Expired)),
                     _ => max_changes = length / 2,
                 },
                 Err(error) => {
                     self.pause(error.clone()).await?;
-                    // The write's error is the one that says that the outcome is unknown.
+                    // If this read fails too, return the write's error, which has the outcome.
                     part = self.unapplied(part, done).await.map_err(|_| error)?;
                 }
             }
@@ -153,9 +153,9 @@ impl<'a> Writer<'a> {
 
     /// Like [`Writer::untouched`], after a transaction whose outcome is unknown.
     ///
-    /// An absent key has no revision. The transaction may have created it before another client
-    /// deleted it, and a second attempt would undo that deletion. One key that provably was not
-    /// written clears the rest, because a transaction is atomic.
+    /// An absent key may have been created by the transaction and then deleted by another client. A
+    /// retry would undo that deletion, so this function searches the key's history. A transaction
+    /// is atomic, so one key that was never written proves that the other keys were not written.
     async fn unapplied(
         &mut self,
         changes: Vec<Change>,
@@ -218,7 +218,8 @@ impl<'a> Writer<'a> {
         Ok(pairs)
     }
 
-    /// Waits before a retry, or returns the error. A cluster that never replied gets no retry.
+    /// Waits before a retry, or returns `error` if it is permanent, the retries are used up, or the
+    /// cluster has never replied.
     async fn pause(&mut self, error: Error) -> Result<(), Error> {
         let is_transient = error.is_transient()
             || error.is_text(TOO_MANY)

@@ -16,13 +16,13 @@ pub(crate) type Opening<R> = BoxFuture<'static, Result<Duplex<R>, Error>>;
 /// An open stream of requests `R` and their replies. Dropping it cancels the stream.
 pub(crate) struct Duplex<R: DuplexRpc> {
     pub(crate) stub: Stub,
-    /// Drained whenever `next` waits for the network.
+    /// The outgoing requests. They are sent while `next` waits for a reply.
     requests: mpsc::UnboundedSender<R>,
     replies: Replies<R::Reply>,
 }
 
 enum Replies<M> {
-    /// A generated client returns after the response headers, which etcd sends with its first reply.
+    /// The call is waiting for the response headers, which etcd sends only with its first reply.
     AwaitingHeaders(StubFuture<Streaming<M>>),
     Open(Box<Streaming<M>>),
 }

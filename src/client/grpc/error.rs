@@ -32,15 +32,15 @@ impl AttemptError {
 
     /// Converts the error of a generated client whose receive limit is `max_reply`.
     ///
-    /// The transport reports server statuses and connection failures as `AttemptError`, and tonic
-    /// keeps that as the source. Any other status comes from tonic's decoder.
+    /// The transport reports server statuses and connection failures as an `AttemptError`, which
+    /// tonic keeps as the `source` of `status`. Any other `status` comes from tonic's decoder.
     pub(crate) fn from_tonic(status: &tonic::Status, max_reply: usize) -> Self {
         if let Some(error) = status.source().and_then(|source| source.downcast_ref::<Self>()) {
             return error.clone();
         }
         let message = status.message();
         let reason = if status.code() == tonic::Code::OutOfRange {
-            // Scripts match grpc-go's message. tonic reports the size only in its own message.
+            // Use grpc-go's wording, which scripts match. The size is only in tonic's message text.
             let size = message.split(' ').find(|word| word.parse::<u64>().is_ok()).unwrap_or("?");
             format!("{} ({size} vs. {max_reply})", rpc_errors::TOO_LARGE_REPLY)
         } else if message.starts_with("failed to decode Protobuf") {

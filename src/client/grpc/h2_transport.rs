@@ -1,8 +1,8 @@
 //! The tower service that carries tonic's requests over one HTTP/2 connection.
 //!
-//! tonic's own transport cannot say whether a failed request reached the server. This one records
-//! when the request is sent, and recognizes GOAWAY and REFUSED_STREAM. It also returns a server's
-//! error status as its own error, which distinguishes it from the errors of tonic's decoder.
+//! tonic's own transport cannot say whether a failed request reached the server. This transport
+//! records when the request is sent, and recognizes GOAWAY and REFUSED_STREAM. It also returns a
+//! server's error status as an `AttemptError`, to distinguish it from tonic's decoding errors.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -56,12 +56,12 @@ impl H2Transport {
         let opened = conn.open_stream(Request::from_parts(headers, ())).await;
         let (mut response, stream) = opened.map_err(AttemptError::unsent)?;
         let mut upload = Upload { body: Some(body), stream };
-        // A server acts on a message, never on headers alone.
+        // A failure here counts as unsent, because a server never acts on headers alone.
         let queued = poll_fn(|cx| Poll::Ready(upload.flush(cx))).await;
         queued.map_err(|error| AttemptError::unsent(conn.broken(&error).cause))?;
         let _ = sent_at.set(Instant::now());
 
-        // etcd sends the headers of a stream with its first reply, so requests must keep flowing.
+        // Keep sending requests, because etcd sends a stream's headers only with its first reply.
         let response = poll_fn(|cx| {
             upload.advance(cx);
             Pin::new(&mut response).poll(cx)
@@ -78,7 +78,7 @@ impl H2Transport {
     }
 }
 
-/// The request body. Whoever polls the reply also drives this, so no task is needed.
+/// The request body. Polling the reply also sends the body, so no separate task is needed.
 #[derive(Debug)]
 struct Upload {
     body: Option<tonic::body::Body>,
@@ -107,7 +107,7 @@ impl Upload {
         held.map_or(Ok(()), |chunk| self.stream.send_data(chunk, false))
     }
 
-    /// Like `flush`, but leaves errors to the receiving half, which knows the server's status.
+    /// Like `flush`, but ignores errors. The reply stream reports them, with the server's status.
     fn advance(&mut self, cx: &mut Context<'_>) {
         let _ = self.flush(cx);
     }
@@ -146,7 +146,8 @@ impl ReplyBody {
         })
     }
 
-    /// A server that sent headers has accepted the request, whatever it reports later.
+    /// Converts an error in the reply body. The server already sent headers, so the request never
+    /// counts as unprocessed.
     fn interrupted(&self, error: &h2::Error) -> AttemptError {
         AttemptError::Broken(Broken { unprocessed: false, ..self.conn.broken(error) })
     }
@@ -188,7 +189,7 @@ impl SingleMessage {
 
 /// Returns whether `headers` hold a gRPC status, and fails if that status is an error.
 fn check_status(headers: &mut HeaderMap) -> Result<bool, AttemptError> {
-    // etcd sends no details, and tonic panics if they are not valid base64.
+    // Drop the details header. etcd never sends it, and tonic panics if it is not valid base64.
     headers.remove("grpc-status-details-bin");
     match tonic::Status::from_header_map(headers) {
         Some(status) if status.code() != tonic::Code::Ok => {

@@ -1,6 +1,6 @@
 //! The table of RPCs: each one's generated client, retry class and eligible members.
 //!
-//! The class can depend on the request. For example, a transaction that only reads is repeatable.
+//! The retry class can depend on the request. For example, a read-only transaction is repeatable.
 
 use futures_util::future::BoxFuture;
 use futures_util::stream::Stream;
@@ -27,13 +27,13 @@ use crate::pb::{v3electionpb, v3lockpb};
 pub(crate) struct Method {
     pub(crate) path: &'static str,
     pub(crate) shape: Shape,
-    /// Applying it twice is harmless, so any transient failure is retried.
+    /// Applying the RPC twice is harmless, so any transient failure is retried.
     pub(crate) repeatable: bool,
-    /// It changes the cluster, so a failed attempt has an outcome.
+    /// The RPC changes the cluster, so a failed attempt may still have been applied.
     pub(crate) writes: bool,
-    /// A learner can serve it.
+    /// A learner can serve the RPC.
     pub(crate) learner: bool,
-    /// A member without a leader cannot serve it.
+    /// A member needs a leader to serve the RPC.
     pub(crate) leader: bool,
 }
 
@@ -125,7 +125,7 @@ rpcs! {
         "Txn" txn(TxnRequest) -> TxnResponse, |r| if only_reads(r) { READ } else { WRITE };
         "Compact" compact(CompactionRequest) -> CompactionResponse, |_| WRITE;
     service "etcdserverpb.Lease" LeaseClient:
-        // `Client::lease_grant` always chooses an ID.
+        // A grant with an ID is safe to repeat. `Client::lease_grant` always chooses an ID.
         "LeaseGrant" lease_grant(LeaseGrantRequest) -> LeaseGrantResponse, |r| if r.id != 0 { IDEMPOTENT } else { WRITE };
         "LeaseRevoke" lease_revoke(LeaseRevokeRequest) -> LeaseRevokeResponse, |_| IDEMPOTENT;
         "LeaseTimeToLive" lease_time_to_live(LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse, |_| READ;
@@ -142,7 +142,7 @@ rpcs! {
         "Defragment" defragment(DefragmentRequest) -> DefragmentResponse, |_| Method { leader: false, ..WRITE };
         "Hash" hash(HashRequest) -> HashResponse, |_| LOCAL;
         "HashKV" hash_kv(HashKvRequest) -> HashKvResponse, |_| LOCAL;
-        // A retry could fail with "not leader" after the first attempt succeeded.
+        // Not repeatable: a retry could fail with "not leader" after the first attempt succeeded.
         "MoveLeader" move_leader(MoveLeaderRequest) -> MoveLeaderResponse, |_| WRITE;
         "Downgrade" downgrade(DowngradeRequest) -> DowngradeResponse,
             |r| if r.action() == DowngradeAction::Validate { READ } else { WRITE };
@@ -150,7 +150,7 @@ rpcs! {
         "AuthEnable" auth_enable(AuthEnableRequest) -> AuthEnableResponse, |_| WRITE;
         "AuthDisable" auth_disable(AuthDisableRequest) -> AuthDisableResponse, |_| WRITE;
         "AuthStatus" auth_status(AuthStatusRequest) -> AuthStatusResponse, |_| READ;
-        // A retry only creates an unused token.
+        // Treated as a read, because a retry only creates an unused token.
         "Authenticate" authenticate(AuthenticateRequest) -> AuthenticateResponse, |_| READ;
         "UserAdd" user_add(AuthUserAddRequest) -> AuthUserAddResponse, |_| WRITE;
         "UserGet" user_get(AuthUserGetRequest) -> AuthUserGetResponse, |_| READ;
@@ -178,7 +178,7 @@ rpcs! {
 rpcs! {
     impl StreamRpc as ServerStream -> Streaming<Self::Reply>;
     service "etcdserverpb.KV" KvClient:
-        // A learner rejects it even if it is serializable.
+        // A learner rejects `RangeStream` even if the read is serializable.
         "RangeStream" range_stream(RangeRequest) -> RangeStreamResponse, |r| Method { learner: false, ..range(r) };
     service "etcdserverpb.Maintenance" MaintenanceClient:
         "Snapshot" snapshot(SnapshotRequest) -> SnapshotResponse, |_| Method { learner: true, ..LOCAL };

@@ -12,7 +12,7 @@ use crate::client::login::Token;
 
 /// Supplies tokens, logging in when necessary.
 pub(crate) trait TokenSource: Clone + Send + Sync + 'static {
-    /// Returns a token that is newer than `rejected`, or the current token if there is none.
+    /// Returns a token that is newer than `rejected`, or the current token if `rejected` is `None`.
     fn token(
         &self,
         rejected: Option<Token>,

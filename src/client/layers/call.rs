@@ -15,7 +15,7 @@ use crate::client::transport::dial::Peer;
 
 /// One call, shared by all its attempts.
 ///
-/// It outlives the future that a deadline drops, so the outcome of a write stays known.
+/// A deadline drops the call's future but not this record, so a write's outcome can be reported.
 #[derive(Debug)]
 pub(crate) struct Call {
     pub(crate) method: Method,
@@ -50,7 +50,7 @@ pub(crate) enum TokenChoice {
     Current,
     /// A newer token than this one, which a server rejected.
     NewerThan(Token),
-    /// This token. The login request itself uses this.
+    /// Exactly this token, without a login. The login request itself uses this variant.
     Fixed(Token),
 }
 
@@ -121,7 +121,7 @@ impl Call {
         history.failures.push(failure);
     }
 
-    /// Returns the outcome of the whole call, given that of its last attempt.
+    /// Returns the outcome of the whole call, given the outcome of its last attempt.
     pub(super) fn outcome(&self, last: Outcome) -> Outcome {
         match last {
             Outcome::NotApplied if self.history().maybe_applied => Outcome::Unknown,
@@ -129,7 +129,7 @@ impl Call {
         }
     }
 
-    /// Returns `error`, unless it would hide that an earlier attempt may have been applied.
+    /// Returns `error`, or a `Lost` error if an earlier attempt may have been applied.
     pub(super) fn aborted(&self, error: Error) -> Error {
         let history = self.history();
         match history.failures.last() {
@@ -181,7 +181,7 @@ impl Call {
     }
 }
 
-/// Appends the failures of the endpoints that `preferred` does not mention.
+/// Returns `preferred`, followed by the failures in `others` that are for other endpoints.
 fn merge(mut preferred: Vec<Failure>, mut others: Vec<Failure>) -> Vec<Failure> {
     others.retain(|other| preferred.iter().all(|failure| failure.endpoint != other.endpoint));
     preferred.append(&mut others);

@@ -50,8 +50,8 @@ impl Invoke {
     async fn run(self, request: Routed) -> Result<AnyReply, AttemptError> {
         let Routed { call, token, channel, conn } = request;
         let method = call.method;
-        // A write sent to a peer that never responds would have an unknown outcome, so it waits
-        // for the server's SETTINGS frame. A read saves that round trip.
+        // A write waits for the server's SETTINGS frame, because its outcome would be unknown if
+        // the peer never responded. A read skips that round trip, unless `wait_for_ready` is set.
         let needs_settings = method.writes || !method.repeatable || call.route.wait;
         if needs_settings && conn.health() == Health::Fresh {
             conn.established().await.map_err(AttemptError::unsent)?;
@@ -67,7 +67,7 @@ impl Invoke {
             max_reply: self.max_reply,
             unary: method.shape == Shape::Unary,
         });
-        // A write is never abandoned: a late reply is better than an unknown outcome.
+        // Abandon only repeatable calls. For the others, a late reply avoids an unknown outcome.
         let mut may_abandon = false;
         let mut unresponsive = pin!(conn.unresponsive(was_suspect));
         loop {

@@ -8,8 +8,8 @@
 //! | [`round_robin`] | Chooses the endpoint, and marks the endpoints that fail. |
 //! | [`invoke`] | Runs the generated client once. |
 //!
-//! The layers sit above the generated clients because a status arrives in the trailers, and an
-//! encoded request body cannot be replayed.
+//! The layers wrap the generated clients, and not the HTTP transport. At the HTTP level, the gRPC
+//! status arrives only in the trailers, and an encoded request body cannot be replayed.
 
 pub(crate) mod auth;
 pub(crate) mod call;

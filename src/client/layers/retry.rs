@@ -129,7 +129,7 @@ impl Counts {
         delay.max(Some(Duration::from_secs_f64(grown.min(0.5) * (0.75 + 0.25 * fastrand::f64()))))
     }
 
-    /// Runs [`Config::retried`]. Like clientv3, it skips attempts that reached no HTTP/2 server.
+    /// Runs [`Config::retried`], unless the attempt reached no HTTP/2 server, as in clientv3.
     fn report(&mut self, config: &Config, call: &Call, failed: &FailedAttempt) {
         let Some(callback) = &config.retried else { return };
         let reached_server = matches!(

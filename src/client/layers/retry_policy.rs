@@ -1,6 +1,6 @@
 //! The retry policy: a pure function from a failed attempt to the next step.
 //!
-//! | the attempt error with | repeatable request | other request |
+//! | failure | repeatable request | other request |
 //! |---|---|---|
 //! | not sent, or not processed | retry | retry |
 //! | expired token | log in and retry | log in and retry |
@@ -12,9 +12,9 @@
 //! | lost or silent connection | retry elsewhere | fail, outcome unknown |
 //! | anything else | fail | fail, outcome depends on the message |
 //!
-//! This differs from clientv3 on purpose. clientv3 resends a write after `Canceled`,
-//! `DeadlineExceeded` and two obsolete gRPC messages, which can apply it twice. It also returns "too
-//! many requests" from one lagging member when the others would accept the request.
+//! The policy differs from clientv3 on purpose. clientv3 resends a write after `Canceled`,
+//! `DeadlineExceeded` and two obsolete gRPC messages, which can apply the write twice. clientv3
+//! also fails on "too many requests" from one lagging member, even if the others would accept.
 
 use crate::client::error::{Code, Outcome, Status};
 use crate::client::grpc::error::AttemptError;
@@ -103,7 +103,7 @@ fn decide_status(method: Method, status: &Status, facts: CallFacts, outcome: Out
         Some(known) => known.code == Code::Unavailable && known.text != "unhealthy cluster",
         None => match status.code {
             Code::Unavailable | Code::Canceled | Code::DeadlineExceeded => true,
-            // Servers before 3.5 report timeouts with this code, and so does a deposed leader.
+            // A deposed leader uses this code, and servers before 3.5 use it for timeouts.
             Code::Unknown => matches!(
                 rpc_errors::bare(&status.message),
                 "context deadline exceeded" | "not a primary lessor" | "context canceled"
@@ -184,7 +184,7 @@ mod tests {
                 Return(NotApplied),
                 Return(NotApplied),
             ),
-            // A known message decides, whatever its code.
+            // A known etcd message takes precedence over the status code.
             (
                 status(Code::Unavailable, "etcdserver: permission denied"),
                 Return(NotApplied),

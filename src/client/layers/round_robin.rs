@@ -48,7 +48,8 @@ where
             };
             let error = match inner.oneshot(routed).await {
                 Ok(response) => {
-                    // A duplex stream opens without a reply, so it proves nothing.
+                    // Success shows that the member is not a learner, unless learners serve the
+                    // method or it is a duplex stream, which opens without a reply.
                     if !call.method.learner && call.method.shape != Shape::Duplex {
                         channel.set_learner(false);
                     }

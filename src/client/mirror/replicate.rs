@@ -1,4 +1,4 @@
-//! Copies a prefix to another cluster, and then applies every change to it.
+//! Copies a prefix to another cluster, and then forwards every later change.
 
 use std::cell::Cell;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
-/// The size of a batch of keys and values. Servers accept 1.5 MiB by default.
+/// The maximum size of a batch of existing keys and values. Servers accept 1.5 MiB by default.
 const BATCH_BYTES: usize = 1 << 20;
 const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 
@@ -22,7 +22,7 @@ pub(crate) struct MirrorOptions<'a> {
     pub(crate) destination_prefix: &'a [u8],
     /// The first revision to copy. With 0 or 1, the existing keys are copied first.
     pub(crate) start_revision: i64,
-    /// The maximum number of operations in a transaction. 0 keeps each revision whole.
+    /// The maximum number of operations per transaction. With 0, a transaction is one revision.
     pub(crate) max_txn_ops: usize,
     /// Whether existing keys are copied in transactions, instead of one put per key.
     pub(crate) batch_existing: bool,
@@ -48,7 +48,7 @@ pub(crate) struct Mirror<'a> {
     destination: &'a Client,
     options: MirrorOptions<'a>,
     on_outage: &'a dyn Fn(&Error),
-    /// Lowered when the destination rejects a transaction as too long.
+    /// Lowered when the destination rejects a transaction for having too many operations.
     max_txn_ops: Cell<usize>,
     copied: Cell<u64>,
 }
@@ -128,7 +128,7 @@ impl<'a> Mirror<'a> {
         map_key(key, self.options.prefix, self.options.destination_prefix).into()
     }
 
-    /// Applies `ops` in order, halving any batch that exceeds the destination's limits.
+    /// Applies `ops` in order. With `retry`, halves any batch that the destination finds too large.
     async fn apply(&self, ops: Vec<Request>) -> Result<(), MirrorError> {
         let mut pending = if ops.is_empty() { Vec::new() } else { vec![&ops[..]] };
         while let Some(batch) = pending.pop() {
@@ -155,7 +155,8 @@ impl<'a> Mirror<'a> {
         Ok(())
     }
 
-    /// Applying a batch twice leaves the same keys and values, so an unknown outcome is retried.
+    /// Sends a batch. With `retry`, resends it during an outage even if the outcome is unknown,
+    /// because applying a batch twice leaves the same keys and values.
     async fn send_with_retry(&self, ops: &[Request]) -> Result<(), Error> {
         let mut reported = false;
         while let Err(error) = self.send(ops).await {
@@ -179,7 +180,7 @@ impl<'a> Mirror<'a> {
     }
 }
 
-/// Returns whether waiting may help. It does not help with a bad certificate, for example.
+/// Returns whether the error may be temporary. A bad certificate, for example, is permanent.
 fn is_outage(error: &Error) -> bool {
     let temporary = |cause: &Cause| {
         matches!(
@@ -208,7 +209,7 @@ fn batches(events: &[Event], limit: usize) -> Vec<&[Event]> {
     same.flat_map(|run| run.chunks(if limit == 0 { usize::MAX } else { limit })).collect()
 }
 
-/// Replaces the first occurrence of `from`. An empty `from` matches at the start.
+/// Replaces the first `from` in `key` with `to`. An empty `from` matches at the start.
 fn map_key(key: &[u8], from: &[u8], to: &[u8]) -> Vec<u8> {
     let at = match from.is_empty() {
         true => Some(0),

@@ -38,7 +38,7 @@ impl Syncer {
         Ok(Self { client: client.clone(), prefix: prefix.to_vec(), revision })
     }
 
-    /// Returns the revision at which the base is read.
+    /// Returns the base revision, at which `base` reads the keys.
     pub fn revision(&self) -> i64 {
         self.revision
     }
@@ -48,7 +48,7 @@ impl Syncer {
         self.base_from(&[])
     }
 
-    /// Returns the base starting at `key`, which usually comes from [`Pages::position`].
+    /// Like `base`, but starts at `key`, which usually comes from [`Pages::position`].
     pub fn base_from(&self, key: &[u8]) -> Pages {
         let mut request = RangeRequest { revision: self.revision, ..range_of_prefix(&self.prefix) };
         if !key.is_empty() {
