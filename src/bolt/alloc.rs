@@ -3,10 +3,10 @@
 //! ```text
 //!  free        merged spans of pages; an allocation takes the smallest span that fits
 //!  pending     freed by transaction T, and still visible to snapshots before T
-//!  past hwm    never allocated; used when no span fits
+//!  past hwm    never allocated (past the high-water mark); used when no span fits
 //! ```
-//! A page that transaction A allocates and T frees is visible to the snapshots A..T. It is reused
-//! once no reader holds one of them. If A is unknown, no reader may hold a snapshot below T.
+//! A page that transaction A allocates and T frees is visible to the snapshots A..T. The page is
+//! reused once no reader holds any of those snapshots. If A is unknown, it is assumed to be 0.
 //!
 //! Invariant: T+1 is the first transaction that may reuse pages freed by T. A crash during T+1
 //! therefore leaves the tree of T intact.
@@ -44,8 +44,8 @@ pub(super) struct Alloc {
     by_size: BTreeSet<(u64, u64)>,
     free: u64,
     pending: BTreeMap<u64, Vec<Pending>>,
-    /// The transaction that allocated each run, by its first page. This is recorded only while a
-    /// reader older than the last commit is open, because only then can it release a page earlier.
+    /// The transaction that allocated each run, by its first page. It is recorded only while a
+    /// reader older than the last commit is open, because only then does it allow earlier reuse.
     allocated_by: HashMap<u64, u64>,
     /// The lowest page ID that has never been allocated.
     pub(super) high_water: u64,
@@ -134,7 +134,7 @@ impl Alloc {
         start
     }
 
-    /// Marks a run that transaction `txid` no longer uses as pending.
+    /// Marks `run` as pending, because transaction `txid` no longer uses it.
     ///
     /// # Errors
     /// Fails if the run is empty, overlaps a free page or a meta page, or passes the high-water

@@ -151,7 +151,7 @@ pub struct Parts<'i> {
     bucket: Bucket<'i>,
     /// The root page of each part. It is a leaf unless the tree has uneven depth.
     pages: Vec<Pgid>,
-    /// The number of pages that all cursors together may still read. This bounds a corrupt walk.
+    /// How many more pages all cursors together may read, so that a walk of a corrupt tree ends.
     budget: Arc<AtomicU64>,
 }
 

@@ -5,13 +5,13 @@
 //!      +----+----+------+------+-- - --+--------+------+-- - --+------+
 //!      | metas   | leaf | leaf |       | branch | leaf |       | root |
 //!      +----+----+------+------+-- - --+--------+------+-- - --+------+
-//!      written last    in the order in which they fill up; a bucket's root is its last page
+//!      written last    written as they fill up; a bucket's root is its last page
 //! ```
-//! Each level has one open page at a time. A leaf is written when the next entry would make it more
-//! than 90% full. A full branch is written only after two more elements have arrived, so that the
-//! last branch does not end up with a single element. A page is not closed before it has two
-//! elements, and uses overflow pages if they do not fit. A bucket that fits in a quarter of a page
-//! is stored inline.
+//! Each level of the tree has one open page at a time. A leaf is written when the next entry would
+//! make it more than 90% full. A full branch is written only after two more elements have arrived,
+//! so that the last branch does not end up with a single element. A page takes at least two
+//! elements before it counts as full, and uses overflow pages if they do not fit. A bucket that
+//! fits in a quarter of a page is stored inline.
 //!
 //! The meta pages are written last, after an fsync. A crash therefore never leaves a partial file
 //! that opens as a database.
@@ -383,8 +383,8 @@ impl Bulk {
     }
 }
 
-/// Reports an invalid entry as corruption at its location in the source. The original error names
-/// the output file, which is discarded after a failure.
+/// Converts an error about an invalid entry into a corruption error that points into the source
+/// file. `error` itself names the output file, which is discarded after a failure.
 fn locate_in_source(tx: Tx<'_>, cursor: &Cursor<'_>, error: WriteError) -> WriteError {
     let (expected, found) = match &error {
         WriteError::Key { length, .. } => {

@@ -7,9 +7,9 @@
 //!  4  write the new pages in ID order, fdatasync
 //!  5  write meta page (txid mod 2), fdatasync
 //! ```
-//! This is bbolt's order. Until step 5 is durable the other meta page is current, and no step touches
-//! its tree. Any failure poisons the database, because retrying a failed fsync proves nothing. See
-//! "Invariants" in docs/architecture.md.
+//! bbolt uses the same order. Until step 5 is durable, the other meta page is current, and no step
+//! touches its tree. Any failure poisons the database, because a retried fsync can succeed even
+//! though the data was lost. See "Invariants" in docs/architecture.md.
 
 use super::alloc::Run;
 use super::db::{OpenBucket, State, WriteError, WriteTx};
@@ -30,7 +30,7 @@ pub(super) fn commit(tx: WriteTx<'_>) -> Result<Meta, WriteError> {
     Ok(meta)
 }
 
-/// Performs steps 1 and 2, which only change memory.
+/// Performs steps 1 and 2 of the module documentation, which only change memory.
 fn spill(
     state: &mut State,
     mut bytes: Arena<'_>,
@@ -82,7 +82,7 @@ fn corrupt_meta(bytes: &Arena<'_>, expected: &str, found: u64) -> Error {
     })
 }
 
-/// Performs steps 3 to 5.
+/// Performs steps 3 to 5 of the module documentation.
 fn write(state: &mut State, meta: &Meta, mut dirty: Dirty) -> Result<(), disk::Error> {
     let page_size = u64::from(meta.page_size);
     let needed = meta.hwm.0.saturating_mul(page_size);

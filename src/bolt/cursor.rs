@@ -7,10 +7,9 @@
 //!      cursor.forward()?;                         // or backward
 //!  }
 //! ```
-//! Like bbolt's cursor, this one assumes that keys are sorted, and returns an unsorted page in its
-//! stored order. `check` and the scans in `inspect` report such pages. The cursor does validate
-//! references, so every walk ends: a cycle is an error, and so is reading more pages than the file
-//! has.
+//! As in bbolt, the cursor assumes that keys are sorted, and returns the entries of an unsorted
+//! page in their stored order. `check` and the scans in `inspect` report unsorted pages. Every walk
+//! ends, because the cursor fails on a cycle or after reading more pages than the file has.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -68,7 +67,7 @@ pub struct Cursor<'i> {
     path: Vec<Frame<'i>>,
     /// The number of pages that the cursor may still read. Each seek resets it.
     pages_left: u64,
-    /// A page budget shared with other cursors. Reading a cursor's root does not use it.
+    /// The number of pages that all cursors of one `Parts` may still read, excluding their roots.
     shared_budget: Option<Arc<AtomicU64>>,
 }
 
@@ -146,7 +145,7 @@ impl<'i> Cursor<'i> {
         self.path.last().map_or(0, offset)
     }
 
-    /// Returns the current value, with the lifetime of the file instead of the cursor.
+    /// Returns the current value. It borrows from the file, so it can outlive the cursor.
     pub fn value(&self) -> Result<Option<Cow<'i, [u8]>>, Error> {
         let Some(frame) = self.path.last() else { return Ok(None) };
         let range = frame.page.leaf_range(frame.index);
@@ -281,8 +280,8 @@ impl<'i> Cursor<'i> {
         }
     }
 
-    /// Returns the index of the first element not less than `key` in a leaf, or of the child that
-    /// may contain `key` in a branch.
+    /// In a leaf, returns the index of the first element not less than `key`. In a branch, returns
+    /// the index of the child that may contain `key`.
     fn search(&self, page: &Page<'i>, key: &[u8]) -> Result<usize, Error> {
         let (mut low, mut high) = (0, page.count());
         while low < high {

@@ -26,7 +26,7 @@ use super::reader::{Error, Reader};
 use super::tx::Tx;
 use crate::disk::{self, Fields, Handle, Lock, Open, Storage, Window, parent_of, with_suffix};
 
-/// The extra bytes added each time the file grows. This matches etcd's use of bbolt.
+/// The extra bytes added each time the file grows. etcd grows its database by the same amount.
 pub const HEADROOM: u64 = 16 << 20;
 
 /// The reason that a database could not be written.
@@ -75,7 +75,7 @@ pub struct Options {
     pub page_size: u32,
     /// The extra bytes to add each time the file grows.
     pub headroom: u64,
-    /// The minimum address space to map, in bytes. An outgrown map is at least doubled.
+    /// The minimum address space to map, in bytes. The map at least doubles when it is too small.
     pub reserve: u64,
 }
 
@@ -136,7 +136,7 @@ impl Db {
         if !handle.try_lock(Lock::Database)? {
             return Err(disk::Error::Locked { file: path.to_owned() }.into());
         }
-        // The process that created or renamed the file may have crashed before this fsync.
+        // Sync the directory, in case the file's creator crashed before syncing it.
         storage.sync_dir(parent_of(path))?;
         if options.create.is_some() && handle.length()? == 0 {
             commit::create(&*handle, options.page_size)?;

@@ -1,4 +1,4 @@
-//! The two meta pages, which name the root of the current and the previous commit.
+//! The two meta pages, which point to the root pages of the current and the previous commit.
 //!
 //! ```text
 //!  offset in the page
@@ -7,9 +7,9 @@
 //!   20  version   u32   2
 //!   24  page size u32   in bytes
 //!   28  flags     u32   0
-//!   32  root      u64   page of the tree of buckets
-//!   40  sequence  u64   of that bucket; etcd has 0
-//!   48  freelist  u64   its page, or ffffffffffffffff: none is stored
+//!   32  root      u64   root page of the root bucket, which lists the top-level buckets
+//!   40  sequence  u64   sequence counter of the root bucket; 0 in etcd
+//!   48  freelist  u64   page of the freelist, or ffffffffffffffff if none is stored
 //!   56  hwm       u64   high-water mark: the first page never used
 //!   64  txid      u64   a commit of txid t writes page t mod 2
 //!   72  checksum  u64   FNV-1a of bytes 16..72
@@ -34,7 +34,7 @@ pub struct Meta {
     pub flags: u32,
     pub root: Pgid,
     pub sequence: u64,
-    /// The raw field. See [`Meta::freelist_page`].
+    /// The freelist's page ID, or `NO_FREELIST`. See [`Meta::freelist_page`].
     pub freelist: Pgid,
     pub hwm: Pgid,
     pub txid: u64,
@@ -147,7 +147,7 @@ impl Meta {
         if meta.checksum != expected {
             return Err(MetaFault::Checksum { expected, found: meta.checksum });
         }
-        // bbolt omits this check, but the page size is used as a divisor.
+        // Unlike bbolt, validate the page size, because later code divides by it.
         if !meta.page_size.is_power_of_two() || !(512..=1 << 24).contains(&meta.page_size) {
             return Err(MetaFault::PageSize { found: meta.page_size });
         }

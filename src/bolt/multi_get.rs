@@ -1,10 +1,10 @@
 //! Looks up several keys of a bucket together, so that their cache misses overlap.
 //!
-//! The keys are sorted, and descend the tree in groups that share a page. The position within a
-//! page is estimated from the keys of its parent.
+//! The keys are sorted, and descend the tree in groups that share a page. A key's position within a
+//! page is estimated from the two keys that bound the page in its parent.
 //!
-//! A single lookup waits for memory about ten times in a row. Here each level prefetches the page
-//! headers of all groups, then their elements, before any of them is searched.
+//! A single lookup stalls on about ten cache misses in a row. At each level of the tree, this
+//! module prefetches the page headers of all groups, then their elements, and only then searches.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -88,7 +88,7 @@ impl<'i> Bucket<'i> {
     }
 }
 
-/// Compares two keys. Revision keys have 17 bytes, and comparing those as integers avoids a call.
+/// Compares two keys. 17-byte revision keys are compared as integers, which avoids calling memcmp.
 #[inline(always)]
 fn compare(a: &[u8], b: &[u8]) -> Ordering {
     match (a.split_first_chunk(), b.split_first_chunk()) {

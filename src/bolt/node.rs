@@ -9,10 +9,11 @@
 //!  rebalance     merges the nodes that deletes made too small, from the leaves up
 //!  spill         splits oversized nodes and encodes changed nodes as new pages, from the leaves up
 //! ```
-//! The rules are bbolt's. A node is split only if it has more than 4 elements and does not fit in a
-//! page. The split comes before the first element that would pass the fill threshold, and leaves at
-//! least two elements on each side. A node that shrinks to half the threshold is merged with its
-//! left sibling, or with its right sibling if it is the first child.
+//! Splits and merges follow bbolt's rules. A node is split only if it has more than 4 elements and
+//! does not fit in a page. The split comes before the first element that would pass the fill
+//! threshold, and leaves at least two elements on each side. A node that shrinks to half the
+//! threshold, or to one element (two in a branch), is merged with its left sibling. A first child
+//! is merged with its right sibling.
 //!
 //! Nodes and chunks are never removed during a transaction, so their indices stay valid.
 
@@ -191,7 +192,7 @@ pub(super) enum Spilled {
 /// The encoded pages that a commit will write.
 #[derive(Debug, Default)]
 pub(super) struct Dirty {
-    /// The page contents. One growing buffer would be copied repeatedly, and fragment the heap.
+    /// The page contents. Chunks avoid the copying and heap fragmentation of one growing buffer.
     pub(super) chunks: Vec<Vec<u8>>,
     pub(super) pages: Vec<DirtyPage>,
 }
@@ -352,10 +353,9 @@ impl Tree {
         Ok(found.then(|| (item[index].flags, item[index].value)))
     }
 
-    /// Sets a key. Both spans must refer to `bytes`.
+    /// Sets a key. `key` and `value` must be stored in `bytes`.
     ///
-    /// Returns false and changes nothing if this would replace a bucket with a plain key, or the
-    /// reverse.
+    /// Returns false and changes nothing if a plain key would replace a bucket, or the reverse.
     pub(super) fn put(
         &mut self,
         bytes: &mut Arena<'_>,
@@ -625,7 +625,7 @@ pub(super) fn free(tx: &Tx<'_>, spill: &mut Spill<'_>, run: Run) -> Result<(), E
 fn split(items: &[Item], page_size: usize, fill: f64) -> usize {
     // The element count of a page is a u16. Only very large pages can reach this limit.
     const MAX_ELEMENTS: usize = 0xfff0;
-    // Stop summing after one page. Otherwise, splitting a large node would take quadratic time.
+    // Stop summing once a page is full, or splitting a large node would take quadratic time.
     let mut size = PageHeader::SIZE;
     let fits = items.len() <= MAX_ELEMENTS
         && items.iter().all(|item| {
@@ -649,7 +649,7 @@ fn split(items: &[Item], page_size: usize, fill: f64) -> usize {
         }
         size += size_of(item);
     }
-    // No element passed the threshold. bbolt then splits at the last index that its loop visited.
+    // No element passed the threshold. Like bbolt, split at the last index that the loop visited.
     items.len() - MIN_KEYS - 1
 }
 

@@ -113,7 +113,7 @@ pub enum Fault {
     Kind { expected: &'static str, found: Kind },
     /// The overflow pages reach the high-water mark.
     Overflow { overflow: u32, hwm: Pgid },
-    /// The header counts more elements than fit in the page.
+    /// The count in the header exceeds the number of elements that fit in the page.
     Count { count: u64, room: u64 },
     /// An element's key or value overlaps the element table or extends past the page.
     Bounds { element: usize, pos: u32, ksize: u32, vsize: u32, room: usize },
@@ -327,7 +327,7 @@ impl<'i> Page<'i> {
         }
     }
 
-    /// Returns a leaf element's flags, and the page offsets of its key, value and end.
+    /// Returns a leaf element's flags and three page offsets: key start, value start and value end.
     #[inline]
     pub fn leaf_range(&self, index: usize) -> Result<(u32, usize, usize, usize), Fault> {
         let bytes: &[u8] = &self.bytes;
@@ -367,7 +367,7 @@ impl<'i> Page<'i> {
         }
     }
 
-    /// Returns the page offsets of the start and end of a branch element's key, and its child.
+    /// Returns a branch element's key start and key end as page offsets, and its child's page ID.
     #[inline]
     pub(super) fn branch_range(&self, index: usize) -> Result<(usize, usize, Pgid), Fault> {
         let bytes: &[u8] = &self.bytes;
@@ -411,7 +411,7 @@ impl<'i> Page<'i> {
             }
             (next, previous) = (end, key);
         }
-        // An empty leaf has nothing after its header. Otherwise its count was overwritten.
+        // An empty leaf must have zeros after its header. Other bytes there mean a corrupt count.
         let blank = || self.bytes.iter().skip(next).take(PageHeader::SIZE).all(|byte| *byte == 0);
         self.count() > 0 || self.is_leaf() && blank()
     }

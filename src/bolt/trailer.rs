@@ -32,7 +32,7 @@ pub(crate) fn digest(image: &dyn Image, length: u64) -> Result<[u8; 32], Error> 
     digest_growing([length], |offset, count| image.bytes(offset, count))
 }
 
-/// Computes the hash of a file while it grows to each of `lengths` in turn.
+/// Hashes a file that is still being written. `lengths` yields the file's length as it grows.
 ///
 /// `read` takes an offset and a count, and must return exactly that many bytes.
 pub(crate) fn digest_growing<B: AsRef<[u8]>>(

@@ -51,8 +51,7 @@ impl<'i> Tx<'i> {
 
     /// Returns the number of pages that are both below the high-water mark and inside the file.
     ///
-    /// Walks use this as their limit, so that they end despite a cycle or a corrupt high-water
-    /// mark.
+    /// A walk reads at most this many pages, so it ends despite a cycle or a bad high-water mark.
     pub fn pages_at_most(&self) -> u64 {
         self.meta.hwm.0.min(self.reader.file_pages())
     }

@@ -1,8 +1,9 @@
 //! Round robin over the usable endpoints.
 //!
-//! Each attempt draws a ticket. Tickets are counted over the usable endpoints only, so a dead
-//! endpoint's share is spread evenly. An attempt waits briefly for an endpoint's first connection.
-//! Failed endpoints reconnect in the background while calls go to the others.
+//! Each attempt takes the next value of a counter, its ticket. The ticket modulo the number of
+//! usable endpoints selects the endpoint, so a dead endpoint's load is spread evenly. An attempt
+//! waits briefly for an endpoint's first connection. Failed endpoints reconnect in the background
+//! while calls go to the others.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, RwLock};
@@ -14,10 +15,10 @@ use crate::client::error::Failure;
 use crate::client::transport::channel::{Channel, Dialing, View};
 use crate::client::transport::conn::Conn;
 
-/// How long an attempt waits for the next endpoint in rotation before it tries another.
+/// How long an attempt waits for its selected endpoint to connect before it tries another.
 const STAGGER: Duration = Duration::from_millis(200);
 
-/// A dial that failed this recently is not repeated for a call that fails fast.
+/// A fail-fast call does not redial an endpoint whose last dial failed within this time.
 const RECENT: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]
@@ -34,7 +35,7 @@ pub(crate) struct Route {
     /// Each channel's count of failed dials when the call began.
     dials: Vec<u64>,
     began: Instant,
-    /// The channels that just failed this call. The next pick skips them.
+    /// The channels on which this call has failed. They are skipped while another one is usable.
     avoid: Vec<AtomicBool>,
     /// The call may go to a learner.
     pub(crate) learner: bool,
@@ -48,7 +49,7 @@ impl Route {
         self.channels.len()
     }
 
-    /// Makes later attempts prefer other endpoints.
+    /// Makes later attempts of this call prefer endpoints other than `channel`.
     pub(crate) fn avoid(&self, channel: &Arc<Channel>) {
         for (other, avoid) in self.channels.iter().zip(&self.avoid) {
             avoid.fetch_or(Arc::ptr_eq(other, channel), Ordering::Relaxed);
@@ -184,20 +185,21 @@ impl Balancer {
                 *turn_ends = now + STAGGER;
                 return Step::Wait(Some(*turn_ends));
             }
-            // Check again soon: a slow first connection stops counting as a candidate.
+            // Check again soon, because an endpoint with a slow first dial stops being a candidate.
             return Step::Wait(Some(now + STAGGER));
         }
         self.pick_fallback(route, &views, now)
     }
 
-    /// Handles the case in which no endpoint is usable. A call that does not wait dials each once.
+    /// Chooses the next step when no endpoint is usable. A fail-fast call (`route.wait` is false)
+    /// dials each endpoint once before it fails.
     fn pick_fallback(
         &self,
         route: &Route,
         views: &[(usize, &Arc<Channel>, View)],
         now: Instant,
     ) -> Step {
-        // An endpoint that already failed this call is better than none.
+        // Allow the endpoints on which this call has already failed, because no other is usable.
         if route.avoid.iter().any(|avoid| avoid.load(Ordering::Relaxed)) {
             route.avoid.iter().for_each(|avoid| avoid.store(false, Ordering::Relaxed));
             return Step::Wait(Some(now));
@@ -211,7 +213,7 @@ impl Balancer {
                     let seen = route.dials.get(*at).is_some_and(|d| channel.failed_dials() > *d)
                         || failed.is_some_and(|at| at + RECENT > route.began);
                     if !route.wait && !seen {
-                        // It failed before this call began, so dial it once more.
+                        // The endpoint last failed before this call began, so dial it once more.
                         channel.start();
                         connecting = true;
                     }

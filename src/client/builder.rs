@@ -14,7 +14,7 @@ pub struct ClientBuilder {
 }
 
 impl Client {
-    /// Returns a builder for a client with further settings.
+    /// Returns a builder for settings that are not in `Config`, such as a proxy.
     pub fn builder(config: Config) -> ClientBuilder {
         ClientBuilder { config, proxy: Proxy::default() }
     }

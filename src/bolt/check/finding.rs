@@ -36,7 +36,7 @@ pub enum Problem {
     NoMeta { length: u64, page_size: u32, leaves: u64 },
     /// A meta page is invalid. `page` is its byte range in the file.
     Meta { fault: MetaFault, page: Range<u64> },
-    /// A valid meta has a page header with the wrong ID or type.
+    /// A meta page is valid, except that its page header has the wrong ID or type.
     MetaHeader(PageHeader),
     /// Meta page 1 is at offset `at`, which contradicts the `claimed` page size.
     PageSize { claimed: u32, at: u64 },
@@ -68,8 +68,8 @@ pub enum Problem {
     BelowAncestor { key: Vec<u8>, bound: Vec<u8> },
     /// A first key that is greater than the parent branch's key for this page.
     ///
-    /// bbolt's check accepts this, but bbolt always writes the two keys equal. A difference
-    /// indicates a torn copy of a running database.
+    /// bbolt's check accepts such a page, but bbolt always writes the same key in both places. A
+    /// difference indicates a torn copy of a running database.
     NotAsReferred { key: Vec<u8>, referred: Vec<u8> },
     /// A key at or above the upper bound that an ancestor branch sets for this page.
     AboveAncestor { key: Vec<u8>, bound: Vec<u8> },

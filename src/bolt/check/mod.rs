@@ -1,12 +1,12 @@
 //! Checks the page structure of a file, and reports each problem with its location.
 //!
 //! ```text
-//!  metas -> high-water mark against the length of the file
-//!        -> walk from the root: every page is marked, so none is walked twice and all walks end
-//!             page: id, flags, table, element positions, order, bounds that the ancestors set
-//!        -> freelist against the marks
+//!  metas -> compare the high-water mark with the length of the file
+//!        -> walk from the root, and mark each page so that it is visited only once
+//!             check its ID, flags, element layout, key order and its ancestors' key bounds
+//!        -> compare the freelist with the marked pages
 //! ```
-//! The first walk runs on all cores and stops at the first finding. If there is one, a second walk
+//! The first walk runs on all cores and stops at the first finding. After a finding, a second walk
 //! runs on one core in key order and lists every finding. A healthy file is therefore checked
 //! quickly, and a damaged file always produces the same list.
 

@@ -89,7 +89,7 @@ pub(super) struct Marks {
 
 impl Marks {
     fn new(tx: &Tx<'_>) -> Self {
-        // Size the table by the file, because the walk also visits pages above the high-water mark.
+        // Cover every page of the file, because the walk also goes above the high-water mark.
         let count = usize::try_from(tx.reader().file_pages()).unwrap_or(usize::MAX);
         Self { pages: std::iter::repeat_with(AtomicU8::default).take(count).collect() }
     }
@@ -164,8 +164,8 @@ fn check_metas(
     Ok(())
 }
 
-/// Checks the file length, the high-water mark and the freelist against the marks of a finished
-/// walk. The result includes `found`, the walk's own findings, before those of the freelist.
+/// Checks the file length, the high-water mark and the freelist against the pages that a walk has
+/// marked. The walk's findings, `found`, are returned ahead of the freelist findings.
 fn check_pages(
     tx: &Tx<'_>,
     marks: &Marks,
@@ -288,7 +288,7 @@ fn check_freelist(
 /// The number of bytes scanned between two checks for a hole in a sparse file.
 const HOLE_CHECK_INTERVAL: u64 = 1 << 20;
 
-/// The number of leaves that confirms a page size, so that other sizes need no scan.
+/// Once a page size yields this many leaves, the remaining sizes are not tried.
 const CONCLUSIVE_LEAVES: u64 = 1000;
 
 /// Returns the page size at which the most leaves have an ID that matches their position, and the

@@ -182,7 +182,7 @@ impl<'i> Walk<'_, 'i> {
                 }
                 return Ok(());
             }
-            // This was already reported for the reference.
+            // `Problem::Beyond` was already reported above.
             Err(Fault::BeyondHighWater { .. }) => return Ok(()),
             Err(fault) => {
                 let (byte, _, _) = fault.describe();
@@ -414,9 +414,9 @@ impl<'p> KeyChecker<'p> {
                     add(at, Problem::Order { key: shorten(key), before: shorten(before) })
                 }
             },
-            // In a sorted page, only the first key can be below the lower bound. That key must
-            // equal the parent's key. A greater key means that the page was rewritten and the
-            // parent was not.
+            // Compare only the first key with the lower bound, because it is the smallest in a
+            // sorted page. It must equal the parent's key for this page. A greater key means that
+            // the page was rewritten and the parent was not.
             None => match task.low.as_ref().map(|low| (low, key.cmp(low))) {
                 Some((low, Order::Less)) => {
                     add(at, Problem::BelowAncestor { key: shorten(key), bound: shorten(low) });

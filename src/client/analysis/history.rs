@@ -17,12 +17,12 @@ use crate::schema::Version;
 
 /// How often the server is asked whether the watch has caught up.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);
-/// etcd sends past events every 100 ms, so a watch that is silent this long has caught up.
+/// A watch that is silent this long has caught up, because etcd sends past events every 100 ms.
 const QUIET_PERIOD: Duration = Duration::from_secs(1);
 
-/// Returns the compact revision, and the events up to `revision` by key and then by revision.
+/// Returns the compact revision, and the events up to `revision`, sorted by key and then revision.
 ///
-/// A key's events start with its value at the compaction, if it had one.
+/// If a key existed at the compact revision, its first event is a put of the value it had then.
 pub(super) async fn changes(
     client: &Client,
     selector: &Selector,
@@ -33,7 +33,7 @@ pub(super) async fn changes(
         replay_selected(client, selector, revision, &mut |kind, pair| events.push((kind, pair)))
             .await?;
     if compacted > 0 {
-        // A compaction may have run between the watches of two scopes.
+        // Drop events that the scan below covers. A compaction may have run between two watches.
         events.retain(|(_, pair)| pair.mod_revision > compacted);
         let mut scan =
             Scan::begin(client, selector, compacted.min(revision), false, NO_PROGRESS).await?;
@@ -47,7 +47,8 @@ pub(super) async fn changes(
     Ok((compacted, events.into_iter().map(event).collect()))
 }
 
-/// Returns the keys that are deleted at `revision` in key order, each with its deletion's revision.
+/// Returns the keys whose last event up to `revision` is a deletion, in key order. Each key comes
+/// with the revision of that deletion.
 pub(super) async fn deletions(
     client: &Client,
     selector: &Selector,
@@ -56,7 +57,7 @@ pub(super) async fn deletions(
     let mut deleted = BTreeMap::new();
     let mut record = |kind, pair: KeyValue| {
         match kind {
-            // The copy lets the response's buffer be freed.
+            // Copy the key, so that the response's buffer can be freed.
             EventType::Delete => {
                 deleted.insert(Bytes::copy_from_slice(&pair.key), pair.mod_revision)
             }
@@ -67,7 +68,7 @@ pub(super) async fn deletions(
     Ok(deleted.into_iter().collect())
 }
 
-/// Returns the selected keys that have a retained deletion after `after` and up to `last`.
+/// Returns the selected keys with an uncompacted deletion in the revisions `after + 1..=last`.
 pub(crate) async fn deleted_between(
     client: &Client,
     selector: &Selector,
@@ -121,7 +122,8 @@ pub(super) enum End {
     Event(i64),
     /// Only a progress notification or a later event shows that this revision has passed.
     Revision(i64),
-    /// Like `Revision`, on a server whose notifications can overtake events.
+    /// Like `Revision`, for a server whose progress notifications can overtake events. A
+    /// notification is requested only after `QUIET_PERIOD` without a response.
     Quiet(i64),
 }
 
@@ -132,7 +134,7 @@ pub(super) fn watch_of(scope: &Scope, start_revision: i64) -> WatchCreateRequest
 
 /// Visits the events after the last compaction, in order. Returns the compact revision.
 ///
-/// With `deletions_after`, the replay starts after that revision and may leave out the puts.
+/// If `deletions_after` is set, the replay starts after that revision and may omit puts.
 pub(super) async fn replay(
     client: &Client,
     scope: &Scope,
@@ -141,7 +143,8 @@ pub(super) async fn replay(
     deletions_after: Option<i64>,
 ) -> Result<i64, AnalysisError> {
     let everything = Scope::Prefix(Vec::new());
-    // Every revision above 1 has an event, so a watch of all keys needs no notification.
+    // If progress notifications are unreliable, try to watch all keys. Every revision above 1 has
+    // an event, so that watch detects its end without a notification.
     let mut widened = match end {
         End::Revision(last @ 2..) if notifies_early(client).await => {
             end = End::Quiet(last);
@@ -152,7 +155,7 @@ pub(super) async fn replay(
     let mut compact_revision = deletions_after.unwrap_or(0);
     loop {
         let mut request = watch_of(widened.map_or(scope, |_| &everything), compact_revision + 1);
-        // The other ends are recognized by events, which the filter would hide.
+        // Filter out puts only for `End::Revision`. The other variants rely on seeing all events.
         if deletions_after.is_some() && matches!(widened.unwrap_or(end), End::Revision(_)) {
             request.filters.push(FilterType::Noput.into());
         }
@@ -169,7 +172,7 @@ pub(super) async fn replay(
             {
                 compact_revision = compacted;
             }
-            // The user may not be allowed to watch all keys.
+            // The user may lack permission to watch all keys, so watch only `scope`.
             Err(AnalysisError::Watch(WatchError::Canceled { .. }))
                 if !started && widened.is_some() =>
             {

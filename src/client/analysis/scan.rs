@@ -11,10 +11,10 @@ use crate::pb::mvccpb::KeyValue;
 
 const PAGE_BYTES: usize = 4 << 20;
 const FIRST_PAGE_KEYS: i64 = 100;
-/// Bounds the response when small values are followed by large ones.
+/// The maximum number of values per page. It bounds the response if large values follow small ones.
 const MAX_PAGE_VALUES: usize = 1000;
 const MAX_PAGE_KEYS: usize = 10_000;
-/// The page length while listing resources. One page covers many small resources.
+/// The keys per page while listing Kubernetes resources. One page can span many small resources.
 const DISCOVERY_KEYS: i64 = 250;
 
 pub(super) fn range_of(scope: &Scope) -> RangeRequest {
@@ -29,7 +29,7 @@ pub(super) fn probe(scope: &Scope) -> RangeRequest {
     RangeRequest { key: range_of(scope).key, keys_only: true, ..RangeRequest::default() }
 }
 
-/// Returns the selector's scopes, without the speculative ones that the user may not read.
+/// Returns the selector's scopes, without any OpenShift fallback scopes that the user may not read.
 pub(super) async fn readable_scopes(
     client: &Client,
     selector: &Selector,
@@ -47,7 +47,8 @@ pub(super) async fn readable_scopes(
     Ok(scopes)
 }
 
-/// Returns scopes that hold only selected keys. It lists the resources without reading any value.
+/// Returns scopes that hold only selected keys. An object filter requires a keys-only listing of
+/// the Kubernetes resources.
 async fn exact_scopes(
     client: &Client,
     selector: &Selector,
@@ -85,7 +86,7 @@ pub(super) struct Scan<'a> {
     progress: OnProgress<'a>,
     /// The unfinished ranges, last first.
     cursors: Vec<RangeCursor>,
-    /// The length of the next page, or `None` at the start of a range.
+    /// The key limit for the next page, or `None` at the start of a range.
     limit: Option<i64>,
     done: u64,
     /// The number of keys in the ranges that were started.

@@ -15,7 +15,7 @@ use crate::client::{Client, Error};
 use crate::pb::etcdserverpb::{LeaseTimeToLiveRequest, RangeRequest};
 use crate::pb::mvccpb::KeyValue;
 
-/// How many last values of deleted keys are requested at once.
+/// The number of concurrent requests for the last values of deleted keys.
 const CONCURRENT_READS: usize = 32;
 
 impl From<AnalysisError> for SourceError {
@@ -39,7 +39,8 @@ pub(crate) struct ClusterSource<'r> {
 }
 
 impl<'r> ClusterSource<'r> {
-    /// Checks the revision with a read inside `selector`. 0 means the current revision.
+    /// Opens the cluster at `revision`, or at the current revision if `revision` is 0. A read of
+    /// one key in `selector` checks that the revision is available.
     pub(crate) fn open(
         client: Client,
         runtime: &'r Runtime,

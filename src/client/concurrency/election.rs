@@ -1,4 +1,4 @@
-//! Leader election. The oldest key under the election's name leads.
+//! Leader election. The candidate with the oldest key under the election's name is the leader.
 
 use bytes::Bytes;
 
@@ -107,7 +107,8 @@ impl Election {
         Ok(())
     }
 
-    /// Runs `op` if the key still belongs to this campaign. Repeating it is harmless.
+    /// Runs `op` if the key still belongs to this campaign. `op` must be idempotent, because it is
+    /// retried once if the connection is lost.
     async fn if_ours(&self, op: Op) -> Result<Option<ResponseHeader>, RecipeError> {
         if self.revision == 0 {
             return Ok(None);
@@ -147,7 +148,8 @@ pub struct Observer {
     /// The watch on the current leader's key.
     following: Option<Watcher>,
     waiting: std::collections::VecDeque<RangeResponse>,
-    /// The `count` of the read that found the leader. As in clientv3, later replies repeat it.
+    /// The `count` of the read that found the leader. As in clientv3, responses for value changes
+    /// carry the same count.
     count: i64,
 }
 
@@ -208,7 +210,7 @@ impl Observer {
         }
     }
 
-    /// Returns the leader and the header of the revision that showed it. Waits if there is none.
+    /// Waits for a leader, and returns its key and a header with the revision that it was found at.
     async fn find(&mut self) -> Result<(ResponseHeader, KeyValue), RecipeError> {
         loop {
             let reply = self.client.range(first_created(&self.prefix)).await?;

@@ -1,4 +1,4 @@
-//! A distributed lock. The oldest key under the lock's name holds it.
+//! A distributed lock. The session with the oldest key under the lock's name holds the lock.
 
 use bytes::Bytes;
 
@@ -52,7 +52,8 @@ impl Mutex {
         self.revision
     }
 
-    /// Returns a transaction comparison that succeeds while the acquired lock is still held.
+    /// Returns a transaction comparison that succeeds while the acquired lock is still held. Call
+    /// this only after acquiring the lock, because an earlier comparison can succeed without it.
     pub fn guard(&self) -> Compare {
         created_at(&self.key, self.revision)
     }
@@ -65,7 +66,7 @@ impl Mutex {
     pub async fn lock(&mut self) -> Result<ResponseHeader, RecipeError> {
         let result = self.wait().await;
         if result.is_err() {
-            // If this fails too, the key disappears when the lease ends.
+            // If the unlock fails too, the key is deleted when the lease ends.
             let _ = self.unlock().await;
         }
         result

@@ -33,7 +33,7 @@ pub enum RecipeError {
     /// The watch on another contender failed.
     #[error(transparent)]
     Watch(#[from] WatchError),
-    /// The session's key disappeared during the wait, because it expired or was deleted.
+    /// The session's key disappeared during the wait, because its lease ended or it was deleted.
     #[error("session is expired")]
     SessionExpired,
     /// `try_lock` found another holder.
@@ -42,7 +42,7 @@ pub enum RecipeError {
     /// The lock was already released.
     #[error("lock has already been released")]
     Released,
-    /// The candidate does not lead.
+    /// The candidate has not campaigned, or its key no longer exists.
     #[error("election: not leader")]
     NotLeader,
     /// The election has no candidate.
@@ -73,7 +73,8 @@ impl Session {
         Ok(Self::adopt(client, lease.id, lease.ttl, since))
     }
 
-    /// Starts to renew an existing lease. `since` is when its grant or last renewal was sent.
+    /// Starts to renew an existing lease of `ttl` seconds. `since` is the time at which the grant
+    /// or the last renewal was sent.
     pub fn adopt(client: &Client, lease: i64, ttl: i64, since: Instant) -> Self {
         let kept = client.keep_alive_from(lease, since + seconds(ttl));
         Self(Arc::new(Parts { client: client.clone(), lease, ttl, kept }))
@@ -105,8 +106,8 @@ impl Session {
         [prefix, format!("{:x}", self.0.lease).as_bytes()].concat().into()
     }
 
-    /// Joins a queue by creating `key` unless it exists, and runs the range `also` in the same
-    /// transaction. The transaction is idempotent, so it is retried like a read.
+    /// Joins a queue by creating `key` unless it exists. The same transaction runs the range
+    /// request `also`. The transaction is idempotent, so it is retried like a read.
     pub(crate) async fn enter(
         &self,
         key: &Bytes,
@@ -162,7 +163,7 @@ impl Session {
     ) -> Result<ResponseHeader, RecipeError> {
         let request = DeleteRangeRequest { key: key.clone(), ..Default::default() };
         let header = match self.0.client.delete_range(request.clone()).await {
-            // Guard the retry, because the session may have created the key again since.
+            // Compare the create revision on the retry, in case the session has recreated the key.
             Err(error) if error.outcome() == Outcome::Unknown && revision != 0 => {
                 let delete = RequestOp { request: Some(Op::RequestDeleteRange(request)) };
                 let txn = TxnRequest {
@@ -216,7 +217,7 @@ impl Session {
             let Some(before) = reply.kvs.into_iter().next() else { return Ok(header) };
             let request = WatchCreateRequest {
                 key: before.key,
-                // The key existed at the revision of the read.
+                // The read saw the key, so its deletion must come at a later revision.
                 start_revision: header.revision + 1,
                 ..Default::default()
             };
@@ -238,7 +239,7 @@ impl Session {
     }
 }
 
-/// Converts a TTL, capped so that adding it to an `Instant` cannot overflow.
+/// Converts a TTL to a duration, capped so that adding it to an `Instant` cannot overflow.
 fn seconds(ttl: i64) -> Duration {
     Duration::from_secs(ttl.clamp(1, 1 << 30).unsigned_abs())
 }
@@ -276,7 +277,7 @@ impl Entered {
     }
 }
 
-/// Compares a key's create revision with `revision`. 0 matches a missing key.
+/// Returns a comparison that succeeds if `key` was created at `revision`. 0 matches a missing key.
 pub(crate) fn created_at(key: &Bytes, revision: i64) -> Compare {
     Compare {
         result: compare::CompareResult::Equal.into(),

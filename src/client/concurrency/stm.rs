@@ -1,6 +1,7 @@
 //! Software transactional memory: optimistic transactions that restart on conflict.
 //!
-//! A failed commit returns the current values, so the next attempt does not read them again.
+//! A commit that conflicts also fetches the current values of the keys that were read, so the next
+//! attempt need not read them again.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +20,7 @@ use crate::pb::mvccpb::KeyValue;
 /// The isolation level of an [`Stm`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Isolation {
-    /// Reads use one revision. A change to a key that was read or written is a conflict.
+    /// Reads use one revision. A later change to a key that was read or written is a conflict.
     #[default]
     SerializableSnapshot,
     /// Reads use one revision. A change to a key that was read is a conflict.
@@ -42,7 +43,7 @@ pub struct Stm {
     client: Client,
     isolation: Isolation,
     reads: BTreeMap<Bytes, Option<KeyValue>>,
-    /// `None` is a deletion.
+    /// The value and lease to write for each key, or `None` to delete the key.
     writes: BTreeMap<Bytes, Option<(Bytes, i64)>>,
     /// The revision of all reads, or 0 before the first one.
     pinned: i64,
@@ -56,7 +57,7 @@ pub struct Stm {
 pub enum Commit {
     /// The writes were applied.
     Done(TxnResponse),
-    /// Another client changed a key. Holds a new attempt with the current values.
+    /// Another client changed a key. The `Stm` is a new attempt that has the current values.
     Conflict(Stm),
 }
 
@@ -100,7 +101,7 @@ pub async fn transact<T, E: From<Error>>(
 }
 
 impl Stm {
-    /// Starts a transaction. [`transact`] also handles the retries.
+    /// Starts one attempt of a transaction. Use [`transact`] to retry conflicts automatically.
     pub fn new(client: &Client, isolation: Isolation) -> Self {
         Self {
             client: client.clone(),
@@ -121,7 +122,7 @@ impl Stm {
         Ok(self.read(key).await?.map(|kv| kv.value))
     }
 
-    /// Returns the stored modification revision of `key`, or 0 if it does not exist.
+    /// Returns the modification revision of `key`, or 0 if it is absent. Ignores buffered writes.
     pub async fn revision(&mut self, key: &[u8]) -> Result<i64, Error> {
         Ok(self.read(key).await?.map_or(0, |kv| kv.mod_revision))
     }
@@ -142,7 +143,7 @@ impl Stm {
         let request = RangeRequest {
             key: key.clone(),
             revision: self.pinned,
-            // A stale read is safe, because the commit's comparisons detect it.
+            // Allow a stale read. The commit detects it, except under `ReadCommitted`.
             serializable: self.pinned != 0 || !self.isolation.pins(),
             ..Default::default()
         };

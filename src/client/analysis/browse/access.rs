@@ -10,20 +10,21 @@ use crate::tls::{common_name, read_certificates};
 
 /// Fails unless the cluster responds and the user may read all selected keys.
 ///
-/// Returns the selector without the speculative scopes that the user may not read.
+/// Returns the selector without any OpenShift fallback scopes that the user may not read.
 pub(crate) async fn check_access(client: &Client, selector: &Selector) -> Result<Selector, Error> {
     let scopes = readable_scopes(client, selector).await?;
     for scope in &scopes {
-        // etcd checks the permissions of a branch that does not run, without visiting its keys.
+        // Put the read in the branch that never runs, so that etcd only checks its permissions.
         let failure = vec![RequestOp { request: Some(Request::RequestRange(range_of(scope))) }];
         client.txn(TxnRequest { failure, ..TxnRequest::default() }).await?;
     }
     Ok(selector.restricted_to(scopes))
 }
 
-/// Returns the prefixes and keys that the user's roles can read, and the number of other ranges.
+/// Returns a selector for the prefixes and single keys that the user's roles can read, and the
+/// number of readable ranges that are neither a prefix nor a single key.
 ///
-/// Returns `None` if there are none, or if the roles are unknown.
+/// Returns `None` if the selector would be empty, or if the roles cannot be fetched.
 pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {
     let config = &client.core.config;
     let name = match &config.identity {

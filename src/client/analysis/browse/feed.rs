@@ -1,7 +1,8 @@
 //! Follows the changes of the selected keys.
 //!
-//! A watch reconnects silently, so a quiet watch proves nothing. A linearizable read each second
-//! shows that the cluster is reachable, and whether events arrive late.
+//! A watch reconnects silently, so a lack of events does not show that the cluster is reachable.
+//! The feed therefore sends a heartbeat each second: a linearizable read, whose revision also shows
+//! whether events arrive late.
 
 use std::time::Duration;
 
@@ -18,18 +19,18 @@ use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::event::EventType;
 
 const HEARTBEAT: Duration = Duration::from_secs(1);
-/// A watch that is late for this many heartbeats restarts at the current revision.
+/// The watches restart at the current revision after this many heartbeats in a row see late events.
 const MAX_LATE_HEARTBEATS: u32 = 10;
 
 pub(super) struct Feed<'a> {
     client: Client,
     selector: &'a Selector,
-    /// Empty until the next reset.
+    /// One watcher per scope. If the list is empty, the next heartbeat creates the watchers.
     watchers: Vec<Watcher>,
     heartbeat_at: Instant,
     /// The cluster's revision at the last heartbeat.
     revision: i64,
-    /// The cluster's revision one heartbeat earlier. An event up to it is late.
+    /// The cluster's revision one heartbeat earlier. An event at or below this revision is late.
     overdue: i64,
     is_late: bool,
     late_heartbeats: u32,
@@ -38,7 +39,7 @@ pub(super) struct Feed<'a> {
 impl<'a> Feed<'a> {
     pub(super) fn new(client: &Client, selector: &'a Selector) -> Self {
         Self {
-            // A busy watch would delay the progress notifications of history reads on its stream.
+            // Use a separate stream, so that events do not delay history's progress notifications.
             client: client.watch_stream(u32::MAX).require_leader(true),
             selector,
             watchers: Vec::new(),
@@ -50,7 +51,7 @@ impl<'a> Feed<'a> {
         }
     }
 
-    /// After any failure, including a compaction of unread events, the feed starts again.
+    /// Returns the next update. Any failure restarts the feed, even a compaction of unread events.
     pub(super) async fn next(&mut self) -> Update {
         self.try_next().await.unwrap_or_else(|error| {
             self.watchers.clear();
@@ -64,7 +65,7 @@ impl<'a> Feed<'a> {
             sleep_until(self.heartbeat_at).await;
             return self.heartbeat().await;
         }
-        // The first ready watcher wins, so they take turns.
+        // `select_all` picks the first ready watcher, so rotate the list to avoid starvation.
         self.watchers.rotate_left(1);
         let responses =
             select_all(self.watchers.iter_mut().map(|watcher| Box::pin(watcher.next())));

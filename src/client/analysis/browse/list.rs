@@ -1,8 +1,9 @@
-//! Lists one level of a cluster's keys, skipping the contents of each directory.
+//! Lists the direct children of a key prefix, skipping the contents of each subdirectory.
 //!
-//! etcd visits every key of a range to count it, whatever the limit. A skip per directory toward a
-//! fixed end would visit most keys once per directory. `RangeStream` (etcd 3.7) does not count. On
-//! older servers, the requests that follow a costly one cover only a nearby [`Window`].
+//! Skipping a subdirectory takes a new request. etcd counts every key in a request's range,
+//! whatever the limit. If each request ran to the end of the prefix, etcd would count most keys
+//! once per subdirectory. `RangeStream` (etcd 3.7) does not count keys. On older servers, the
+//! requests that follow a costly request cover only a short key range, the [`Window`].
 
 use std::time::{Duration, Instant};
 
@@ -17,18 +18,21 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 const PROBE_KEYS: usize = 64;
 /// A request that makes the server count this many keys costs more than a few round trips.
 const COSTLY_KEYS: i64 = 10_000;
-/// After this long, a listing returns what it has, so that the screen fills gradually.
+/// After this long, a listing returns a partial page, so that the screen fills gradually.
 const PAGE_TIME: Duration = Duration::from_millis(25);
-/// Bounds the number of requests that widen a window to its whole level.
+/// The maximum depth of a window beyond the listed prefix. It bounds the number of requests needed
+/// to widen a window to the whole prefix.
 const MAX_WINDOW_DEPTH: usize = 48;
 
-/// Ends a request where the byte at `depth - 1` of its first key has grown by `span`.
+/// Limits the range of a request. The range end is the first `depth` bytes of the start key, with
+/// `span` added to the last of those bytes.
 #[derive(Debug, Clone, Copy, Default)]
 struct Window {
     /// 0 means no limit.
     depth: usize,
     span: u8,
-    /// Whether a request at this depth was costly. The next depth is then likely to be dense too.
+    /// Whether a request was costly despite the window. If so, `span` restarts at 1 when `depth`
+    /// next decreases, because the wider range probably holds many keys too.
     is_dense: bool,
 }
 
@@ -41,7 +45,7 @@ impl Window {
         }
     }
 
-    /// Grows after a request has read everything up to `end`.
+    /// Widens the window after a request has read everything up to `end`.
     fn widen(&mut self, end: &[u8]) {
         self.span = self.span.saturating_mul(2);
         if end.len() < self.depth {
@@ -52,7 +56,7 @@ impl Window {
         }
     }
 
-    /// Shrinks after a costly request, which moved the listing from `start` to `next`.
+    /// Narrows the window after a costly request, which moved the listing from `start` to `next`.
     fn narrow(&mut self, prefix: &[u8], start: &[u8], next: &[u8]) {
         let shared = start.iter().zip(next).take_while(|(a, b)| a == b).count();
         let is_dense = self.depth > 0;
@@ -61,11 +65,11 @@ impl Window {
     }
 }
 
-/// Remembers what earlier requests cost. This changes the requests, but never their result.
+/// Lists directories. Its state only makes later requests cheaper, and never changes a result.
 #[derive(Debug, Default)]
 pub(super) struct Lister {
     lacks_streams: bool,
-    /// Where the last page ended, and its window.
+    /// The key at which the next page starts, and the window to resume with.
     resume: Option<(Vec<u8>, Window)>,
     /// The first key of the last costly request. Its directory is probably large.
     crowded: Option<Bytes>,
@@ -147,7 +151,7 @@ async fn probe(
     lacks_streams: &mut bool,
 ) -> Result<RangeResponse, Error> {
     let range_end = match end {
-        // A permission for one key does not cover a range in every etcd version.
+        // Request a single key, because in some etcd versions a key permission covers no range.
         Some(end) if end == next_key(start) => Bytes::new(),
         end => Bytes::copy_from_slice(end.unwrap_or(b"\0")),
     };
@@ -166,7 +170,8 @@ async fn probe(
     client.range(RangeRequest { limit: PROBE_KEYS as i64, ..request }).await
 }
 
-/// Cancels the stream instead of setting a limit, because etcd counts the keys beyond a limit.
+/// Reads at least `PROBE_KEYS` keys if they exist, and then cancels the stream. The request has no
+/// limit, because etcd would count the keys beyond a limit.
 async fn read_stream(client: &Client, request: &RangeRequest) -> Result<RangeResponse, Error> {
     let (mut stream, mut reply) = (client.range_stream(request), RangeResponse::default());
     while !reply.more
@@ -178,7 +183,8 @@ async fn read_stream(client: &Client, request: &RangeRequest) -> Result<RangeRes
     Ok(reply)
 }
 
-/// Skips the other objects of a resource or namespace that the selector rejects along with `key`.
+/// Returns the key at which to continue after the selector has rejected `key`. This skips the rest
+/// of a rejected resource or namespace.
 fn next_candidate(selector: &Selector, key: &[u8]) -> Option<Vec<u8>> {
     let following = Some(next_key(key).to_vec());
     let Some(object) = selector.root().parse(key) else { return following };
@@ -218,7 +224,7 @@ mod tests {
     use crate::analysis::ObjectFilter;
     use crate::pb::mvccpb::KeyValue;
 
-    /// Checks the listing of each level on a model of etcd 3.6. Returns how many keys it counted.
+    /// Checks each prefix's listing on a model of etcd 3.6. Returns the number of keys it counted.
     async fn check(mut keys: Vec<Vec<u8>>, selector: &Selector, prefixes: &[&str]) -> usize {
         keys.sort();
         keys.dedup();
@@ -294,7 +300,7 @@ mod tests {
     async fn keys_are_not_counted_once_per_directory() {
         const KEYS: usize = 100_000;
         let keys = (0..KEYS).map(|n| format!("/root/app{:02}/{n:06}", n / 1000).into()).collect();
-        // Requests up to the end of the level would count each key 50 times.
+        // Requests that ran to the end of the prefix would count each key 50 times.
         let counted = check(keys, &Selector::all(), &["", "/root/"]).await;
         assert!(counted < 10 * KEYS, "{counted}");
     }

@@ -1,4 +1,4 @@
-//! Lists the levels of a cluster's key space, and follows its changes.
+//! Lists a cluster's keys one directory at a time, and follows their changes.
 
 mod access;
 mod feed;

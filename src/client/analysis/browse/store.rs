@@ -45,7 +45,7 @@ impl Store for ClusterStore<'_> {
     }
 
     fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
-        // A progress notification goes to all watches of a stream, so each thread has its own.
+        // Use one stream per thread, because a progress notification goes to a whole stream.
         static STREAMS: AtomicU32 = AtomicU32::new(0);
         thread_local!(static STREAM: u32 = STREAMS.fetch_add(1, Ordering::Relaxed));
         let client = STREAM.with(|number| self.client.watch_stream(*number));
