@@ -128,13 +128,13 @@ impl<'a> KeyValue<'a> {
     /// Decodes a stored row without copying it.
     ///
     /// # Errors
-    /// Fails on invalid protobuf, or if a known field has the wrong type. etcd 3.7 skips such a field.
+    /// Fails on invalid protobuf, or on a known field of the wrong wire type, which etcd 3.7 skips.
     #[inline]
     pub fn decode(bytes: &'a [u8]) -> Result<Self, NotKeyValue> {
         Self::decode_in_order(bytes).map_or_else(|| Self::decode_any(bytes), Ok)
     }
 
-    /// The fast path for rows as etcd writes them: known fields, in order, with nonnegative numbers.
+    /// The fast path for rows as etcd writes them: known fields in order, and no negative numbers.
     #[inline]
     fn decode_in_order(mut rest: &'a [u8]) -> Option<Self> {
         /// Reads the varint after `tag`, which is a value or a length. An absent field is 0.

@@ -1,6 +1,6 @@
 //! Finds the newest row of each user key, from rows in any order.
 //!
-//! etcdkit does not use this module. It remains because its items are released.
+//! etcdkit does not use this module. It is kept because its items are part of the released API.
 
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Mutex;
@@ -21,7 +21,7 @@ pub struct KeyRow<'k> {
 /// The newest rows seen so far.
 #[derive(Debug)]
 pub struct Newest<S = RandomState> {
-    /// A location is the row's location times two, plus one for a tombstone.
+    /// Holds `KeyRow::place << 1` for each key, with the low bit set for a tombstone.
     rows: Mutex<KeySet>,
     hasher: S,
 }

@@ -17,14 +17,15 @@ pub(crate) fn within(revision: i64, min: i64, max: i64) -> bool {
 
 /// Returns how many keys to examine for a request with this limit.
 ///
-/// Without a filter or an explicit order, etcd reads one key past the limit and sorts only those.
+/// Without a filter or an explicit order, etcd reads `limit + 1` keys and sorts only those keys.
 pub(crate) fn scan_limit(limit: i64, ordered_or_filtered: bool) -> u64 {
     if limit > 0 && !ordered_or_filtered { limit.cast_unsigned() + 1 } else { u64::MAX }
 }
 
-/// Sorts results that are in key order and applies the limit. Returns whether it removed any.
+/// Sorts `results` and truncates them to `limit`. Returns whether any result was dropped.
 ///
-/// Ties stay in ascending key order in both directions. A limit below 1 means no limit.
+/// `results` must be in key order. Ties keep that order, even if `descending` is set. A limit below
+/// 1 means no limit.
 pub(crate) fn sort_and_limit<T>(
     results: &mut Vec<T>,
     descending: bool,

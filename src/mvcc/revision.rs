@@ -18,7 +18,7 @@ pub struct Revision {
 }
 
 impl Revision {
-    /// The highest revision or version that is safe to keep incrementing.
+    /// The highest revision or key version that leaves enough room for further increments.
     ///
     /// At a million changes per second, it takes about nine years to overflow from here.
     pub const LAST: i64 = i64::MAX - (1 << 48);
@@ -57,7 +57,7 @@ pub enum BadRowKey {
     Negative { main: i64, sub: i64 },
 }
 
-/// Formats a byte like Go's `%q`, which treats it as a code point.
+/// Formats a byte as a quoted code point, like Go's `%q`.
 fn quoted(byte: u8) -> String {
     match byte {
         0x07 => r"'\a'".into(),

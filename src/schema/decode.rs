@@ -120,7 +120,7 @@ fn enabled(value: &[u8]) -> Result<bool, Mismatch> {
     match value {
         [0] => Ok(false),
         [1] => Ok(true),
-        // etcd silently treats any other value as disabled, which the user should know.
+        // Report any other value, because etcd would silently treat it as "auth disabled".
         _ => Err(mismatch("one byte, 0 or 1 (etcd treats any other value as disabled)", value)),
     }
 }
@@ -145,7 +145,7 @@ fn message<M: Message + Default>(value: &[u8], name: &str) -> Result<M, Mismatch
 }
 
 fn json<T: DeserializeOwned>(value: &[u8], what: &str) -> Result<T, Mismatch> {
-    // serde also accepts an array for a struct. Go accepts and writes only objects.
+    // Require an object, as Go does. serde would also accept an array for a struct.
     if value.trim_ascii_start().first() != Some(&b'{') {
         return Err(mismatch(format!("JSON of {what}"), value));
     }

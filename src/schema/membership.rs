@@ -24,7 +24,7 @@ pub struct Member {
     pub client_urls: Vec<String>,
 }
 
-/// The JSON context of a membership change.
+/// The JSON in the `context` field of a raft `ConfChange`.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(default)]
 pub struct MemberChange {
@@ -36,7 +36,7 @@ pub struct MemberChange {
 }
 
 impl Member {
-    /// Returns the JSON that etcd writes to the `members` bucket and to a change's context.
+    /// Returns the JSON that etcd writes to the `members` bucket and to a `ConfChange` context.
     pub fn encode(&self) -> String {
         let list = |out: &mut String, urls: &[String]| {
             out.push('[');

@@ -1,7 +1,8 @@
 //! Decides which membership changes etcd applies and which it rejects.
 //!
-//! etcd validates a change when it applies it. A WAL therefore also holds rejected changes, such as
-//! a duplicate peer URL. They affect neither the member list nor raft's ConfState.
+//! etcd validates a change at apply time, after logging it. A WAL therefore also holds rejected
+//! changes, such as adding a duplicate peer URL. These affect neither the member list nor raft's
+//! ConfState.
 
 pub(super) mod replay;
 
@@ -106,8 +107,8 @@ pub fn validate_change(
 ///
 /// The WAL does not record `--max-learners`. The roster assumes [`MAX_LEARNERS`], or the highest
 /// learner count so far if that is larger. It accepts a learner beyond that limit only if the
-/// database or a `.snap` file lists the ID. Member IDs are derived from the time, so a rejected ID
-/// never belongs to a later member.
+/// database or a `.snap` file lists the learner's ID, which proves that etcd accepted the learner.
+/// A later member cannot reuse a rejected ID, because member IDs are derived from the time.
 #[derive(Debug, Clone, Default)]
 pub struct Roster {
     /// Maps each ID to whether the member is a learner, and to its peer URLs.
@@ -122,7 +123,7 @@ pub struct Roster {
 }
 
 impl Roster {
-    /// Adds or replaces a member. If `peer_urls` is empty, the member causes no URL conflicts.
+    /// Adds or replaces a member. `peer_urls` may be empty if the URLs are unknown.
     pub fn insert(&mut self, id: u64, learner: bool, peer_urls: &[String]) {
         self.drop_member(id);
         for url in peer_urls {

@@ -1,7 +1,7 @@
 //! Tracks lease deadlines. The store tracks the keys attached to each lease.
 //!
 //! The apply thread reports grants, revocations and checkpoints. Keepalives bypass the WAL. Twice a
-//! second, the server collects expired leases and due checkpoints and proposes them.
+//! second, the server proposes revocations for expired leases, and any checkpoints that are due.
 //!
 //! A heap orders leases by deadline. A keepalive updates only the lease, and the stale heap entry
 //! is corrected when it reaches the top. Deadlines use a monotonic clock that the caller supplies.
@@ -20,9 +20,9 @@ use crate::pb::etcdserverpb::LeaseCheckpoint;
 /// The interval between scans for expired leases. This value and the limits below are etcd's.
 pub(super) const EXPIRY_INTERVAL: Duration = Duration::from_millis(500);
 pub(super) const MAX_EXPIRED_PER_SCAN: usize = 500;
-/// How long to wait before reporting a lease again if its revocation has not been applied.
+/// How long to wait before returning an expired lease again if it has not been revoked yet.
 const REVOKE_RETRY_DELAY: Duration = Duration::from_secs(7);
-/// The interval between checkpoints. A lease with a shorter TTL is never checkpointed.
+/// The interval between checkpoints. Only a lease with a longer TTL is checkpointed.
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(300);
 /// The maximum number of checkpoints in one request.
 pub(super) const MAX_CHECKPOINTS: usize = 1000;
@@ -37,7 +37,7 @@ struct Lease {
     /// The remaining TTL at the last checkpoint, in seconds, or 0 if there is no checkpoint.
     remaining: i64,
     deadline: Instant,
-    /// The earliest time at which an expired lease is reported again.
+    /// The earliest time at which `Lessor::expired` returns this lease again.
     retry_at: Option<Instant>,
     /// When the next checkpoint is due. Heap entries with any other time are stale.
     checkpoint: Option<Instant>,
@@ -63,7 +63,7 @@ pub enum Renewal {
 pub struct TimeToLive {
     /// The granted TTL, in seconds.
     pub granted: i64,
-    /// The remaining whole seconds, rounded toward zero. Negative if the lease is overdue.
+    /// The remaining seconds, rounded toward zero. Negative once the lease is a second overdue.
     pub seconds: i64,
 }
 
@@ -165,7 +165,7 @@ impl Lessor {
         }
     }
 
-    /// Moves every deadline closer by `by`. Returns the leases to revoke, in order of expiry.
+    /// Simulates the passing of the time `by`. Returns the leases to revoke, in order of expiry.
     pub(super) fn advance(&self, now: Instant, by: Duration) -> Vec<i64> {
         let mut state = self.state();
         let State { leases, deadlines, .. } = &mut *state;
@@ -292,7 +292,7 @@ impl Lessor {
             let Some(lease) = leases.get_mut(&id).filter(|l| l.checkpoint == Some(at)) else {
                 continue;
             };
-            // This entry is the fallback if no checkpoint is applied. Applying one reschedules it.
+            // Schedule a retry in case no checkpoint is applied. Applying one replaces the retry.
             lease.checkpoint = Some(now + CHECKPOINT_INTERVAL);
             checkpoints.push(Reverse((now + CHECKPOINT_INTERVAL, id)));
             let left = lease.deadline.saturating_duration_since(now);
@@ -306,7 +306,7 @@ impl Lessor {
 }
 
 impl State {
-    /// Rebuilds a heap once most of its entries are stale, as those of revoked leases are.
+    /// Rebuilds a heap once most of its entries are stale, for example after many revocations.
     fn prune_heaps(&mut self) {
         let max = 2 * self.leases.len() + 1024;
         if self.deadlines.len() > max {

@@ -5,9 +5,9 @@
 //!                  Inbox <------- one AppliedBatch { changes, replies } per batch --------+
 //!   Node::view, header, facts: read shared state without waiting for a thread
 //! ```
-//! Each runtime calls [`Node::join`] once and drains its [`Inbox`]. It passes the changes of each
-//! batch to its watchers and then calls `complete`. For a node that has joined no runtime, the
-//! apply thread sends the replies directly.
+//! Each tokio runtime calls [`Node::join`] once and drains its [`Inbox`]. The runtime passes each
+//! batch's changes to its watchers, and then sends the replies with `AppliedBatch::complete`. If a
+//! handle did not come from `join`, the apply thread sends its replies directly.
 
 use std::fmt;
 use std::sync::Arc;
@@ -44,8 +44,8 @@ use super::write::propose::{
 /// The timeout of a proposal or a linearizable read: etcd's 5 seconds plus two election timeouts.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
 
-/// The limit on proposals in flight. etcd instead limits committed but unapplied entries to 5,000.
-/// Here the bounded queue in front of the apply thread already limits those.
+/// The limit on proposals in flight. etcd's limit of 5,000 committed but unapplied entries is not
+/// needed here, because the apply thread's queue is bounded.
 const MAX_PENDING_PROPOSALS: usize = 200_000;
 
 /// A command whose result [`Node::outcome`] waits for.
@@ -152,7 +152,7 @@ impl Node {
         self.state.store.view()
     }
 
-    /// Succeeds at once if [`Node::view`] is linearizable.
+    /// Checks that [`Node::view`] is linearizable. With one voter, this succeeds at once.
     ///
     /// With several voters there is no quorum, so this times out as an etcd read would.
     pub async fn linearizable(&self) -> Result<(), Unanswered> {
@@ -186,7 +186,7 @@ impl Node {
         self.outcome(self.enqueue(identity, command)?).await
     }
 
-    /// Queues a command for the WAL. Without a leader nothing is queued, and the wait times out.
+    /// Queues a command for the WAL. Without a leader, nothing is queued and `outcome` times out.
     pub(super) fn enqueue(
         &self,
         identity: Option<Identity>,
@@ -196,7 +196,7 @@ impl Node {
         answer.transpose().map(Enqueued)
     }
 
-    /// Waits until a queued command is durable and applied.
+    /// Waits until a queued command is durable and applied, for at most `REQUEST_TIMEOUT`.
     pub(super) async fn outcome(&self, enqueued: Enqueued) -> Result<Outcome, ProposalError> {
         let failed = |unanswered| {
             self.state.counters.failed.fetch_add(1, Ordering::Relaxed);
@@ -307,7 +307,6 @@ impl Node {
         &self.state.lessor
     }
 
-    /// Revokes a lease and counts it as expired.
     pub(super) async fn revoke_expired(&self, id: i64) -> Result<(), Unanswered> {
         self.propose(WriteRequest::LeaseRevoke(LeaseRevokeRequest { id })).await?;
         self.counters().expired.fetch_add(1, Ordering::Relaxed);
@@ -330,7 +329,7 @@ impl Node {
         answer.await.map_err(|_| Unanswered::Stopped)
     }
 
-    /// Commits everything applied so far, and returns a view whose [`View::base`] contains it.
+    /// Commits all applied entries, and returns a view whose [`View::base`] contains them.
     pub async fn committed(&self) -> Result<Arc<View>, Unanswered> {
         let (reply, answer) = oneshot::channel();
         self.apply_tx.send(ApplyMessage::Commit(reply)).map_err(|_| Unanswered::Stopped)?;
@@ -361,7 +360,8 @@ impl Node {
         }
     }
 
-    /// Returns the hash of a recent compaction by this process, waiting for it if necessary.
+    /// Returns the hash of a recent compaction by this process. Waits if it is still being
+    /// computed.
     pub async fn compaction_hash(&self, revision: i64) -> Option<CompactionHash> {
         self.state.hashes.get(revision).await
     }

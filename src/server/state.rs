@@ -53,7 +53,7 @@ pub struct State {
     pub(super) known: Mutex<Arc<ClusterState>>,
     pub(super) durable: AtomicU64,
     pub(super) applied: AtomicU64,
-    /// Set while the cluster has several voters. No entry can commit then.
+    /// Set while the cluster has several voters. ekd has no peers, so no entry can commit then.
     pub(super) leaderless: AtomicBool,
     pub(super) pending_proposals: AtomicUsize,
     /// Set while a NOSPACE alarm is proposed but not yet applied.
@@ -102,7 +102,8 @@ impl State {
         options: &Options,
         auth: Auth,
     ) -> Self {
-        // etcd's layout: 16 bits of the member ID, 40 bits of milliseconds and an 8-bit counter.
+        // As in etcd, a request ID is 16 bits of member ID, 40 bits of milliseconds and a counter
+        // byte.
         let first = (member & 0xffff) << 48 | (options.now & ((1 << 40) - 1)) << 8;
         Self {
             member,
@@ -205,7 +206,7 @@ impl State {
         waiter.deny(error);
     }
 
-    /// Sends a batch's changes and replies to the runtimes. Its view must already be published.
+    /// Sends a batch's changes and replies to the runtimes. Publish the batch's view first.
     pub(super) fn deliver(&self, stepped: BatchResult) {
         let BatchResult { changes, outcomes, leases, .. } = stepped;
         self.update_leases(&leases);
@@ -228,7 +229,7 @@ impl State {
     }
 }
 
-/// One runtime's share of an applied batch.
+/// An applied batch's changes, and the replies that belong to one runtime.
 #[derive(Debug)]
 pub struct AppliedBatch {
     /// The batch's changes, which may be empty. Pass them to the watchers before replying.

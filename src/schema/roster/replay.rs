@@ -1,8 +1,9 @@
-//! Follows the membership through a WAL, and decides where a replay ends.
+//! Tracks membership changes in a WAL, and decides which entry a replay ends at.
 //!
 //! The commit index reaches the disk later than the entries that it covers. A sole voter commits
-//! each entry when it is durable, so it may have acknowledged all of them. With other voters, one
-//! member's files cannot show whether an entry above the commit index was committed.
+//! each entry as soon as the entry is durable, so it may have acknowledged entries above the stored
+//! commit index. Its whole WAL is therefore replayed. With several voters, the replay ends at the
+//! commit index, because one member's files cannot show whether a later entry was committed.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -51,7 +52,6 @@ impl LoggedChange {
 }
 
 impl Roster {
-    /// Starts from complete member records.
     pub(crate) fn from_members<'m>(
         members: impl IntoIterator<Item = &'m Member>,
         removed: impl IntoIterator<Item = u64>,
@@ -64,10 +64,11 @@ impl Roster {
         roster
     }
 
-    /// Starts from a raft snapshot. `members` and `removed` come from the database, which is newer.
+    /// Creates the roster as of a raft snapshot. `members` and `removed` come from the database,
+    /// which is newer than the snapshot.
     ///
-    /// A `ConfState` lacks the peer URLs that validation needs. The snapshot's v2 `store` has them.
-    /// Without it, the database's URLs are right for every member that was not updated since.
+    /// A `ConfState` has no peer URLs, so they are taken from the snapshot's v2 `store`. The
+    /// fallback is `members`, whose URLs are correct unless they were updated after the snapshot.
     pub(crate) fn from_snapshot(
         state: &ConfState,
         store: Option<&Store>,
@@ -117,7 +118,7 @@ impl Roster {
     }
 }
 
-/// Returns whether a replay applies entry `index`, given the `voters` after the entries it applied.
+/// Returns whether a replay applies entry `index`. `voters` are the voters at that point.
 ///
 /// `committed` is the higher of the commit index and the database's consistent index. `own` is the
 /// member that wrote the WAL, if known.

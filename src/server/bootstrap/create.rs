@@ -3,10 +3,11 @@
 //! ```text
 //!  member/snap/db    ten buckets, auth/authRevision = 1
 //!  member/wal/0..    crc, metadata, snapshot(0, 0)
-//!                    entry 1, term 1: the conf change that adds the one member; state(1, no vote, 1)
+//!                    entry 1, term 1: the conf change that adds the member; state(1, no vote, 1)
 //! ```
-//! Startup then continues as for an existing directory: state(2, self, 1), the leader's empty
-//! entry, the member's attributes and the cluster version.
+//! Startup then continues as for an existing directory, and appends state(2, self, 1), the leader's
+//! empty entry, the member's attributes and the cluster version. `state` is raft's HardState: term,
+//! vote and commit index.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -58,7 +59,7 @@ pub(crate) fn open(
     path: &Path,
     options: &bolt::Options,
 ) -> Result<Option<Db>, bolt::WriteError> {
-    // An empty file is left by an interrupted creation. bbolt also treats it as absent.
+    // Like bbolt, treat an empty file as absent. An interrupted creation can leave one.
     if !storage.exists(path)? || storage.open(path, disk::Open::Read)?.length()? == 0 {
         return Ok(None);
     }

@@ -1,8 +1,8 @@
 //! Serves a backup without modifying it (`ekd --from`).
 //!
 //! The database is read in place through an overlay that keeps changed pages in memory. For a data
-//! directory, the WAL and `.snap` files are copied. For a snapshot, the checksum is verified and a
-//! restore creates a new WAL with this server as the only member.
+//! directory, the WAL and `.snap` files are copied. For a snapshot, the checksum is verified if
+//! there is one, and a restore creates a new WAL with this server as the only member.
 
 use std::fs;
 use std::io;
@@ -54,9 +54,10 @@ pub fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool {
         .any(|error| error.downcast_ref().is_some_and(full))
 }
 
-/// Returns a storage in which the empty directory `options.data_dir` holds the backup.
+/// Returns a storage that presents `backup` as the data directory `options.data_dir`.
 ///
-/// Fails if `backup` is not a backup, is damaged, or is in use by a server.
+/// That directory must be empty. Fails if `backup` is neither a snapshot nor a data directory, is
+/// damaged, or is in use by a server.
 pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, Error> {
     let kind = data_dir::Kind::with_database(backup)?;
     let file = kind.file();
@@ -104,7 +105,6 @@ pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, E
     Ok(storage)
 }
 
-/// Copies a directory tree without one of its files.
 fn copy_except(from: &Path, to: &Path, skip: &Path) -> Result<(), Error> {
     fs::create_dir(to).map_err(at(to))?;
     for entry in fs::read_dir(from).map_err(at(from))? {

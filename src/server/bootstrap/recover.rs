@@ -4,10 +4,10 @@
 //!   database   lock it, detect its etcd release, read its consistent index C
 //!   WAL        open it at the newest snapshot record not above C, and repair a torn tail
 //!   members    3.6 and 3.7: from the database     3.4 and 3.5: from the .snap file and the WAL
-//!   entries    validate all after C, then apply them with the same `Applier` as live requests
+//!   entries    validate those after C, then apply them with the `Applier` for live requests
 //! ```
-//! If the database is older than the newest snapshot record, `<index>.snap.db` replaces it once it
-//! has passed the same checks. A directory keeps its storage version.
+//! If the database is older than the newest snapshot record, the `<index>.snap.db` that a leader
+//! sent is validated and then replaces the database. Recovery does not change the storage version.
 
 mod error;
 mod release;
@@ -52,7 +52,7 @@ impl Paths {
 /// The metadata that recovery needs from a database.
 struct Database {
     meta: schema::Meta,
-    /// The members, version and downgrade state. Only 3.6 and 3.7 read the members from here.
+    /// The members, version and downgrade state. The members are used only for 3.6 and 3.7.
     cluster: Cluster,
     auth: AuthState,
     /// Auth buckets with unreadable records.
@@ -65,7 +65,7 @@ impl Database {
         let snapshot = db.snapshot()?;
         let tx = snapshot.tx();
         let (mut cluster, mut has_keys) = (Cluster::default(), false);
-        // Decoding `auth` rejects a damaged flag, which etcd would take for "disabled".
+        // Decode `auth` only to reject a damaged `authEnabled` flag, which etcd reads as disabled.
         for bucket in [Bucket::Members, Bucket::MembersRemoved, Bucket::Cluster, Bucket::Auth] {
             store::each_row(tx, bucket, |row| match row {
                 Row::Member(id, member) => drop(cluster.members.insert(id, member)),
@@ -89,7 +89,7 @@ impl Database {
     }
 }
 
-/// Opens the directory. Returns `None` if it is new, or if its creation stopped before the WAL.
+/// Opens the directory. Returns `None` if it has neither a WAL nor any applied data.
 pub(crate) fn recover(
     storage: &Arc<dyn Storage>,
     options: &Options,
@@ -196,7 +196,7 @@ struct Base {
     cluster: Cluster,
     /// The index of the last entry that `cluster` reflects.
     cluster_at: u64,
-    /// Up to 3.5, the snapshot whose v2 store is preserved.
+    /// For 3.4 and 3.5, the `.snap` file whose v2 store is carried over into new snapshots.
     v2_store: Option<Snap>,
 }
 
@@ -242,7 +242,7 @@ impl Base {
     }
 }
 
-/// The validated work of a recovery.
+/// What a recovery will do, as determined by validating the WAL.
 struct Plan {
     metadata: wal::Metadata,
     /// The index of the last entry to apply.
@@ -280,7 +280,7 @@ impl Recovery<'_> {
         let commit = summary.hard_state.commit();
         let state = summary.hard_state;
         for (what, found) in [("entry", last), ("term", state.term()), ("term", self.term)] {
-            // Limiting these to half the range keeps later increments from overflowing.
+            // Limit the index and terms to half of `u64`, so that later increments cannot overflow.
             if found > u64::MAX / 2 {
                 return Err(Refused::NoRoom { wal: wal(), what, found });
             }
@@ -293,7 +293,8 @@ impl Recovery<'_> {
         let mut cluster = self.base.cluster.clone();
         let rows = &mut ClusterRows { writer: None, release: self.release };
         let (own_id, committed) = (metadata.node_id, commit.max(self.from));
-        // If the member records are lost, `--force-new-cluster` keeps every entry.
+        // If the member records are lost, assume that this member is the sole voter, so that
+        // `--force-new-cluster` keeps every entry.
         let assumed_voter =
             (self.base.cluster_at > 0 && cluster.voters().next().is_none()).then_some(own_id);
         let mut to = committed.min(last);
@@ -308,7 +309,7 @@ impl Recovery<'_> {
             if entry.index > self.base.cluster_at
                 && let Some(conf) = entry::conf(entry).map_err(|e| self.refused(entry.index, e))?
             {
-                // A change that was rejected originally is rejected again, which is not an error.
+                // Ignore a rejection: the server that logged the change rejected it too.
                 let _ = cluster.change(&conf, self.options.rules.max_learners, rows);
             }
             match entry::cluster_change(entry) {
@@ -319,8 +320,8 @@ impl Recovery<'_> {
                     _ => Ok(()),
                 },
                 Err(reason) if entry.index > self.from => Err(self.refused(entry.index, reason)),
-                // Up to 3.5, the database may already reflect this entry while the v2 store in the
-                // `.snap` file does not. Skipping the entry would lose its v2 change.
+                // For 3.4 and 3.5, the database may reflect this entry while the v2 store in the
+                // `.snap` file does not. Fail, because skipping the entry would lose its v2 change.
                 Err(reason @ (UnsupportedEntry::V2 { .. } | UnsupportedEntry::Kind(_)))
                     if entry.index > self.base.cluster_at =>
                 {
@@ -331,7 +332,7 @@ impl Recovery<'_> {
             }
         })?;
         let dir = || self.options.data_dir.clone();
-        // An empty WAL is left by an interrupted creation. `run` adds the first entry.
+        // An interrupted creation can leave an empty WAL. `run` then writes the first entry.
         let empty = last == 0;
         if !empty && cluster.removed.contains(&own_id) {
             let db = self.paths.db.clone();
@@ -368,7 +369,7 @@ impl Recovery<'_> {
         let mut forced = Vec::new();
         match cluster.member(own_id) {
             Some(member) if !member.is_learner => {}
-            // Promote a learner. etcd does not, which leaves its new cluster without a voter.
+            // Promote this learner. etcd skips this step, which leaves the cluster without a voter.
             Some(_) => {
                 let member = Some(Member { id: own_id, ..Member::default() });
                 let promoted = conf(ConfChangeType::AddNode, own_id, member);
@@ -406,14 +407,15 @@ impl Recovery<'_> {
         };
         let mut cluster = base.cluster;
         if base.cluster_at < from {
-            // Up to 3.5, the membership from the `.snap` file can be older than the database.
+            // For 3.4 and 3.5, bring the membership from the `.snap` file up to the database's
+            // index.
             let rows = &mut ClusterRows { writer: None, release };
             summary.each_entry_above(&wal, base.cluster_at, |entry| -> Result<(), Error> {
                 if entry.index > from {
                     return Ok(());
                 }
                 if let Ok(Some(change)) = entry::cluster_change(entry) {
-                    // A change that was rejected originally is rejected again.
+                    // Ignore a rejection: the server that logged the change rejected it too.
                     let _ = cluster.apply(&change, options.rules.max_learners, rows);
                 }
                 Ok(())

@@ -1,7 +1,7 @@
-//! Creates a data directory from a seed.
+//! Creates a data directory from a seed: the initial keys, leases, users and roles.
 //!
-//! A server without listeners applies the seed in a staging directory and stops. One rename then
-//! makes the result `member`, so an interruption leaves either no store or the whole one.
+//! A server without listeners applies the seed in a staging directory and stops. The result is then
+//! renamed to `member`, so an interruption leaves either no store or a complete store.
 
 use std::fs::{self, File};
 use std::io;
@@ -29,7 +29,7 @@ use crate::wal;
 pub(crate) const STAGING_DIR: &str = "member.seeding";
 /// The path of a generated password, relative to the data directory.
 pub(crate) const PASSWORD_FILE: &str = "fixtures/root-password";
-/// The number of writes that can share an fsync.
+/// The number of writes that are proposed concurrently, so that they can share an fsync.
 const BATCH: usize = 256;
 
 #[derive(Debug, thiserror::Error)]
@@ -71,7 +71,7 @@ pub(crate) fn create_seeded(
     let directory = &options.data_dir;
     let (member, staging) = (directory.join("member"), directory.join(STAGING_DIR));
     storage.create_dir_all(directory, DIR_MODE)?;
-    // Another process may be using the staging directory.
+    // Lock the data directory, because another process may be using the staging directory.
     let lock = File::open(directory).map_err(at(directory))?;
     lock.lock().map_err(at(directory))?;
     storage.remove_all(&staging)?;
@@ -82,7 +82,7 @@ pub(crate) fn create_seeded(
             let data_dir = directory.display();
             tracing::warn!(%data_dir, "the seed is not loaded, because the store already exists");
         }
-        // The seed may have been edited since, so a generated password takes precedence.
+        // Prefer a generated password, because the seed may have changed since it was loaded.
         let generated = fs::read_to_string(&password_file).map(|text| text.trim_end().to_owned());
         return Ok(generated.ok().or_else(|| root_password(&seed)));
     }
@@ -113,7 +113,7 @@ pub(crate) fn create_seeded(
 }
 
 fn has_store(member: &Path) -> bool {
-    // A failed start can leave empty directories. `remove_dir` removes nothing else.
+    // Remove the empty directories that a failed start can leave. `remove_dir` fails on any other.
     if !member.join("wal").exists() {
         let _ = fs::remove_dir(member.join("snap"));
         let _ = fs::remove_dir(member);
@@ -230,7 +230,7 @@ async fn finish(node: &Node, enable_auth: bool) -> Result<(), Refused> {
         node.auth().check_token_keys()?;
         change(node, AuthChange::Enable(pb::AuthEnableRequest {})).await?;
     }
-    // The quota counts only committed data.
+    // Commit before checking the quota, because the quota counts only committed data.
     node.committed().await?;
     Ok(node.afford(1)?)
 }

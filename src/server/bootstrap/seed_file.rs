@@ -9,7 +9,7 @@ use crate::input::{decode_text, decompress};
 
 const MAX_BYTES: u64 = 1 << 30;
 
-/// Returns the contents for a new store, or `None` if neither argument asks for any.
+/// Returns the seed for a new store, or `None` if there is no `file` and `enable_auth` is false.
 pub(crate) fn read_seed(file: Option<&Path>, enable_auth: bool) -> Result<Option<Seed>, String> {
     let read = |file| read_file(file).map_err(|error| error.in_file(file));
     let mut seed = file.map(read).transpose()?;
@@ -28,7 +28,7 @@ fn read_file(path: &Path) -> Result<Seed, Error> {
     if bytes.len() as u64 > MAX_BYTES {
         return Err(Error::new(None, "the seed exceeds 1 GiB; load it with `ekctl import`"));
     }
-    // A small database can be valid UTF-8, but text has no NUL.
+    // Also reject NUL bytes, because a small database file can be valid UTF-8.
     let Some(text) = decode_text(&bytes).filter(|text| !text.contains('\0')) else {
         let is_binary = |line: &[u8]| line.contains(&0) || str::from_utf8(line).is_err();
         let line = bytes.split(|byte| *byte == b'\n').position(is_binary).map(|at| at + 1);

@@ -3,7 +3,7 @@
 //! ```text
 //!   directory -> database, WAL, cluster          recover, or create if it is new
 //!             -> Parts { persister, applier, committer }
-//!             -> term + 1, empty entry, member attributes, [cluster version]    durable and applied
+//!             -> term + 1, empty entry, member attributes, [cluster version]   logged and applied
 //!             -> threads                         node
 //! ```
 //! Crash simulations drive [`Parts`] directly, without the threads.
@@ -41,8 +41,8 @@ pub struct Options {
     pub wal_dir: Option<PathBuf>,
     /// The member for a new data directory.
     pub new: NewMember,
-    /// `--name`, if it was given. Otherwise an existing member keeps its name, whereas etcd would
-    /// rename it to the default.
+    /// `--name`, if it was given. With `None`, an existing member keeps its name, whereas etcd
+    /// would reset the name to the default.
     pub name: Option<String>,
     /// `--advertise-client-urls`.
     pub client_urls: Vec<String>,
@@ -104,7 +104,7 @@ pub struct NewMember {
     pub token: String,
     /// The etcd release whose format to write: 3.5, 3.6 or 3.7.
     pub release: Release,
-    /// If set, no directory is created. A start without one fails with this message.
+    /// If set, starting without an existing member fails with this message instead of creating one.
     pub refused: Option<String>,
 }
 
@@ -156,17 +156,19 @@ impl Options {
         }
     }
 
-    /// Reserves less disk space. Preallocation speeds up fsync, which a temporary server skips.
+    /// Reserves less disk space, for a temporary server. Preallocation only helps servers that
+    /// fsync.
     pub(crate) fn minimize_preallocation(&mut self) {
         self.ahead = wal::Preallocation::Never;
-        // Smaller segments would need too many file descriptors: each stays open until it is purged.
+        // Each segment stays open until it is purged, so smaller ones would use too many
+        // descriptors.
         self.segment_bytes = 8 << 20;
         self.bolt.headroom = 1 << 20;
     }
 
-    /// Sets the default quota for serving `backup`, which leaves at least 1 GiB for writes.
+    /// Sets the quota to the size of `backup` plus 1 GiB, or to etcd's default if that is larger.
     pub(crate) fn fit_quota_to(&mut self, backup: &Path) {
-        // An unreadable backup is reported when it is opened.
+        // Ignore errors here. Opening the backup reports them later.
         let database = data_dir::Kind::with_database(backup).ok();
         let size = database.and_then(|kind| kind.file().metadata().ok()).map_or(0, |it| it.len());
         self.quota = Some(QUOTA.max(size.saturating_add(1 << 30)));
@@ -191,7 +193,7 @@ pub enum Error {
     #[doc(hidden)]
     #[error(transparent)]
     Log(#[from] wal::WriteError),
-    /// The system did not create a thread.
+    /// The operating system could not start a thread.
     #[error("cannot start a thread for {name}: {source}; check the process limit (ulimit -u)")]
     Thread { name: &'static str, source: std::io::Error },
     #[doc(hidden)]
@@ -211,7 +213,8 @@ pub enum Error {
     Failed { reason: String },
 }
 
-/// The parts of a started server. [`Parts::run`] puts them on threads. A simulation steps them.
+/// The parts of a started server. [`Parts::run`] runs them on threads, whereas a simulation calls
+/// them directly.
 #[derive(Debug)]
 pub struct Parts {
     pub state: Arc<State>,
@@ -294,7 +297,7 @@ pub(crate) struct OpenedDir {
     pub(crate) release: Release,
     /// The index of the last disk snapshot, or 0 if there is none.
     pub(crate) snapshot: u64,
-    /// Up to 3.5, the snapshot whose v2 store is preserved.
+    /// For 3.4 and 3.5, the `.snap` file whose v2 store is carried over into new snapshots.
     pub(crate) v2_store: Option<Snap>,
 }
 
@@ -336,7 +339,7 @@ impl Parts {
         Ok(())
     }
 
-    /// Commits everything applied to the database.
+    /// Commits all applied entries to the database.
     pub fn commit(&mut self) -> Result<(), Error> {
         if let Some(job) = self.applier.writer.freeze() {
             self.committer.commit(job)?;
@@ -353,7 +356,7 @@ impl Parts {
         Ok(true)
     }
 
-    /// Writes a disk snapshot if one is due, and purges the WAL down to `keep` segments.
+    /// If a disk snapshot is due, writes it and purges the WAL down to `keep` segments.
     ///
     /// Returns whether a snapshot was due.
     pub fn snapshot(&mut self, storage: &dyn Storage, keep: usize) -> Result<bool, Error> {

@@ -1,7 +1,8 @@
 //! The read path.
 //!
-//! Reads run on a view and never enter the WAL: with one voter, applied state is linearizable.
-//! A stored record is already an encoded `KeyValue`, so it is copied straight into the reply.
+//! Reads run on a `View` of the store and never enter the WAL, because with one voter the applied
+//! state is linearizable. A stored record is already an encoded `KeyValue`, so it is copied
+//! straight into the reply.
 
 pub(crate) mod prefetch;
 mod range;

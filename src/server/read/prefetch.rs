@@ -50,7 +50,7 @@ impl Prefetcher {
         view: &View,
         mut request: RangeRequest,
     ) -> Result<Page, Error> {
-        // The flag does not affect the result, so it must not prevent a match.
+        // `serializable` does not affect the result, so clear it before matching a prediction.
         request.serializable = false;
         let expected = self.take(&request);
         // The revision may have been compacted since the page was prefetched.
@@ -79,7 +79,8 @@ impl Prefetcher {
         expected.remove(at)
     }
 
-    /// Records the next request, and reads it if `prefetch` is set. `size` is the last page's size.
+    /// Records the predicted `request`, and starts reading its page if `prefetch` is set. `size` is
+    /// the size of the previous page.
     fn predict(self: &Rc<Self>, node: &Node, request: &RangeRequest, size: usize, prefetch: bool) {
         let id = self.next_id.get();
         self.next_id.set(id + 1);
@@ -109,7 +110,7 @@ async fn read(node: Node, request: RangeRequest, size: usize, mut sender: onesho
     let view = node.view();
     let page = tokio::select! {
         page = Page::read(&view, &request, size + size / 8) => page,
-        // Newer listings have evicted this one.
+        // The prediction was evicted, or its client has gone.
         () = sender.closed() => return,
     };
     drop((view, node));

@@ -47,7 +47,7 @@ pub async fn encoded(
     Ok(out)
 }
 
-/// Fits a reply with one key of typical size.
+/// The initial size of a reply buffer. It fits one key-value pair of typical size.
 pub(super) const INITIAL_CAPACITY: usize = 512;
 
 /// A header has a tag, a length and four tagged varints.

@@ -37,7 +37,7 @@ enum SortKey {
 
 #[derive(Debug, PartialEq, Eq)]
 enum Stage {
-    /// Counting the keys. At an old revision, this scans the changes made since.
+    /// Counting the keys. A count at an old revision also scans the changes after that revision.
     Count,
     Walk,
     /// Emitting the sorted keys, starting at this index.
@@ -45,7 +45,7 @@ enum Stage {
     Done,
 }
 
-/// A resumable range scan. Each step may use a different view that contains its revision.
+/// A resumable range scan. Each step may use a different view, if that view has revision `at`.
 #[derive(Debug)]
 pub(super) struct Scan<'q> {
     request: &'q RangeRequest,
@@ -69,7 +69,7 @@ pub(super) struct Scan<'q> {
     stage: Stage,
     /// The key at which the walk resumes.
     next: Vec<u8>,
-    /// The last emitted key. It is tracked only if this starts as `Some`.
+    /// The last emitted key. Set this to `Some` before the scan to enable tracking.
     pub(super) last: Option<Vec<u8>>,
 }
 
@@ -158,7 +158,7 @@ impl<'q> Scan<'q> {
         Ok(self.stage == Stage::Done)
     }
 
-    /// Reads the rest, and yields to other tasks between slices.
+    /// Runs the scan to completion, and yields to other tasks between slices.
     pub(super) async fn finish(&mut self, view: &View, sink: &mut impl Sink) -> Result<(), Error> {
         while !self.step(view, sink, SLICE)? {
             tokio::task::yield_now().await;
@@ -194,7 +194,7 @@ impl<'q> Scan<'q> {
         let at_limit = self.scanned >= self.scan_limit || self.more;
         match ended {
             WalkOutcome::Paused(key) if !at_limit => self.next = key,
-            // The visitor has set `next`, so the walk resumes there unless it is finished.
+            // The closure above has already set `next`, where the walk resumes.
             WalkOutcome::Broken if end != End::One && !at_limit => {}
             _ => {
                 self.next.clear();
@@ -204,9 +204,9 @@ impl<'q> Scan<'q> {
         Ok(())
     }
 
-    /// Emits keys until they reach `max` bytes, and returns whether it emitted the whole batch.
+    /// Emits records up to about `max` bytes. Returns whether the whole batch was emitted.
     ///
-    /// If it did not, the walk resumes after the last emitted key.
+    /// After a partial batch, the walk resumes after the last emitted key.
     fn emit_batch(
         &mut self,
         view: &View,
@@ -267,7 +267,7 @@ impl<'q> Scan<'q> {
         })
     }
 
-    /// Adds a key to `batch`, or stores its sort key. Returns the number of bytes stored.
+    /// Adds a key to `batch`, or to `sorted` when sorting. Returns the bytes added to `sorted`.
     fn collect<'v>(
         &mut self,
         found: RangeItem<'v>,

@@ -9,7 +9,7 @@ use crate::server::grpc::Encoded;
 
 /// Receives the records of a range in order.
 pub(super) trait Sink {
-    /// Appends an encoded `KeyValue`, and returns the number of bytes that it counts for.
+    /// Appends an encoded `KeyValue`. Returns the bytes to count toward the slice's limit.
     fn record(&mut self, record: &[u8], projection: Projection) -> Result<usize, NotKeyValue>;
 
     /// Announces that about `bytes` more will follow.

@@ -15,7 +15,8 @@ use crate::store::{Error, RangeSummary, View};
 
 /// The state of a RangeStream call. Each chunk may be read from a newer view.
 ///
-/// A sorted range is read whole and then split, because its chunks have no key to resume from.
+/// A range that is not sorted by key is read whole and then split, because the next chunk cannot be
+/// found by resuming from a key.
 #[derive(Debug)]
 pub struct RangeChunks {
     request: RangeRequest,
@@ -84,7 +85,7 @@ impl RangeChunks {
         // Pin the revision, so that all chunks are consistent.
         request.revision = view.at(request.revision)?;
         let remaining = u64::try_from(request.limit).ok().filter(|limit| *limit > 0);
-        // Validation allows only orders that equal the default.
+        // Validation accepts only sort orders that are equivalent to `NONE`.
         request.sort_order = 0;
         let remaining = remaining.unwrap_or(u64::MAX);
         // As in etcd, a negative limit also disables chunking.

@@ -22,7 +22,8 @@ const MAX_STEP_ROWS: usize = 2000;
 const MAX_STEP_BYTES: usize = 1 << 20;
 /// The maximum number of revisions in one response. The value is etcd's.
 const MAX_REVISIONS: u32 = 1000;
-/// The bounds on the size at which buffered events are sent. gRPC's default limit is 4 MiB.
+/// A group sends its buffered events when they reach a threshold between these two sizes. The
+/// maximum stays below gRPC's default message limit of 4 MiB.
 const MAX_BUFFERED_BYTES: usize = 3 << 20;
 const MIN_BUFFERED_BYTES: usize = 256 << 10;
 
@@ -32,9 +33,9 @@ pub(super) struct Group {
     /// The next revision to read.
     pub(super) position: i64,
     pub(super) members: Matcher,
-    /// The members with buffered events. Some may have been canceled since.
+    /// The watchers with buffered events. Some of them may already be canceled.
     touched: Vec<u32>,
-    /// The size of the buffered events, and the most revisions that any member has buffered.
+    /// The size of the buffered events, and the most revisions that any watcher has buffered.
     bytes: usize,
     revisions: u32,
 }
@@ -109,7 +110,7 @@ impl Hub {
         Ok(!self.groups.is_empty())
     }
 
-    /// Buffers the next events for a group's members, and returns the group's new position.
+    /// Buffers the next events for a group's watchers, and returns the group's new position.
     fn read(&mut self, group_id: u32, group: &mut Group, view: &View) -> Result<i64, Error> {
         let limit = self.groups.first_from(group.position).unwrap_or(i64::MAX);
         let max = self.budget.share(MIN_BUFFERED_BYTES, MAX_BUFFERED_BYTES);
@@ -159,7 +160,7 @@ impl Hub {
         Ok(reached.unwrap_or_else(|| limit.min(view.revision() + 1)))
     }
 
-    /// Reinserts a group at its new position, or marks its members as synced if it has caught up.
+    /// Reinserts a group at its new position, or marks its watchers as synced if it has caught up.
     fn reinsert(&mut self, group_id: u32, mut group: Group, view: &View) {
         if group.position > view.revision().max(self.revision) {
             self.flush(group_id, &mut group, view.revision());
@@ -193,7 +194,7 @@ impl Hub {
         self.groups.insert(group_id, large);
     }
 
-    /// Sends the buffered events. A member whose queue is full is parked, and rereads them later.
+    /// Sends the buffered events. A watcher whose queue is full is parked and rereads them later.
     fn flush(&mut self, group_id: u32, group: &mut Group, revision: i64) {
         (group.bytes, group.revisions) = (0, 0);
         let mut last: Option<Events> = None;
@@ -224,7 +225,8 @@ impl Hub {
         }
     }
 
-    /// Cancels a group whose position was compacted. Members with a full queue are parked first.
+    /// Cancels the watchers of a group whose position was compacted. A watcher whose queue is full
+    /// is parked, and is canceled after the queue drains.
     fn cancel_compacted(&mut self, group: &mut Group, compacted: i64) {
         for slot in group.members.drain() {
             let watcher = self.watcher(slot);

@@ -16,7 +16,7 @@ use crate::mvcc::{KeyValue, OutOfRange};
 use crate::pb::write;
 use crate::store::{Change, Error, View};
 
-/// The memory budget for unsent responses. Once it is used up, each queue gets only its minimum.
+/// The memory budget for unsent responses. When it is used up, each queue may hold only 16 KiB.
 const BUDGET_BYTES: usize = 32 << 20;
 const SHARE_DIVISOR: usize = 8;
 
@@ -104,7 +104,7 @@ impl Event {
         })
     }
 
-    /// Encodes the variant with `prev_kv`. The previous value is omitted if it was compacted.
+    /// Encodes the event again, with `prev_kv`. The previous value is omitted if it was compacted.
     pub(super) fn load_previous(&self, view: &View) -> Result<(), Error> {
         if self.created || self.main < 2 || self.with_previous.get().is_some() {
             return Ok(());

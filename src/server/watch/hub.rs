@@ -83,8 +83,8 @@ pub(super) struct Watcher {
 impl Watcher {
     /// Returns whether a progress notification at `revision` would be accurate for this watcher.
     ///
-    /// That is not so if the watcher starts later, or was created from a view that the hub has not
-    /// been fed yet.
+    /// It is inaccurate if the watcher is behind, starts after `revision`, or was created from a
+    /// view that is newer than `revision`.
     fn is_at(&self, revision: i64) -> bool {
         self.state == State::Synced && self.start <= revision && self.from <= revision + 1
     }
@@ -102,7 +102,7 @@ pub(super) struct Stream {
     next_id: i64,
     pub(super) parked: BTreeSet<u32>,
     woken: bool,
-    /// The number of progress requests that wait until the hub reaches `progress_revision`.
+    /// The number of progress requests deferred until the hub reaches `progress_revision`.
     progress_requests: u32,
     progress_revision: i64,
 }
@@ -111,7 +111,7 @@ pub(super) struct Stream {
 #[derive(Debug)]
 pub struct Hub {
     ids: Ids,
-    /// The size from which a response is fragmented, if its watcher allows fragments.
+    /// A response of at least this many bytes is fragmented, if its watcher allows fragments.
     limit: usize,
     /// The revision up to which events were delivered to the synced watchers.
     pub(super) revision: i64,
@@ -123,7 +123,6 @@ pub struct Hub {
     pub(super) groups: Groups,
     /// The streams that have new responses.
     to_wake: Vec<u32>,
-    /// The streams with deferred progress requests.
     awaiting_progress: Vec<u32>,
     pub(super) budget: MemoryBudget,
     pub(super) counts: Counts,
@@ -187,7 +186,7 @@ impl Hub {
     /// Handles a create request. `view` is the current view, which may be ahead of the hub.
     pub fn create(&mut self, stream: StreamId, request: &WatchCreateRequest, view: &View) {
         if self.counts.watchers == 0 {
-            // A hub without watchers may not have been fed.
+            // `feed` may be skipped while there are no watchers, so `self.revision` can be stale.
             self.revision = self.revision.max(view.revision());
         }
         let current = self.revision.max(view.revision());
@@ -219,7 +218,8 @@ impl Hub {
         self.reply(stream.0, NO_WATCHER, current, Payload::Refused(reason.into()));
     }
 
-    /// Validates a request and allocates the watcher's slot. The caller adds it to a matcher.
+    /// Validates a request and allocates a watcher's slot. The caller adds the watcher to a
+    /// matcher.
     fn add(
         &mut self,
         stream: u32,
@@ -292,7 +292,7 @@ impl Hub {
         self.reply(stream.0, id, current, Payload::Canceled);
     }
 
-    /// Handles a progress request. The response is deferred until the hub has been fed `view`.
+    /// Handles a progress request. The response is deferred until `feed` reaches `view`'s revision.
     ///
     /// There is no response if the stream has no watchers, if one of them is behind or starts in
     /// the future, or if the queue is full.
@@ -327,7 +327,8 @@ impl Hub {
         self.reply(stream, NO_WATCHER, revision, Payload::Progress);
     }
 
-    /// Sends a progress notification to each subscribed watcher with no event since the last call.
+    /// Sends a progress notification to each synced watcher that set `progress_notify` and has had
+    /// no event since the last call.
     pub fn notify(&mut self, stream: StreamId) {
         let slots: Vec<u32> = self.stream(stream.0).ids.values().copied().collect();
         let revision = self.revision;
@@ -507,7 +508,8 @@ impl Hub {
         response
     }
 
-    /// Returns whether a stream may read more requests. It may not while many replies are queued.
+    /// Returns whether a stream may read more requests, which is false while many replies are
+    /// queued.
     pub fn takes_requests(&self, stream: StreamId) -> bool {
         self.stream(stream.0).queue.takes_requests()
     }
@@ -538,7 +540,7 @@ impl Hub {
         self.stream_mut(stream).parked.insert(slot);
     }
 
-    /// Adds a watcher to the catch-up group for its revision. It must not be in a matcher.
+    /// Adds a watcher to the catch-up group for its revision. The watcher must not be in a matcher.
     fn join_group(&mut self, slot: u32) {
         let watcher = self.watcher(slot);
         let (from, keys) = (watcher.from, watcher.keys.clone());
@@ -548,7 +550,7 @@ impl Hub {
         (watcher.state, watcher.index) = (State::Group(group_id), index);
     }
 
-    /// Adds a watcher that has caught up to the synced set. It must not be in a matcher.
+    /// Adds a watcher that has caught up to the synced set. The watcher must not be in a matcher.
     pub(super) fn join_synced(&mut self, slot: u32, from: i64) {
         let keys = self.watcher(slot).keys.clone();
         let index = self.synced.insert(&keys, slot);

@@ -160,7 +160,6 @@ impl Intervals {
         None
     }
 
-    /// Recomputes a node's `max_end` from its own end and its children.
     fn update_max_end(&mut self, at: NodeId) {
         let node = self.node(at);
         let mut max_end = &node.end;

@@ -1,8 +1,8 @@
 //! The bounded send queue of one watch stream.
 //!
 //! All queues of a hub share one byte budget. A full queue accepts no events, so its watchers catch
-//! up from history later. It always accepts replies to requests, and the stream stops reading
-//! requests while many replies are queued.
+//! up from history later. A queue always accepts replies to requests. To bound those replies, the
+//! stream stops reading requests while many are queued.
 
 use std::collections::VecDeque;
 use std::task::Waker;
@@ -26,7 +26,7 @@ fn allowance(budget: &MemoryBudget) -> usize {
 #[derive(Debug, Default)]
 pub(super) struct SendQueue {
     queue: VecDeque<Response>,
-    /// The size of the entries and their events. Adjacent entries that share a list count it once.
+    /// The size of the responses and their events. Events shared by adjacent responses count once.
     bytes: usize,
     replies: usize,
     pub(super) waker: Option<Waker>,
@@ -37,7 +37,8 @@ impl SendQueue {
         self.bytes < allowance(budget)
     }
 
-    /// Returns whether parked watchers may resume. Waiting for half the allowance avoids thrashing.
+    /// Returns whether parked watchers may resume. The queue must be under half its allowance, so
+    /// that they are not parked again at once.
     pub(super) fn is_drained(&self, budget: &MemoryBudget) -> bool {
         self.bytes < allowance(budget) / 2
     }
@@ -84,7 +85,8 @@ impl SendQueue {
                 0
             }
         };
-        // A shared list has a different size with and without `prev_kv`, so the count can drift.
+        // Reset `bytes` when the queue is empty. The count can drift, because shared events have a
+        // different size with and without `prev_kv`.
         self.bytes =
             if self.queue.is_empty() { 0 } else { self.bytes.saturating_sub(ENTRY_BYTES + freed) };
         if self.queue.is_empty() && self.queue.capacity() > 1024 {

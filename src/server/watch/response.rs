@@ -151,13 +151,13 @@ impl Response {
 
     /// Splits off the next fragment, if the response is large and its watcher allows fragments.
     ///
-    /// As in etcd, a fragment ends before the event that would bring it to `limit` bytes, but it
-    /// has at least one event.
+    /// As in etcd, a fragment ends before the event that would bring its size to `limit` bytes.
+    /// Every fragment has at least one event.
     pub(super) fn split_fragment(&mut self, limit: usize) -> Option<Self> {
         let whole = self.encoded_len();
         let Payload::Events(list) = &mut self.payload else { return None };
         let (from, to) = list.part;
-        // A remainder is measured with the two bytes of the `fragment` flag.
+        // After the first fragment, also count the two bytes of the `fragment` flag.
         let whole = if from == 0 { whole } else { whole + 2 };
         if !list.fragments || whole < limit || to - from < 2 {
             return None;
@@ -192,7 +192,6 @@ fn put_number(out: &mut &mut [u8], field: u32, value: u64) {
     }
 }
 
-/// Writes the tag and the length of a length-delimited field.
 fn put_length(out: &mut &mut [u8], field: u32, length: usize) {
     encode_key(field, WireType::LengthDelimited, out);
     encode_varint(length as u64, out);

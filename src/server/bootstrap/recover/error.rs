@@ -1,6 +1,6 @@
 //! The reasons for which the server rejects a data directory.
 //!
-//! For those that indicate damage, `ekd` adds a hint to run `ekutl doctor`.
+//! If a reason indicates damage, `ekd` adds a hint to run `ekutl doctor`.
 
 use std::path::PathBuf;
 

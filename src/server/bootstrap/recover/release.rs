@@ -9,7 +9,7 @@ use crate::server::bootstrap::start::Options;
 use crate::server::write::entry;
 use crate::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
 
-/// Uses the stored storage version, then the cluster version, then the snapshot record format.
+/// Detects the release by storage version, else cluster version, else snapshot record format.
 pub(super) fn detect_release(
     options: &Options,
     paths: &Paths,
@@ -27,8 +27,9 @@ pub(super) fn detect_release(
         return Release::of_minor(minor(&version))
             .ok_or_else(|| Refused::Newer { db: db.to_owned(), version });
     }
-    // A 3.6 or 3.7 database looks like 3.5 until shortly after the entry that raises the cluster
-    // version. An unmarked database is from 3.4 or has no commit yet. The WAL decides both cases.
+    // Look for a cluster version in the WAL, because the database alone is ambiguous. A 3.6 or 3.7
+    // database looks like 3.5 until shortly after the cluster version is raised. A database without
+    // a term is either from 3.4 or has never been committed to.
     let marked = matches!(stored, StorageVersion::V3_5);
     let known = if marked && cluster_version.is_some() { database.index() } else { 0 };
     let mut logged_version = None;
@@ -62,7 +63,7 @@ pub(super) fn detect_release(
     })
 }
 
-/// Returns x for version 3.x. Any other major version counts as newer than all.
+/// Returns x for version 3.x, or `i64::MAX` for any other major version.
 pub(super) fn minor(version: &Version) -> i64 {
     if version.major == 3 { version.minor } else { i64::MAX }
 }

@@ -5,7 +5,7 @@ use crate::server::write::entry;
 use crate::store::{self, AlarmDoubts, auth::Verdict};
 use crate::wal::{Entry, Payload};
 
-/// A request that the server rejected is rejected again, and changes nothing.
+/// Applies one entry. A request that was originally rejected is rejected again and has no effect.
 pub(super) fn replay_entry(
     applier: &mut Applier,
     doubts: &mut AlarmDoubts,
@@ -25,9 +25,10 @@ pub(super) fn replay_entry(
         }
         _ => entry::decode(entry),
     };
-    // The entry was valid when the recovery was planned. The caller detects a WAL that changed.
+    // `plan` validated this entry, so a failure means that the WAL changed. The caller checks that.
     let Ok((identity, command)) = decoded else { return Ok(()) };
-    // Auth is disabled in the default state. Every other verdict matches the applier's own check.
+    // To skip the permission check, swap in the default auth state, which has auth disabled. In all
+    // other cases, the applier's own check gives the intended result.
     let suspended = skip_check.then(|| std::mem::take(&mut applier.auth));
     let outcome = applier.apply(entry.index, entry.term, identity.as_ref(), &command, false);
     if let Some(auth) = suspended {
