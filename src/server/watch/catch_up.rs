@@ -103,7 +103,14 @@ impl Hub {
             self.flush(group_id, &mut group, view.revision());
             self.cancel_compacted(&mut group, view.compacted());
         } else {
-            group.position = self.read(group_id, &mut group, view)?;
+            match self.read(group_id, &mut group, view) {
+                Ok(position) => group.position = position,
+                Err(error) => {
+                    // The watchers still refer to the group when their streams are closed.
+                    self.groups.insert(group_id, group);
+                    return Err(error);
+                }
+            }
             self.reinsert(group_id, group, view);
         }
         self.wake();

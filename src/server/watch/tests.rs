@@ -13,7 +13,7 @@ use prost::Message;
 use super::event::MemoryBudget;
 use super::*;
 use crate::bolt::{Db, Options};
-use crate::disk::InMemory;
+use crate::disk::{InMemory, Open, Storage as _};
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::store::{self, KeyRange, Loaded, View};
 
@@ -24,6 +24,7 @@ const IDS: Ids = Ids { cluster: 7, member: 8, term: 2 };
 type ModelEvent = (i64, Vec<u8>, Option<Vec<u8>>);
 
 struct Fixture {
+    storage: InMemory,
     loaded: Loaded,
     hub: Hub,
     events: Vec<ModelEvent>,
@@ -39,7 +40,7 @@ impl Fixture {
         let loaded = store::load(db, options).unwrap();
         let mut hub = Hub::new(IDS, LIMIT, &loaded.writer.shared().view());
         hub.budget = MemoryBudget::with_limit(memory);
-        Self { loaded, hub, events: Vec::new(), views: Vec::new() }
+        Self { storage, loaded, hub, events: Vec::new(), views: Vec::new() }
     }
 
     fn view(&self) -> Arc<View> {
@@ -321,6 +322,24 @@ fn watch_below_the_compacted_revision_is_canceled() {
     );
     fixture.put(b"a", b"2");
     assert_eq!(fixture.responses(stream), ["0@5 a=2:5"]);
+}
+
+#[test]
+fn stream_can_be_closed_after_a_failed_catch_up() {
+    let mut fixture = Fixture::new(1 << 20);
+    let stream = fixture.hub.open();
+    fixture.put(b"damaged", b"1");
+    fixture.commit();
+    fixture.put(b"b", b"1");
+    let file = fixture.storage.open(Path::new("db"), Open::Write).unwrap();
+    let mut bytes = vec![0; usize::try_from(file.length().unwrap()).unwrap()];
+    file.read_at(&mut bytes, 0).unwrap();
+    let record = memchr::memmem::find(&bytes, b"\x0a\x07damaged").unwrap();
+    file.write_at(&[0xff; 9], record as u64).unwrap();
+    fixture.create(stream, &watch(b"", b"\0", 1));
+    assert!(fixture.hub.catch_up(&fixture.view()).is_err());
+    fixture.hub.close(stream);
+    assert!(!fixture.hub.is_behind());
 }
 
 #[test]
