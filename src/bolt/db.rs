@@ -373,8 +373,8 @@ impl Snapshot {
     pub fn meta_pages(&self) -> [Vec<u8>; 2] {
         [0, 1].map(|id| {
             let mut meta = self.meta;
-            // As in a copy made by bbolt, the other meta has the same tree and a lower txid.
-            meta.txid = self.meta.txid.saturating_sub(u64::from(id != self.meta.txid % 2));
+            // As in a copy made by bbolt, page 1 has the same tree and a lower txid.
+            meta.txid = self.meta.txid.saturating_sub(id);
             meta.seal();
             super::commit::meta_page(&meta, id)
         })
@@ -554,5 +554,27 @@ impl<'a> WriteTx<'a> {
     /// After an error, the [`Db`] rejects all further writes.
     pub fn commit(self) -> Result<Meta, WriteError> {
         commit::commit(self)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::bolt::Metas;
+    use crate::disk::{InMemory, Memory};
+
+    #[test]
+    fn copy_is_recognized_after_odd_and_even_commits() {
+        let options = Options { create: Some(0o600), reserve: 1 << 16, ..Options::default() };
+        let mut db = Db::open(&InMemory::new(), Path::new("db"), &options).unwrap();
+        for name in [b"a", b"b"] {
+            let mut tx = db.begin().unwrap();
+            tx.bucket_or_create(name).unwrap();
+            tx.commit().unwrap();
+            let content = db.snapshot().unwrap().meta_pages().concat();
+            let metas = Metas::read(&Memory { name: "copy".into(), content }).unwrap();
+            let length = db.meta().hwm.0 * u64::from(db.meta().page_size);
+            assert_eq!(metas.copied_pages(), Some(length));
+        }
     }
 }
