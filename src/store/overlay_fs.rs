@@ -80,10 +80,12 @@ impl<S: Storage> Storage for OverlayFs<S> {
 
     fn rename(&self, from: &Path, to: &Path) -> Result<(), Error> {
         let mut mount = self.mount();
+        if mount.as_ref().is_none_or(|(mount_path, _)| mount_path != from) {
+            self.inner.rename(from, to)?;
+        }
         match mount.take() {
             Some((mount_path, overlay)) if mount_path == from => {
                 *mount = Some((to.to_owned(), overlay));
-                return Ok(());
             }
             // The renamed file replaces the overlay.
             Some((mount_path, _)) if mount_path == to => {}
@@ -93,7 +95,7 @@ impl<S: Storage> Storage for OverlayFs<S> {
             }
             None => {}
         }
-        self.inner.rename(from, to)
+        Ok(())
     }
 
     fn remove(&self, path: &Path) -> Result<(), Error> {
@@ -159,6 +161,8 @@ mod tests {
         let again = fs.open(&mount_path, Open::Read).unwrap();
         again.read_at(&mut bytes, 10).unwrap();
         assert_eq!(&bytes, b"new\x07");
+        fs.rename(&dir.path().join("missing"), &mount_path).unwrap_err();
+        assert_eq!(fs.kind(&mount_path).unwrap(), Some(false));
         // Rename the parent directory, and then rename another file over the overlay.
         let (moved, other) = (dir.path().join("b"), dir.path().join("b/other"));
         fs.rename(&dir.path().join("a"), &moved).unwrap();
