@@ -80,8 +80,8 @@ impl Metas {
     ///
     /// `snapshot save` and a leader's snapshot transfer write two metas that are equal, except that
     /// page 0's txid is 1 higher. The metas of a live database describe two commits, so they match
-    /// this pattern only if the last commit changed nothing. Since etcd 3.5, every commit changes
-    /// the consistent index.
+    /// this pattern only if the last commit changed nothing. Since etcd 3.5, every commit rewrites
+    /// the consistent index, even if its value is unchanged.
     pub fn copied_pages(&self) -> Option<u64> {
         let [Ok(zero), Ok(one)] = self.pages else { return None };
         let twin = Meta { txid: zero.txid, checksum: zero.checksum, ..one };

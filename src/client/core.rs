@@ -268,7 +268,8 @@ impl Core {
 }
 
 impl Drop for Core {
-    /// Stops the background tasks. They hold references to the task set, so it is not dropped here.
+    /// Aborts the background tasks. They hold references to the task set, so dropping `Core` alone
+    /// would not abort them.
     fn drop(&mut self) {
         self.balancer.shared.tasks.stop();
     }

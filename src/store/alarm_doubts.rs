@@ -1,8 +1,8 @@
 //! Finds the requests that a replay rejects during an alarm, although etcd may have applied them.
 //!
-//! etcd 3.4 and 3.5 enforce only the latest change to their alarms. Raising an alarm suspends
-//! permission checks, and disarming NOSPACE or CORRUPT stops enforcing both. A restart restores all
-//! checks, but the WAL does not record restarts.
+//! etcd 3.4 and 3.5 do not always enforce every active alarm. When an alarm is raised, they enforce
+//! only that alarm and stop checking permissions. When either NOSPACE or CORRUPT is disarmed, they
+//! enforce neither alarm. A restart restores all checks, but the WAL does not record restarts.
 
 use super::auth::{Verdict, is_from_ekd};
 use super::{Alarms, Op, Refusal};

@@ -148,10 +148,9 @@ pub struct ReplayOptions {
 
 /// Replays a data directory in memory. `wal` is the WAL directory, if it is not the default.
 ///
-/// # Errors
-/// Fails if a server has locked the database, if the database or the WAL is corrupt, or if they do
-/// not belong together. Corruption in the last segment that etcd would take for a torn write only
-/// ends the replay early, with a warning.
+/// # Errors Fails if a server has locked the database, if the database or the WAL is corrupt, or if
+/// they do not belong together. Corruption in the last segment is not an error if etcd would treat
+/// it as a torn write. The replay then stops there and adds a warning.
 pub fn replay(
     path: &Path,
     wal: Option<&Path>,
@@ -210,7 +209,8 @@ fn replay_onto(
     }
     let from = loaded.writer.applied().0;
 
-    // Start at the newest snapshot record that the database covers. No later entry is missing.
+    // Start at the newest snapshot record at or below the consistent index. Every entry that the
+    // database lacks comes after this record.
     let begin = snapshots.iter().rfind(|snapshot| snapshot.index <= from).cloned();
     let begin = begin.unwrap_or_default();
     let start = Start { index: begin.index, term: begin.term };

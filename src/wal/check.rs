@@ -364,8 +364,8 @@ impl<'a> Walk<'a> {
         if let Some(entry) = entry {
             self.report.beyond = Some(entry.index);
         }
-        // The checksum of the first record after a gap cannot be verified. If that record is a hard
-        // state, count it once the next record is verified against it.
+        // The checksum of the first record after a torn region cannot be verified. If that record
+        // is a hard state, it ends a batch only if the next record's checksum is valid.
         let is_state = located.record.kind == RecordKind::State;
         let after_state = std::mem::replace(&mut self.after_state, is_state);
         if let Some((at, state)) = self.torn.filter(|_| located.checked) {

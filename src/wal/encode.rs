@@ -28,9 +28,9 @@ pub enum EncodeError {
     NoConfState { index: u64 },
     /// A snapshot at the last entry would bring overwritten entries back.
     ///
-    /// A reader skips all entries up to the snapshot's index. It would skip the entry that
-    /// overwrote the higher entries, and would treat them as valid again. To avoid this, append any
-    /// entry before the snapshot record.
+    /// A reader skips all entries up to the snapshot's index. The last entry discarded all older
+    /// entries above its index. A reader that skips the last entry would treat the discarded
+    /// entries as valid. To avoid this, append any entry before the snapshot record.
     #[error(
         "a snapshot at the last entry, {index}, would bring back overwritten entries up to {overridden_to}"
     )]

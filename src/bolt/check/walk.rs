@@ -40,7 +40,8 @@ struct Walk<'w, 'i> {
     tx: &'w Tx<'i>,
     marks: &'w Marks,
     findings: Vec<Finding>,
-    /// If present, the walk ends at its own first finding, or when another thread sets the flag.
+    /// If present, the walk ends at its first finding, and does not start if the flag is already
+    /// set.
     stop: Option<&'w AtomicBool>,
 }
 

@@ -41,7 +41,8 @@ pub(crate) fn unique_name(name: &str, id: u64) -> String {
 
 impl fmt::Display for Fix {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Strip leading dashes, which would be parsed as a flag. A new member may use any name.
+        // Strip leading dashes, because `ekctl` would parse the name as a flag. A replacement
+        // member does not need to keep the old name.
         let word = |name: &str| quote(name.trim_start_matches('-'));
         match self {
             Self::Compact { revision } => {

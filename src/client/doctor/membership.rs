@@ -22,7 +22,8 @@ pub(super) fn reachability(survey: &Survey) -> Vec<Finding> {
         let message = format!("{} is unreachable: {reason}", member.name);
         findings.push(finding(Severity::Error, message).hint(hint));
     }
-    // Replace all unreachable members in one plan, because etcd adds none while a voter is down.
+    // Replace all unreachable members in one plan, because etcd refuses to add a member while a
+    // voter is down.
     let down = survey.unreachable();
     if survey.can_spare(&down)
         && !survey.data_is_in_doubt()
@@ -151,8 +152,9 @@ pub(super) fn replace(
         let down = names(&down);
         finding = finding.then(format!("start or remove {down}, and run `ekctl doctor` again"), []);
     }
-    // etcd allows only one learner by default. Promote an existing learner first, and add a member
-    // that will remain a learner last.
+    // etcd allows only one learner by default. The plan therefore promotes an existing learner
+    // before it adds a new one. It replaces voters before learners, because a learner's replacement
+    // is never promoted.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
     let mut standby = without(learners, targets);
     let mut targets = targets.to_vec();

@@ -127,7 +127,8 @@ impl Survey {
             && without(self.active_voters(), members).len() >= quorum(self.voter_ids().len())
     }
 
-    /// Returns the IDs of the members that `alarm` names. 0 means that it names no member.
+    /// Returns the IDs of the members that have this alarm. The set contains 0 if an alarm message
+    /// has no member ID.
     ///
     /// This reads the status replies, because the Alarm RPC needs a quorum and appends to the log.
     pub(super) fn alarmed(&self, alarm: &str) -> BTreeSet<u64> {

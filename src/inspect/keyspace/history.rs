@@ -251,7 +251,8 @@ impl<'i> History<'i> {
         behind: &mut Option<RowKey>,
     ) -> Result<(), HistoryError> {
         if behind.is_some_and(|behind| row.row >= behind) {
-            // `first_fault` walks forward, so it reports the other row of this pair.
+            // This error points to `row`. `first_fault` walks forward, so its error points to
+            // `behind`.
             return Err(self.out_of_order(page, row.place.element, "below", *behind));
         }
         *behind = Some(row.row);

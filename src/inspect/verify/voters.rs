@@ -5,10 +5,9 @@
 //!  3.4, 3.5        ConfState of the `.snap`, and log     v2 store of the `.snap`, and log
 //!  3.6             ConfState of the `.snap`, and log     bucket members
 //!  3.7             bucket members                        bucket members
-//! ```
-//! Each etcd version relies on the sources in its row. For the version that wrote the database,
-//! those sources must list a voter and this member, or the server panics or hangs. A problem that
-//! affects only other versions is a note.
+//! ``` Each etcd version relies on the sources in its row. A server panics or hangs if its sources
+//! list no voter or omit this member. That is damage if it affects the version that wrote the
+//! database. A problem that affects only other versions is a note.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -151,7 +151,8 @@ async fn probe(
     lacks_streams: &mut bool,
 ) -> Result<RangeResponse, Error> {
     let range_end = match end {
-        // Request a single key, because in some etcd versions a key permission covers no range.
+        // This range holds only `start`, so request that single key. Some etcd versions deny the
+        // range if the user has permission for only that key.
         Some(end) if end == next_key(start) => Bytes::new(),
         end => Bytes::copy_from_slice(end.unwrap_or(b"\0")),
     };
