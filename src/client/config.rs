@@ -53,7 +53,8 @@ pub struct Config {
     pub jitter: f64,
     /// Whether a call keeps trying when no endpoint accepts a connection. Defaults to `false`.
     pub wait_for_ready: bool,
-    /// Whether a member without a leader rejects calls at once, so that they move to another member.
+    /// Whether calls require a leader. A leaderless member then rejects a call at once, and the
+    /// client retries it on another member.
     ///
     /// Serializable reads are not affected. Defaults to `false`.
     pub require_leader: bool,
@@ -61,7 +62,7 @@ pub struct Config {
     pub auto_sync: Option<Duration>,
     /// How long a call waits on a quiet connection before the client pings the server.
     ///
-    /// If the ping is unanswered after the same time, reads move to another endpoint. Defaults to
+    /// If the ping also goes unanswered for this long, reads move to another endpoint. Defaults to
     /// 500 ms.
     pub patience: Duration,
     /// A callback that runs when a unary call reached a server and failed with a retryable error.

@@ -69,7 +69,8 @@ impl Core {
         for text in texts {
             if !endpoints.iter().any(|endpoint| endpoint.text == text) {
                 endpoints.push(Endpoint::parse(text, config.tls.is_set()));
-                // Endpoints without a scheme inherit TLS from the first, so a failover keeps TLS.
+                // If the first endpoint uses TLS, endpoints without a scheme use it too, so that a
+                // failover does not downgrade to plaintext.
                 config.tls.required |= endpoints[0].tls;
             }
         }
@@ -156,7 +157,7 @@ impl Core {
         self.execute(Request { call, token }, attempt).await
     }
 
-    /// Opens a bidirectional stream after `delay`, with a newer token than `rejected`.
+    /// Opens a bidirectional stream after `delay`. If a token was `rejected`, gets a newer one.
     pub(super) fn open_duplex<R: DuplexRpc>(
         self: Arc<Self>,
         delay: Duration,
@@ -268,8 +269,7 @@ impl Core {
 }
 
 impl Drop for Core {
-    /// Aborts the background tasks. They hold references to the task set, so dropping `Core` alone
-    /// would not abort them.
+    /// Aborts the background tasks, which would otherwise keep their own task set alive.
     fn drop(&mut self) {
         self.balancer.shared.tasks.stop();
     }

@@ -1,7 +1,7 @@
 //! Endpoint discovery through DNS SRV records.
 //!
-//! hickory-resolver reads the system configuration and makes each query. This module orders the
-//! queries as Go does, because hickory stops at the first server that refuses or does not recurse.
+//! hickory-resolver reads the system configuration and makes each query. This module tries the name
+//! servers in turn, as Go does, because hickory gives up if one refuses or does not recurse.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -185,7 +185,7 @@ impl Resolver {
             for &server in &self.servers {
                 let reason = match self.query(server, absolute.clone()).await {
                     Ok(records) if !records.is_empty() => return Ok(records),
-                    // An empty answer without an SOA record may be a referral, which is not definite.
+                    // An empty answer may be a referral, unless it is NXDOMAIN or has an SOA.
                     Err(NetError::Dns(DnsError::NoRecordsFound(answer)))
                         if answer.response_code == ResponseCode::NXDomain
                             || answer.soa.is_some() =>
@@ -243,7 +243,7 @@ mod tests {
 
     use super::*;
 
-    /// Builds a reply with an SRV record per `(priority, port)`. Targets point into the question.
+    /// Builds a reply with an SRV record per `(priority, port)`. Targets use DNS name compression.
     fn reply(question: &[u8], flags: u16, records: &[(u16, u16)]) -> Vec<u8> {
         let mut bytes = question[..2].to_vec();
         let count = u16::try_from(records.len()).unwrap();

@@ -94,8 +94,8 @@ pub enum Cause {
     /// The deadline passed this long after the request was sent.
     #[error("no response within {}", seconds(.0))]
     Pending(Duration),
-    /// Like `Pending`, on a member without a leader. The client never returns this variant. A
-    /// caller can substitute it for `Pending` after the member's Status RPC reports no leader.
+    /// Like `Pending`, but the member has no leader. The client never returns this variant. A
+    /// caller can replace `Pending` with it after the member's Status RPC reports no leader.
     #[error("no response within {}: it has no leader", seconds(.0))]
     Leaderless(Duration),
     /// The server returned an error.
@@ -401,7 +401,7 @@ fn unreachable(failures: &[Failure]) -> String {
 }
 
 fn deadline(after: &Duration, failures: &[Failure]) -> String {
-    // A missing leader is the cause of the timeout, so it comes first.
+    // List leaderless endpoints first, because a missing leader explains the timeout.
     let (leaderless, others): (Vec<_>, Vec<_>) =
         failures.iter().cloned().partition(|failure| matches!(failure.cause, Cause::Leaderless(_)));
     let causes = leaderless.iter().map(|failure| format!("{} has no leader: ", failure.endpoint));

@@ -490,7 +490,7 @@ impl Task {
 mod tests {
     use super::*;
 
-    /// The server restarts its timer at the first request, so a resend must not move the deadline.
+    /// Each reply sets the deadline from the send time of its own request, not of a later resend.
     #[test]
     fn deadline_counts_from_the_matching_request() {
         let start = Instant::now();

@@ -1,4 +1,4 @@
-//! Finds a cluster's members by name, and an endpoint for each. No request here needs a quorum.
+//! Looks up members by name, and finds an endpoint for each. No request here needs a quorum.
 
 use std::cmp::Reverse;
 use std::time::Duration;
@@ -82,7 +82,7 @@ impl Topology {
             return Err(combined_error(&seeds));
         };
         own.retain(|(_, status)| header(status).cluster_id == cluster_id);
-        // Ask the most up-to-date voter. Learners reject MemberList, and a lagging list may be old.
+        // Ask the most up-to-date voter, whose list is the newest. Learners reject MemberList.
         own.sort_by_key(|(_, status)| (status.is_learner, Reverse(status.raft_applied_index)));
         let list = client.at(own[0].0).member_list(MemberListRequest { linearizable: false }).await;
         let (mut members, list_error) = match list {

@@ -44,8 +44,8 @@ impl Client {
     }
 }
 
-/// Fetches the page over HTTP/2 with TLS, or over HTTP/1 without. etcd routes plaintext HTTP/2 to
-/// its gRPC server.
+/// Fetches the page. TLS endpoints use HTTP/2. Plaintext endpoints use HTTP/1, because etcd routes
+/// plaintext HTTP/2 to its gRPC server.
 async fn fetch(endpoint: &Endpoint, dialing: &Dialing) -> Result<String, Cause> {
     let io = TokioIo::new(dial(endpoint, dialing).await?);
     let request = if endpoint.tls {

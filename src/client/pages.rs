@@ -37,8 +37,8 @@ pub struct Pages {
 impl Client {
     /// Reads a range in pages of `size` keys, or of about 1 MiB if `size` is `None`.
     ///
-    /// All pages use the request's revision, or else the first page's. Returns `None` unless the request
-    /// sorts by ascending key, which is the default.
+    /// All pages are read at the request's revision or, if that is 0, at the first page's revision.
+    /// Returns `None` unless the request sorts by ascending key, which is the default.
     ///
     /// # Examples
     ///
@@ -55,7 +55,7 @@ impl Client {
     /// # Ok(()) }
     /// ```
     pub fn pages(&self, request: RangeRequest, size: Option<i64>) -> Option<Pages> {
-        // Check the target too, because etcd sorts by a non-key target even without a sort order.
+        // etcd sorts by any `sort_target` other than the key, even if `sort_order` is unset.
         let by_key = request.sort_target == i32::from(SortTarget::Key)
             && request.sort_order != i32::from(SortOrder::Descend);
         by_key.then(|| Pages {

@@ -8,7 +8,7 @@ use super::condition::Condition;
 use crate::client::{Client, Error};
 use crate::pb::etcdserverpb::StatusResponse;
 
-/// How many raft entries a defragmented member may lag when work on the next member starts.
+/// A defragmented member has caught up when it lags by at most this many raft entries.
 const MAX_LAG: u64 = 100;
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
@@ -55,7 +55,7 @@ pub(crate) struct RollingDefrag {
 }
 
 impl RollingDefrag {
-    /// Orders the members behind `endpoints`. Fails if any of them is unreachable.
+    /// Decides the order in which to defragment `endpoints`. Fails if any of them is unreachable.
     ///
     /// With `whole_cluster`, the cluster must have a leader, and each member must catch up before
     /// the next member is defragmented.

@@ -69,7 +69,7 @@ impl Agreement {
         })
     }
 
-    /// Returns the members that differ from a majority of `voters` that agree with each other.
+    /// Returns each member whose data differs from the data shared by a majority of `voters`.
     pub(crate) fn outvoted(&self, voters: &[u64]) -> BTreeSet<u64> {
         let is_outvoted = |member: &u64| {
             let opponents = || voters.iter().filter(|voter| self.differ(*member, **voter));

@@ -156,7 +156,7 @@ fn fsync(survey: &Survey) -> Finding {
     }
 }
 
-/// Joins what `problem` reports for the reachable members. Returns `None` if it reports nothing.
+/// Calls `problem` on each reachable member, and joins the messages. `None` if there are none.
 pub(super) fn describe(
     survey: &Survey,
     problem: impl Fn(&Member, &State) -> Option<String>,

@@ -31,7 +31,7 @@ pub(super) struct Comparison {
     pub(super) shortfalls: BTreeSet<(u64, u64)>,
 }
 
-/// A hash of the key history. Hashes are comparable only if both revision fields are equal.
+/// A hash of the key history. Two hashes are comparable only if both of their revisions match.
 #[derive(Debug, Clone, Copy)]
 struct KeyHash {
     revision: i64,
@@ -65,9 +65,9 @@ impl<'m> Samples<'m> {
 
 /// Looks for proof that the sender of `low` lacks revisions that the sender of `high` has.
 ///
-/// A status reply is not atomic: etcd reads the revision first and the indexes later. The revision
-/// therefore reflects at least the previous reply's applied index, and at most the same reply's
-/// commit index.
+/// A status reply is not atomic: etcd reads the revision first and the indexes later. The raft
+/// index at which the revision was read is therefore between the previous reply's applied index and
+/// the same reply's commit index.
 pub(super) fn shortfall(low: &[StatusResponse], high: &[StatusResponse]) -> Option<[Progress; 2]> {
     low.windows(2).find_map(|pair| {
         let low =
@@ -214,7 +214,7 @@ impl<'a> Run<'a> {
     }
 }
 
-/// Hashes the keys at `revision` (0 is the latest). Returns `None` for a compacted or future one.
+/// Hashes the keys at `revision` (0 = latest). Returns `None` for a compacted or future revision.
 async fn key_hash(
     client: &Client,
     member: &Member,

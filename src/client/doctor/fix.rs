@@ -18,8 +18,8 @@ pub(crate) enum Fix {
     MoveLeader {
         to: u64,
     },
-    /// `member` is the ID if known, so that rerunning the command cannot remove a replacement
-    /// member with the same name.
+    /// `member` is the member's ID if known, and otherwise its name. With an ID, rerunning the
+    /// command cannot remove a replacement member that has the same name.
     Remove {
         member: String,
     },
@@ -34,7 +34,7 @@ pub(crate) enum Fix {
 
 /// Returns a new name for a member that shares its name with another.
 ///
-/// etcd merges `--initial-cluster` entries with the same name, so the new member could not join.
+/// etcd merges `--initial-cluster` entries by name, so a member with a duplicate name cannot join.
 pub(crate) fn unique_name(name: &str, id: u64) -> String {
     format!("{name}-{id:x}")
 }

@@ -1,4 +1,4 @@
-//! Checks which members run and whether they have a quorum, and plans their replacement.
+//! Checks reachability and quorum, and plans the replacement of failed members.
 
 use super::agreement::quorum as majority;
 use super::checks::MAX_LAG;
@@ -152,9 +152,9 @@ pub(super) fn replace(
         let down = names(&down);
         finding = finding.then(format!("start or remove {down}, and run `ekctl doctor` again"), []);
     }
-    // etcd allows only one learner by default. The plan therefore promotes an existing learner
-    // before it adds a new one. It replaces voters before learners, because a learner's replacement
-    // is never promoted.
+    // etcd allows only one learner by default, so the plan promotes an existing learner before it
+    // adds a new one. Learners are replaced last, because their replacements stay learners and
+    // would block further additions.
     let learners = survey.reachable().map(|(member, _)| member).filter(|member| member.is_learner);
     let mut standby = without(learners, targets);
     let mut targets = targets.to_vec();

@@ -1,4 +1,4 @@
-//! Collects the state of every member with requests that need no quorum.
+//! Collects the state of every member. None of the requests needs a quorum.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -32,7 +32,7 @@ pub(crate) struct Survey {
     pub(crate) members: Vec<Member>,
     /// Why the member list is unavailable. `members` then covers only the client's endpoints.
     pub(super) member_list_error: Option<String>,
-    /// The errors of failed metrics URLs, and of failed client endpoints that no member advertises.
+    /// One error per failed metrics URL, and per failed client endpoint that matches no member.
     pub(super) failed_endpoints: Vec<String>,
     /// The client's endpoints that belong to another cluster.
     pub(super) foreign_endpoints: Vec<String>,

@@ -65,7 +65,7 @@ fn problems(fault: Fault) -> Vec<Finding> {
     diagnose(&survey, 0).into_iter().filter(|finding| finding.severity != Severity::Ok).collect()
 }
 
-/// Lists the advised commands after `fault` changes every member. Their recipients follow an `@`.
+/// Applies `fault` to every member, and lists each advised command as `command @member-IDs`.
 fn plan(data: &str, fault: impl Fn(&mut State)) -> String {
     let mut survey = cluster(data);
     survey.members.iter_mut().flat_map(|member| &mut member.state).for_each(fault);

@@ -18,7 +18,7 @@ pub(super) struct Batches<S> {
     must_pause: bool,
 }
 
-/// Batches the changes from `read`, which must be the same on each call. A dry run does not pause.
+/// Batches the changes from `read`. All its calls must yield the same list. Dry runs never pause.
 pub(super) fn batches<E, I: Iterator<Item = Result<Change, E>>>(
     read: impl Fn() -> Result<I, E>,
     dry_run: bool,

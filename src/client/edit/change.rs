@@ -75,7 +75,7 @@ impl Change {
         [(&self.key, self.revision)].into_iter().chain(source)
     }
 
-    /// Returns whether `current`, the state of each guarded key, is the result of this change.
+    /// Returns whether the change is already applied. `current` has the state of each guarded key.
     pub(super) fn is_done(&self, current: &[Option<KeyValue>]) -> bool {
         match current {
             [None] => self.action() == Action::Delete,

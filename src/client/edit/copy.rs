@@ -48,7 +48,7 @@ pub(crate) fn plan_copy(
         if copy.key.is_empty() {
             return Err(EditError::EmptyName { key: source.key });
         }
-        // Reject a copy inside the source range, because a second run would copy it again.
+        // Reject a destination inside the source range, because a second run would copy that too.
         if sources.contains(&copy.key) {
             return Err(EditError::Overlap { key: copy.key });
         }

@@ -62,7 +62,7 @@ struct Importer<'a> {
     options: ImportOptions,
     report: &'a mut Plan,
     writer: Writer<'a>,
-    /// Whether each lease that was granted or looked up exists in the cluster.
+    /// Caches, by lease ID, whether the lease exists in the cluster.
     leases: HashMap<i64, bool>,
 }
 

@@ -9,11 +9,11 @@ use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) enum Lineage {
-    /// No key seen so far has been unchanged since the backup's revision, so there is no evidence.
+    /// There is no evidence yet: every key seen so far was written after the backup's revision.
     #[default]
     Unknown,
     Shared,
-    /// The cluster had this key at the backup's revision, but the backup disagrees.
+    /// The cluster had this key at the backup's revision, but the backup lacks it or differs.
     Diverged(Bytes),
 }
 

@@ -1,4 +1,4 @@
-//! A list of changes that is complete before the first one is written.
+//! A list of changes, computed in full before any of them is written.
 //!
 //! Planning first lets the user confirm the exact changes. It also means that a later compaction
 //! cannot interrupt the writes.

@@ -8,7 +8,7 @@ use crate::pb::mvccpb::KeyValue;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RevertOptions<'a> {
-    /// Restores a key whose lease has ended, without a lease.
+    /// If a key's lease has ended, restores the key without a lease instead of skipping it.
     pub(crate) restore_expired: bool,
     pub(crate) cutoff: Option<&'a Cutoff>,
 }

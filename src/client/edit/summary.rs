@@ -19,7 +19,7 @@ pub(crate) struct Summary {
     /// Keys that were deleted, including the source keys of a move.
     pub(crate) deleted: u64,
     pub(crate) too_large: u64,
-    /// The first changes that were skipped for each reason, without their values.
+    /// Up to `LISTED_KEYS` skipped changes per counter above, without their values.
     #[serde(skip)]
     pub(crate) first_skipped: Vec<Change>,
 }

@@ -59,7 +59,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Applies changes to distinct keys, and passes each to `done` with its final action.
+    /// Applies `changes`, whose keys must be distinct. Passes each to `done` with its final action.
     ///
     /// After an error, the changes that `done` has not received may or may not be applied.
     pub(crate) async fn write(
@@ -70,7 +70,7 @@ impl<'a> Writer<'a> {
         let (mut queue, skipped): (VecDeque<_>, _) = changes.into_iter().partition(Change::writes);
         skipped.into_iter().for_each(&mut *done);
         if let (0, Some(first)) = (self.revision, queue.front()) {
-            // Get the current revision. After a lost reply, only later revisions are searched.
+            // Record the current revision. After a lost reply, `unapplied` searches from there.
             let range =
                 RangeRequest { key: first.key.clone(), count_only: true, ..Default::default() };
             self.revision = self.client.range(range).await?.header.unwrap_or_default().revision;
@@ -98,7 +98,7 @@ impl<'a> Writer<'a> {
                     1 => done(skip(part.remove(0), Action::TooLarge)),
                     _ => self.max_bytes = part.iter().map(Change::size).sum::<usize>() / 2,
                 },
-                // The error does not name the lease, so halve the batch to find the change.
+                // The error does not name the lease, so halve the batch until one change fails.
                 Err(error) if error.is_text(LEASE_NOT_FOUND) => match length {
                     1 => done(skip(part.remove(0), Action::Expired)),
                     _ => max_changes = length / 2,
@@ -154,8 +154,8 @@ impl<'a> Writer<'a> {
     /// Like [`Writer::untouched`], after a transaction whose outcome is unknown.
     ///
     /// An absent key may have been created by the transaction and then deleted by another client. A
-    /// retry would undo that deletion, so this function searches the key's history. A transaction
-    /// is atomic, so one key that was never written proves that the other keys were not written.
+    /// retry would undo that deletion, so this function searches the key's history. The search
+    /// stops at the first key that was never written, which proves that the transaction failed.
     async fn unapplied(
         &mut self,
         changes: Vec<Change>,
@@ -235,7 +235,7 @@ impl<'a> Writer<'a> {
     }
 }
 
-/// Counts a change as unchanged if another client made it first.
+/// Marks a change as `Keep`, because another client has already made the same change.
 fn not_written(change: Change) -> Change {
     if change.writes() { Change { source: None, ..skip(change, Action::Keep) } } else { change }
 }

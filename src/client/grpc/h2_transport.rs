@@ -129,7 +129,7 @@ impl ReplyBody {
         self.upload.advance(cx);
         if let Some(chunk) = ready!(self.stream.poll_data(cx)) {
             let chunk = chunk.map_err(|error| self.interrupted(&error))?;
-            // tonic buffers one message at a time, so the window can reopen at once.
+            // Reopen the flow-control window at once, because tonic buffers only one message.
             let _ = self.stream.flow_control().release_capacity(chunk.len());
             if let Some(single) = &mut self.single {
                 single.check(&chunk)?;

@@ -218,7 +218,6 @@ fn range(request: &RangeRequest) -> Method {
     if request.serializable { Method { learner: true, ..LOCAL } } else { READ }
 }
 
-/// Whether no branch of the transaction writes.
 fn only_reads(txn: &TxnRequest) -> bool {
     txn.success.iter().chain(&txn.failure).all(|op| match &op.request {
         Some(Op::RequestRange(_)) => true,

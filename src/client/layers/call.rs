@@ -15,7 +15,7 @@ use crate::client::transport::dial::Peer;
 
 /// One call, shared by all its attempts.
 ///
-/// A deadline drops the call's future but not this record, so a write's outcome can be reported.
+/// This record outlives a timed-out call's future, so the error can still report a write's outcome.
 #[derive(Debug)]
 pub(crate) struct Call {
     pub(crate) method: Method,
@@ -48,7 +48,7 @@ pub(crate) struct Request {
 pub(crate) enum TokenChoice {
     /// The client's token. The first call logs in.
     Current,
-    /// A newer token than this one, which a server rejected.
+    /// A token that is newer than the given one, which a server rejected.
     NewerThan(Token),
     /// Exactly this token, without a login. The login request itself uses this variant.
     Fixed(Token),

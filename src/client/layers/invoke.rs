@@ -50,8 +50,8 @@ impl Invoke {
     async fn run(self, request: Routed) -> Result<AnyReply, AttemptError> {
         let Routed { call, token, channel, conn } = request;
         let method = call.method;
-        // A write waits for the server's SETTINGS frame, because its outcome would be unknown if
-        // the peer never responded. A read skips that round trip, unless `wait_for_ready` is set.
+        // A write waits for the server's SETTINGS frame, because a write sent to a silent peer
+        // would have an unknown outcome. A read skips this wait, unless `wait_for_ready` is set.
         let needs_settings = method.writes || !method.repeatable || call.route.wait;
         if needs_settings && conn.health() == Health::Fresh {
             conn.established().await.map_err(AttemptError::unsent)?;
@@ -67,7 +67,7 @@ impl Invoke {
             max_reply: self.max_reply,
             unary: method.shape == Shape::Unary,
         });
-        // Abandon only repeatable calls. For the others, a late reply avoids an unknown outcome.
+        // Abandon only repeatable calls. Other calls keep waiting, to learn their outcome.
         let mut may_abandon = false;
         let mut unresponsive = pin!(conn.unresponsive(was_suspect));
         loop {

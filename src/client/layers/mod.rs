@@ -8,7 +8,7 @@
 //! | [`round_robin`] | Chooses the endpoint, and marks the endpoints that fail. |
 //! | [`invoke`] | Runs the generated client once. |
 //!
-//! The layers wrap the generated clients, and not the HTTP transport. At the HTTP level, the gRPC
+//! The layers wrap the generated clients, because retries do not work at the HTTP level: the gRPC
 //! status arrives only in the trailers, and an encoded request body cannot be replayed.
 
 pub(crate) mod auth;

@@ -18,9 +18,9 @@ use crate::client::login::MAX_LOGIN_ATTEMPTS;
 use crate::client::rpc_errors;
 use crate::client::transport::conn::Broken;
 
-/// After a backoff delay, a write is not retried this close to its deadline, where the retry would
-/// probably turn a known outcome into an unknown one. If the call's timeout is under one second,
-/// the margin is a tenth of the timeout.
+/// A write is not retried if less than this time remains after its backoff delay. The retry would
+/// probably time out, which would leave the outcome unknown. If the call's timeout is under one
+/// second, the margin is a tenth of the timeout.
 const WRITE_MARGIN: Duration = Duration::from_millis(100);
 
 /// Retries within the limits of a [`Config`].
@@ -129,7 +129,7 @@ impl Counts {
         delay.max(Some(Duration::from_secs_f64(grown.min(0.5) * (0.75 + 0.25 * fastrand::f64()))))
     }
 
-    /// Runs [`Config::retried`], unless the attempt reached no HTTP/2 server, as in clientv3.
+    /// Runs [`Config::retried`] if a unary attempt reached an HTTP/2 server, as clientv3 does.
     fn report(&mut self, config: &Config, call: &Call, failed: &FailedAttempt) {
         let Some(callback) = &config.retried else { return };
         let reached_server = matches!(

@@ -48,8 +48,8 @@ where
             };
             let error = match inner.oneshot(routed).await {
                 Ok(response) => {
-                    // Success shows that the member is not a learner, unless learners serve the
-                    // method or it is a duplex stream, which opens without a reply.
+                    // A success proves that the member is a voter, with two exceptions: methods
+                    // that learners also serve, and duplex streams, which open without a reply.
                     if !call.method.learner && call.method.shape != Shape::Duplex {
                         channel.set_learner(false);
                     }

@@ -11,7 +11,7 @@ use crate::pb::etcdserverpb::request_op::Request;
 use crate::pb::etcdserverpb::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
 use crate::pb::mvccpb::{Event, KeyValue, event::EventType};
 
-/// The maximum size of a batch of existing keys and values. Servers accept 1.5 MiB by default.
+/// The size limit of a batch during the initial copy. Servers accept 1.5 MiB by default.
 const BATCH_BYTES: usize = 1 << 20;
 const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 
@@ -22,7 +22,7 @@ pub(crate) struct MirrorOptions<'a> {
     pub(crate) destination_prefix: &'a [u8],
     /// The first revision to copy. With 0 or 1, the existing keys are copied first.
     pub(crate) start_revision: i64,
-    /// The maximum number of operations per transaction. With 0, a transaction is one revision.
+    /// The maximum number of operations per transaction. With 0, a revision is never split.
     pub(crate) max_txn_ops: usize,
     /// Whether existing keys are copied in transactions, instead of one put per key.
     pub(crate) batch_existing: bool,
