@@ -36,7 +36,7 @@ pub use store::{Attributes, Key, Member, Store};
 pub use v2::{Membership, generate, update_membership};
 pub use write::{Chosen, Saved, choose, encode, purge, release_databases, remove_leftovers, save};
 
-// Released names that must keep compiling.
+// Aliases for names that earlier releases exported.
 #[doc(hidden)]
 pub use self::{has_envelope as begins, update_membership as carry};
 
@@ -114,11 +114,11 @@ pub enum FileKind {
     SnapDb(Option<u64>),
     /// The database.
     Db,
-    /// A `.snap` file that etcd could not read, and renamed.
+    /// A `.snap` file that etcd renamed because it was unreadable.
     Broken,
     /// The output of an interrupted defragmentation.
     DefragScratch,
-    /// An incomplete received database or `.snap` file.
+    /// A partly received database, or a partly written `.snap` file.
     Partial,
     Other,
 }
@@ -143,7 +143,7 @@ impl FileKind {
     }
 }
 
-/// Returns whether `name` ends in `.snap`, or in `.snap.broken` as etcd names an unreadable file.
+/// Returns whether `name` ends in `.snap` or `.snap.broken` (etcd's suffix for unreadable files).
 pub fn is_named_snap(name: &str) -> bool {
     name.ends_with(".snap") || name.ends_with(".snap.broken")
 }

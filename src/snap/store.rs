@@ -166,7 +166,7 @@ impl Store {
         Ok(())
     }
 
-    /// Adds `node` and its descendants depth first. If `top` is set, a directory `node` is omitted.
+    /// Adds `node` and its descendants depth first. A top-level directory (`top`) is not listed.
     fn add_user_keys(&mut self, node: Node, top: bool) {
         let mut stack = vec![(node, top)];
         while let Some((node, top)) = stack.pop() {

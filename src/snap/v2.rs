@@ -5,9 +5,9 @@
 //!   update_membership   rewrites /0 in an older store, and keeps the users' keys   etcd 3.4, 3.5
 //! ```
 //!
-//! Each change gets the next store index, starting at 1, in this order: each member's
-//! raftAttributes and attributes, the removed members, and the version. Members are written in ID
-//! order, whereas etcd writes them in random order.
+//! Each key that is written gets the next store index. In a new store, the indexes start at 1. The
+//! keys are written in this order: each member's raftAttributes and attributes, the removed
+//! members, and the version. Members are in ID order, whereas etcd writes them in random order.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -202,7 +202,7 @@ impl Node {
     }
 }
 
-/// Builds the store that etcd generates for a new snapshot, and in `snapshot restore`.
+/// Builds the same store as etcd does for a new snapshot or during `snapshot restore`.
 pub fn generate(membership: &Membership<'_>, release: Release) -> Vec<u8> {
     let changes = membership.changes();
     let mut root = Node::directory(0);
@@ -382,7 +382,7 @@ impl Node {
                 continue;
             }
             *index += 1;
-            // As in etcd, `set` resets the created index, but updated raft attributes keep theirs.
+            // As in etcd, `set` resets a key's created index, but updating raftAttributes does not.
             let created =
                 old.filter(|_| change.action == "create").map_or(*index, |old| old.created);
             let value = change.value;

@@ -45,7 +45,7 @@ pub struct Saved {
     pub synced: Duration,
 }
 
-/// Durably writes a `.snap` file into `directory`, atomically replacing any of the same name.
+/// Durably writes a `.snap` file into `directory`. Atomically replaces a file of the same name.
 pub fn save(
     storage: &dyn Storage,
     directory: &Path,

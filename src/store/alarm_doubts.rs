@@ -1,15 +1,16 @@
 //! Finds the requests that a replay rejects during an alarm, although etcd may have applied them.
 //!
-//! etcd 3.4 and 3.5 do not always enforce every active alarm. When an alarm is raised, they enforce
-//! only that alarm and stop checking permissions. When either NOSPACE or CORRUPT is disarmed, they
-//! enforce neither alarm. A restart restores all checks, but the WAL does not record restarts.
+//! etcd 3.4 and 3.5 do not always enforce every active alarm. Raising an alarm makes etcd enforce
+//! only that alarm and stop checking permissions. Disarming NOSPACE or CORRUPT makes etcd ignore
+//! both alarms, even if the other is still active. A restart restores all checks, but the WAL does
+//! not record restarts, so a replay cannot tell which checks were in effect.
 
 use super::auth::{Verdict, is_from_ekd};
 use super::{Alarms, Op, Refusal};
 use crate::pb::etcdserverpb::{AlarmType, InternalRaftRequest};
 use crate::schema::Version;
 
-/// The skipped requests whose outcome is unknown.
+/// The requests that a replay skipped but that etcd may have applied.
 #[derive(Debug, Default)]
 pub(crate) struct AlarmDoubts {
     /// The WAL indexes of the first and the last of these requests.
@@ -20,8 +21,8 @@ pub(crate) struct AlarmDoubts {
 }
 
 impl AlarmDoubts {
-    /// Returns whether the outcome of a request in etcd is unknown. Call this before applying the
-    /// request. An unknown cluster `version` counts as older than 3.6.
+    /// If a replay rejects `request` but etcd may have applied it, records it and returns true.
+    /// Call this before applying the request. An unknown `version` counts as older than 3.6.
     pub(crate) fn observe(
         &mut self,
         index: u64,

@@ -136,7 +136,7 @@ impl Alarms {
         self.0.iter().map(|&(member_id, alarm)| AlarmMember { member_id, alarm })
     }
 
-    /// Lists (action 0), activates (1) or deactivates (2) alarms, and returns those to report.
+    /// Lists (action 0), activates (1) or deactivates (2) alarms. Returns the response's alarms.
     ///
     /// As in etcd, activating type NONE does nothing. Activating an active alarm reports it again,
     /// but deactivating an inactive alarm reports nothing.
@@ -472,9 +472,10 @@ pub(crate) fn compare_record(compare: &Compare, record: &KeyValue<'_>) -> bool {
 
 /// Rejects the transaction if any chosen operation would fail. Runs before the first write.
 ///
-/// `deleted_from` is the lowest start key of the open-ended deletes (`range_end` is `\0`) so far.
-/// As in etcd, request validation allows a put into an open-ended deleted range. etcd crashes if
-/// that put reuses the deleted key's value or lease, so this function rejects the transaction.
+/// As in etcd, request validation lets a transaction delete an open-ended range (`range_end` is
+/// `\0`) and then put a key in that range. etcd crashes if the put reuses the deleted key's value
+/// or lease, so this function rejects such a transaction. `deleted_from` is the lowest start key of
+/// the open-ended deletes seen so far.
 fn check<'r>(
     txn: &Txn<'_>,
     request: &'r TxnRequest,
@@ -525,7 +526,7 @@ fn run(
 ) -> Result<TxnResponse, Failure> {
     let mut response = TxnResponse { succeeded: branches.succeeded, ..TxnResponse::default() };
     let mut nested = branches.nested.iter();
-    // As in etcd, an operation's header has only the revision, which is 0 for a nested transaction.
+    // As in etcd, each operation's header has only a revision. Nested transactions report 0.
     let header = |revision| Some(ResponseHeader { revision, ..ResponseHeader::default() });
     for op in chosen_ops(request, branches.succeeded) {
         let op_response = match &op.request {

@@ -25,8 +25,9 @@ pub struct Change<'v> {
 impl View {
     /// Visits each row at or after main revision `from`, in order, until `visit` breaks.
     ///
-    /// Compacted rows are absent. If `from` is at least [`View::compacted`], a row is missing only
-    /// if it is at the compacted revision and a later change in the same revision replaced it.
+    /// Rows that compaction deleted are not visited. If `from` is at least [`View::compacted`],
+    /// this affects only a key that changed several times in the compacted revision itself:
+    /// compaction keeps only the last of those changes.
     ///
     /// # Errors
     /// Fails if the database cannot be read or `visit` returns an error.
@@ -73,7 +74,7 @@ impl View {
 impl RowsSnapshot {
     /// Returns whether the first row is at or before revision `main`.
     ///
-    /// If so, the database holds no row from `main` on, because a commit never splits a revision.
+    /// If so, all rows from `main` on are in memory, because a commit never splits a revision.
     fn starts_at_or_before_main(&self, main: i64) -> bool {
         let first = if self.length == 0 { None } else { self.rows.get(0) };
         first.is_some_and(|first| first.id.main <= main)

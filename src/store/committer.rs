@@ -142,14 +142,15 @@ impl Committer {
         let base = Arc::new(self.db.snapshot()?);
         self.shared.set_sizes(self.db.sizes());
         self.shared.publish(|current| View { frozen: None, base, ..current.clone() });
-        // Deletions may start only now that `scheduledCompactRev` is durable.
+        // Schedule the compaction only now, because it must not delete rows before
+        // `scheduledCompactRev` is durable.
         self.scheduled.extend(job.compaction);
         Ok(())
     }
 
     /// Sets whether commits store the term.
     ///
-    /// Pass `false` for an etcd 3.4 database, because a stored term marks a database as 3.5.
+    /// Pass `false` for an etcd 3.4 database, because etcd treats a database with a term as 3.5.
     pub fn set_stores_term(&mut self, stores: bool) {
         self.stores_term = stores;
     }
@@ -164,7 +165,7 @@ impl Committer {
         self.compaction.is_some() || !self.scheduled.is_empty()
     }
 
-    /// Deletes one batch of compacted rows. Returns the compacted revision if no batch remains.
+    /// Deletes one batch of compacted rows. Returns the compaction's revision after its last batch.
     pub fn compact(&mut self) -> Result<Option<i64>, Error> {
         if self.compaction.is_none() {
             let Some(at) = self.scheduled.pop_front() else { return Ok(None) };

@@ -5,9 +5,9 @@
 //!                  /  |  \      live keys and its newest revision
 //!              Leaf  Leaf  Leaf     concatenated keys, and one Slot per key
 //! ```
-//! Cloning the index clones one `Arc`. A later update copies the nodes on its path that a clone
-//! still shares. A leaf is two flat buffers, so copying it is cheap. Inner nodes have few children,
-//! because copying one updates the reference count of every child.
+//! Cloning the index clones one `Arc`. A later update copies each node on the path to its key, if a
+//! clone still shares that node. A leaf is two flat buffers, so copying it is cheap. An inner node
+//! is kept small, because copying it updates the reference count of every child.
 //!
 //! A key stays in the index while any of its rows exists, so the entry of a deleted key is a
 //! tombstone. [`Entry::link`] leads to the key's older rows in the `history` module.

@@ -24,7 +24,7 @@ pub struct Loaded {
     pub committer: Committer,
     /// The contents of the `meta` bucket.
     pub meta: schema::Meta,
-    /// One warning for each key that is attached to a missing lease. etcd also tolerates those.
+    /// One warning for each key that is attached to a missing lease. etcd also tolerates such keys.
     pub warnings: Vec<String>,
 }
 

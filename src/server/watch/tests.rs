@@ -368,7 +368,7 @@ fn progress_is_never_ahead_of_what_was_fed() {
     fixture.responses(stream);
     fixture.txn(&[(b"a", Some(b"1"))]);
     fixture.publish();
-    // The put is visible to readers, but the hub has not been fed.
+    // The put is visible to readers, but the hub has not received its event yet.
     fixture.progress(stream);
     fixture.hub.notify(stream);
     assert_eq!(fixture.responses(stream), ["0@1"]);
@@ -376,7 +376,7 @@ fn progress_is_never_ahead_of_what_was_fed() {
     fixture.hub.notify(stream);
     fixture.feed();
     assert_eq!(fixture.responses(stream), ["1@2 created", "0@1", "0@2 a=1:2", "-1@2"]);
-    // An event suppresses only the next notification.
+    // An event suppresses only the next progress notification.
     fixture.hub.notify(stream);
     assert_eq!(fixture.responses(stream), [""; 0]);
     fixture.hub.notify(stream);

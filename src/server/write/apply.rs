@@ -1,9 +1,9 @@
 //! Applies durable entries to the key space, the cluster and the auth state.
 //!
 //! After a batch, the server publishes the new view, then queues watch events, then sends replies.
-//! A client that has received a reply or an event can therefore read the change behind it.
+//! A client that has received a reply or an event can therefore read the change.
 //!
-//! [`Applier`] has no thread or clock. The apply thread, recovery and simulations all drive it.
+//! [`Applier`] has no thread or clock, so the apply thread, recovery and simulations can share it.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -62,7 +62,7 @@ pub struct BatchResult {
     pub changes: Arc<Changes>,
     pub outcomes: Vec<(Waiter, Result<Outcome, Unanswered>)>,
     pub leases: Vec<LeaseChange>,
-    /// Requests for the server to propose next, namely NOSPACE alarms.
+    /// NOSPACE alarm requests that the server should propose next.
     pub proposals: Vec<WriteRequest>,
     /// The number of entries by request type and success.
     pub tally: Tally,

@@ -21,7 +21,7 @@ pub(crate) struct ApplyThread {
     pub(crate) apply_rx: Receiver<ApplyMessage>,
     pub(crate) in_flight_rx: Receiver<()>,
     pub(crate) background: Background,
-    /// `None` while the snapshot thread owns the value, and during shutdown.
+    /// `None` while the snapshot thread owns the `Snapshots`, and during shutdown.
     pub(crate) snapshots: Option<Snapshots>,
     pub(crate) snapshot: SnapshotStage,
     /// The next cluster version to propose, and the time at which to propose it.
@@ -30,7 +30,7 @@ pub(crate) struct ApplyThread {
 
 pub(crate) enum SnapshotStage {
     None,
-    /// Waiting for the database to commit the snapshot's index.
+    /// Waiting until the entries up to the snapshot's index are committed to the database.
     Committing(Box<Pending>),
     Writing(JoinHandle<Result<Snapshots, Error>>),
 }
@@ -129,7 +129,6 @@ impl ApplyThread {
         }
     }
 
-    /// Returns whether the uncommitted rows exceed their memory limit.
     fn is_backlogged(&self) -> bool {
         let writer = &self.applier.writer;
         writer.pending() > MAX_PENDING_ROWS || writer.pending_bytes() > MAX_PENDING_BYTES

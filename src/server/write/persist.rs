@@ -1,7 +1,7 @@
 //! Appends a batch of proposals to the WAL with one write and one fsync.
 //!
 //! With a single voter, a durable entry is committed. Each batch therefore ends with a hard state
-//! that commits the batch. etcd writes that hard state only with the next batch, so
+//! that commits the batch. etcd instead records the commit with the next batch, so running
 //! `--force-new-cluster` on a directory that etcd wrote can drop acknowledged entries.
 //!
 //! Only this module constructs [`Durable`], and only after the fsync. Once a write or an fsync has

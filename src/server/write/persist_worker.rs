@@ -20,7 +20,7 @@ pub(crate) struct PersistThread {
     pub(crate) persister: Persister,
     pub(crate) persist_rx: Receiver<PersistMessage>,
     pub(crate) apply_tx: Sender<ApplyMessage>,
-    /// Holds one token per unapplied batch, which bounds how far this thread runs ahead.
+    /// Holds one token per unapplied batch, so its capacity limits the apply thread's backlog.
     pub(crate) in_flight_tx: SyncSender<()>,
     /// Callers whose proposals were queued when the leader was lost. They wait until they time out.
     pub(crate) abandoned: Vec<Waiter>,
@@ -135,7 +135,7 @@ impl PersistThread {
         let (reply, answer) = mpsc::sync_channel(1);
         let query = Box::new(move |_: &mut Applier| reply.send(()).unwrap_or_default());
         if self.apply_tx.send(ApplyMessage::Query(query)).is_ok() {
-            // Ignore an error: sending the next batch also detects that the apply thread stopped.
+            // This fails only if the apply thread stopped, which the next batch's send detects.
             let _ = answer.recv();
         }
     }

@@ -154,7 +154,7 @@ impl WriteRequest {
     }
 }
 
-/// A request or an auth change: everything that a WAL entry can contain.
+/// The decoded content of a WAL entry.
 #[derive(Debug)]
 pub(crate) enum Command {
     Request(WriteRequest),
@@ -330,7 +330,8 @@ pub enum Unanswered {
     /// The request was not applied in time. It may still be applied.
     #[error("{}", errors::TIMEOUT)]
     TimedOut,
-    /// The cluster has several voters and therefore no leader. The request was not written.
+    /// There is no leader, because the cluster has several voters and this member cannot win an
+    /// election alone. The request was not written.
     #[error("context deadline exceeded")]
     NoLeader,
     /// The server is stopping or has failed. The request may have been written.
@@ -341,7 +342,7 @@ pub enum Unanswered {
     Members(#[from] crate::server::cluster::members::Refused),
 }
 
-/// Extends the public [`Unanswered`] with auth errors, for which it has no variant.
+/// Either an [`Unanswered`] or an auth error, for which that public enum has no variant.
 #[derive(Debug)]
 pub(crate) enum ProposalError {
     Auth(AuthError),

@@ -68,7 +68,7 @@ impl Parts {
             let run = move || {
                 if catch_unwind(AssertUnwindSafe(run)).is_err() {
                     state.fail(&format!("the {name} thread panicked"));
-                    // Stop the apply thread here, because a panicked persist thread cannot do so.
+                    // The persist thread normally stops the apply thread, but not after a panic.
                     let _ = apply_tx.send(ApplyMessage::Stop);
                 }
             };

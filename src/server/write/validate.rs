@@ -2,8 +2,8 @@
 //!
 //! The checks run in etcd's order, because the client sees only the first failure.
 //!
-//! Only this module constructs [`Validated`], which `Node::write_for` and `Node::enqueue_for`
-//! require. `Node::propose` skips validation, so it is only for the server's own requests.
+//! Only this module constructs [`Validated`]. `Node::write_for` and `Node::enqueue_for` require it.
+//! `Node::propose` skips validation, so use it only for the server's own requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Bound, Deref};
@@ -113,9 +113,9 @@ pub(crate) fn lease_revoke(request: LeaseRevokeRequest) -> Validated {
     Validated(WriteRequest::LeaseRevoke(request).into())
 }
 
-/// Keeps an alarm request out of the WAL if etcd `release` would crash on applying it.
+/// Validates an alarm request. A request that would crash etcd `release` must not reach the WAL.
 ///
-/// Returns `None` for a request that succeeds without a WAL entry.
+/// Returns `None` if the caller should report success without writing a WAL entry.
 pub(crate) fn alarm(request: AlarmRequest, release: Release) -> Result<Option<Validated>, Refused> {
     let Ok(action) = AlarmAction::try_from(request.action) else {
         let text = "etcdserver: alarm action must be GET, ACTIVATE or DEACTIVATE";
@@ -154,7 +154,7 @@ fn check_txn(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
 
 fn check_operations(request: &TxnRequest, max_ops: usize) -> Result<(), Refused> {
     let count = request.compare.len().max(request.success.len()).max(request.failure.len());
-    // As in etcd, each nested transaction may use all of `remaining`, whatever its siblings use.
+    // As in etcd, sibling transactions do not share `remaining`: each may use all of it.
     let Some(remaining) = max_ops.checked_sub(count) else { return Err(texts::TOO_MANY_OPS) };
     if request.compare.iter().any(|compare| compare.key.is_empty()) {
         return Err(texts::EMPTY_KEY);

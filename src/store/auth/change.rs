@@ -19,7 +19,7 @@ use crate::pb::etcdserverpb::{self as pb, InternalRaftRequest};
 use crate::schema::{Bucket, keys};
 use crate::store::{KeyRange, Writer};
 
-/// Names are database keys, so bbolt's maximum key size applies.
+/// User and role names are database keys, so bbolt's maximum key size applies.
 const MAX_NAME_BYTES: usize = 32_768;
 
 /// Declares [`AuthChange`] and the field of [`InternalRaftRequest`] that carries each variant.
@@ -255,8 +255,9 @@ impl Edit<'_> {
         reject_if(!is_valid_range(permission), AuthError::InvalidManagement)?;
         let Permission { perm_type, key, range_end } = permission;
         let mut permissions = self.state.role(&grant.name)?.key_permission.clone();
-        // Like etcd, replace only the first permission with this key. Replacing a later permission
-        // would make a replay reject writes that etcd accepted.
+        // Like etcd, consider only the first permission with this start key for replacement.
+        // Replacing a later one could remove access that etcd kept, and a replay would then reject
+        // writes that etcd accepted.
         match permissions.iter_mut().find(|old| old.key == *key) {
             Some(old) if old.range_end == *range_end => old.perm_type = *perm_type,
             _ => {
@@ -326,7 +327,7 @@ fn without_role(account: &Account, role: &str) -> User {
     user
 }
 
-/// Returns the hash to store. The WAL holds the plain password in etcd 3.4, and its hash since 3.5.
+/// Returns the password hash to store. etcd 3.4 logs the plain password, and 3.5+ logs its hash.
 fn logged_hash(password: &str, encoded_hash: &str) -> Result<Bytes, AuthError> {
     let hash = if encoded_hash.is_empty() {
         hash_password(password.as_bytes(), DEFAULT_BCRYPT_COST).ok().map(String::into_bytes)

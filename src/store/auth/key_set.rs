@@ -60,7 +60,8 @@ impl KeySet {
         self.0[..after].last().filter(|interval| interval.ends_after(key))
     }
 
-    /// Returns whether the set contains every key in `range`, or `range.start` if it is empty.
+    /// Returns whether the set contains every key in `range`. For an empty range, the set must
+    /// contain `range.start`.
     pub(crate) fn covers(&self, range: KeyRange<'_>) -> bool {
         self.interval_of(range.start).is_some_and(|interval| match range.end {
             End::One => true,

@@ -1,4 +1,4 @@
-//! Decides whether the server that wrote a request to its WAL also permitted the request.
+//! Decides whether a request in a WAL passed the permission checks of the server that wrote it.
 //!
 //! etcd writes a request to the WAL before it checks permissions, and does not record the outcome.
 //! Some checks changed in patch releases, but a data directory records only the minor version. If
@@ -16,7 +16,8 @@ use crate::store::{Leases, Op};
 
 /// The bits of a request ID in which etcd stores the high bits of the server's start time.
 const ID_TIME_BITS: u64 = 0xff_ffff << 24;
-/// "ekd" in ASCII. As a start time, it falls in 2018, so no ID from etcd 3.4 or later contains it.
+/// "ekd" in ASCII. In an ID from etcd, these bits would mean a start time in 2018, before etcd 3.4
+/// was released. No ID from etcd 3.4 or later can therefore contain the mark.
 const ID_MARK: u64 = 0x65_6b64 << 24;
 
 /// Marks a request ID as coming from `ekd`.
@@ -44,7 +45,8 @@ pub(crate) enum Verdict {
 /// A check that changed in a patch release.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Rule {
-    /// A put in a transaction needs permission for `prev_kv` and for the keys on its lease.
+    /// A put in a transaction needs read permission for `prev_kv`, and write permission for the
+    /// keys attached to its lease.
     TxnPutOptions,
     /// The operations of a nested transaction need permission.
     NestedTxn,
@@ -82,9 +84,10 @@ pub(crate) struct Ambiguity {
 impl Ambiguity {
     /// Returns whether a replay applies the request.
     ///
-    /// A replay applies a write that may have been acknowledged, unless the write would bypass the
-    /// user's key ranges. A replay skips a grant on an empty range, because wrongly advancing the
-    /// auth revision would deny every later write.
+    /// A replay applies a write that etcd may have acknowledged, unless the write could change keys
+    /// outside the user's permitted ranges. A replay skips a permission grant on an empty range. If
+    /// etcd rejected that grant, applying it would advance the auth revision too far, and the
+    /// replay would deny every later write as outdated.
     pub(crate) fn is_applied(&self) -> bool {
         matches!(self.rule, Rule::TxnPutOptions | Rule::OutdatedRoot)
     }

@@ -26,7 +26,6 @@ impl Identity {
     }
 }
 
-/// A kind of access to keys.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Access {
     Read,
@@ -130,7 +129,7 @@ impl AuthState {
         if delete.prev_kv { self.check_range(who, Access::Read, range) } else { Ok(()) }
     }
 
-    /// Checks both branches, whichever will run. The request decoder bounds the recursion.
+    /// Checks the comparisons and both branches. The request decoder bounds the recursion.
     pub(super) fn check_txn(
         &self,
         who: Option<&Identity>,

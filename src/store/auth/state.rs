@@ -21,7 +21,7 @@ pub(crate) const ROOT: &str = "root";
 pub(crate) struct AuthState {
     pub(super) enabled: bool,
     pub(super) revision: u64,
-    /// The auth revision at which auth was last disabled, or 0 if not since the state was loaded.
+    /// The auth revision at which auth was last disabled. Not persisted, so it is 0 after a load.
     pub(super) disabled_at: u64,
     pub(super) users: BTreeMap<Bytes, Arc<Account>>,
     pub(super) roles: BTreeMap<Bytes, Arc<Role>>,
@@ -30,7 +30,7 @@ pub(crate) struct AuthState {
 /// A user, with the permissions of all its roles merged.
 pub(crate) struct Account {
     pub(super) record: User,
-    /// The auth revision at which the password was set, or 0 if not since the state was loaded.
+    /// The auth revision at which the password was set, or 0 if it was loaded from the database.
     pub(super) password_set_at: u64,
     pub(super) readable: KeySet,
     pub(super) writable: KeySet,
@@ -71,7 +71,7 @@ impl fmt::Debug for AuthState {
 }
 
 impl AuthState {
-    /// Reads the auth buckets. Skips damaged records, and also returns the buckets that had any.
+    /// Reads the auth buckets, skipping damaged records. Also returns the buckets with damage.
     ///
     /// # Errors
     /// Fails if it cannot read whether auth is enabled.

@@ -6,7 +6,7 @@ use super::{Child, Entry, Index, Inner, Leaf, MAX_CHILDREN, MAX_LEAF_BYTES, MAX_
 #[derive(Debug, Default)]
 pub(in crate::store) struct SortedLeaves {
     full: Vec<Leaf>,
-    /// The leaf being filled. Its buffers are reused, so full leaves get exact-size allocations.
+    /// The leaf being filled. A full leaf is copied out of it, so the copy has no spare capacity.
     open: Leaf,
 }
 
@@ -32,7 +32,8 @@ impl SortedLeaves {
 }
 
 impl Index {
-    /// Joins ascending key ranges into one index. `relink` maps each entry's history position.
+    /// Joins ascending key ranges into one index. `relink` converts each entry's `link` to its
+    /// final position in the history.
     pub(in crate::store) fn from_sorted(
         ranges: Vec<SortedLeaves>,
         relink: impl Fn(u64) -> u64,
