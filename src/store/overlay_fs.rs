@@ -1,7 +1,8 @@
 //! A filesystem that maps one database path to an in-memory overlay of another file.
 //!
-//! It lets a server run on a backup without copying or modifying it. The mapping follows a rename
-//! of a parent directory. A file renamed onto the path replaces the overlay.
+//! It lets a server run on a backup without copying or modifying the backup. If a parent directory
+//! is renamed, the overlay moves with it. Renaming a file to the overlay's path replaces the
+//! overlay.
 
 use std::borrow::Cow;
 use std::path::{Path, PathBuf};

@@ -31,7 +31,6 @@ pub(super) struct RowsSnapshot {
 }
 
 impl RowsSnapshot {
-    /// Returns whether the first row is at or before the revision `(main, sub)`.
     fn starts_at_or_before(&self, main: i64, sub: u32) -> bool {
         let first = if self.length == 0 { None } else { self.rows.get(0) };
         first.is_some_and(|first| (first.id.main, first.id.sub) <= (main, sub))
@@ -88,7 +87,7 @@ pub struct RangeSummary {
     pub more: bool,
 }
 
-/// The maximum number of keys to resolve while holding the history's lock.
+/// The maximum number of keys to look up in the history while holding its lock.
 const MAX_BATCH_KEYS: usize = 256;
 const FIRST_BATCH_KEYS: usize = 16;
 
@@ -456,7 +455,7 @@ impl View {
     pub fn hash_kv(&self, requested: i64) -> Result<(u32, i64), Error> {
         let at = self.bounds().hashed_at(requested)?;
         let deleted = self.keys_deleted_at(at)?;
-        // Skip the keep set lookup if `at` is negative, because no row is hashed then.
+        // If `at` is negative, no row is hashed, so do not check whether the keep set is empty.
         let all_kept = self.compacted >= 0 && at >= 0 && self.keeps_nothing(at, &deleted)?;
         Ok((self.hash_rows(self.compacted, at, &deleted, all_kept)?, at))
     }
@@ -473,8 +472,10 @@ impl View {
         self.hash_rows(before, at, &deleted, all_kept)
     }
 
-    /// Hashes the rows up to revision `at`. Pass `all_kept` if the keep set is empty, because etcd
-    /// then hashes the rows at or before `compact` instead of skipping them.
+    /// Hashes the rows up to revision `at`.
+    ///
+    /// etcd skips a row at or before `compact` unless the row is in the keep set (see `keeps`).
+    /// etcd treats an empty keep set as containing every row, so set `all_kept` if it is empty.
     fn hash_rows(
         &self,
         compact: i64,

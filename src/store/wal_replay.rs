@@ -9,9 +9,9 @@
 //! ```
 //! `Roster::replay` decides whether the entries above the commit index are replayed.
 //!
-//! If the database is older than the newest snapshot record, the snapshot's `.snap.db` file is read
-//! instead. Without that file, the WAL must hold every entry from the consistent index to the
-//! snapshot. A copy of a running member's directory can need this fallback.
+//! If the database is older than the newest snapshot record, the replay uses the snapshot's
+//! `.snap.db` file as the database. If that file is missing, the WAL must hold every entry from the
+//! consistent index to the snapshot. This case can occur in a copy of a running member's directory.
 
 pub(super) mod replayer;
 mod tail;
@@ -104,7 +104,8 @@ pub struct Replayed {
     pub applied: u64,
     /// The number of requests that the server rejected when it applied them.
     pub refused: u64,
-    /// The number of entries above the WAL's commit index. They are replayed only for a sole voter.
+    /// The number of entries above the WAL's commit index. They are replayed only if this member is
+    /// the only voter.
     pub uncommitted: u64,
     pub voters: BTreeSet<u64>,
     /// The member that wrote the WAL.
@@ -148,9 +149,12 @@ pub struct ReplayOptions {
 
 /// Replays a data directory in memory. `wal` is the WAL directory, if it is not the default.
 ///
-/// # Errors Fails if a server has locked the database, if the database or the WAL is corrupt, or if
-/// they do not belong together. Corruption in the last segment is not an error if etcd would treat
-/// it as a torn write. The replay then stops there and adds a warning.
+/// # Errors
+/// Fails if a server has locked the database, if the database or the WAL is corrupt, or if they do
+/// not belong together.
+///
+/// etcd treats some corruption in the last segment as a torn write. In that case, the replay does
+/// not fail. It stops at the corruption and adds a warning.
 pub fn replay(
     path: &Path,
     wal: Option<&Path>,
@@ -193,8 +197,8 @@ fn replay_onto(
             path = wanted;
             (locked, loaded, overlay) = open(&path, options)?;
         } else if wal_bridges(&wal, &snapshots, index, &newest) {
-            // Do not warn for a running member, which often takes a snapshot after its database was
-            // copied.
+            // Do not warn for a running member, because it often takes a snapshot between the copy
+            // of its database and the read of its WAL.
             loaded.warnings.extend((!live).then(|| {
                 format!(
                     "the database (entry {index}) is older than the newest snapshot (entry {}); \

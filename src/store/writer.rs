@@ -28,10 +28,11 @@ use crate::schema::{Bucket, keys};
 /// The total size of pending values that triggers a commit. It bounds memory use for large values.
 pub const BATCH_BYTES: usize = 32 << 20;
 
-/// The bounds on the number of compacted tombstones that one batch removes from the index.
+/// The minimum and maximum number of keys that one sweep removes from the index. The keys come from
+/// a backlog of keys whose tombstones compaction has deleted.
 ///
-/// A batch removes an eighth of the backlog, so that the removal keeps up with heavy deletion. The
-/// upper bound limits how long the removal delays one batch.
+/// A sweep removes an eighth of the backlog, so that sweeps keep up with heavy deletion. The
+/// maximum limits how long a sweep delays a batch of writes.
 const SWEEP_BATCH: std::ops::Range<usize> = 512..8192;
 
 /// The delay between sweeps while the writer is idle and has a backlog.

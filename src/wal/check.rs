@@ -48,7 +48,8 @@ pub struct Report {
     /// The index from which the log should have no gap. This is `first_index`, or the index after
     /// the newest snapshot that was received from a leader.
     pub whole_from: Option<u64>,
-    /// The index and term of the last entry that etcd would read, or of a later leader snapshot.
+    /// The index and term of the last entry that etcd would read. If the log continues from a later
+    /// snapshot that a leader sent, these are the snapshot's index and term.
     pub last: Option<(u64, u64)>,
     /// All snapshot records in the order written, including uncommitted ones.
     pub snapshots: Vec<SnapshotRecord>,
@@ -63,8 +64,9 @@ pub struct Report {
     /// The name that the next segment would have, if the last segment ends exactly at its last
     /// record.
     ///
-    /// etcd truncates a segment after its last record when it starts a new segment, so the named
-    /// segment may be missing. However, a copied or trimmed segment can end in the same way.
+    /// etcd truncates a segment after its last record when it starts the next segment. A value here
+    /// therefore suggests that the next segment is missing. It is not proof, because a copied or
+    /// trimmed segment can end in the same way.
     pub follower: Option<SegmentName>,
     /// The index of the last entry beyond the point where etcd stops reading. That point is a zero
     /// length field, a torn record or an oversized length field.
@@ -93,7 +95,8 @@ struct Walk<'a> {
     /// The commit index of the hard state that precedes this segment's first entry.
     header_commit: Option<u64>,
     entry_seen: bool,
-    /// Whether records were lost since the last entry, in which case a gap is not reported.
+    /// Whether records were lost since the last entry. If so, a gap before the next entry is not
+    /// reported.
     lost: bool,
     state_at: Option<(usize, u64)>,
     leader_snapshot: LeaderSnapshot,
@@ -103,9 +106,10 @@ struct Walk<'a> {
     order: Order,
     /// The number of records with a valid checksum so far.
     valid_records: u64,
-    /// For each checksum finding: its position in the findings, and `valid_records` at that time.
+    /// For each checksum finding: its index in `report.findings`, and the value of `valid_records`
+    /// when it was added.
     crc_findings: Vec<(usize, u64)>,
-    /// The position of this segment's `Hidden` finding in the findings.
+    /// The index of this segment's `Hidden` finding in `report.findings`.
     hidden_finding: Option<usize>,
     /// Whether the previous record passed to `unread_record` was a hard state.
     after_state: bool,
@@ -357,15 +361,16 @@ impl<'a> Walk<'a> {
             RecordKind::Entry => Entry::decode(located.record.data()).ok(),
             _ => None,
         };
-        // A hard state ends a batch only if an entry precedes it. A hard state that only advances
-        // the commit index is buffered, and is written at the front of the next batch.
+        // A hard state marks the end of a synced batch only if that batch has an entry. A hard
+        // state that only advances the commit index is buffered, and is written at the front of the
+        // next batch.
         let follows_entry = self.report.beyond.is_some()
             || entry.is_some_and(|entry| entry.index.saturating_sub(1) > self.last_index());
         if let Some(entry) = entry {
             self.report.beyond = Some(entry.index);
         }
         // The checksum of the first record after a torn region cannot be verified. If that record
-        // is a hard state, it ends a batch only if the next record's checksum is valid.
+        // is a hard state, trust it only if the next record's checksum is valid.
         let is_state = located.record.kind == RecordKind::State;
         let after_state = std::mem::replace(&mut self.after_state, is_state);
         if let Some((at, state)) = self.torn.filter(|_| located.checked) {
@@ -462,8 +467,8 @@ impl<'a> Walk<'a> {
     /// Compares the index in a segment's name with its first entry.
     ///
     /// The entry's index may be lower than the name's, because a new leader can overwrite entries
-    /// just after a rotation. The entry must then be above the commit index in the segment's
-    /// header.
+    /// just after a rotation. Only uncommitted entries can be overwritten, so the entry must then
+    /// be above the commit index in the segment's header.
     fn check_segment_name(&mut self, segment: usize, first: u64) {
         let Some(name) = self.name(segment) else { return };
         let replaced = self.header_commit.is_some_and(|commit| first > commit);

@@ -80,8 +80,8 @@ pub enum BreakKind {
     /// A crc record does not match the running checksum.
     Chain { stored: u32, computed: u32 },
     /// A zero length field ends the segment, but more frames follow, and the walk resumes at them.
-    /// Only look-ahead finds this. `torn` is set in the last segment if the zeros reach the end of
-    /// the sector.
+    /// Only a cursor with look-ahead reports this break. `torn` is true if this is the last segment
+    /// and the zeros continue to the end of the length field's sector.
     Hidden { next_frame: u64, torn: bool },
     /// A large frame overlaps a hole in a sparse file. The frame is not read.
     Hollow { record: u64 },
@@ -116,8 +116,8 @@ impl Break {
 #[derive(Debug, Clone, Copy)]
 enum Chain {
     Value(u32),
-    /// The stored and the computed value after a mismatch. Either the data or the checksum was
-    /// damaged, so the next record may continue from either value.
+    /// The stored and the computed checksum after a mismatch. The damage may be in the data or in
+    /// the stored checksum, so the next record's checksum may continue from either value.
     Either(u32, u32),
     /// The value is unknown, because records were lost.
     Unknown,
@@ -138,8 +138,8 @@ const WINDOW_BYTES: u64 = 256 * 1024;
 impl<'a> Window<'a> {
     const EMPTY: Self = Self { segment: None, start: 0, bytes: Cow::Borrowed(&[]) };
 
-    /// Empties the window and releases its mapped pages. Otherwise reading a large log would raise
-    /// resident memory above what a server usually needs.
+    /// Empties the window and releases its mapped pages. Otherwise the pages of a large log would
+    /// stay resident, and could use more memory than the rest of the server.
     fn release(&mut self) {
         let Self { segment, start, bytes } = std::mem::replace(self, Self::EMPTY);
         if let Some(segment) = segment {
@@ -383,8 +383,8 @@ impl<'a> Cursor<'a> {
     }
 
     /// Returns whether the bytes after the current length field look like the start of a record.
-    /// Zeros also count if the length field ends a sector, because the next sector may be
-    /// unwritten.
+    /// Also accepts zeros if the length field is at the end of a sector, because a crash may have
+    /// left the next sector unwritten.
     fn starts_like_a_record(&mut self, segment: &'a Segment) -> bool {
         let offset = self.at.offset;
         let left = segment.image().len() - offset;

@@ -26,11 +26,11 @@ pub enum EncodeError {
     /// etcd 3.5 and later require a conf state in every snapshot record above index 0.
     #[error("the snapshot record at index {index} needs a conf state")]
     NoConfState { index: u64 },
-    /// A snapshot at the last entry would bring overwritten entries back.
+    /// A snapshot record at the last entry's index would make overwritten entries valid again.
     ///
-    /// A reader skips all entries up to the snapshot's index. The last entry discarded all older
-    /// entries above its index. A reader that skips the last entry would treat the discarded
-    /// entries as valid. To avoid this, append any entry before the snapshot record.
+    /// The last entry overwrote older entries that have higher indexes. A reader skips all entries
+    /// up to the snapshot's index, so it would miss the overwrite and replay the older entries. To
+    /// avoid this error, append another entry before the snapshot record.
     #[error(
         "a snapshot at the last entry, {index}, would bring back overwritten entries up to {overridden_to}"
     )]

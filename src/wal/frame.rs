@@ -179,7 +179,8 @@ pub(super) fn plausible(head: &[u8], left: u64) -> Option<(Frame, RecordKind)> {
     if !frame.is_canonical(field) || frame.length() > left {
         return None;
     }
-    // Expect `08 type 10 crc`. Then the record ends, or has `1a` and the length of the remainder.
+    // Expect the bytes `08 <type> 10 <crc>`, and then either the end of the record or `1a <data
+    // length>`.
     let [0x08, kind @ 1..=5, 0x10, ..] = *record else { return None };
     let mut wire = Wire::new(record);
     let (mut crc_seen, mut data) = (false, None);

@@ -5,8 +5,8 @@
 //!             1 .. 208 | snapshot 912 | 913 | commit 913 ..     the same, written in one batch
 //!             1 .. 208 | snapshot 912 | 209 ..                  a crash preceded the commit
 //! ```
-//! etcd ignores a snapshot record that the last hard state does not commit. The entries after such
-//! a record must continue from the entries before it.
+//! etcd ignores a snapshot record whose index is above the final commit index. The entries after an
+//! ignored record must continue from the entries before it.
 
 use super::log::Start;
 use super::payload::SnapshotRecord;
@@ -24,7 +24,8 @@ impl LeaderSnapshot {
         }
     }
 
-    /// Handles a hard state. Returns the pending snapshot if it is committed and is above `last`.
+    /// Handles a hard state. Returns the pending snapshot if the snapshot's index is above `last`
+    /// and at most `commit`.
     pub(super) fn state(&mut self, last: u64, commit: u64) -> Option<Start> {
         let committed = self.0.take_if(|start| start.index <= commit)?;
         (committed.index > last).then_some(committed)

@@ -35,11 +35,12 @@ pub struct Start {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Live {
     start: u64,
-    /// The position and the first overwritten index of each truncation. Both values ascend, because
-    /// recording a truncation removes the earlier truncations at the same or a higher index.
+    /// The position and the first overwritten index of each truncation. The list is sorted by
+    /// position and also by index, because a new truncation removes the earlier truncations at the
+    /// same or a higher index.
     truncations: Vec<(Position, u64)>,
     /// The position of each snapshot from a leader, and the indexes of the uncommitted entries that
-    /// it covered. Both values ascend.
+    /// it covered. The list is sorted by position and also by index.
     covered: Vec<(Position, RangeInclusive<u64>)>,
 }
 
@@ -116,7 +117,8 @@ const MARK_INTERVAL: u64 = 256 * 1024;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Mark {
     pub at: Position,
-    /// The index of the last live entry when this frame was written, or of the starting snapshot.
+    /// The index of the last live entry when this frame was written. If no entry had followed the
+    /// latest snapshot yet, this is the snapshot's index.
     last: u64,
 }
 
@@ -266,8 +268,8 @@ fn read(
 }
 
 impl Summary {
-    /// Returns the index after which no entry is missing. This is the index of the starting
-    /// snapshot, or of the last snapshot from a leader.
+    /// Returns the index of the last snapshot from a leader, or else of the starting snapshot. The
+    /// log has no gaps after this index.
     pub fn base(&self) -> u64 {
         self.base.max(self.live.start)
     }

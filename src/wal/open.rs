@@ -5,8 +5,8 @@
 //! 3. If the tail is torn, back up the segment and truncate it. Fail if the tail is corrupt.
 //! 4. Rewrite the last segment and fsync it.
 //!
-//! After a failed fsync, the page cache can return bytes that are not on disk. The last step makes
-//! them durable before anything is replayed from them.
+//! After a failed fsync, the page cache can return bytes that are not on disk. Step 4 makes those
+//! bytes durable before they are replayed.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -160,7 +160,8 @@ pub fn open(
     let wal = images(&files)?;
     let mut summary = read(&wal, start)?;
     let in_last = |at: Position| at.segment + 1 == files.len();
-    // A crash can only tear the last segment. Elsewhere, acknowledged records follow the damage.
+    // A crash can tear only the last segment. Damage in an earlier segment is an error, because
+    // acknowledged records follow it.
     if let Some(torn) = summary.torn.as_ref().filter(|torn| !in_last(torn.at)) {
         return Err(unreadable(&wal, torn.at, torn.message()));
     }
@@ -206,7 +207,7 @@ pub fn open(
         offset: 0,
     };
     if end == 0 {
-        // Restore the missing header. etcd appends without a header, which makes the log unreadable
+        // Restore the missing header. etcd does not restore it, and its log then becomes unreadable
         // once the older segments are purged.
         let mut header = Vec::new();
         encoder.encode_header(&mut header);

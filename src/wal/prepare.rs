@@ -48,7 +48,6 @@ pub(super) struct PreparedSegment {
     zeroed: u64,
 }
 
-/// Creates the temporary segment files.
 #[derive(Debug, Clone)]
 pub(super) struct SegmentFactory {
     storage: Arc<dyn Storage>,

@@ -39,7 +39,6 @@ pub(super) fn repair(
     Ok(copy)
 }
 
-/// Reads the range `start..end` in chunks, and passes each chunk and its offset to `each`.
 pub(super) fn for_each_chunk(
     file: &dyn Handle,
     start: u64,

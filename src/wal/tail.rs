@@ -25,7 +25,8 @@ pub(crate) fn corrupt_tail(wal: &Wal) -> Option<Finding> {
     if first.severity == Severity::Damaged {
         return Some(first);
     }
-    // The first break looks torn. It is corruption only if a later entry shows that it was synced.
+    // The first break looks like a torn write. It is corruption only if a later entry proves that
+    // the damaged data had been synced.
     breaks
         .find(|finding| matches!(finding.fault, Fault::Synced { .. }))
         .filter(|_| has_later_batch(wal))
@@ -40,7 +41,8 @@ fn has_later_batch(wal: &Wal) -> bool {
     let mut cursor = Cursor::looking_ahead(wal);
     while let Some(event) = cursor.next() {
         let Ok(located) = event else {
-            // Forget a hard state that followed no entry: it may start a batch that was lost here.
+            // If no entry preceded the hard state, forget the hard state. It may be a buffered
+            // commit index update at the front of the batch that this break damaged.
             (broken, state_seen) = (true, state_seen && entry_seen);
             continue;
         };

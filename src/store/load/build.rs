@@ -131,7 +131,8 @@ fn next_entry(
 
 /// Maps a row's ordinal to its position in the history, which holds only the linked rows.
 struct Positions {
-    /// For each block of 64 rows: a bitmap of its linked rows, and the count in earlier blocks.
+    /// For each block of 64 rows: a bitmap of its linked rows, and the number of linked rows in all
+    /// earlier blocks.
     blocks: Vec<(u64, u64)>,
     len: usize,
 }

@@ -69,7 +69,8 @@ impl<'a> Record<'a> {
     }
 }
 
-/// Returns a key's first eight bytes as a number. Unequal numbers compare as their keys do.
+/// Returns a key's first eight bytes as a number. If the numbers of two keys differ, the keys sort
+/// in the same order as the numbers.
 pub(super) fn sort_prefix(key: &[u8]) -> u64 {
     u64::from_be_bytes(key.first_chunk().copied().unwrap_or_else(|| {
         let mut padded = [0; 8];
@@ -122,7 +123,7 @@ impl Boundaries {
 
 /// Reads every row of the `key` bucket. The stripes are in revision order.
 pub(super) fn scan(bucket: &bolt::Bucket<'_>) -> Result<Vec<Stripe>, Error> {
-    // Sample from a separate `Parts`, because each has a page budget for only one pass.
+    // Sample from a separate `Parts`, because a `Parts` limits its page reads to one full scan.
     let boundaries = Boundaries::from_sample(sample(&bucket.parts()?));
     let leaves = bucket.parts()?;
     let read = |range: Range<usize>| {

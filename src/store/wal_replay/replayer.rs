@@ -18,14 +18,14 @@ pub(crate) struct Replayer {
     pub(crate) applied: u64,
     /// Requests that the server rejected when it applied them.
     pub(crate) refused: u64,
-    /// The entries whose permission check depends on etcd's patch release. The caller reports them.
+    /// The entries that some etcd patch releases permit and others deny. The caller reports them.
     pub(crate) ambiguous: Vec<(u64, Ambiguity)>,
     pub(crate) alarm_doubts: AlarmDoubts,
     cluster_version: Option<Version>,
     alarms: Alarms,
     auth: AuthState,
     auth_is_damaged: bool,
-    /// Whether the storage version is 3.6 or later, which is when etcd stores lease checkpoints.
+    /// Whether the storage version is 3.6 or later. etcd stores lease checkpoints from 3.6 on.
     stores_checkpoints: bool,
     path: PathBuf,
 }
@@ -76,8 +76,8 @@ impl Replayer {
         self.alarms.allow(op, self.is_3_6()).is_ok()
     }
 
-    /// Returns whether the rules of etcd 3.6 apply. Checks the cluster version as well as the
-    /// storage version, because the storage version is updated later.
+    /// Returns whether the rules of etcd 3.6 apply. Checks both versions, because an upgrade
+    /// changes the cluster version before the storage version.
     fn is_3_6(&self) -> bool {
         self.stores_checkpoints || self.cluster_version.as_ref().is_some_and(|it| it.minor >= 6)
     }
@@ -148,7 +148,8 @@ impl Replayer {
                 .as_ref()
                 .is_none_or(|change| self.auth.apply(identity.as_ref(), change, writer).is_ok());
         match permitted {
-            // Fail, because a damaged user or role record may have permitted this entry.
+            // The denial may be wrong, because a damaged user or role record may have granted the
+            // permission. Fail instead of skipping the entry.
             false if self.auth_is_damaged && self.auth.enabled() => {
                 return Err(ReplayError::Auth { file: self.path.clone(), index });
             }

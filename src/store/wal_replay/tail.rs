@@ -8,7 +8,7 @@ use crate::wal::{self, Access, Listing, Position, Summary, Wal};
 /// What follows the last entry that was read.
 pub(super) enum Tail {
     Clean,
-    /// Data that an interrupted write can explain. Such a write was never acknowledged.
+    /// Data that looks like an interrupted write. An interrupted write was never acknowledged.
     Torn(String),
     /// Damage hides entries that may have been acknowledged.
     Corrupt(String),

@@ -29,7 +29,7 @@ impl Entry<'_> {
     }
 }
 
-/// Returns the reason that etcd would panic on a request that decodes.
+/// Returns why etcd would panic on the request in `data`, if it would. `data` must be decodable.
 ///
 /// The empty entry that a new leader writes is valid, and so is a v2 request without a header.
 fn why_unsupported(data: &[u8]) -> Option<UnsupportedRequest> {

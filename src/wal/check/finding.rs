@@ -57,8 +57,8 @@ pub enum Fault {
     Length { record: u64, left: u64, next_frame: Option<u64> },
     /// A frame does not contain a valid record.
     NotARecord { sentence: String },
-    /// Damage that looks like a torn write is corruption: an entry of a later batch follows it, so
-    /// the damaged data had been synced.
+    /// Corruption that looks like a torn write. An entry of a later batch follows the damage, which
+    /// proves that the damaged data had been synced.
     Synced { entry: u64, byte: u64 },
     /// Records follow a zero length field, where etcd stops reading.
     Hidden { next_frame: u64, records: u64, last_entry: Option<u64> },
@@ -100,7 +100,7 @@ pub enum Fault {
     More { count: u64 },
 }
 
-/// The reason that etcd cannot apply a request that decodes.
+/// The reason that etcd cannot apply a request even though it can decode the request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum UnsupportedRequest {
     /// The request has no known operation. `unknown` is the number of its first unknown field.
