@@ -5,8 +5,9 @@
 //!  pending     freed by transaction T, and still visible to snapshots before T
 //!  past hwm    never allocated (past the high-water mark); used when no span fits
 //! ```
-//! A page that transaction A allocates and T frees is visible to the snapshots A..T. The page is
-//! reused once no reader holds any of those snapshots. If A is unknown, it is assumed to be 0.
+//! If transaction A allocates a page and transaction T frees it, the snapshots from A to T-1 can
+//! see the page. The page is reused once no reader holds any of those snapshots. If A is unknown,
+//! it is assumed to be 0.
 //!
 //! Invariant: T+1 is the first transaction that may reuse pages freed by T. A crash during T+1
 //! therefore leaves the tree of T intact.
@@ -14,7 +15,6 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
 
-/// A range of consecutive pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Run {
     pub(super) start: u64,
@@ -44,8 +44,9 @@ pub(super) struct Alloc {
     by_size: BTreeSet<(u64, u64)>,
     free: u64,
     pending: BTreeMap<u64, Vec<Pending>>,
-    /// The transaction that allocated each run, by its first page. It is recorded only while a
-    /// reader older than the last commit is open, because only then does it allow earlier reuse.
+    /// The transaction that allocated each run, by its first page. Open readers that are older than
+    /// that transaction cannot see the run, so they do not delay its reuse. Allocations are
+    /// recorded only while a reader older than the last commit is open.
     allocated_by: HashMap<u64, u64>,
     /// The lowest page ID that has never been allocated.
     pub(super) high_water: u64,

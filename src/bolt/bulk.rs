@@ -31,7 +31,7 @@ use crate::disk::{self, Corrupt, Handle};
 
 const WRITE_BUFFER_BYTES: usize = 1 << 20;
 
-/// The number of value bytes that a full scan reads before it releases the mapped pages.
+/// How many value bytes a full scan reads before it drops mapped pages from resident memory.
 pub const SCAN_RELEASE_BYTES: usize = 16 << 20;
 
 /// A page that is still being filled. `data` holds the keys and values of its elements in order.
@@ -101,7 +101,7 @@ impl OpenPage {
 #[derive(Debug, Default)]
 struct Levels {
     open: Vec<OpenPage>,
-    /// For each level, the number of elements at which the open branch became full, or 0.
+    /// For each level, how many elements the open branch had when it became full, or 0 if not full.
     full: Vec<usize>,
     last_key: Vec<u8>,
     has_keys: bool,

@@ -41,7 +41,7 @@ fn spill(
     let Some(txid) = last.txid.checked_add(1) else {
         return Err(corrupt_meta(&bytes, "a txid below the maximum", last.txid).into());
     };
-    // Tracking allocations helps only if a reader is older than the last commit.
+    // Record allocations only if a reader is older than the last commit. See `Alloc::allocated_by`.
     let track = state.readers.txids().first().is_some_and(|&oldest| oldest < last.txid);
     let mut dirty = Dirty::default();
     let mut spill = Spill { alloc: &mut state.alloc, dirty: &mut dirty, txid, track };

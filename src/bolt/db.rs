@@ -171,7 +171,7 @@ impl Db {
         &self.state.meta
     }
 
-    /// Returns the numbers of free pages and of freed pages that readers may still see.
+    /// Returns the number of free pages, and the number of freed pages that readers may still see.
     pub fn free_pages(&self) -> (u64, u64) {
         self.state.alloc.counts()
     }
@@ -373,7 +373,7 @@ impl Snapshot {
     pub fn meta_pages(&self) -> [Vec<u8>; 2] {
         [0, 1].map(|id| {
             let mut meta = self.meta;
-            // As in a copy made by bbolt, page 1 has the same tree and a lower txid.
+            // As in a copy made by bbolt, page 1 has the same tree as page 0, but a lower txid.
             meta.txid = self.meta.txid.saturating_sub(id);
             meta.seal();
             super::commit::meta_page(&meta, id)

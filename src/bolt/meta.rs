@@ -86,7 +86,7 @@ impl MetaFault {
             Self::Magic { .. } => 16,
             Self::Version { .. } => 20,
             Self::PageSize { .. } => 24,
-            // Report the first byte that differs, which locates a bit flip in the checksum.
+            // Report the first checksum byte that differs, to pinpoint a flipped bit.
             Self::Checksum { expected, found } => {
                 72 + u64::from((expected ^ found).trailing_zeros().min(63)) / 8
             }

@@ -3,8 +3,9 @@
 //! The keys are sorted, and descend the tree in groups that share a page. A key's position within a
 //! page is estimated from the two keys that bound the page in its parent.
 //!
-//! A single lookup stalls on about ten cache misses in a row. At each level of the tree, this
-//! module prefetches the page headers of all groups, then their elements, and only then searches.
+//! A single lookup stalls on about ten cache misses in a row. To overlap the misses, this module
+//! descends one tree level at a time. It prefetches the page headers of all groups, then the
+//! elements at the estimated positions, and only then searches the pages.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -32,8 +33,8 @@ struct Group<'k> {
 impl<'i> Bucket<'i> {
     /// Borrows the values of several keys from a mapped file.
     ///
-    /// `None` only means that a value could not be borrowed. Call [`Bucket::get`] to learn whether
-    /// that key is absent or the file is damaged.
+    /// The result has one entry per key. An entry is `None` if the value could not be borrowed for
+    /// any reason. Look that key up again with [`Bucket::get`], which gives a definite result.
     pub fn lend<K: AsRef<[u8]>>(&self, keys: &[K]) -> Vec<Option<&'i [u8]>> {
         // Ignore errors here. The caller gets them when it retries the key with `get`.
         let mut values = self.lend_all(keys).unwrap_or_default();

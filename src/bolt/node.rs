@@ -11,9 +11,9 @@
 //! ```
 //! Splits and merges follow bbolt's rules. A node is split only if it has more than 4 elements and
 //! does not fit in a page. The split comes before the first element that would pass the fill
-//! threshold, and leaves at least two elements on each side. A node that shrinks to half the
-//! threshold, or to one element (two in a branch), is merged with its left sibling. A first child
-//! is merged with its right sibling.
+//! threshold, and leaves at least two elements on each side. A node is merged if it shrinks to half
+//! the threshold, or to one element (two in a branch). It merges with its left sibling, or with its
+//! right sibling if it is the first child.
 //!
 //! Nodes and chunks are never removed during a transaction, so their indices stay valid.
 
@@ -457,7 +457,7 @@ impl Tree {
     ) -> Result<(), Error> {
         self.rightmost_leaf = None;
         self.merge_children(bytes, spill, ROOT)?;
-        // Replace a root branch by its only child, or by an empty leaf if it has no children.
+        // Replace a root branch with its only child, or with an empty leaf if it has no children.
         loop {
             let root = &self.nodes[ROOT as usize];
             if root.leaf || root.items.len() > 1 || !root.changed {

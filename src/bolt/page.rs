@@ -411,7 +411,7 @@ impl<'i> Page<'i> {
             }
             (next, previous) = (end, key);
         }
-        // An empty leaf must have zeros after its header. Other bytes there mean a corrupt count.
+        // An empty leaf has zeros after its header. Data there means that the count of 0 is wrong.
         let blank = || self.bytes.iter().skip(next).take(PageHeader::SIZE).all(|byte| *byte == 0);
         self.count() > 0 || self.is_leaf() && blank()
     }

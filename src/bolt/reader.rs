@@ -80,8 +80,8 @@ impl Metas {
     ///
     /// `snapshot save` and a leader's snapshot transfer write two metas that are equal, except that
     /// page 0's txid is 1 higher. The metas of a live database describe two commits, so they match
-    /// this pattern only if the last commit changed nothing. Since etcd 3.5, every commit rewrites
-    /// the consistent index, even if its value is unchanged.
+    /// this pattern only if the last commit changed nothing. Since etcd 3.5, no commit is empty,
+    /// because each commit rewrites the consistent index even if its value is unchanged.
     pub fn copied_pages(&self) -> Option<u64> {
         let [Ok(zero), Ok(one)] = self.pages else { return None };
         let twin = Meta { txid: zero.txid, checksum: zero.checksum, ..one };
@@ -151,7 +151,7 @@ impl<'i> Reader<'i> {
         }
     }
 
-    /// Creates a reader for a meta that the writer supplies. The file's meta pages are not read,
+    /// Creates a reader that uses `meta` as the current meta. The file's meta pages are not read,
     /// because later commits may have replaced them.
     pub(super) fn pinned(image: &'i dyn Image, meta: Meta) -> Self {
         let at = [0, u64::from(meta.page_size)];

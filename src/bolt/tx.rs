@@ -18,7 +18,7 @@ impl<'i> Tx<'i> {
         Self { reader, meta }
     }
 
-    /// Creates a view of a meta that the writer supplies. See `Reader::pinned`.
+    /// Creates a transaction on `meta` without reading the file's meta pages. See `Reader::pinned`.
     pub(super) fn pinned(image: &'i dyn Image, meta: Meta) -> Self {
         Self::new(Reader::pinned(image, meta), meta)
     }

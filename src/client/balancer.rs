@@ -18,7 +18,7 @@ use crate::client::transport::conn::Conn;
 /// How long an attempt waits for its selected endpoint to connect before it tries another.
 const STAGGER: Duration = Duration::from_millis(200);
 
-/// A fail-fast call does not redial an endpoint whose last dial failed within this time.
+/// A fail-fast call does not redial an endpoint that failed within this time before the call.
 const RECENT: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]
@@ -185,7 +185,7 @@ impl Balancer {
                 *turn_ends = now + STAGGER;
                 return Step::Wait(Some(*turn_ends));
             }
-            // Check again soon, because an endpoint with a slow first dial stops being a candidate.
+            // Set a timer, because an endpoint stops being a candidate if its first dial is slow.
             return Step::Wait(Some(now + STAGGER));
         }
         self.pick_fallback(route, &views, now)
@@ -199,7 +199,7 @@ impl Balancer {
         views: &[(usize, &Arc<Channel>, View)],
         now: Instant,
     ) -> Step {
-        // Allow the endpoints on which this call has already failed, because no other is usable.
+        // No other endpoint is usable, so retry the endpoints on which this call has failed.
         if route.avoid.iter().any(|avoid| avoid.load(Ordering::Relaxed)) {
             route.avoid.iter().for_each(|avoid| avoid.store(false, Ordering::Relaxed));
             return Step::Wait(Some(now));
@@ -240,7 +240,7 @@ impl Balancer {
 enum Step {
     Take(Arc<Channel>, Arc<Conn>),
     Fail,
-    /// Wait until a channel changes or this time passes.
+    /// Wait until a channel changes state, or until the given time.
     Wait(Option<Instant>),
 }
 

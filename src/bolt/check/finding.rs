@@ -66,7 +66,7 @@ pub enum Problem {
     Duplicate { key: Vec<u8> },
     /// A key below the lower bound that the parent branch sets for this page.
     BelowAncestor { key: Vec<u8>, bound: Vec<u8> },
-    /// A first key that is greater than the parent branch's key for this page.
+    /// The page's first key is greater than the key that the parent branch stores for the page.
     ///
     /// bbolt's check accepts such a page, but bbolt always writes the same key in both places. A
     /// difference indicates a torn copy of a running database.

@@ -165,7 +165,7 @@ fn check_metas(
 }
 
 /// Checks the file length, the high-water mark and the freelist against the pages that a walk has
-/// marked. The walk's findings, `found`, are returned ahead of the freelist findings.
+/// marked. The result also includes the walk's own findings, `found`, before the freelist's.
 fn check_pages(
     tx: &Tx<'_>,
     marks: &Marks,
@@ -255,7 +255,7 @@ fn check_freelist(
         } else {
             None
         };
-        // Ignore an out-of-range entry for ordering, so that its successor is not reported too.
+        // Do not compare the next entry with an out-of-range entry, or both could be reported.
         if !matches!(wrong, Some(Problem::FreeOutside { .. })) {
             before = Some(free);
         }
@@ -291,8 +291,8 @@ const HOLE_CHECK_INTERVAL: u64 = 1 << 20;
 /// Once a page size yields this many leaves, the remaining sizes are not tried.
 const CONCLUSIVE_LEAVES: u64 = 1000;
 
-/// Returns the page size at which the most leaves have an ID that matches their position, and the
-/// number of those leaves.
+/// Guesses the page size by counting, for each candidate size, the leaves whose ID matches their
+/// position. Returns the size with the highest count, and that count.
 pub(crate) fn guess_page_size(image: &dyn Image) -> Result<(u32, u64), disk::Error> {
     let mut best = (4096, 0);
     for shift in (12..=16).chain(9..12) {

@@ -40,8 +40,8 @@ struct Walk<'w, 'i> {
     tx: &'w Tx<'i>,
     marks: &'w Marks,
     findings: Vec<Finding>,
-    /// If present, the walk ends at its first finding, and does not start if the flag is already
-    /// set.
+    /// If this is `Some`, the walk ends at its first finding. The flag is set once any parallel
+    /// walk has a finding, and the remaining subtrees are then skipped.
     stop: Option<&'w AtomicBool>,
 }
 
@@ -101,7 +101,7 @@ impl<'i> Walk<'_, 'i> {
         if self.stop.is_some_and(|stop| stop.load(Ordering::Relaxed)) {
             return Ok(());
         }
-        // The stack holds the children of one page per level, so the depth bounds its size.
+        // The stack has one list of unvisited children per tree level, so `DEPTH` bounds its size.
         let mut waiting = vec![vec![task]];
         while let Some(level) = waiting.last_mut() {
             let Some(task) = level.pop() else {
@@ -362,7 +362,6 @@ struct KeyChecker<'p> {
     last: Option<usize>,
 }
 
-/// Truncates a key for use in a message.
 fn shorten(key: &[u8]) -> Vec<u8> {
     key.iter().take(64).copied().collect()
 }

@@ -17,7 +17,8 @@ use crate::schema::Version;
 
 /// How often the server is asked whether the watch has caught up.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(40);
-/// A watch that is silent this long has caught up, because etcd sends past events every 100 ms.
+/// A watch that is silent for this long is assumed to have caught up, because etcd sends a batch of
+/// past events every 100 ms to a watch that is behind.
 const QUIET_PERIOD: Duration = Duration::from_secs(1);
 
 /// Returns the compact revision, and the events up to `revision`, sorted by key and then revision.
@@ -33,7 +34,8 @@ pub(super) async fn changes(
         replay_selected(client, selector, revision, &mut |kind, pair| events.push((kind, pair)))
             .await?;
     if compacted > 0 {
-        // Drop events that the scan below covers. A compaction may have run between two watches.
+        // The scan below supplies the state at `compacted`, so drop the events up to that revision.
+        // Such events exist if a compaction ran between the watches of two scopes.
         events.retain(|(_, pair)| pair.mod_revision > compacted);
         let mut scan =
             Scan::begin(client, selector, compacted.min(revision), false, NO_PROGRESS).await?;
@@ -115,12 +117,13 @@ async fn replay_selected(
     Ok(compacted)
 }
 
-/// The last revision to replay.
+/// The last revision to replay, and how to detect that the watch has reached it.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum End {
     /// The watched keys are known to have an event at this revision.
     Event(i64),
-    /// Only a progress notification or a later event shows that this revision has passed.
+    /// The watched keys may have no event at this revision, so the replay also ends at a progress
+    /// notification or a later event.
     Revision(i64),
     /// Like `Revision`, for a server whose progress notifications can overtake events. A
     /// notification is requested only after `QUIET_PERIOD` without a response.
@@ -144,7 +147,7 @@ pub(super) async fn replay(
 ) -> Result<i64, AnalysisError> {
     let everything = Scope::Prefix(Vec::new());
     // If progress notifications are unreliable, try to watch all keys. Every revision above 1 has
-    // an event, so that watch detects its end without a notification.
+    // an event on some key, so the replay can end at the event for `last` without a notification.
     let mut widened = match end {
         End::Revision(last @ 2..) if notifies_early(client).await => {
             end = End::Quiet(last);

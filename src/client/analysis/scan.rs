@@ -24,7 +24,7 @@ pub(super) fn range_of(scope: &Scope) -> RangeRequest {
     }
 }
 
-/// Returns the cheapest request that a user who can read `scope` may make.
+/// Returns a cheap single-key read that any user with read access to `scope` is allowed to make.
 pub(super) fn probe(scope: &Scope) -> RangeRequest {
     RangeRequest { key: range_of(scope).key, keys_only: true, ..RangeRequest::default() }
 }
@@ -47,8 +47,8 @@ pub(super) async fn readable_scopes(
     Ok(scopes)
 }
 
-/// Returns scopes that hold only selected keys. An object filter requires a keys-only listing of
-/// the Kubernetes resources.
+/// Returns scopes that hold only selected keys. If the selector has an object filter, this first
+/// lists keys to discover which Kubernetes resources exist.
 async fn exact_scopes(
     client: &Client,
     selector: &Selector,
@@ -84,7 +84,7 @@ async fn exact_scopes(
 pub(super) struct Scan<'a> {
     client: &'a Client,
     progress: OnProgress<'a>,
-    /// The unfinished ranges, last first.
+    /// The unfinished ranges in reverse key order, so that the current range is the last element.
     cursors: Vec<RangeCursor>,
     /// The key limit for the next page, or `None` at the start of a range.
     limit: Option<i64>,

@@ -1,4 +1,4 @@
-//! A cluster as a [`Source`].
+//! Implements [`Source`] for a running cluster.
 
 use bytes::Bytes;
 use futures_util::future::try_join_all;
@@ -39,8 +39,8 @@ pub(crate) struct ClusterSource<'r> {
 }
 
 impl<'r> ClusterSource<'r> {
-    /// Opens the cluster at `revision`, or at the current revision if `revision` is 0. A read of
-    /// one key in `selector` checks that the revision is available.
+    /// Opens the cluster at `revision`, or at the current revision if `revision` is 0. Reads one
+    /// key in `selector` to check that the revision is available.
     pub(crate) fn open(
         client: Client,
         runtime: &'r Runtime,

@@ -148,8 +148,8 @@ pub struct Observer {
     /// The watch on the current leader's key.
     following: Option<Watcher>,
     waiting: std::collections::VecDeque<RangeResponse>,
-    /// The `count` of the read that found the leader. As in clientv3, responses for value changes
-    /// carry the same count.
+    /// The `count` field of the range response that found the leader. As in clientv3, it is copied
+    /// into each response that reports a new value from that leader.
     count: i64,
 }
 
@@ -175,7 +175,7 @@ impl Observer {
                 let (header, kv) = self.find().await?;
                 let request = WatchCreateRequest {
                     key: kv.key.clone(),
-                    // Start after the read, because the leader's own revision may be compacted.
+                    // Start after the read, because the key's `mod_revision` may be compacted.
                     start_revision: header.revision + 1,
                     ..Default::default()
                 };

@@ -53,7 +53,8 @@ impl Mutex {
     }
 
     /// Returns a transaction comparison that succeeds while the acquired lock is still held. Call
-    /// this only after acquiring the lock, because an earlier comparison can succeed without it.
+    /// this only after acquiring the lock. A comparison created before then can succeed even though
+    /// the lock is not held.
     pub fn guard(&self) -> Compare {
         created_at(&self.key, self.revision)
     }

@@ -101,7 +101,6 @@ impl Session {
         client.lease_revoke(LeaseRevokeRequest { id: self.0.lease }).await.map(|_| ())
     }
 
-    /// Returns this session's key under `prefix`.
     pub(crate) fn key(&self, prefix: &[u8]) -> Bytes {
         [prefix, format!("{:x}", self.0.lease).as_bytes()].concat().into()
     }
@@ -163,7 +162,7 @@ impl Session {
     ) -> Result<ResponseHeader, RecipeError> {
         let request = DeleteRangeRequest { key: key.clone(), ..Default::default() };
         let header = match self.0.client.delete_range(request.clone()).await {
-            // Compare the create revision on the retry, in case the session has recreated the key.
+            // The retry checks the create revision, so that it does not delete a recreated key.
             Err(error) if error.outcome() == Outcome::Unknown && revision != 0 => {
                 let delete = RequestOp { request: Some(Op::RequestDeleteRange(request)) };
                 let txn = TxnRequest {
@@ -181,7 +180,8 @@ impl Session {
         header.ok_or(RecipeError::Reply("no header"))
     }
 
-    /// Checks that the key created at `revision` still exists. The lease can expire during a wait.
+    /// Checks that the key created at `revision` still exists, because its lease may have expired
+    /// while the caller waited in the queue.
     pub(crate) async fn is_ours(
         &self,
         key: &Bytes,

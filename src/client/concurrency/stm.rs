@@ -57,7 +57,7 @@ pub struct Stm {
 pub enum Commit {
     /// The writes were applied.
     Done(TxnResponse),
-    /// Another client changed a key. The `Stm` is a new attempt that has the current values.
+    /// Another client changed a key. Retry with the enclosed `Stm`, which has the current values.
     Conflict(Stm),
 }
 
@@ -143,7 +143,7 @@ impl Stm {
         let request = RangeRequest {
             key: key.clone(),
             revision: self.pinned,
-            // Allow a stale read. The commit detects it, except under `ReadCommitted`.
+            // Allow a stale read. It causes a conflict at commit, except under `ReadCommitted`.
             serializable: self.pinned != 0 || !self.isolation.pins(),
             ..Default::default()
         };

@@ -21,8 +21,8 @@ pub(crate) async fn check_access(client: &Client, selector: &Selector) -> Result
     Ok(selector.restricted_to(scopes))
 }
 
-/// Returns a selector for the prefixes and single keys that the user's roles can read, and the
-/// number of readable ranges that are neither a prefix nor a single key.
+/// Returns a selector for the prefixes and single keys that the user's roles can read. Also returns
+/// the number of other readable ranges, which a selector cannot express.
 ///
 /// Returns `None` if the selector would be empty, or if the roles cannot be fetched.
 pub(crate) async fn readable_keys(client: &Client) -> Option<(Selector, u64)> {

@@ -19,7 +19,8 @@ use crate::pb::etcdserverpb::RangeRequest;
 use crate::pb::mvccpb::event::EventType;
 
 const HEARTBEAT: Duration = Duration::from_secs(1);
-/// The watches restart at the current revision after this many heartbeats in a row see late events.
+/// The watches restart at the current revision once events are late for this many heartbeats in a
+/// row.
 const MAX_LATE_HEARTBEATS: u32 = 10;
 
 pub(super) struct Feed<'a> {
@@ -39,7 +40,8 @@ pub(super) struct Feed<'a> {
 impl<'a> Feed<'a> {
     pub(super) fn new(client: &Client, selector: &'a Selector) -> Self {
         Self {
-            // Use a separate stream, so that events do not delay history's progress notifications.
+            // Use a separate watch stream, so that the feed's events do not delay the progress
+            // notifications that a history read waits for.
             client: client.watch_stream(u32::MAX).require_leader(true),
             selector,
             watchers: Vec::new(),
@@ -51,7 +53,8 @@ impl<'a> Feed<'a> {
         }
     }
 
-    /// Returns the next update. Any failure restarts the feed, even a compaction of unread events.
+    /// Returns the next update. Any failure restarts the feed, including a watch that was canceled
+    /// because its unread events were compacted.
     pub(super) async fn next(&mut self) -> Update {
         self.try_next().await.unwrap_or_else(|error| {
             self.watchers.clear();

@@ -2,8 +2,8 @@
 //!
 //! Skipping a subdirectory takes a new request. etcd counts every key in a request's range,
 //! whatever the limit. If each request ran to the end of the prefix, etcd would count most keys
-//! once per subdirectory. `RangeStream` (etcd 3.7) does not count keys. On older servers, the
-//! requests that follow a costly request cover only a short key range, the [`Window`].
+//! once per subdirectory. `RangeStream` (etcd 3.7) does not count keys. On older servers, once a
+//! request has counted many keys, later requests are limited to a short key range, the [`Window`].
 
 use std::time::{Duration, Instant};
 
@@ -20,15 +20,15 @@ const PROBE_KEYS: usize = 64;
 const COSTLY_KEYS: i64 = 10_000;
 /// After this long, a listing returns a partial page, so that the screen fills gradually.
 const PAGE_TIME: Duration = Duration::from_millis(25);
-/// The maximum depth of a window beyond the listed prefix. It bounds the number of requests needed
-/// to widen a window to the whole prefix.
+/// The maximum number of bytes by which `Window::depth` may exceed the listed prefix's length. This
+/// bounds the number of requests needed to widen a window to the whole prefix.
 const MAX_WINDOW_DEPTH: usize = 48;
 
 /// Limits the range of a request. The range end is the first `depth` bytes of the start key, with
 /// `span` added to the last of those bytes.
 #[derive(Debug, Clone, Copy, Default)]
 struct Window {
-    /// 0 means no limit.
+    /// If this is 0, the window does not limit the range.
     depth: usize,
     span: u8,
     /// Whether a request was costly despite the window. If so, `span` restarts at 1 when `depth`
@@ -151,8 +151,8 @@ async fn probe(
     lacks_streams: &mut bool,
 ) -> Result<RangeResponse, Error> {
     let range_end = match end {
-        // This range holds only `start`, so request that single key. Some etcd versions deny the
-        // range if the user has permission for only that key.
+        // This range holds only `start`, so request that single key. If the user has permission for
+        // only that key, some etcd versions reject the equivalent range request.
         Some(end) if end == next_key(start) => Bytes::new(),
         end => Bytes::copy_from_slice(end.unwrap_or(b"\0")),
     };
@@ -225,7 +225,7 @@ mod tests {
     use crate::analysis::ObjectFilter;
     use crate::pb::mvccpb::KeyValue;
 
-    /// Checks each prefix's listing on a model of etcd 3.6. Returns the number of keys it counted.
+    /// Checks each listing against a model of etcd 3.6. Returns how many keys the model counted.
     async fn check(mut keys: Vec<Vec<u8>>, selector: &Selector, prefixes: &[&str]) -> usize {
         keys.sort();
         keys.dedup();

@@ -45,7 +45,8 @@ impl Store for ClusterStore<'_> {
     }
 
     fn source(&self) -> Result<Box<dyn Source + '_>, SourceError> {
-        // Use one stream per thread, because a progress notification goes to a whole stream.
+        // Use one watch stream per thread, because a progress notification goes to every watch on
+        // its stream, and could end another thread's history read early.
         static STREAMS: AtomicU32 = AtomicU32::new(0);
         thread_local!(static STREAM: u32 = STREAMS.fetch_add(1, Ordering::Relaxed));
         let client = STREAM.with(|number| self.client.watch_stream(*number));
