@@ -6,7 +6,7 @@
 //! Tags are in hex, and any field may be absent.
 //!
 //! Decoding borrows from the row, because commands that scan a database decode millions of rows. A
-//! tombstone has only field 1. The row that `snapshot restore --bump-revision` adds has no fields.
+//! tombstone has only the key. The row that `snapshot restore --bump-revision` adds has no fields.
 
 use crate::disk::Fields;
 use crate::pb::wire::Wire;
@@ -128,7 +128,7 @@ impl<'a> KeyValue<'a> {
     /// Decodes a stored row without copying it.
     ///
     /// # Errors
-    /// Fails on invalid protobuf, or on a known field of the wrong wire type, which etcd 3.7 skips.
+    /// Fails on invalid protobuf, or if a known field has the wrong wire type (etcd 3.7 skips it).
     #[inline]
     pub fn decode(bytes: &'a [u8]) -> Result<Self, NotKeyValue> {
         Self::decode_in_order(bytes).map_or_else(|| Self::decode_any(bytes), Ok)

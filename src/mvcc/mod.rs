@@ -1,8 +1,8 @@
-//! etcd's revision model, independent of files.
+//! etcd's revision model. This module does no file I/O.
 //!
 //! Each row of the `key` bucket is a [`RowKey`] and a [`KeyValue`]. A [`KeyIndex`] groups the
-//! revisions of each user key into generations, which tombstones separate. [`HashKv`] selects the
-//! rows that etcd includes in its history checksum.
+//! revisions of each user key into generations. A tombstone ends a generation. [`HashKv`] selects
+//! the rows that etcd includes in its history checksum.
 
 mod hash;
 mod index;

@@ -27,7 +27,7 @@ pub struct Newest<S = RandomState> {
 }
 
 impl Newest {
-    /// Creates a table for locations below `limit`.
+    /// Creates a table for rows whose `place` is below `limit`.
     pub fn new(limit: u64) -> Self {
         Self::with_hasher(limit, RandomState::new())
     }

@@ -2,11 +2,11 @@
 //!
 //! ```text
 //!  key                   value                          written by
-//!  consistent_index      u64 big-endian, raft index     all; 3.4 updates the index lazily
+//!  consistent_index      u64 big-endian, raft index     all releases; 3.4 updates it lazily
 //!  term                  u64 big-endian, raft term      3.5 and later
 //!  confState             JSON, raft's ConfState         3.5 and later
-//!  scheduledCompactRev   a revision, 17 bytes           all, before a compaction starts
-//!  finishedCompactRev    a revision, 17 bytes           all, when the compaction ends
+//!  scheduledCompactRev   a revision, 17 bytes           all releases, before a compaction starts
+//!  finishedCompactRev    a revision, 17 bytes           all releases, when the compaction ends
 //!  storageVersion        text, "3.6.0"                  3.6 and later
 //! ```
 

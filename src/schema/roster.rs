@@ -105,10 +105,10 @@ pub fn validate_change(
 
 /// The membership that results from applying a WAL's changes in order.
 ///
-/// The WAL does not record `--max-learners`. The roster assumes [`MAX_LEARNERS`], or the highest
-/// learner count so far if that is larger. It accepts a learner beyond that limit only if the
-/// database or a `.snap` file lists the learner's ID, which proves that etcd accepted the learner.
-/// A later member cannot reuse a rejected ID, because member IDs are derived from the time.
+/// The WAL does not record `--max-learners`. The roster assumes a limit of [`MAX_LEARNERS`], or the
+/// highest learner count so far if that is larger. It accepts a learner beyond that limit only if
+/// the database or a `.snap` file lists the learner's ID. A listed ID proves that etcd accepted the
+/// learner, because IDs are derived from the time and a later member never reuses a rejected ID.
 #[derive(Debug, Clone, Default)]
 pub struct Roster {
     /// Maps each ID to whether the member is a learner, and to its peer URLs.

@@ -22,11 +22,11 @@ pub(super) const EXPIRY_INTERVAL: Duration = Duration::from_millis(500);
 pub(super) const MAX_EXPIRED_PER_SCAN: usize = 500;
 /// How long to wait before returning an expired lease again if it has not been revoked yet.
 const REVOKE_RETRY_DELAY: Duration = Duration::from_secs(7);
-/// The interval between checkpoints. Only a lease with a longer TTL is checkpointed.
+/// The interval between checkpoints. A lease is checkpointed only if its TTL is longer than this.
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(300);
 /// The maximum number of checkpoints in one request.
 pub(super) const MAX_CHECKPOINTS: usize = 1000;
-/// Limits the expiry rate after a restart with at least [`SPREAD_THRESHOLD`] leases.
+/// The maximum expiry rate after a restart, if there are at least [`SPREAD_THRESHOLD`] leases.
 const MAX_EXPIRIES_PER_SECOND: usize = 750;
 const SPREAD_THRESHOLD: usize = 1000;
 
@@ -52,9 +52,10 @@ pub enum Renewal {
     Renewed(i64),
     /// The lease does not exist.
     Gone,
-    /// The lease has expired. Retry when the receiver closes, which happens on revocation.
+    /// The lease has expired. Its revocation closes the receiver, and the caller should then retry.
     Expired(oneshot::Receiver<()>),
-    /// The lease has a checkpoint. Propose a checkpoint of 0, then call [`Lessor::renew_cleared`].
+    /// A checkpoint must be cleared first: propose a checkpoint with a remaining TTL of 0, then
+    /// call [`Lessor::renew_cleared`].
     Checkpointed,
 }
 
@@ -165,7 +166,7 @@ impl Lessor {
         }
     }
 
-    /// Simulates the passing of the time `by`. Returns the leases to revoke, in order of expiry.
+    /// Moves every deadline earlier by `by`. Returns the leases to revoke, in order of expiry.
     pub(super) fn advance(&self, now: Instant, by: Duration) -> Vec<i64> {
         let mut state = self.state();
         let State { leases, deadlines, .. } = &mut *state;
@@ -292,7 +293,7 @@ impl Lessor {
             let Some(lease) = leases.get_mut(&id).filter(|l| l.checkpoint == Some(at)) else {
                 continue;
             };
-            // Schedule a retry in case no checkpoint is applied. Applying one replaces the retry.
+            // Schedule a retry. `follow` replaces the retry if this checkpoint is applied.
             lease.checkpoint = Some(now + CHECKPOINT_INTERVAL);
             checkpoints.push(Reverse((now + CHECKPOINT_INTERVAL, id)));
             let left = lease.deadline.saturating_duration_since(now);

@@ -44,8 +44,8 @@ use super::write::propose::{
 /// The timeout of a proposal or a linearizable read: etcd's 5 seconds plus two election timeouts.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(7);
 
-/// The limit on proposals in flight. etcd's limit of 5,000 committed but unapplied entries is not
-/// needed here, because the apply thread's queue is bounded.
+/// The limit on proposals in flight. etcd also limits committed but unapplied entries to 5,000. ekd
+/// needs no such limit, because the apply thread's queue is bounded.
 const MAX_PENDING_PROPOSALS: usize = 200_000;
 
 /// A command whose result [`Node::outcome`] waits for.
@@ -154,7 +154,7 @@ impl Node {
 
     /// Checks that [`Node::view`] is linearizable. With one voter, this succeeds at once.
     ///
-    /// With several voters there is no quorum, so this times out as an etcd read would.
+    /// ekd has no peers, so with several voters this times out like an etcd read without a quorum.
     pub async fn linearizable(&self) -> Result<(), Unanswered> {
         if !self.state.leaderless() {
             return Ok(());
@@ -360,8 +360,8 @@ impl Node {
         }
     }
 
-    /// Returns the hash of a recent compaction by this process. Waits if it is still being
-    /// computed.
+    /// Returns the hash of the compaction at `revision`, if this process ran that compaction
+    /// recently. Waits if the hash is still being computed.
     pub async fn compaction_hash(&self, revision: i64) -> Option<CompactionHash> {
         self.state.hashes.get(revision).await
     }

@@ -206,7 +206,7 @@ impl State {
         waiter.deny(error);
     }
 
-    /// Sends a batch's changes and replies to the runtimes. Publish the batch's view first.
+    /// Gives each runtime a batch's changes and replies. Call this after publishing the new view.
     pub(super) fn deliver(&self, stepped: BatchResult) {
         let BatchResult { changes, outcomes, leases, .. } = stepped;
         self.update_leases(&leases);
@@ -268,7 +268,8 @@ impl Inbox {
 /// Whether a runtime receives every batch that changes keys, or only those with its own replies.
 ///
 /// To miss no change, set the flag before calling [`super::Node::view`]. Every later batch then
-/// arrives in the inbox. Some batches that the view contains may arrive too, so compare revisions.
+/// arrives in the inbox. Batches that are already in the view may arrive too, so skip those at or
+/// below the view's revision.
 #[derive(Debug, Clone)]
 pub struct Interest(pub(super) Arc<AtomicBool>);
 

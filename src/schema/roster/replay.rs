@@ -2,8 +2,9 @@
 //!
 //! The commit index reaches the disk later than the entries that it covers. A sole voter commits
 //! each entry as soon as the entry is durable, so it may have acknowledged entries above the stored
-//! commit index. Its whole WAL is therefore replayed. With several voters, the replay ends at the
-//! commit index, because one member's files cannot show whether a later entry was committed.
+//! commit index. A sole voter's WAL is therefore replayed in full. With several voters, the replay
+//! ends at the commit index, because one member's files cannot show whether a later entry
+//! committed.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -31,7 +32,7 @@ impl LoggedChange {
         Self { index, kind, node, context }
     }
 
-    /// Returns `None` unless the entry is a valid membership change.
+    /// Returns `None` if the entry is not a membership change or cannot be decoded.
     pub(crate) fn decode(entry: &Entry<'_>) -> Option<Self> {
         if entry.kind != EntryKind::ConfChange {
             return None;
@@ -67,8 +68,8 @@ impl Roster {
     /// Creates the roster as of a raft snapshot. `members` and `removed` come from the database,
     /// which is newer than the snapshot.
     ///
-    /// A `ConfState` has no peer URLs, so they are taken from the snapshot's v2 `store`. The
-    /// fallback is `members`, whose URLs are correct unless they were updated after the snapshot.
+    /// A `ConfState` has no peer URLs, so they come from the snapshot's v2 `store`. If `store`
+    /// lacks a member, its URLs come from `members`, and may have been updated since the snapshot.
     pub(crate) fn from_snapshot(
         state: &ConfState,
         store: Option<&Store>,

@@ -5,9 +5,9 @@
 //!  member/wal/0..    crc, metadata, snapshot(0, 0)
 //!                    entry 1, term 1: the conf change that adds the member; state(1, no vote, 1)
 //! ```
-//! Startup then continues as for an existing directory, and appends state(2, self, 1), the leader's
-//! empty entry, the member's attributes and the cluster version. `state` is raft's HardState: term,
-//! vote and commit index.
+//! `state` is raft's HardState: term, vote and commit index. Startup then continues as for an
+//! existing directory, and appends state(2, self, 1), the leader's empty entry, the member's
+//! attributes and the cluster version.
 
 use std::path::Path;
 use std::sync::Arc;

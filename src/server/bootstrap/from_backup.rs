@@ -1,8 +1,8 @@
 //! Serves a backup without modifying it (`ekd --from`).
 //!
-//! The database is read in place through an overlay that keeps changed pages in memory. For a data
-//! directory, the WAL and `.snap` files are copied. For a snapshot, the checksum is verified if
-//! there is one, and a restore creates a new WAL with this server as the only member.
+//! The database is read in place through an overlay that keeps changed pages in memory. If the
+//! backup is a data directory, its WAL and `.snap` files are copied. If it is a snapshot, any
+//! checksum is verified, and a restore creates a new WAL with this server as the only member.
 
 use std::fs;
 use std::io;
@@ -56,8 +56,8 @@ pub fn is_write_error(error: &(dyn std::error::Error + 'static)) -> bool {
 
 /// Returns a storage that presents `backup` as the data directory `options.data_dir`.
 ///
-/// That directory must be empty. Fails if `backup` is neither a snapshot nor a data directory, is
-/// damaged, or is in use by a server.
+/// `options.data_dir` must be empty. Fails if `backup` is neither a snapshot nor a data directory,
+/// is damaged, or is in use by a server.
 pub fn on_backup(backup: &Path, options: &Options) -> Result<Arc<dyn Storage>, Error> {
     let kind = data_dir::Kind::with_database(backup)?;
     let file = kind.file();

@@ -4,10 +4,10 @@
 //!   database   lock it, detect its etcd release, read its consistent index C
 //!   WAL        open it at the newest snapshot record not above C, and repair a torn tail
 //!   members    3.6 and 3.7: from the database     3.4 and 3.5: from the .snap file and the WAL
-//!   entries    validate those after C, then apply them with the `Applier` for live requests
+//!   entries    validate those after C, then apply them with the same `Applier` as live requests
 //! ```
-//! If the database is older than the newest snapshot record, the `<index>.snap.db` that a leader
-//! sent is validated and then replaces the database. Recovery does not change the storage version.
+//! If the database is older than the newest snapshot record, recovery validates the leader's
+//! `<index>.snap.db` and replaces the database with it. Recovery keeps the storage version as is.
 
 mod error;
 mod release;
@@ -52,7 +52,7 @@ impl Paths {
 /// The metadata that recovery needs from a database.
 struct Database {
     meta: schema::Meta,
-    /// The members, version and downgrade state. The members are used only for 3.6 and 3.7.
+    /// The members, version and downgrade state. Recovery uses these members only for 3.6 and 3.7.
     cluster: Cluster,
     auth: AuthState,
     /// Auth buckets with unreadable records.
@@ -242,7 +242,7 @@ impl Base {
     }
 }
 
-/// What a recovery will do, as determined by validating the WAL.
+/// The result of validating the WAL.
 struct Plan {
     metadata: wal::Metadata,
     /// The index of the last entry to apply.

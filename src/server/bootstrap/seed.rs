@@ -82,7 +82,8 @@ pub(crate) fn create_seeded(
             let data_dir = directory.display();
             tracing::warn!(%data_dir, "the seed is not loaded, because the store already exists");
         }
-        // Prefer a generated password, because the seed may have changed since it was loaded.
+        // Prefer the password file to the seed's password, because the seed may have been edited
+        // since the store was created.
         let generated = fs::read_to_string(&password_file).map(|text| text.trim_end().to_owned());
         return Ok(generated.ok().or_else(|| root_password(&seed)));
     }
@@ -113,7 +114,7 @@ pub(crate) fn create_seeded(
 }
 
 fn has_store(member: &Path) -> bool {
-    // Remove the empty directories that a failed start can leave. `remove_dir` fails on any other.
+    // A failed start can leave empty directories. `remove_dir` removes only empty ones.
     if !member.join("wal").exists() {
         let _ = fs::remove_dir(member.join("snap"));
         let _ = fs::remove_dir(member);

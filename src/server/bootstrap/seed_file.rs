@@ -19,7 +19,6 @@ pub(crate) fn read_seed(file: Option<&Path>, enable_auth: bool) -> Result<Option
     Ok(seed)
 }
 
-/// Reads a file, which may be compressed.
 fn read_file(path: &Path) -> Result<Seed, Error> {
     let mut bytes = Vec::new();
     File::open(path)

@@ -156,12 +156,10 @@ impl Options {
         }
     }
 
-    /// Reserves less disk space, for a temporary server. Preallocation only helps servers that
-    /// fsync.
+    /// Reserves less disk space, for a temporary server. Preallocation only speeds up fsync.
     pub(crate) fn minimize_preallocation(&mut self) {
         self.ahead = wal::Preallocation::Never;
-        // Each segment stays open until it is purged, so smaller ones would use too many
-        // descriptors.
+        // Segments stay open until purged, so a size below 8 MiB would use too many descriptors.
         self.segment_bytes = 8 << 20;
         self.bolt.headroom = 1 << 20;
     }
@@ -347,7 +345,7 @@ impl Parts {
         Ok(())
     }
 
-    /// Runs one step of a compaction. Returns `false` if none is in progress.
+    /// Runs one step of a compaction. Returns `false` if no compaction is in progress.
     pub fn compact(&mut self) -> Result<bool, Error> {
         if !self.committer.compacts() {
             return Ok(false);

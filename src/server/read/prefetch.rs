@@ -2,8 +2,8 @@
 //!
 //! Kubernetes lists a large range page by page at a fixed revision, so the next request is
 //! predictable and its result cannot change. Prefetching starts once the second page is requested.
-//! A single page therefore costs nothing extra, and an abandoned listing costs one page. The cache
-//! holds a few small pages for at most a second.
+//! A client that reads only one page therefore causes no extra read, and an abandoned listing
+//! wastes at most one page. The cache holds a few small pages for at most a second.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -103,7 +103,7 @@ impl Prefetcher {
     }
 }
 
-/// Reads a page and sends it to `sender`. Returns when the page should be evicted.
+/// Reads a page, sends it to `sender`, and waits for `PAGE_TTL`. The caller then evicts the page.
 async fn read(node: Node, request: RangeRequest, size: usize, mut sender: oneshot::Sender<Page>) {
     // Let the current reply go out first.
     tokio::task::yield_now().await;

@@ -22,7 +22,7 @@ fn response(answer: RangeSummary, kvs: Vec<mvccpb::KeyValue>) -> RangeResponse {
     RangeResponse { header: None, kvs, more: answer.more, count: answer.count.cast_signed() }
 }
 
-/// Like [`range()`], but yields to other tasks between slices.
+/// Like [`range()`], but periodically yields to other tasks.
 pub(super) async fn range_yielding(
     view: &View,
     request: &RangeRequest,
@@ -33,7 +33,7 @@ pub(super) async fn range_yielding(
     Ok(response(scan.answer(), kvs))
 }
 
-/// Like [`range()`], but yields between slices and returns the encoded response with `header`.
+/// Like [`range()`], but yields periodically and returns the encoded response with `header`.
 pub async fn encoded(
     view: &View,
     request: &RangeRequest,

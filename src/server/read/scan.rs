@@ -45,7 +45,7 @@ enum Stage {
     Done,
 }
 
-/// A resumable range scan. Each step may use a different view, if that view has revision `at`.
+/// A resumable range scan. Each step may use any view that can still read revision `at`.
 #[derive(Debug)]
 pub(super) struct Scan<'q> {
     request: &'q RangeRequest,

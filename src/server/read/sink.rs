@@ -21,7 +21,7 @@ pub(super) trait Sink {
 pub(super) enum Projection {
     Full,
     WithoutValue,
-    /// Neither value nor lease, because etcd 3.7 answers `keys_only` from its index.
+    /// Omits the value and the lease. etcd 3.7 serves `keys_only` from its index, which lacks both.
     Key,
 }
 
@@ -37,7 +37,7 @@ impl Projection {
 
 /// Appends each record as a `RangeResponse.kvs` field.
 impl Sink for Encoded {
-    /// Reserving once avoids copying a large reply each time its buffer doubles.
+    /// Reserves space up front, so that a large reply is not copied each time its buffer doubles.
     fn reserve(&mut self, bytes: usize) {
         const MAX_RESERVATION: usize = 8 << 20;
         self.fields().reserve(bytes.min(MAX_RESERVATION));

@@ -85,7 +85,7 @@ impl RangeChunks {
         // Pin the revision, so that all chunks are consistent.
         request.revision = view.at(request.revision)?;
         let remaining = u64::try_from(request.limit).ok().filter(|limit| *limit > 0);
-        // Validation accepts only sort orders that are equivalent to `NONE`.
+        // Clearing the order is safe, because validation accepts only orders equivalent to `NONE`.
         request.sort_order = 0;
         let remaining = remaining.unwrap_or(u64::MAX);
         // As in etcd, a negative limit also disables chunking.

@@ -39,7 +39,7 @@ pub async fn txn(view: &View, request: &TxnRequest) -> Result<TxnResponse, Error
     // As in etcd, every revision is checked before any range is read.
     for range in ranges() {
         view.at(range.revision)?;
-        // In a transaction, etcd compares even a negative revision with the compacted revision.
+        // In a transaction, etcd rejects a negative revision below the compacted revision.
         if range.revision < 0 && view.compacted() > range.revision {
             return Err(OutOfRange::Compacted.into());
         }

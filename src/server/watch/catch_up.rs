@@ -5,8 +5,8 @@
 //!                         |---- rows ---->|
 //!                         a step stops here at the latest, and the two groups merge
 //! ```
-//! Watchers at the same revision form a group that reads history once. Groups take turns and merge
-//! when they meet. Each step reads a bounded number of rows and does not retain its view.
+//! Watchers at the same revision form a group that reads history once. Groups take turns, and merge
+//! when they reach the same revision. A step reads a bounded number of rows and keeps no view.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
@@ -22,8 +22,8 @@ const MAX_STEP_ROWS: usize = 2000;
 const MAX_STEP_BYTES: usize = 1 << 20;
 /// The maximum number of revisions in one response. The value is etcd's.
 const MAX_REVISIONS: u32 = 1000;
-/// A group sends its buffered events when they reach a threshold between these two sizes. The
-/// maximum stays below gRPC's default message limit of 4 MiB.
+/// The bounds on how many bytes of events a group buffers before sending them. The maximum stays
+/// below gRPC's default message limit of 4 MiB.
 const MAX_BUFFERED_BYTES: usize = 3 << 20;
 const MIN_BUFFERED_BYTES: usize = 256 << 10;
 
@@ -106,7 +106,7 @@ impl Hub {
             match self.read(group_id, &mut group, view) {
                 Ok(position) => group.position = position,
                 Err(error) => {
-                    // The watchers still refer to the group when their streams are closed.
+                    // Put the group back, because closing a stream looks up each watcher's group.
                     self.groups.insert(group_id, group);
                     return Err(error);
                 }
@@ -201,7 +201,8 @@ impl Hub {
         self.groups.insert(group_id, large);
     }
 
-    /// Sends the buffered events. A watcher whose queue is full is parked and rereads them later.
+    /// Sends the buffered events. If a watcher's queue is full, its events are dropped and the
+    /// watcher is parked, to read them again later.
     fn flush(&mut self, group_id: u32, group: &mut Group, revision: i64) {
         (group.bytes, group.revisions) = (0, 0);
         let mut last: Option<Events> = None;

@@ -29,7 +29,7 @@ pub struct WatchDriver {
 }
 
 impl WatchDriver {
-    /// `interval` is the value of `--watch-progress-notify-interval`.
+    /// Creates a driver. `interval` is the value of `--watch-progress-notify-interval`.
     pub(crate) fn new(
         node: &Node,
         interest: Interest,

@@ -5,7 +5,7 @@
 //!                  `-- encoded for each watcher -------------'       `- Event::body, shared -'
 //!  an event        5a len ( 08 01 if a deletion | 12 len KeyValue | 1a len previous KeyValue )
 //! ```
-//! A put's `KeyValue` is the stored row. A delete's holds only the key and the revision.
+//! For a put, the `KeyValue` is the stored row. For a deletion, it has only the key and revision.
 
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
@@ -61,7 +61,7 @@ impl MemoryBudget {
 #[derive(Debug)]
 pub(super) struct Event {
     pub(super) main: i64,
-    /// The put created the key, so there is no previous value.
+    /// Whether this is a put that created the key, in which case there is no previous value.
     created: bool,
     key: Box<[u8]>,
     plain: Bytes,

@@ -10,7 +10,7 @@
 //!              `------> parked: waits at a revision --'
 //! ```
 //! A watcher that falls behind stores only the revision to resume from. It receives every event
-//! exactly once, in whole revisions.
+//! exactly once, and the events of one revision are always queued together.
 
 use std::collections::{BTreeSet, HashMap};
 use std::ops::ControlFlow;
@@ -63,7 +63,7 @@ pub(super) struct Watcher {
     pub(super) keys: Keys,
     /// The requested start revision, or 0 to start after the current revision.
     start: i64,
-    /// The first revision still to be delivered. In a group, the group's position applies instead.
+    /// The first revision still to be delivered. Ignored while the watcher is in a catch-up group.
     pub(super) from: i64,
     pub(super) state: State,
     /// The index that the watcher's [`Matcher`] assigned to it.
@@ -364,7 +364,7 @@ impl Hub {
     }
 
     fn send_new_events(&mut self, view: &View) -> Result<(), Error> {
-        // The matches of the current revision, in row order.
+        // The current revision's events, each with the slot of a matching watcher, in row order.
         let mut found: Vec<(u32, Rc<Event>)> = Vec::new();
         let (mut matches, mut main, mut rows) = (Vec::new(), 0, 0);
         view.changes(self.revision + 1, |change| {

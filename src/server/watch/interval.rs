@@ -324,7 +324,7 @@ mod tests {
             }
             max
         };
-        // A random treap of 20,000 nodes is about 35 deep, so 80 is practically impossible.
+        // A random treap of 20,000 nodes has a depth of about 35, and practically never reaches 80.
         assert!(depth(&tree) < 80);
         let mut found = Vec::new();
         tree.containing(&key(777), &mut |n| found.push(n));

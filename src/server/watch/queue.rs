@@ -65,7 +65,7 @@ impl SendQueue {
         self.queue.push_back(response);
     }
 
-    /// Returns the next response, or its next fragment if it has `limit` bytes or more.
+    /// Returns the next response or fragment. `limit` is the fragmentation threshold in bytes.
     pub(super) fn next(&mut self, limit: usize, budget: &MemoryBudget) -> Option<Response> {
         let first = self.queue.front_mut()?;
         if let Some(fragment) = first.split_fragment(limit) {

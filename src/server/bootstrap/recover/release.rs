@@ -9,7 +9,7 @@ use crate::server::bootstrap::start::Options;
 use crate::server::write::entry;
 use crate::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
 
-/// Detects the release by storage version, else cluster version, else snapshot record format.
+/// Uses the first available of: the storage version, the cluster version, the snapshot format.
 pub(super) fn detect_release(
     options: &Options,
     paths: &Paths,
@@ -29,7 +29,7 @@ pub(super) fn detect_release(
     }
     // Look for a cluster version in the WAL, because the database alone is ambiguous. A 3.6 or 3.7
     // database looks like 3.5 until shortly after the cluster version is raised. A database without
-    // a term is either from 3.4 or has never been committed to.
+    // a term is either from 3.4 or so new that it holds no applied entry.
     let marked = matches!(stored, StorageVersion::V3_5);
     let known = if marked && cluster_version.is_some() { database.index() } else { 0 };
     let mut logged_version = None;

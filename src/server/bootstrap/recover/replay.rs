@@ -25,10 +25,10 @@ pub(super) fn replay_entry(
         }
         _ => entry::decode(entry),
     };
-    // `plan` validated this entry, so a failure means that the WAL changed. The caller checks that.
+    // `plan` already decoded this entry, so a failure means that the WAL has changed since. The
+    // caller reports an error if the replay does not reach the last planned entry.
     let Ok((identity, command)) = decoded else { return Ok(()) };
-    // To skip the permission check, swap in the default auth state, which has auth disabled. In all
-    // other cases, the applier's own check gives the intended result.
+    // To skip the permission check, temporarily swap in the default state, which has auth disabled.
     let suspended = skip_check.then(|| std::mem::take(&mut applier.auth));
     let outcome = applier.apply(entry.index, entry.term, identity.as_ref(), &command, false);
     if let Some(auth) = suspended {
