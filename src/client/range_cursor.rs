@@ -14,9 +14,9 @@ use crate::pb::etcdserverpb::{RangeRequest, RangeResponse};
 pub(super) struct RangeCursor {
     /// The part of the range that is unread.
     rest: RangeRequest,
-    /// The end of the next request.
+    /// The `range_end` of the next request.
     window_end: Bytes,
-    /// How many bytes to drop from the window's prefix the next time the window is exhausted.
+    /// The number of bytes by which the window's prefix is shortened to widen the window.
     step: usize,
     is_done: bool,
 }
@@ -32,7 +32,8 @@ impl RangeCursor {
         (!self.is_done).then(|| RangeRequest { limit, range_end, ..self.rest.clone() })
     }
 
-    /// Moves past the keys in `reply`. The first reply pins the revision if the range has none.
+    /// Moves past the keys in `reply`. If the range names no revision, later requests use the
+    /// revision of the first reply.
     pub(super) fn advance(&mut self, reply: &RangeResponse) {
         if self.rest.revision <= 0 {
             self.rest.revision = reply.header.map_or(0, |header| header.revision);

@@ -13,10 +13,10 @@ pub(crate) const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Repeats `change` until it succeeds, fails permanently or reaches `deadline`.
 ///
-/// Raft drops a change without a reply during an election, or while another change is pending. An
-/// unanswered attempt may also have succeeded, so this function then passes the member list to
-/// `applied`, which returns a reply if the list shows the change. Retrying is safe, because etcd
-/// rejects a change that it has already made.
+/// Raft drops a change without a reply during an election, or while another change is pending. A
+/// change can also succeed without a reply. After an unanswered attempt, `applied` therefore
+/// receives the member list, and returns a reply if the list shows the change. Retrying is safe,
+/// because etcd rejects a change that it has already made.
 pub(crate) async fn retry<T>(
     client: &Client,
     deadline: Instant,
@@ -45,7 +45,8 @@ pub(crate) async fn retry<T>(
 
 /// Promotes a learner. The request goes directly to the leader if the leader is reachable.
 ///
-/// Followers of older etcd releases forward the request without its credentials, and then time out.
+/// In older etcd releases, a follower forwards the request without the caller's credentials, and
+/// the request times out.
 pub(crate) async fn promote(client: &Client, id: u64) -> Result<MemberPromoteResponse, Error> {
     let leader = leader_endpoint(client).await.map(|endpoint| client.at(&endpoint));
     leader.as_ref().unwrap_or(client).member_promote(MemberPromoteRequest { id }).await

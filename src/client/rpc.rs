@@ -87,8 +87,8 @@ impl Client {
 
     /// Returns a handle that overrides [`Config::require_leader`].
     ///
-    /// Unlike the `Config` field, this override also applies to serializable reads, so they avoid a
-    /// partitioned member.
+    /// Unlike the `Config` field, this override also applies to serializable reads. Pass `true` to
+    /// keep those reads away from a partitioned member.
     #[must_use]
     pub fn require_leader(&self, require: bool) -> Self {
         self.with(|options| options.leader = Some(require))
@@ -129,7 +129,8 @@ impl Client {
 
     /// Replaces the endpoint list with the members' client URLs, and returns it.
     ///
-    /// Learners and members that have not started are omitted. If none remain, the list is unchanged.
+    /// The new list omits learners, and members that have not started. If no member remains, the
+    /// list is unchanged.
     pub async fn sync_members(&self) -> Result<Vec<String>, Error> {
         let reply = self.member_list(MemberListRequest { linearizable: true }).await?;
         let fit = |member: &&Member| !member.name.is_empty() && !member.is_learner;

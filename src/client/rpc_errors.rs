@@ -84,7 +84,7 @@ pub(super) fn known(message: &str) -> Option<KnownError> {
 /// Returns the outcome of a write that failed with this status. Unrecognized errors give `Unknown`.
 pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -> Outcome {
     if let Some(known) = known(message) {
-        // If the call requires a leader, the member rejects it before reading the request.
+        // A member without a leader rejects a require-leader call before it reads the request.
         return if known.text == NO_LEADER && asked_for_leader {
             Outcome::NotApplied
         } else {
@@ -101,7 +101,7 @@ pub(super) fn write_outcome(code: Code, message: &str, asked_for_leader: bool) -
     }
 }
 
-/// Other messages that a server sends only before it applies a write.
+/// Messages that prove a write was not applied, in addition to those in clientv3's table.
 const REJECTED_EARLY: &[&str] = &[
     DROPPED,
     OLD_HEADER,

@@ -7,7 +7,6 @@ use crate::pb::etcdserverpb::RangeRequest;
 
 const PAGE_KEYS: i64 = 200;
 
-/// The result of [`Client::next_segments`].
 #[derive(Debug)]
 pub(crate) struct Segments {
     /// Whole keys, and prefixes that end in a slash, in key order.

@@ -37,7 +37,7 @@ pub struct Messages<M> {
 type FirstMessage<M> = BoxFuture<'static, Result<(Option<M>, Open<M>), Error>>;
 
 enum State<M> {
-    /// The mutex is never locked. It makes `Messages` `Sync`.
+    /// The mutex is never locked. It exists only to make `Messages` implement `Sync`.
     Opening(Mutex<FirstMessage<M>>),
     Open(Box<Open<M>>),
     Finished,

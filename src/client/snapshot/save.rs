@@ -17,7 +17,8 @@ pub enum Saving<'a> {
     Opened,
     /// The first chunk arrived.
     Fetching,
-    /// `bytes` were received so far, and the server announces `left` more.
+    /// A chunk was written. `bytes` is the total so far, and `left` is the number of bytes that the
+    /// server has yet to send.
     Written { bytes: u64, left: u64 },
     /// The last chunk arrived.
     Complete,

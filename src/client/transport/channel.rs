@@ -21,7 +21,8 @@ use super::tls::{HUNG_UP, HUNG_UP_ON_IT, Trust};
 use crate::client::error::{Cause, Failure};
 use crate::client::tasks::Tasks;
 
-/// The base of the redial backoff. grpc-go's 1 s to 120 s is too slow with so few endpoints.
+/// The base of the redial backoff. grpc-go waits 1 s to 120 s, which is too long for a client that
+/// has only a few endpoints.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 
@@ -247,8 +248,8 @@ impl Channel {
     /// Finds out why a server closed the connection before sending anything.
     async fn diagnose_early_close(&self, cause: Cause, wants_client_certificate: bool) -> Cause {
         if self.endpoint.tls {
-            // Infer the cause, because the server's TLS alert is lost if the client has already
-            // sent more data.
+            // Infer the cause from the handshake. The server's TLS alert would give the cause, but
+            // the alert is lost if the client sent more data before the server closed the socket.
             let given = self.shared.trust.has_certificate();
             let text = if given { HUNG_UP_ON_IT } else { HUNG_UP };
             return if wants_client_certificate {

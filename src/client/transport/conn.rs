@@ -7,9 +7,10 @@
 //!    └──────────────────────┴──────────────┴──▶ Dead   closed, broken or silent for too long
 //! ```
 //!
-//! A read request is sent on a `Fresh` connection at once. A write waits for the server's SETTINGS
-//! frame. Reads and watches move from a `Suspect` connection to another endpoint. A write in flight
-//! keeps waiting, because its outcome would be unknown if it gave up on a late reply.
+//! On a `Fresh` connection, a read is sent at once, but a write waits for the server's SETTINGS
+//! frame. When a connection becomes `Suspect`, its reads and watches move to another endpoint. A
+//! write in flight keeps waiting, because its reply may only be late, and giving up would leave its
+//! outcome unknown.
 
 use std::io;
 use std::pin::{Pin, pin};
@@ -60,7 +61,7 @@ pub(crate) struct Conn {
 #[derive(Debug)]
 struct Shared {
     health: watch::Sender<Health>,
-    /// Requests a ping. A call notifies it after waiting `patience` for a reply.
+    /// Wakes the driver to send a ping. A call signals it after waiting `patience` for a reply.
     probe: Notify,
     created: Instant,
     /// The time of the last read, in microseconds after `created`. 0 means never.
@@ -72,7 +73,6 @@ struct Shared {
     patience: Duration,
 }
 
-/// A connection's timeouts.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Times {
     pub(crate) connect: Duration,
@@ -358,8 +358,8 @@ enum Check {
     Dead,
 }
 
-/// If the server owes a reply, returns the start of the wait and the delays from then until
-/// `Suspect` and until `Dead`.
+/// If the server's first frame or a ping reply is outstanding, returns when the wait began, the
+/// timeout for `Suspect` and the timeout for `Dead`.
 fn awaited_reply(
     shared: &Shared,
     times: &Times,

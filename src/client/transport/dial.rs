@@ -91,7 +91,7 @@ pub(crate) async fn dial(endpoint: &Endpoint, dialing: &Dialing) -> Result<Strea
         .map_err(|_| Cause::Tls(format!("{name:?} is not a valid server name")))?;
     let handshake = TlsConnector::from(settings).connect(name, stream);
     match timeout_at(by, handshake).await {
-        // A plaintext server may be waiting for more input.
+        // The handshake may have timed out because a plaintext server is waiting for more input.
         Err(_) => Err(Cause::Silent(limit)),
         Ok(Err(error)) => match handshake_cause(&error) {
             // A plaintext etcd closes the connection when it receives a TLS hello.
@@ -190,8 +190,8 @@ async fn lookup(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
 async fn tcp(host: &str, port: u16, by: Instant, limit: Duration) -> Result<TcpStream, Cause> {
     let resolve = |reason: String| Cause::Resolve { host: host.to_owned(), reason };
     let mut found = timeout_at(by, lookup(host, port)).await;
-    // Retry without the trailing dot that SRV targets have. Unlike Go, glibc does not ignore the
-    // dot when it searches the hosts file.
+    // SRV targets end in a dot, so retry without it. Unlike Go, glibc does not ignore the dot when
+    // it searches the hosts file.
     if let (Ok(Err(_)), Some(bare)) = (&found, host.strip_suffix('.')) {
         found = timeout_at(by, lookup(bare, port)).await;
     }

@@ -20,9 +20,9 @@ use crate::client::error::{Cause, ConfigError};
 pub(crate) use crate::tls::io_text;
 use crate::tls::{self, PemFile, Roots, ServerVerifier};
 
-/// The server requested a certificate, received none and closed the connection.
+/// The message for a server that requested a client certificate, got none and disconnected.
 pub(crate) const HUNG_UP: &str = "the server asked for one and none was configured";
-/// The server received a certificate and closed the connection.
+/// The message for a server that disconnected after it received the client certificate.
 pub(crate) const HUNG_UP_ON_IT: &str = "the server closed the connection after receiving it";
 
 /// One client's TLS configuration, cached while its files are unchanged.
@@ -172,7 +172,8 @@ pub(crate) fn is_alert(error: &io::Error) -> bool {
 
 fn client_certificate_problem(alert: AlertDescription) -> Option<&'static str> {
     Some(match alert {
-        // The client sees either this alert or a connection reset, so both use the same message.
+        // Without a certificate, the client gets either this alert or a connection reset. Report
+        // the same message in both cases.
         AlertDescription::CertificateRequired => HUNG_UP,
         // `DecryptError` means that the issuer has a trusted CA's name but a different key.
         AlertDescription::UnknownCA | AlertDescription::DecryptError => {

@@ -8,7 +8,8 @@
 //!
 //! Each create request carries a watch ID, which etcd 3.4 and later echo. Rejections carry the ID
 //! -1, and arrive in request order. etcd 3.3 and grpc-proxy assign their own IDs, and the proxy
-//! replies in any order, so the hub creates one watch at a time on those servers.
+//! replies in any order. To match replies to requests on those servers, the hub creates one watch
+//! at a time.
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::sync::atomic::Ordering;
@@ -78,15 +79,16 @@ pub(super) struct Hub {
     stream: Option<Duplex<WatchRequest>>,
     /// Whether the connection was already suspect when the stream was opened.
     was_suspect: bool,
-    /// The unanswered create requests in the order sent: the requested ID and the local ID. The
-    /// local ID is `None` if the watch has been canceled since.
+    /// The unanswered create requests, oldest first, as (watch ID in the request, key in
+    /// `watches`). The key is `None` if the watch has been canceled since.
     creating: VecDeque<(i64, Option<u64>)>,
-    /// The last ID requested on this stream. IDs are not reused, because a server keeps the ID of a
-    /// watch that it has canceled.
+    /// The last watch ID requested on this stream. IDs are not reused, because an ID stays taken
+    /// after the server cancels its watch.
     last_requested_id: i64,
     /// Whether the server uses the requested IDs. `None` until the first reply.
     echoes: Option<bool>,
-    /// A stream that is being opened. It is stored here so that a command does not cancel it.
+    /// A stream that is being opened. The future is stored here so that it survives when a command
+    /// interrupts `step`.
     opening: Option<Opening<WatchRequest>>,
     ids: HashMap<i64, u64>,
     breaks: u32,
@@ -436,7 +438,8 @@ impl Hub {
         let status = status_of(&reply.cancel_reason);
         let text = rpc_errors::bare(&status.message).to_owned();
         // Before 3.6, etcd reports an unknown token or an outdated JWT as "permission denied", so
-        // retry once with a new token. A new watch with a simple (non-JWT) token is not retried.
+        // retry once with a new token. With a simple (non-JWT) token, only a watch that is resuming
+        // is retried.
         let may_be_stale = watch.done.is_none() || self.used.is_jwt();
         let stale = text == rpc_errors::DENIED && may_be_stale && !watch.retried_denial;
         watch.retried_denial |= stale;
@@ -463,8 +466,9 @@ impl Hub {
         self.ids.remove(&server_id);
         self.send_cancel(server_id);
         gauge.parked.store(true, Ordering::SeqCst);
-        // Check again, because the reader may have emptied the queue before `parked` was set. The
-        // reader subtracts its bytes and then checks `parked`, so with `SeqCst` one side notices.
+        // Check the queue again, because the reader may have emptied it before `parked` was set.
+        // The reader updates `bytes` and then checks `parked`. With `SeqCst`, either the reader or
+        // the hub sees the other's write and unparks the watch.
         if gauge.bytes.load(Ordering::SeqCst) == 0 && gauge.parked.swap(false, Ordering::SeqCst) {
             self.command(Command::Unpark(id));
         }

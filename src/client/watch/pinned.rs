@@ -1,4 +1,5 @@
-//! A watch that never reconnects, for callers that must notice a replaced server.
+//! A watch that never reconnects, for callers that must notice when a different server process
+//! takes over the endpoint.
 
 use std::sync::Arc;
 

@@ -1,8 +1,9 @@
 //! Tracks what one watcher has received, and where it resumes after a reconnect.
 //!
-//! An event below revision `floor` is a duplicate and is dropped. A progress notification advances
-//! `resume` but not `floor`, and only if it is addressed to this watcher. Before etcd 3.4.25 and
-//! 3.5.8, a notification to the whole stream could overtake events.
+//! An event below revision `floor` is a duplicate and is dropped. A reconnected watch starts at
+//! revision `resume`. A progress notification never advances `floor`, and advances `resume` only if
+//! it is addressed to this watcher. A notification to the whole stream is not trusted, because it
+//! could overtake events before etcd 3.4.25 and 3.5.8.
 
 use crate::pb::etcdserverpb::{WatchCreateRequest, WatchResponse};
 use crate::pb::mvccpb::Event;
@@ -21,7 +22,7 @@ pub(super) struct Track {
 }
 
 impl Track {
-    /// If `request` has no start revision, `now` is the store's revision, read just beforehand.
+    /// `now` is the store's current revision. It is used only if `request` has no start revision.
     pub(super) fn new(mut request: WatchCreateRequest, now: Option<i64>) -> Self {
         let start = match (request.start_revision, now) {
             (0, Some(now)) => now + 1,

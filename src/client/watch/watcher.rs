@@ -196,7 +196,8 @@ impl Client {
         let read = RangeRequest {
             key,
             count_only: true,
-            // A member without a leader would block a linearizable read for 7 s.
+            // If no leader is required, use a serializable read. A member without a leader would
+            // block a linearizable read for 7 s.
             serializable: !leader,
             ..Default::default()
         };

@@ -42,7 +42,8 @@ impl Store for FileStore<'_> {
     }
 
     fn list(&self, listing: &Listing) -> Result<Page, SourceError> {
-        // List the oldest first. That is usually key order, which `Page::select` handles fastest.
+        // List the oldest key first, because keys are usually written in key order, and
+        // `Page::select` is fastest on sorted input.
         Ok(Page::select(listing, self.keys()?.iter().rev().map(|(key, _)| key)))
     }
 

@@ -67,8 +67,8 @@ pub(crate) fn churn(log: &Log, query: &Query, progress: OnProgress<'_>) -> WalCh
         }
         Ok(())
     });
-    // Ignore the faults that only mean the rest of the WAL is missing, as with a single segment.
-    // They do not affect the entries.
+    // Ignore the faults caused by reading only part of a WAL, such as a single segment. Those
+    // faults do not affect the entries that were read.
     let damage = survey.findings.iter().filter(|finding| {
         finding.severity == Severity::Damaged
             && !matches!(

@@ -19,7 +19,7 @@ pub(crate) struct Side<'r> {
     pub(crate) revision: i64,
 }
 
-/// The rows of a key that differs. `None` means that the key does not exist on that side.
+/// A changed key's row on each side. `None` means that the key does not exist on that side.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Change {
     pub(crate) a: Option<RowId>,

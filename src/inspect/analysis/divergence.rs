@@ -37,7 +37,7 @@ pub(crate) enum Divergence {
     Unknown,
 }
 
-/// A revision at which the sides differ, and a key that shows it.
+/// A revision at which the sides differ, and a key that differs at that revision.
 type Difference = Option<(i64, Vec<u8>)>;
 
 pub(crate) fn divergence(
@@ -101,7 +101,8 @@ fn first_unequal_key(
     scan_changes(sides, selector, true, &|_, _| {}, |key, change| {
         let differs_at = match change {
             Change { a: Some(a), b: Some(b) } => written(0, a)?.max(written(1, b)?),
-            // One side may have deleted the key at any compacted revision.
+            // The key exists on one side only. The other side may have deleted it at any compacted
+            // revision, so the difference is certain only at `revision`.
             _ => revision,
         };
         if first.as_ref().is_none_or(|(earliest, _)| differs_at < *earliest) {

@@ -17,8 +17,8 @@ impl<'r, V: Default> KeyTable<'r, V> {
         Self { rows, index: HashIndex::default(), entries: Vec::new() }
     }
 
-    /// Visits the wanted `rows`, newest first, each with the hash of its key. `rows` need not be
-    /// this table's database.
+    /// Visits the wanted `rows`, newest first, each with the hash of its key. `rows` may come from
+    /// a different database than the table's keys.
     ///
     /// The hash slots for a page's rows are prefetched together to hide cache misses.
     pub(super) fn scan(
@@ -56,7 +56,7 @@ impl<'r, V: Default> KeyTable<'r, V> {
         Ok((&mut self.entries[number].1, found.is_none()))
     }
 
-    /// Returns the first row and the value of a key.
+    /// Returns the row that added a key to the table, and the key's value.
     pub(super) fn get_mut(
         &mut self,
         key: &[u8],
@@ -65,7 +65,7 @@ impl<'r, V: Default> KeyTable<'r, V> {
         Ok(self.find(hash, key)?.map(|number| &mut self.entries[number]))
     }
 
-    /// Returns the first row and the value of each key, in insertion order.
+    /// Returns the row that added each key and the key's value, in insertion order.
     pub(super) fn into_entries(self) -> Vec<(RowId, V)> {
         self.entries
     }

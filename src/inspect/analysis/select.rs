@@ -46,7 +46,8 @@ pub(crate) struct DeletedKeys<R = RowId> {
 /// The state of a key during a scan from its newest row to its oldest.
 #[derive(Debug, Clone, Copy, Default)]
 enum Trail {
-    /// Older rows are ignored: the key is live, or they belong to an earlier generation of it.
+    /// The scan ignores the key's older rows, because the key is live or because those rows precede
+    /// an earlier deletion.
     #[default]
     Closed,
     DeletedAt(i64),
@@ -55,7 +56,8 @@ enum Trail {
 
 /// Returns the wanted keys whose newest row at `revision` is a tombstone, in key order.
 ///
-/// `earlier(last, older)` is called for each value that precedes a key's last value, newest first.
+/// Calls `earlier(last, older)` for each older value of a deleted key, newest first, back to the
+/// key's previous deletion. `last` is the row of the key's last value.
 pub(super) fn find_deleted(
     rows: &Rows<'_>,
     wanted: impl Fn(&[u8]) -> bool,

@@ -55,7 +55,7 @@ pub fn read_page<'i>(reader: &Reader<'i>, id: Pgid) -> Result<Page<'i>, PageErro
         return Err(PageError::Id { expected: id, found: header.id });
     }
     let (overflow, hwm) = (header.overflow, reader.tx().meta().hwm);
-    // bbolt's limit: the two meta pages and this page cannot be overflow pages.
+    // Apply bbolt's limit on the overflow count. It subtracts the two meta pages and this page.
     if u64::from(overflow) >= hwm.0.saturating_sub(3) && overflow > 0 {
         return Err(PageError::Overflow { overflow, hwm });
     }

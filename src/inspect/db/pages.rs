@@ -11,10 +11,10 @@ pub struct PageRow {
     pub header: Option<PageHeader>,
 }
 
-/// Visits each page in order, skipping overflow pages that are in use.
+/// Visits each page in order. The overflow pages of an allocated page are skipped.
 ///
-/// A page is free if the stored freelist has it or, without a freelist, if it is unreachable. The
-/// walk ends early if the file is truncated.
+/// A page is free if the stored freelist lists it. If the file stores no freelist, every
+/// unreachable page is free. The walk ends early if the file is truncated.
 pub fn each_page<E: From<bolt::Error>>(
     tx: &Tx<'_>,
     mut visit: impl FnMut(PageRow) -> Result<(), E>,

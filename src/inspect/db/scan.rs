@@ -35,8 +35,8 @@ pub struct ScanPlace {
 
 /// Searches every leaf page for revisions, whether or not the page is reachable.
 ///
-/// Like `etcd-dump-db scan-keys`, it skips the rest of a page once a key is the name of an etcd
-/// bucket. With `inline`, it also scans a `key` bucket that is stored inline.
+/// Like `etcd-dump-db scan-keys`, the scan skips the rest of a page when it finds a key that names
+/// an etcd bucket. If `inline` is true, it also scans a `key` bucket that is stored inline.
 pub fn scan_keys<E: From<Error>>(
     tx: &Tx<'_>,
     inline: bool,

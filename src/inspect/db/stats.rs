@@ -16,7 +16,7 @@ pub struct Stats {
     pub keys: u64,
     /// The depth of the deepest tree.
     pub depth: u64,
-    /// This field and the other `alloc` and `in_use` fields count bytes.
+    /// The bytes allocated to branch pages. All `alloc` and `in_use` fields count bytes.
     pub branch_alloc: u64,
     pub branch_in_use: u64,
     pub leaf_alloc: u64,

@@ -32,7 +32,7 @@ pub fn hashkv(tx: Tx<'_>, revision: i64) -> Result<HashKvReport, HistoryError> {
     hash_history(&history, revision).map_err(|error| history.first_fault(error))
 }
 
-/// Returns the revision that a server would start with.
+/// Returns the current revision that a server would report after opening this database.
 pub(crate) fn current_revision(tx: Tx<'_>) -> Result<i64, HistoryError> {
     Ok(History::open(tx)?.bounds()?.current)
 }
@@ -64,8 +64,8 @@ fn hash_history(history: &History<'_>, revision: i64) -> Result<HashKvReport, Hi
     let hash = HashKv { compact, revision: bounds.hashed_at(revision)? };
     let pieces = ranges(history.leaf_count());
     let first = usize::from(compact >= 0);
-    // One thread builds the keep set while the others hash the newest ranges, which rarely need it.
-    // A range that needs the keep set returns `None` and is hashed again below.
+    // One thread builds the `KeepSet` while the others hash ranges of leaves, newest first, because
+    // new rows rarely need the set. A range that needs it returns `None` and is hashed again below.
     let work = |number: usize| {
         if number < first {
             return JobResult::KeepSet(history.kept(hash.revision));

@@ -6,8 +6,8 @@
 //!                            | rows | rows | rows | rows |   -> sum: forward, ranges in parallel
 //!                            +------+------+------+------+   <- newest: backward, on one thread
 //! ```
-//! A backward walk meets the newest row of each user key first. It finds the live keys and the
-//! rows that HashKV keeps, using a set that stores only an eight-byte location per key.
+//! A backward walk meets the newest row of each user key first, so it can find the live keys and
+//! the rows that HashKV includes. To remember a key, the walk stores only an eight-byte location.
 
 use std::ops::Range;
 use std::path::PathBuf;
@@ -116,8 +116,8 @@ impl<'i> History<'i> {
     /// Reads the `meta` bucket, and the branch pages and last row of the `key` bucket.
     ///
     /// # Errors
-    /// Fails if a page is unreadable or the last row is invalid. The error names the first invalid
-    /// row.
+    /// Fails if a page is unreadable or the last row is invalid. If earlier rows are invalid too,
+    /// the error names the earliest.
     pub(crate) fn open(tx: Tx<'i>) -> Result<Self, HistoryError> {
         let (meta, undecodable) = read_meta(&tx)?;
         let bucket = bucket_in(&tx.root(), Bucket::Key.name().as_bytes())?;
@@ -138,7 +138,6 @@ impl<'i> History<'i> {
         Ok(history)
     }
 
-    /// Main revision of the last row.
     pub(crate) fn last(&self) -> Option<i64> {
         self.last
     }
@@ -251,8 +250,7 @@ impl<'i> History<'i> {
         behind: &mut Option<RowKey>,
     ) -> Result<(), HistoryError> {
         if behind.is_some_and(|behind| row.row >= behind) {
-            // This error points to `row`. `first_fault` walks forward, so its error points to
-            // `behind`.
+            // This error blames `row`. `first_fault` walks forward, so it blames `behind`.
             return Err(self.out_of_order(page, row.place.element, "below", *behind));
         }
         *behind = Some(row.row);
@@ -296,7 +294,7 @@ impl<'i> History<'i> {
     }
 }
 
-/// Loads each row's first byte into the cache. The result stops the loads being optimized away.
+/// Loads each row's first byte into the cache. Pass the result to `black_box` to keep the loads.
 fn prefetch(page: &Page<'_>) -> u8 {
     let first = |element| page.leaf(element).ok()?.key.first().copied();
     (0..page.count()).filter_map(first).fold(0, |all, byte| all ^ byte)
@@ -398,8 +396,9 @@ impl History<'_> {
                 let main = row.row.revision.main;
                 // Skip rows below revision 1, as etcd's key index does.
                 kept.push(first && main >= 1 && !row.row.tombstone);
-                // A transaction can both put a key and delete it with an open-ended range. etcd's
-                // index then decides which row is kept, so this rare case builds the index.
+                // One transaction can write two rows for a key: a put, and a delete with an
+                // open-ended range. etcd's key index decides which row is kept, so build that index
+                // in this rare case.
                 needs_index |= !first && main == at;
             },
         )?;
@@ -481,8 +480,9 @@ impl History<'_> {
     }
 }
 
-/// Marks each key's newest row up to the hashed revision, unless it is a tombstone. At or below the
-/// compact revision, HashKV includes only marked rows. The bits run from the last row to the first.
+/// One bit per row, from the last row to the first. A bit is set for each key's newest row up to
+/// the hashed revision, unless that row is a tombstone. At or below the compact revision, HashKV
+/// includes only the rows whose bit is set.
 #[derive(Debug, Default)]
 pub(crate) struct KeepSet {
     bits: Vec<u64>,

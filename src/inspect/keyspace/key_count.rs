@@ -1,8 +1,8 @@
 //! Counts live keys and checksums the `key` bucket in one parallel pass.
 //!
-//! Comparing a row's key with an earlier row would need a random read of the file. The count
-//! compares 127-bit fingerprints instead. They come from SipHash with a random key, so no input can
-//! force a collision, and the chance of one among a billion keys is below 2^-67.
+//! The count compares 127-bit fingerprints of keys, because comparing the keys themselves would
+//! need random reads of the file. The fingerprints use SipHash with a random seed, so no input can
+//! force a collision. The chance of a collision among a billion keys is below 2^-67.
 
 use std::hash::{BuildHasher as _, Hasher as _, RandomState};
 use std::ops::Range;
@@ -12,7 +12,7 @@ use super::leaves::Leaves;
 use crate::mvcc::Checksum;
 use crate::parallel;
 
-/// Fingerprints are partitioned by their first byte, so that each partition sorts within the cache.
+/// Fingerprints are partitioned by their first byte, so that each sort fits in the CPU cache.
 const PARTITIONS: usize = 256;
 
 /// What `snapshot status` reports about the `key` bucket.

@@ -207,7 +207,8 @@ pub(crate) fn out_of_order(
     })
 }
 
-/// Looks up a nested bucket. A full scan confirms a miss, because misordered keys can hide it.
+/// Looks up a nested bucket. If the lookup finds nothing, a full scan confirms the result, because
+/// misordered keys can hide a bucket.
 pub(crate) fn bucket_in<'i>(
     parent: &Bucket<'i>,
     name: &[u8],
