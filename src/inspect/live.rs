@@ -40,7 +40,7 @@ const MAX_SHORT_ATTEMPTS: u32 = 1000;
 const MAX_VOLATILE_BYTES: usize = 256 << 20;
 const MAX_TREE_DEPTH: usize = 64;
 const COMPACTION_TIMEOUT: Duration = Duration::from_secs(120);
-/// etcd's commit interval is not a multiple of this delay, so retries drift relative to commits.
+/// etcd's commit interval is not a multiple of this delay, so retries do not keep hitting commits.
 const RETRY_DELAY: Duration = Duration::from_millis(30);
 
 /// Retries `read` until one attempt sees a consistent commit, and returns that attempt's result.
@@ -83,7 +83,7 @@ fn between_commits<T>(
 ) -> Result<(Metas, Option<T>), OpenError> {
     for _ in 0..MAX_SHORT_ATTEMPTS {
         let before = Metas::read(&*disk::image(path, file, true)?)?;
-        // Take the length after the meta pages, so that it covers all pages of their commit.
+        // Read the file length after the meta pages, so that the image covers their whole commit.
         let image = disk::image(path, file, true)?;
         let result = Reader::open(&*image).ok().and_then(|reader| read(&reader.tx()));
         if Metas::read(&*image)? == before {
@@ -93,7 +93,6 @@ fn between_commits<T>(
     Err(OpenError::Busy { file: path.to_owned() })
 }
 
-/// The compaction revisions in the `meta` bucket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Compaction {
     scheduled: Option<i64>,
@@ -194,7 +193,7 @@ pub(super) struct PinnedCommit {
     file: Lockable,
     image: Box<dyn Image>,
     metas: Metas,
-    /// If this is `None`, the image is valid only until the next commit.
+    /// The copied pages. Without them, the image is valid only until the next commit.
     volatile: Option<VolatilePages>,
 }
 

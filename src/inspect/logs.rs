@@ -158,7 +158,8 @@ impl Log {
     pub fn survey(&self) -> Report {
         let mut report = wal::check(&self.wal);
         if self.is_fragment {
-            // The snapshot record and the committed entries may be in an earlier segment.
+            // A single segment may lack a snapshot record or entries, because they can be in an
+            // earlier segment. Drop the findings that this causes.
             let has_entries = report.first_index.is_some();
             report.findings.retain(|finding| match finding.fault {
                 Fault::NoSnapshotRecord => false,
@@ -171,7 +172,7 @@ impl Log {
 
     /// Returns the index of the first entry written, and the lowest index of any entry.
     ///
-    /// The two indexes differ if a new leader rewrote entries of an earlier segment.
+    /// The lowest index is below the first if a new leader rewrote entries of an earlier segment.
     pub(crate) fn first_and_lowest_index(&self) -> Option<(u64, u64)> {
         let mut found = None;
         let mut cursor = wal::Cursor::new(&self.wal);

@@ -6,9 +6,9 @@
 //! | `.snap` | The v2 store of the newest readable file | That file's index |
 //! | WAL | The changes since its first entry or first conf state | The commit index |
 //!
-//! A purged 3.4 WAL has no conf state, so its initial members come from the `.snap` file. If two
-//! sources differ on a member, that is reported unless a WAL entry between their indexes changes
-//! the member. [`Roster`] skips the changes that etcd rejects.
+//! etcd 3.4 writes no conf state to the WAL, so once the first segment is purged, the initial
+//! members come from the `.snap` file. A difference between two sources is reported unless a WAL
+//! entry between their indexes changes that member. [`Roster`] skips the changes that etcd rejects.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -160,8 +160,8 @@ fn of_database(path: &Path, opening: &Opening) -> Result<(Membership, Vec<String
         for error in undecodable.iter().filter(|error| error.key == "consistent_index") {
             problems.push(format!("{}: {error}", path.display()));
         }
-        // etcd 3.5 never writes client URLs to the `members` bucket. A 3.5 database has a term but
-        // no storage version.
+        // etcd 3.5 never writes client URLs to the `members` bucket, so treat an empty list as
+        // unknown. A 3.5 database has a term but no storage version.
         let without_clients = meta.term.is_some() && meta.storage_version.is_none();
         for bucket in [Bucket::Members, Bucket::MembersRemoved] {
             let name = bucket.name().as_bytes();
@@ -309,8 +309,8 @@ struct WalMembership {
 }
 
 impl WalMembership {
-    /// Replays the WAL's membership changes. `others` holds the membership of the `.snap` file,
-    /// then of the database. A purged 3.4 WAL takes its initial members from the `.snap` file.
+    /// Replays the WAL's membership changes. `others` holds the `.snap` file's membership and the
+    /// database's, in that order. A purged 3.4 WAL takes its initial members from the `.snap` file.
     fn read(
         &mut self,
         directory: &Path,
@@ -372,7 +372,7 @@ impl WalMembership {
     fn begin<'m>(&mut self, others: impl Iterator<Item = &'m Membership> + Clone) {
         for (id, facts) in &self.membership.members {
             // A conf state has no peer URLs, so take them from the `.snap` file or the database.
-            // Those URLs are correct unless the member was updated in between.
+            // Those URLs are wrong only if the member was updated after the conf state was saved.
             let later =
                 || others.clone().find_map(|other| other.members.get(id)?.peer_urls.as_ref());
             let urls = facts.peer_urls.as_ref().or_else(later);
@@ -496,7 +496,7 @@ fn differences(
     }
     if let (Some(a), Some(b)) = (&a.name, &b.name)
         && a != b
-        // A name is empty in any source that was written before the member published it.
+        // Ignore an empty name, which only means that the member had not published it yet.
         && !a.is_empty()
         && !b.is_empty()
     {

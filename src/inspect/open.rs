@@ -140,7 +140,7 @@ pub fn expect_data_dir(path: &Path) -> Result<DataDir, data_dir::Error> {
 
 /// Returns the SHA-256 at the end of a snapshot.
 ///
-/// A database's length is a multiple of 512, so a file with 32 extra bytes ends with a hash.
+/// A database's length is a multiple of 512, so a remainder of 32 bytes is taken as the hash.
 pub fn trailer(image: &dyn Image) -> Result<Option<[u8; 32]>, disk::Error> {
     trailer::read(image)
 }

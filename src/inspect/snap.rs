@@ -49,7 +49,7 @@ pub(crate) enum FileStatus {
     NotInWal,
     /// A `.snap.db` file that replaces the database at the next start.
     ReplacesDb,
-    /// A `.broken` file.
+    /// A `.snap` file that etcd could not read and renamed to `.broken`.
     SetAside,
     Damaged,
 }

@@ -56,7 +56,7 @@ impl From<wal::Error> for UnappliedError {
     }
 }
 
-/// Counts the WAL entries of a data directory after `index`. Returns `None` for a file.
+/// Counts a data directory's WAL entries after `index`. Returns `None` if `path` is a file.
 ///
 /// `wal` overrides the WAL directory. Segments that end before `index` are not read.
 pub fn unapplied(path: &Path, wal: Option<&Path>, index: u64) -> Option<Unapplied> {
@@ -101,7 +101,7 @@ fn read(
             // An entry replaces all earlier entries with the same or a higher index, so the last
             // entry written ends the log.
             RecordKind::Entry => last = Some(Entry::decode(record.data()).map_err(bad)?.index),
-            // The WAL has no entries for a snapshot that came from a leader.
+            // A snapshot from a leader extends the log to its index without writing entries.
             RecordKind::Snapshot => {
                 let snapshot = SnapshotRecord::decode(record.data()).map_err(bad)?;
                 last = last.max(Some(snapshot.index));

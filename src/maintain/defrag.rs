@@ -114,7 +114,7 @@ fn rewrite(
     let image = old.window(before)?;
     let reader = Reader::open(&*image)?;
     let copy = with_suffix(&path, ".tmp.defrag");
-    // Remove a leftover copy. This fails for a directory, which no defragmentation creates.
+    // Remove a leftover copy. A directory at this path is an error, because it cannot be a copy.
     match storage.remove(&copy) {
         Err(disk::Error::Failed { source, .. }) if source.kind() == ErrorKind::NotFound => {}
         removed => removed?,

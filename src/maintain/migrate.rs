@@ -79,7 +79,7 @@ impl MigrateError {
 /// A problem that blocks a migration unless it is forced. The messages follow etcdutl's.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Obstacle {
-    /// The migration passes through an unsupported version. `step` is the first one.
+    /// The migration passes through unsupported versions. `step` is the first of them.
     Unsupported { step: Version },
     /// The migration would change the major version.
     Major,
@@ -220,7 +220,7 @@ fn build_plan(
         let previous = minor;
         minor += if to.1 > minor { 1 } else { -1 };
         let step = Version::new(from.0, minor, 0);
-        // As in etcdutl, the higher version of each step must be known, in either direction.
+        // As in etcdutl, a step up or down requires the higher of its two versions to be supported.
         let higher = previous.max(minor);
         if (from.0, higher) > NEWEST_VERSION {
             // Plan no further steps. A forced migration goes straight to the target.
@@ -238,7 +238,7 @@ fn build_plan(
         let target = plan.target.clone();
         plan.obstacles.push(Obstacle::Log { needs, target, index });
     }
-    // As in etcdutl, the WAL's contents can only block a downgrade.
+    // As in etcdutl, an invalid request blocks a downgrade, but not an upgrade.
     match requirements.invalid_request {
         Some(index) if to < from => plan.obstacles.push(Obstacle::NoRequest { index }),
         Some(index) => plan.warnings.push(Obstacle::NoRequest { index }.to_string()),

@@ -9,8 +9,8 @@
 //!  4. Sync everything, and rename member.unfinished to member.
 //! ```
 //!
-//! Unlike etcdutl, a failed restore removes its files, and a killed one leaves only `.unfinished`
-//! data.
+//! Unlike etcdutl, this module removes its files after a failure. A restore that is killed before
+//! the final renames leaves its data in `.unfinished` directories.
 
 mod copy;
 mod owner;
@@ -275,7 +275,7 @@ fn update_database(
     if bump > 0 {
         let too_far = RestoreError::TooFar { bump, revision: newest.main };
         let main = i64::try_from(bump).ok().and_then(|bump| newest.main.checked_add(bump));
-        // Leave room for future revisions.
+        // Reject a revision so high that it leaves no room for later writes.
         let main = main.filter(|main| *main <= Revision::LAST);
         newest = Revision::new(main.ok_or(too_far)?, 0);
         tx.put(rows, &newest.encode(), &[])?;

@@ -150,7 +150,7 @@ impl KeyIndex {
 
     /// Returns each key's newest revision at or before `at`, unless it is a tombstone.
     ///
-    /// Of the rows that compaction may delete, HashKV at revision `at` includes only this set.
+    /// HashKV at revision `at` skips a row that compaction may delete, unless it is in this set.
     pub fn keep(&self, at: i64) -> HashSet<Revision> {
         let mut kept = HashSet::new();
         for generations in self.keys.values() {
@@ -165,7 +165,7 @@ impl KeyIndex {
         kept
     }
 
-    /// Compacts the index at revision `at`, and returns the remaining revisions up to `at`.
+    /// Compacts the index at revision `at`, and returns the retained revisions at or before `at`.
     ///
     /// As in etcd since 3.4.34 and 3.5.16, a tombstone exactly at `at` remains.
     pub fn compact(&mut self, at: i64) -> HashSet<Revision> {

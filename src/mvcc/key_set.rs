@@ -8,8 +8,8 @@
 //!                the key's hash   read the key again
 //! ```
 //! The set can track the keys of a large database without holding them in memory. If a tag matches,
-//! the stored key is read and compared, so a hash collision cannot cause a wrong result. The table is
-//! split into shards that grow separately, which keeps peak memory close to the final size.
+//! the stored key is read and compared, so a hash collision cannot cause a wrong result. The table
+//! is split into shards that grow separately, which keeps peak memory close to the final size.
 
 use std::hash::{BuildHasher, Hasher as _, RandomState};
 
@@ -49,8 +49,8 @@ impl KeySet {
 
 impl<S: BuildHasher> KeySet<S> {
     fn with_hasher(limit: u64, hasher: S) -> Self {
-        // The location mask covers at least the low hash bits that select the shard. Those bits are
-        // equal for all keys in a shard, so they would be wasted in a tag.
+        // Give the location at least the low 8 bits of a slot. The low 8 bits of a hash select the
+        // shard, so in a tag they would not distinguish the keys of that shard.
         let location_mask = u64::MAX >> limit.max(SHARDS as u64).leading_zeros();
         Self { shards: vec![Shard { slots: vec![0; 8], used: 0 }; SHARDS], location_mask, hasher }
     }
@@ -110,7 +110,7 @@ impl<S: BuildHasher> KeySet<S> {
         self.upsert(self.hash(key), location, read, |_| true)
     }
 
-    /// Like [`KeySet::replace`], but overwrites a location only if `replaces` returns true for it.
+    /// Like [`KeySet::replace`], but keeps the old location if `replaces(old location)` is false.
     #[inline]
     pub(super) fn upsert<T, E>(
         &mut self,

@@ -86,7 +86,8 @@ struct Snaps {
 }
 
 impl Snaps {
-    /// Returns the file that etcd 3.6 and older start from: the newest with a committed WAL record.
+    /// Returns the `.snap` file that etcd 3.6 and older start from, which is the newest one that
+    /// has a committed snapshot record in the WAL.
     fn start(&self, report: &Report, commit: u64) -> Option<&Snap> {
         let usable = |snap: &&Snap| {
             let names = |record: &SnapshotRecord| {
@@ -159,7 +160,7 @@ impl DirectoryCheck<'_> {
                     let before = self.findings.0.len();
                     match read_snap(&file, true, self.findings) {
                         Ok(Some(snap)) => found.sound.push(snap),
-                        // etcd never gives a `.snap` file this name, so damage is only a note.
+                        // The name is not one that etcd generates, so damage is only a note.
                         Ok(None) if name.is_none() => {
                             for (finding, _) in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;
@@ -198,8 +199,8 @@ impl DirectoryCheck<'_> {
         found
     }
 
-    /// Checks the `.snap.db` files that a leader sent. A server needs such a file only if it has
-    /// the index of the starting snapshot and the current database is older than that snapshot.
+    /// Checks the `.snap.db` files that a leader sent. A server needs one only if the file's index
+    /// is that of the snapshot to start from, and the current database is older than that snapshot.
     fn received(&mut self, snaps: &Snaps, facts: &LogFacts, live: bool) {
         let applied = self.database.and_then(|database| database.consistent_index).unwrap_or(0);
         for (index, file) in &snaps.databases {
@@ -285,8 +286,8 @@ impl DirectoryCheck<'_> {
         for finding in &report.findings {
             let mut what = finding.fault.to_string();
             let severity = match finding.severity {
-                // A running server appends during the read, so a record can be incomplete even
-                // though later bytes are present.
+                // A running server appends during the read, so a record can look incomplete even
+                // though data follows it. Report that record only as a note.
                 _ if live
                     && last.as_ref() == Some(&finding.file)
                     && is_partial_write(&finding.fault) =>
@@ -342,7 +343,8 @@ impl DirectoryCheck<'_> {
                     );
                     self.findings.damaged(Cause::SnapFile, &snap.file, what);
                 }
-                // An older record may have been purged with its segment.
+                // Report a missing record only within the WAL's range, because the record of an
+                // older snapshot may have been purged with its segment.
                 None if report.first_index.is_some_and(|first| index >= first) => {
                     let what = format!(
                         "the WAL has no snapshot record at index {index}, so etcd ignores this file"
@@ -384,7 +386,7 @@ impl DirectoryCheck<'_> {
             self.findings.damaged(Cause::IndexBeyondWal(applied - last), &db, what);
         }
         if live {
-            // Stop here, because the server has advanced since the database was read.
+            // Skip the other checks, because the server has advanced since the database was read.
             return;
         }
         if applied.unwrap_or(0) == 0 && database.revisions > 0 && facts.commit > 0 {
@@ -435,9 +437,9 @@ impl DirectoryCheck<'_> {
             snaps.start(report, facts.commit).map_or(0, |snap| snap.index)
         };
         let bridged = snaps.databases.iter().any(|(index, _)| *index == Some(snapshot));
-        // `bridged` also counts an invalid `.snap.db` file, which `received` has already reported.
+        // `bridged` ignores whether the `.snap.db` file is valid, because `received` checks that.
         if snapshot > applied.unwrap_or(0) && database.complete && !bridged {
-            // etcd trusts a 3.4 database that has no consistent index.
+            // A 3.4 database may have no consistent index. etcd then assumes that it is up to date.
             let enough = applied.is_none_or(|applied| start <= applied);
             let severity = if enough { Severity::Note } else { Severity::Damaged };
             let before = if enough && applied.is_some() {
@@ -503,7 +505,7 @@ impl DirectoryCheck<'_> {
             let what = format!("this member ({id:x}) was removed from the cluster");
             self.findings.add(Severity::Note, Cause::MemberRemoved, &db, None, what);
         } else {
-            // This is only a note for etcd 3.4, whose restore keeps the members of the old cluster.
+            // For a 3.4 database this is only a note, because a 3.4 restore keeps the old members.
             let old = database.storage_version.is_none() && database.term.is_none();
             let severity = if old { Severity::Note } else { Severity::Damaged };
             let what = format!(
@@ -520,7 +522,7 @@ impl DirectoryCheck<'_> {
     fn voters(&mut self, directory: &DataDir, report: &Report, facts: &LogFacts, snaps: &Snaps) {
         let (Some(database), Some(metadata)) = (self.database, report.metadata) else { return };
         let snap = snaps.start(report, facts.commit);
-        // The voters are unknown without a snapshot or the first entries.
+        // The voters are unknown if there is no snapshot and the WAL does not start at entry 1.
         if snap.is_none() && facts.whole_from.is_none_or(|first| first > 1) {
             return;
         }

@@ -16,7 +16,6 @@ pub(crate) const NEWEST: (i64, i64) = (3, 7);
 /// The oldest storage version that etcd 3.6 and 3.7 can migrate from.
 pub(crate) const OLDEST: (i64, i64) = (3, 5);
 
-/// Checks a database and returns what it holds.
 pub(super) fn check(
     image: &dyn Image,
     kind: Kind,
@@ -162,7 +161,7 @@ fn check_content(image: &dyn Image, findings: &mut Findings) -> Result<DatabaseF
             if rows.seen.contains(&bucket) {
                 continue;
             }
-            // etcd creates missing buckets, but treats data without `key` or `meta` as new.
+            // etcd creates missing buckets, but treats a database without `key` or `meta` as new.
             let vital = matches!(bucket, Bucket::Key | Bucket::Meta);
             let severity = if vital { Severity::Damaged } else { Severity::Note };
             let what = format!("bucket {} is missing", bucket.name());
@@ -209,8 +208,8 @@ fn missing_hash(image: &dyn Image) -> Result<String, VerifyError> {
     })
 }
 
-/// Hashes the first `length` bytes. Returns `None` if the file has no valid meta page or has a hole
-/// after its last page, because such a file is not a snapshot and may be huge.
+/// Hashes the first `length` bytes. Returns `None` if the file has no valid meta page or has a
+/// sparse hole after its last page, because such a file is not a snapshot and may be huge.
 fn hashed_to(image: &dyn Image, length: u64) -> Result<Option<[u8; 32]>, VerifyError> {
     let Ok(reader) = Reader::open(image) else { return Ok(None) };
     // A bbolt snapshot ends exactly at the high-water mark.

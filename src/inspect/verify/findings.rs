@@ -1,4 +1,4 @@
-//! Collects findings, each with a machine-readable cause for `recovery` to act on.
+//! Collects findings, each with a machine-readable cause that the `recovery` module acts on.
 
 use std::ops::RangeInclusive;
 use std::path::Path;
@@ -41,7 +41,7 @@ pub(crate) enum Cause {
     IndexMissing,
     OtherCluster,
     MemberRemoved,
-    /// The membership prevents etcd 3.x from serving, for each x in this range.
+    /// The membership prevents etcd 3.x from serving. The range holds the affected minor versions.
     Membership(RangeInclusive<i64>),
     /// Any finding that `recovery` does not need to distinguish.
     Other,

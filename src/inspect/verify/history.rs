@@ -10,7 +10,6 @@
 
 use crate::mvcc::{KeyValue, Revision, RowKey};
 
-/// The previous row of a key.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Previous {
     Put { create: i64, version: i64, modified: i64 },
@@ -32,7 +31,7 @@ pub(super) fn is_revision_bump(row: RowKey, kv: &KeyValue<'_>) -> bool {
     kv.key.is_empty() && *kv == KeyValue::default() && !row.tombstone
 }
 
-/// Evidence of missing rows, found at a later row.
+/// A finding that rows are missing. It is located at the later row that revealed the loss.
 #[derive(Debug)]
 pub(super) struct Loss {
     /// The offset of the row's key.
@@ -92,11 +91,12 @@ impl History {
         if row.tombstone { wrong } else { wrong.or_else(|| check_put(at, kv, before)) }
     }
 
-    /// Returns the last gap and the last missing predecessor above the compacted revision.
+    /// Reports rows that are missing above the compacted revision. Only the last revision gap and
+    /// the last row without a predecessor are reported.
     pub(super) fn lost(&self, compacted: i64) -> Vec<Loss> {
         let above = |at: Revision| at.main > compacted;
         let gap = self.gap.filter(|(_, at, _)| above(*at)).and_then(|(before, at, byte)| {
-            // The compaction explains any gap up to its revision.
+            // Revisions up to `compacted` may be missing, so ignore that part of the gap.
             let known = before.map_or(1, |before| before.main).max(compacted);
             if at.main <= known.saturating_add(1) && at.sub == 0 {
                 return None;
@@ -123,7 +123,7 @@ impl History {
     }
 }
 
-/// Reports a revision or version so large that no server writes it and `store` cannot load it.
+/// Reports a revision or version that is too large for etcd to write or for `store` to load.
 fn out_of_range(at: Revision, kv: &KeyValue<'_>) -> Option<String> {
     if at.sub >= 1 << 31 {
         return Some(format!("expected a sub revision below 2^31, found {}", at.sub));

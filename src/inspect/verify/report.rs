@@ -50,7 +50,7 @@ impl Severity {
     }
 }
 
-/// The location of a finding. The finding's message also states every field except `byte`.
+/// The location of a finding. Every field except `byte` also appears in the finding's message.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Place {
     /// The offset from the start of the file.
@@ -165,7 +165,8 @@ pub struct LogFacts {
     pub segments: usize,
     pub records: u64,
     pub first_index: Option<u64>,
-    /// The index from which the WAL has no gap. A snapshot from a leader can leave a gap.
+    /// The first index after the WAL's last gap, or else `first_index`. A snapshot from a leader
+    /// can leave a gap.
     pub whole_from: Option<u64>,
     pub last_index: Option<u64>,
     pub commit: u64,

@@ -146,7 +146,6 @@ impl<'i> Rows<'i> {
         Ok(wrong)
     }
 
-    /// Checks the row under `cursor`, and returns its problem, if any.
     #[inline]
     fn row(
         &mut self,
@@ -154,7 +153,7 @@ impl<'i> Rows<'i> {
         entry: &Entry<'_>,
         cursor: &Cursor<'_>,
     ) -> Result<Option<(Cause, String)>, disk::Error> {
-        // Nearly all rows take this path, which skips the lookup by bucket name.
+        // Fast path for bucket `key`, which holds nearly all rows. It skips the lookup by name.
         if bucket == Bucket::Key
             && let (Ok(row), Ok(kv)) = (RowKey::decode(entry.key), KeyValue::decode(entry.value))
         {
@@ -294,7 +293,7 @@ impl<'i> Rows<'i> {
         for user in &self.users {
             let name = user.name.escape_ascii();
             for (role, at) in &user.roles {
-                // The root role is built in, so etcd grants it without a record.
+                // The root role is built in, so it needs no row in `authRoles`.
                 if role != "root" && !self.roles.contains(role.as_bytes()) {
                     missing += 1;
                     if missing > MAX_LISTED {

@@ -48,7 +48,7 @@ pub(super) fn is_missing(path: &Path) -> Result<bool, VerifyError> {
     }
 }
 
-/// A report, plus the details that `recovery` needs to predict a server's start.
+/// A report, plus the details that the `recovery` module needs to predict whether a server starts.
 #[derive(Debug)]
 pub(crate) struct Examination {
     pub(crate) report: Report,
@@ -111,7 +111,7 @@ pub(crate) fn examine(
                 findings.damaged(Cause::DatabaseMissing, &file, what.into());
             } else {
                 match check_database(&file, opening, &mut report, &mut findings) {
-                    // The other files can still be checked.
+                    // Record an I/O error as a finding, so that the other files are still checked.
                     Err(error) if error.is_io() => findings.unread(&file, &error),
                     other => other?,
                 }
@@ -150,8 +150,8 @@ fn is_named_db(path: &Path) -> bool {
     named(path) || std::fs::canonicalize(path).is_ok_and(|target| named(&target))
 }
 
-/// Checks a file whose kind was detected from its content. Fails if the file is not a database, and
-/// adds a note if it is a plain database, because the user may expect a snapshot with a hash.
+/// Runs the extra checks for a file whose kind was detected from its content. Fails if the file is
+/// not a database. Adds a note for a plain database, because the user may expect a hash.
 fn check_detected_kind(report: &mut Report, findings: &mut Findings) -> Result<(), VerifyError> {
     if report.database.as_ref().is_some_and(|facts| facts.foreign) {
         return Err(VerifyError::Foreign { path: report.path.clone() });

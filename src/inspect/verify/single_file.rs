@@ -33,7 +33,8 @@ pub(super) fn segment(
     };
     let mut report = wal::check(&wal);
     drop_after_io_error(&mut report);
-    // A later segment needs no snapshot record, and may commit entries of an earlier segment.
+    // Only the first segment must have a snapshot record. The commit index of any other segment may
+    // refer to entries in an earlier one.
     report.findings.retain(|found| match found.fault {
         Fault::NoSnapshotRecord => first,
         Fault::Commit { .. } => first || report.last.is_some(),

@@ -5,9 +5,10 @@
 //!  3.4, 3.5        ConfState of the `.snap`, and log     v2 store of the `.snap`, and log
 //!  3.6             ConfState of the `.snap`, and log     bucket members
 //!  3.7             bucket members                        bucket members
-//! ``` Each etcd version relies on the sources in its row. A server panics or hangs if its sources
-//! list no voter or omit this member. That is damage if it affects the version that wrote the
-//! database. A problem that affects only other versions is a note.
+//! ```
+//! Each etcd version relies on the sources in its row, and panics or hangs if they list no voter or
+//! omit this member. The finding is damage if it affects the version that wrote the database, and
+//! otherwise a note.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -18,14 +19,13 @@ use crate::schema::{LoggedChange, Membership, Roster};
 use crate::snap::{Snap, Store};
 use crate::wal::{Change, ConfChangeType};
 
-/// Maps a member ID to whether it is a learner.
+/// Maps a member ID to whether that member is a learner.
 type Roles = BTreeMap<u64, bool>;
 
-/// The records of membership to compare.
 pub(super) struct Sources<'s> {
     pub(super) database: &'s DatabaseFacts,
     pub(super) database_file: &'s Path,
-    /// The file that etcd 3.6 and older start from. `None` if the WAL starts at entry 1.
+    /// The file that etcd 3.6 and older start from. If there is none, the WAL starts at entry 1.
     pub(super) snap: Option<&'s Snap>,
     pub(super) wal: &'s Path,
     /// The WAL's membership changes, without those that a later leader overwrote.

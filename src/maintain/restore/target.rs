@@ -6,8 +6,9 @@
 //!  <wal-dir>.unfinished/log/                 the WAL, with --wal-dir
 //! ```
 //!
-//! The WAL is renamed first and `member.unfinished` last. A restore fails if an `.unfinished`
-//! directory already exists, so its cleanup removes only what it created.
+//! An external WAL directory is renamed into place first, and `member.unfinished` last. A restore
+//! refuses to reuse an existing `.unfinished` directory, so its cleanup never removes the files of
+//! another restore.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -80,8 +81,8 @@ impl<'s> Target<'s> {
         plan: &Restore<'_>,
         adopt: bool,
     ) -> Result<Self, RestoreError> {
-        // With `placed`, the storage presents the database only at the exact path that it was
-        // given, so do not normalize that path.
+        // Do not normalize the path with `placed`, because the storage then presents the database
+        // only under the caller's exact spelling of the path.
         let data_dir = if plan.placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
         let member = data_dir.join("member");
         let staging = unfinished(&member);
@@ -151,7 +152,7 @@ impl<'s> Target<'s> {
         match self.storage.open(&self.db(), Open::Read) {
             Ok(db) => match db.try_lock(Lock::DatabaseShared) {
                 Ok(false) => Occupant::Running,
-                // A restore writes nothing before it has the lock.
+                // An empty file may belong to a running restore that has not taken the lock yet.
                 Ok(true) if db.length().is_ok_and(|length| length == 0) => Occupant::Begun,
                 Ok(true) if db.is_current().unwrap_or(false) => Occupant::Interrupted,
                 // The other restore just finished or cleaned up.
