@@ -12,7 +12,7 @@ use tokio::task::JoinSet;
 
 use crate::client::retry::{client_of, get, put};
 use crate::client::tls::{Authority, acceptor, write};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 /// A DNS server with the SRV records of one domain. Every target is `localhost.`.
 struct NameServer {
@@ -93,13 +93,15 @@ async fn srv_records_select_tls_or_plaintext() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new();
     let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
-    let tls = Fake::start_with(Some(acceptor(&ours.issue(&["localhost"]), None)), reply_ok).await;
-    let plain = Fake::start(reply_ok).await;
+    let tls =
+        FakeServer::start_with(Some(acceptor(&ours.issue(&["localhost"]), None)), reply_ok).await;
+    let plain = FakeServer::start(reply_ok).await;
     let names =
         NameServer::start("example.org", vec![tls.address.port()], vec![plain.address.port()])
             .await;
     let found = names.resolver().endpoints("example.org", None).await.unwrap();
-    let spelled = |scheme, fake: &Fake| format!("{scheme}://localhost.:{}", fake.address.port());
+    let spelled =
+        |scheme, fake: &FakeServer| format!("{scheme}://localhost.:{}", fake.address.port());
     assert_eq!(found, [spelled("https", &tls), spelled("http", &plain)]);
     let client = client_of(&found, |config| config.tls = Tls { ca, ..Tls::default() });
     for _ in 0..4 {
@@ -139,11 +141,11 @@ fn members(urls: [&str; 2]) -> MemberListResponse {
 
 #[tokio::test]
 async fn auto_sync_follows_the_member_list() {
-    let other = Fake::start(reply_ok).await;
+    let other = FakeServer::start(reply_ok).await;
     let endpoint_of_other = other.endpoint();
     let asked = Arc::new(AtomicUsize::new(0));
     let count = asked.clone();
-    let first = Fake::start(move |exchange: Exchange| {
+    let first = FakeServer::start(move |exchange: Exchange| {
         let (endpoint_of_other, n) =
             (endpoint_of_other.clone(), exchange.path.ends_with("MemberList"));
         let n = if n { count.fetch_add(1, Ordering::SeqCst) + 1 } else { 0 };
@@ -151,7 +153,7 @@ async fn auto_sync_follows_the_member_list() {
             match n {
                 0 => reply_ok(exchange).await,
                 // Neither a failed lookup nor an empty list changes the endpoints.
-                1 => exchange.refuse(13, "not now").await,
+                1 => exchange.reject(13, "not now").await,
                 2 => exchange.answer(&MemberListResponse::default()).await,
                 _ => exchange.answer(&members([&endpoint_of_other, &endpoint_of_other])).await,
             }
@@ -178,7 +180,7 @@ async fn auto_sync_follows_the_member_list() {
 #[tokio::test]
 async fn old_cluster_is_rejected() {
     let of = |version: &'static str| {
-        Fake::start(move |exchange: Exchange| async move {
+        FakeServer::start(move |exchange: Exchange| async move {
             let version = version.to_owned();
             exchange.answer(&StatusResponse { version, ..Default::default() }).await;
         })

@@ -10,7 +10,7 @@ use etcdkit::client::{
 use etcdkit::pb::etcdserverpb::*;
 use h2::Reason;
 
-use crate::support::fake_server::{Exchange, Fake, Raw};
+use crate::support::fake_server::{Exchange, FakeServer, RawServer};
 use crate::support::proxy::Proxy;
 
 pub(crate) fn client_of(endpoints: &[String], change: impl FnOnce(&mut Config)) -> Client {
@@ -44,14 +44,18 @@ async fn refusing() -> String {
 
 #[tokio::test]
 async fn calls_are_spread_evenly_over_live_endpoints() {
-    let mut fakes =
-        [Fake::start(reply_ok).await, Fake::start(reply_ok).await, Fake::start(reply_ok).await];
-    let endpoints: Vec<_> = fakes.iter().map(Fake::endpoint).collect();
+    let mut fakes = [
+        FakeServer::start(reply_ok).await,
+        FakeServer::start(reply_ok).await,
+        FakeServer::start(reply_ok).await,
+    ];
+    let endpoints: Vec<_> = fakes.iter().map(FakeServer::endpoint).collect();
     let client = client_of(&endpoints, |_| {});
     for _ in 0..100 {
         client.range(get("k")).await.unwrap();
     }
-    let counts = |fakes: &[Fake]| fakes.iter().map(|fake| fake.count("Range")).collect::<Vec<_>>();
+    let counts =
+        |fakes: &[FakeServer]| fakes.iter().map(|fake| fake.count("Range")).collect::<Vec<_>>();
     let mut spread = counts(&fakes);
     spread.sort_unstable();
     assert_eq!(spread, [33, 33, 34]);
@@ -75,9 +79,12 @@ async fn calls_are_spread_evenly_over_live_endpoints() {
 
 #[tokio::test]
 async fn parallel_first_calls_are_spread_evenly() {
-    let fakes =
-        [Fake::start(reply_ok).await, Fake::start(reply_ok).await, Fake::start(reply_ok).await];
-    let endpoints: Vec<_> = fakes.iter().map(Fake::endpoint).collect();
+    let fakes = [
+        FakeServer::start(reply_ok).await,
+        FakeServer::start(reply_ok).await,
+        FakeServer::start(reply_ok).await,
+    ];
+    let endpoints: Vec<_> = fakes.iter().map(FakeServer::endpoint).collect();
     let client = client_of(&endpoints, |_| {});
     let mut calls = tokio::task::JoinSet::new();
     for _ in 0..300 {
@@ -114,7 +121,7 @@ async fn error_names_every_unreachable_endpoint() {
 
 #[tokio::test]
 async fn wait_for_ready_succeeds_once_a_server_starts_or_reports_the_cause() {
-    let mut fake = Fake::start(reply_ok).await;
+    let mut fake = FakeServer::start(reply_ok).await;
     fake.stop().await;
     let client = client_of(&[fake.endpoint()], |config| config.wait_for_ready = true);
     let error = client.within(Duration::from_millis(300)).range(get("k")).await.unwrap_err();
@@ -130,7 +137,7 @@ async fn wait_for_ready_succeeds_once_a_server_starts_or_reports_the_cause() {
 
 #[tokio::test]
 async fn silent_peer_gets_no_writes_and_blocks_no_reads() {
-    let (silent, good) = (Raw::silent().await, Fake::start(reply_ok).await);
+    let (silent, good) = (RawServer::silent().await, FakeServer::start(reply_ok).await);
     let client = client_of(&[silent.endpoint(), good.endpoint()], |config| {
         config.connect_timeout = Duration::from_millis(400);
         config.patience = Duration::from_millis(50);
@@ -152,7 +159,8 @@ async fn silent_peer_gets_no_writes_and_blocks_no_reads() {
 #[tokio::test]
 async fn waiting_calls_resume_when_a_silent_peer_responds() {
     // The client cancels a read in order to resend it. The response to it fails, so ignore that.
-    let good = Fake::start(|exchange| async { drop(tokio::spawn(reply_ok(exchange)).await) }).await;
+    let good =
+        FakeServer::start(|exchange| async { drop(tokio::spawn(reply_ok(exchange)).await) }).await;
     let slow = Proxy::start(good.address).await;
     slow.hold(true);
     let client = client_of(&[slow.endpoint()], |config| {
@@ -175,13 +183,13 @@ async fn waiting_calls_resume_when_a_silent_peer_responds() {
 
 #[tokio::test]
 async fn unaccepted_write_goes_to_another_endpoint_once() {
-    let refusing_streams = Fake::start(|mut exchange: Exchange| async move {
+    let refusing_streams = FakeServer::start(|mut exchange: Exchange| async move {
         exchange.reset(Reason::REFUSED_STREAM);
     })
     .await;
-    let (away, dead) = (Raw::going_away().await, refusing().await);
+    let (away, dead) = (RawServer::going_away().await, refusing().await);
     for bad in [refusing_streams.endpoint(), away.endpoint(), dead] {
-        let good = Fake::start(reply_ok).await;
+        let good = FakeServer::start(reply_ok).await;
         let client = client_of(&[bad.clone(), good.endpoint()], |_| {});
         for _ in 0..4 {
             client.put(put("k")).await.unwrap();
@@ -201,18 +209,18 @@ async fn write_with_an_unknown_outcome_is_not_retried() {
         (2, "context deadline exceeded"),
         (14, "etcdserver: no leader"),
     ] {
-        let fake = Fake::start(move |exchange| exchange.refuse(code, text)).await;
+        let fake = FakeServer::start(move |exchange| exchange.reject(code, text)).await;
         let client = client_of(&[fake.endpoint()], |_| {});
         let error = client.put(put("k")).await.unwrap_err();
         assert_eq!((error.outcome(), fake.count("Put")), (Outcome::Unknown, 1), "{text}");
     }
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         exchange.drain().await;
         exchange.kill_connection();
         std::future::pending::<()>().await;
     })
     .await;
-    let good = Fake::start(reply_ok).await;
+    let good = FakeServer::start(reply_ok).await;
     let client = client_of(&[fake.endpoint(), good.endpoint()], |_| {});
     let mut lost = 0;
     for _ in 0..2 {
@@ -231,9 +239,9 @@ async fn write_with_an_unknown_outcome_is_not_retried() {
 
 #[tokio::test]
 async fn read_is_retried_up_to_max_attempts() {
-    let fake = Fake::numbered(|n, exchange| async move {
+    let fake = FakeServer::numbered(|n, exchange| async move {
         match n {
-            0..5 => exchange.refuse(14, "etcdserver: leader changed").await,
+            0..5 => exchange.reject(14, "etcdserver: leader changed").await,
             _ => exchange.answer(&RangeResponse::default()).await,
         }
     })
@@ -241,13 +249,14 @@ async fn read_is_retried_up_to_max_attempts() {
     client_of(&[fake.endpoint()], |_| {}).range(get("k")).await.unwrap();
     assert_eq!(fake.count(""), 6);
 
-    let fake = Fake::start(|exchange| exchange.refuse(14, "etcdserver: leader changed")).await;
+    let fake =
+        FakeServer::start(|exchange| exchange.reject(14, "etcdserver: leader changed")).await;
     let client = client_of(&[fake.endpoint()], |config| config.max_attempts = 7);
     let error = client.range(get("k")).await.unwrap_err();
     assert_eq!((error.code(), fake.count("Range")), (Code::Unavailable, 7));
     let serializable = RangeRequest { serializable: true, ..get("k") };
     for (code, sent) in [(13, 1), (8, 1), (2, 1), (14, 7)] {
-        let fake = Fake::start(move |exchange| exchange.refuse(code, "some words")).await;
+        let fake = FakeServer::start(move |exchange| exchange.reject(code, "some words")).await;
         let client = client_of(&[fake.endpoint()], |config| config.max_attempts = 7);
         client.range(serializable.clone()).await.unwrap_err();
         assert_eq!(fake.count("Range"), sent, "code {code}");
@@ -256,13 +265,13 @@ async fn read_is_retried_up_to_max_attempts() {
 
 #[tokio::test]
 async fn write_that_requires_a_leader_skips_a_leaderless_member() {
-    let leaderless = Fake::start(|exchange: Exchange| async move {
+    let leaderless = FakeServer::start(|exchange: Exchange| async move {
         let asked = exchange.header("hasleader") == Some("true");
         assert!(asked);
-        exchange.refuse(14, "etcdserver: no leader").await;
+        exchange.reject(14, "etcdserver: no leader").await;
     })
     .await;
-    let good = Fake::start(reply_ok).await;
+    let good = FakeServer::start(reply_ok).await;
     let client = client_of(&[leaderless.endpoint(), good.endpoint()], |config| {
         config.require_leader = true;
     });
@@ -275,8 +284,8 @@ async fn write_that_requires_a_leader_skips_a_leaderless_member() {
 #[tokio::test]
 async fn overloaded_write_tries_each_member_once() {
     let text = "etcdserver: too many requests";
-    let busy = || Fake::start(move |exchange| exchange.refuse(8, text));
-    let (one, two, good) = (busy().await, busy().await, Fake::start(reply_ok).await);
+    let busy = || FakeServer::start(move |exchange| exchange.reject(8, text));
+    let (one, two, good) = (busy().await, busy().await, FakeServer::start(reply_ok).await);
     let client = client_of(&[one.endpoint(), two.endpoint(), good.endpoint()], |_| {});
     for _ in 0..6 {
         client.put(put("k")).await.unwrap();
@@ -284,7 +293,7 @@ async fn overloaded_write_tries_each_member_once() {
     assert_eq!(good.count("Put"), 6);
 
     for fakes in [vec![busy().await], vec![busy().await, busy().await]] {
-        let endpoints: Vec<_> = fakes.iter().map(Fake::endpoint).collect();
+        let endpoints: Vec<_> = fakes.iter().map(FakeServer::endpoint).collect();
         let error = client_of(&endpoints, |_| {}).put(put("k")).await.unwrap_err();
         assert_eq!((error.code(), error.outcome()), (Code::ResourceExhausted, Outcome::NotApplied));
         assert!(error.to_string().contains(text), "{error}");
@@ -302,16 +311,16 @@ async fn overloaded_write_tries_each_member_once() {
 
 #[tokio::test]
 async fn learner_gets_only_serializable_reads_after_one_rejection() {
-    let learner = Fake::start(|mut exchange: Exchange| async move {
+    let learner = FakeServer::start(|mut exchange: Exchange| async move {
         let request: RangeRequest = exchange.message().await.unwrap();
         if request.serializable {
             exchange.answer(&RangeResponse::default()).await;
         } else {
-            exchange.refuse(9, "etcdserver: rpc not supported for learner").await;
+            exchange.reject(9, "etcdserver: rpc not supported for learner").await;
         }
     })
     .await;
-    let voter = Fake::start(reply_ok).await;
+    let voter = FakeServer::start(reply_ok).await;
     let client = client_of(&[learner.endpoint(), voter.endpoint()], |_| {});
     for _ in 0..10 {
         client.range(get("k")).await.unwrap();
@@ -329,7 +338,7 @@ async fn concurrent_calls_with_an_expired_token_log_in_once() {
     let logins = Arc::new(AtomicUsize::new(0));
     let valid = Arc::new(AtomicUsize::new(1));
     let (count, now) = (logins.clone(), valid.clone());
-    let fake = Fake::start(move |mut exchange: Exchange| {
+    let fake = FakeServer::start(move |mut exchange: Exchange| {
         let (logins, valid) = (count.clone(), now.clone());
         async move {
             if exchange.path.ends_with("Authenticate") {
@@ -346,8 +355,8 @@ async fn concurrent_calls_with_an_expired_token_log_in_once() {
                 Some(token) if token == want => {
                     exchange.answer(&RangeResponse::default()).await;
                 }
-                Some(_) => exchange.refuse(16, "etcdserver: invalid auth token").await,
-                None => exchange.refuse(3, "etcdserver: user name is empty").await,
+                Some(_) => exchange.reject(16, "etcdserver: invalid auth token").await,
+                None => exchange.reject(3, "etcdserver: user name is empty").await,
             }
         }
     })
@@ -376,13 +385,13 @@ async fn concurrent_calls_with_an_expired_token_log_in_once() {
 
 #[tokio::test]
 async fn wrong_password_and_stale_jwt_are_not_retried() {
-    let fake = Fake::start(|exchange: Exchange| async move {
+    let fake = FakeServer::start(|exchange: Exchange| async move {
         if exchange.path.ends_with("Authenticate") {
             let text = "etcdserver: authentication failed, invalid user ID or password";
-            return exchange.refuse(3, text).await;
+            return exchange.reject(3, text).await;
         }
         assert_eq!(exchange.header("token"), Some("a.b.c"));
-        exchange.refuse(16, "etcdserver: invalid auth token").await;
+        exchange.reject(16, "etcdserver: invalid auth token").await;
     })
     .await;
     let identity = Identity::Password { user: "u".into(), password: "wrong".into() };
@@ -399,9 +408,9 @@ async fn wrong_password_and_stale_jwt_are_not_retried() {
 
 #[tokio::test]
 async fn server_without_auth_is_used_without_a_token() {
-    let fake = Fake::start(|exchange: Exchange| async move {
+    let fake = FakeServer::start(|exchange: Exchange| async move {
         if exchange.path.ends_with("Authenticate") {
-            return exchange.refuse(9, "etcdserver: authentication is not enabled").await;
+            return exchange.reject(9, "etcdserver: authentication is not enabled").await;
         }
         assert_eq!(exchange.header("token"), None);
         exchange.answer(&RangeResponse::default()).await;
@@ -416,7 +425,7 @@ async fn server_without_auth_is_used_without_a_token() {
 
 #[tokio::test]
 async fn stall_after_the_headers_ends_at_the_deadline() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         exchange.drain().await;
         assert!(exchange.header("grpc-timeout").is_some());
         exchange.headers();
@@ -432,7 +441,7 @@ async fn stall_after_the_headers_ends_at_the_deadline() {
 
 #[tokio::test]
 async fn request_and_reply_size_limits_are_enforced() {
-    let fake = Fake::start(|exchange: Exchange| async move {
+    let fake = FakeServer::start(|exchange: Exchange| async move {
         let value = vec![7; 64 << 20].into();
         let kv = etcdkit::pb::mvccpb::KeyValue { value, ..Default::default() };
         exchange.answer(&RangeResponse { kvs: vec![kv], ..Default::default() }).await;
@@ -449,7 +458,7 @@ async fn request_and_reply_size_limits_are_enforced() {
     let error = client.put(put("k")).await.unwrap_err();
     assert_eq!((error.code(), error.outcome()), (Code::ResourceExhausted, Outcome::Applied));
     // The reply limit does not apply to requests.
-    let fake = Fake::start(reply_ok).await;
+    let fake = FakeServer::start(reply_ok).await;
     let client = client_of(&[fake.endpoint()], |config| config.max_reply = 64);
     client.put(PutRequest { value: vec![0; 100].into(), ..put("k") }).await.unwrap();
 }
@@ -457,7 +466,7 @@ async fn request_and_reply_size_limits_are_enforced() {
 /// etcd ends a call at the client's deadline, often with only a RST_STREAM frame.
 #[tokio::test]
 async fn stream_reset_at_the_deadline_is_a_timeout() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         let Some(limit) = exchange.header("grpc-timeout") else { return reply_ok(exchange).await };
         let limit: u64 = limit.trim_end_matches('n').parse().unwrap();
         exchange.drain().await;
@@ -484,7 +493,7 @@ async fn stream_reset_at_the_deadline_is_a_timeout() {
 
 #[tokio::test]
 async fn stream_reset_keeps_the_connection() {
-    let fake = Fake::numbered(|n, mut exchange| async move {
+    let fake = FakeServer::numbered(|n, mut exchange| async move {
         exchange.drain().await;
         match n {
             0 => exchange.reset(Reason::CANCEL),
@@ -506,15 +515,15 @@ async fn stream_reset_keeps_the_connection() {
 
 #[tokio::test]
 async fn invalid_grpc_responses_are_reported() {
-    async fn error_of(fake: &Fake) -> Error {
+    async fn error_of(fake: &FakeServer) -> Error {
         let client = client_of(&[fake.endpoint()], |config| config.max_attempts = 2);
         client.put(put("k")).await.unwrap_err()
     }
-    let proxy = Fake::start(|exchange| exchange.plain(503, "busy")).await;
+    let proxy = FakeServer::start(|exchange| exchange.plain(503, "busy")).await;
     assert_eq!(error_of(&proxy).await.code(), Code::Unavailable);
-    let page = Fake::start(|exchange| exchange.plain(200, "hello")).await;
+    let page = FakeServer::start(|exchange| exchange.plain(200, "hello")).await;
     assert!(error_of(&page).await.to_string().contains("text/plain"));
-    let bare = Fake::start(|mut exchange: Exchange| async move {
+    let bare = FakeServer::start(|mut exchange: Exchange| async move {
         exchange.drain().await;
         let _ = exchange.headers().unwrap().send_data(bytes::Bytes::new(), true);
     })
@@ -522,14 +531,14 @@ async fn invalid_grpc_responses_are_reported() {
     let error = error_of(&bare).await;
     assert!(error.to_string().contains("without a status"), "{error}");
     assert_eq!(error.outcome(), Outcome::Unknown);
-    let packed = Fake::start(|mut exchange: Exchange| async move {
+    let packed = FakeServer::start(|mut exchange: Exchange| async move {
         exchange.drain().await;
         exchange.send_raw(1, b"xx");
         exchange.end(0, "");
     })
     .await;
     assert!(error_of(&packed).await.to_string().contains("compressed"));
-    let garbage = Fake::start(|mut exchange: Exchange| async move {
+    let garbage = FakeServer::start(|mut exchange: Exchange| async move {
         exchange.drain().await;
         exchange.send_raw(0, &[0xff; 8]);
         exchange.end(0, "");
@@ -544,7 +553,7 @@ async fn invalid_grpc_responses_are_reported() {
 async fn retried_grant_creates_one_lease() {
     let ids = Arc::new(std::sync::Mutex::new(Vec::new()));
     let granted = ids.clone();
-    let fake = Fake::start(move |mut exchange: Exchange| {
+    let fake = FakeServer::start(move |mut exchange: Exchange| {
         let ids = granted.clone();
         async move {
             if exchange.path.ends_with("LeaseTimeToLive") {
@@ -563,7 +572,7 @@ async fn retried_grant_creates_one_lease() {
                 exchange.kill_connection();
                 std::future::pending::<()>().await;
             }
-            exchange.refuse(9, "etcdserver: lease already exists").await;
+            exchange.reject(9, "etcdserver: lease already exists").await;
         }
     })
     .await;
@@ -576,13 +585,13 @@ async fn retried_grant_creates_one_lease() {
 
 #[tokio::test]
 async fn retried_revoke_succeeds_if_the_first_attempt_may_have_applied() {
-    let fake = Fake::numbered(|n, mut exchange| async move {
+    let fake = FakeServer::numbered(|n, mut exchange| async move {
         exchange.drain().await;
         if n == 0 {
             exchange.kill_connection();
             return std::future::pending().await;
         }
-        exchange.refuse(5, "etcdserver: requested lease not found").await;
+        exchange.reject(5, "etcdserver: requested lease not found").await;
     })
     .await;
     let client = client_of(&[fake.endpoint()], |_| {});
@@ -595,10 +604,10 @@ async fn retried_revoke_succeeds_if_the_first_attempt_may_have_applied() {
 
 #[tokio::test]
 async fn retried_revoke_fails_if_no_attempt_applied() {
-    let fake = Fake::numbered(|n, exchange| async move {
+    let fake = FakeServer::numbered(|n, exchange| async move {
         match n {
-            0 => exchange.refuse(2, "raft proposal dropped").await,
-            _ => exchange.refuse(5, "etcdserver: requested lease not found").await,
+            0 => exchange.reject(2, "raft proposal dropped").await,
+            _ => exchange.reject(5, "etcdserver: requested lease not found").await,
         }
     })
     .await;
@@ -613,7 +622,7 @@ async fn retried_revoke_fails_if_no_attempt_applied() {
 async fn failed_login_keeps_the_outcome_of_an_earlier_attempt_unknown() {
     let calls = Arc::new(AtomicUsize::new(0));
     let count = calls.clone();
-    let fake = Fake::start(move |exchange: Exchange| {
+    let fake = FakeServer::start(move |exchange: Exchange| {
         let count = count.clone();
         async move {
             if exchange.path.ends_with("Authenticate") {
@@ -623,11 +632,11 @@ async fn failed_login_keeps_the_outcome_of_an_earlier_attempt_unknown() {
                     return exchange.answer(&reply).await;
                 }
                 let text = "etcdserver: authentication failed, invalid user ID or password";
-                return exchange.refuse(3, text).await;
+                return exchange.reject(3, text).await;
             }
             match count.fetch_add(1, Ordering::SeqCst) {
-                0 => exchange.refuse(14, "etcdserver: request timed out").await,
-                _ => exchange.refuse(16, "etcdserver: invalid auth token").await,
+                0 => exchange.reject(14, "etcdserver: request timed out").await,
+                _ => exchange.reject(16, "etcdserver: invalid auth token").await,
             }
         }
     })
@@ -641,8 +650,8 @@ async fn failed_login_keeps_the_outcome_of_an_earlier_attempt_unknown() {
 #[tokio::test]
 async fn unanswered_idempotent_write_has_an_unknown_outcome() {
     let timed_out = "etcdserver: request timed out";
-    let refusing = Fake::start(move |exchange| exchange.refuse(14, timed_out)).await;
-    let mute = Fake::start(|mut exchange: Exchange| async move {
+    let refusing = FakeServer::start(move |exchange| exchange.reject(14, timed_out)).await;
+    let mute = FakeServer::start(|mut exchange: Exchange| async move {
         exchange.drain().await;
         std::future::pending::<()>().await;
     })
@@ -663,14 +672,14 @@ async fn unanswered_idempotent_write_has_an_unknown_outcome() {
 
 /// Starts a server that grants every lease and ignores keep-alives. `play` handles each
 /// transaction, and gets the number of earlier ones.
-async fn lease_server<F, T>(play: F) -> Fake
+async fn lease_server<F, T>(play: F) -> FakeServer
 where
     F: Fn(usize, Exchange) -> T + Send + Sync + 'static,
     T: Future<Output = ()> + Send + 'static,
 {
     let calls = AtomicUsize::new(0);
     let play = Arc::new(play);
-    Fake::start(move |mut exchange: Exchange| {
+    FakeServer::start(move |mut exchange: Exchange| {
         let txn = exchange.path.ends_with("/Txn");
         let n = if txn { calls.fetch_add(1, Ordering::SeqCst) } else { 0 };
         let play = play.clone();
@@ -706,7 +715,7 @@ async fn lock_retries_only_transient_errors_up_to_max_attempts() {
         (8, "etcdserver: mvcc: database space exceeded", 1),
         (13, "some words", 1),
     ] {
-        let fake = lease_server(move |_, exchange| exchange.refuse(code, text)).await;
+        let fake = lease_server(move |_, exchange| exchange.reject(code, text)).await;
         let client = client_of(&[fake.endpoint()], |config| config.max_attempts = 4);
         let session = Session::new(&client, 60).await.unwrap();
         let error = Mutex::new(&session, b"l").lock().await.unwrap_err();
@@ -754,7 +763,7 @@ async fn candidate_whose_key_was_deleted_does_not_lead() {
 async fn reconnects_to_a_closing_endpoint_back_off() {
     let calls = Arc::new(AtomicUsize::new(0));
     let count = calls.clone();
-    let closing = Raw::start(move |socket| {
+    let closing = RawServer::start(move |socket| {
         count.fetch_add(1, Ordering::SeqCst);
         async move { drop(socket) }
     })
@@ -775,7 +784,7 @@ async fn pages_of_a_serializable_range_come_from_one_member() {
             let request: RangeRequest = exchange.message().await.unwrap();
             if request.revision > revision {
                 let text = "etcdserver: mvcc: required revision is a future revision";
-                return exchange.refuse(11, text).await;
+                return exchange.reject(11, text).await;
             }
             let header = Some(ResponseHeader { revision, ..Default::default() });
             let key = [&request.key[..], b"x"].concat().into();
@@ -784,7 +793,7 @@ async fn pages_of_a_serializable_range_come_from_one_member() {
             exchange.answer(&RangeResponse { header, kvs, more, count: 9 }).await;
         }
     };
-    let (one, two) = (Fake::start(play(8)).await, Fake::start(play(9)).await);
+    let (one, two) = (FakeServer::start(play(8)).await, FakeServer::start(play(9)).await);
     let client = client_of(&[one.endpoint(), two.endpoint()], |_| {});
     for _ in 0..2 {
         let request = RangeRequest { range_end: "\0".into(), serializable: true, ..get("k") };
@@ -803,7 +812,7 @@ async fn pages_of_a_serializable_range_come_from_one_member() {
 
 #[tokio::test]
 async fn reads_move_away_from_an_endpoint_that_drops_traffic() {
-    let (blocked, good) = (Fake::start(reply_ok).await, Fake::start(reply_ok).await);
+    let (blocked, good) = (FakeServer::start(reply_ok).await, FakeServer::start(reply_ok).await);
     let blocker = Proxy::start(blocked.address).await;
     let client = client_of(&[blocker.endpoint(), good.endpoint()], |config| {
         config.patience = Duration::from_millis(50);
@@ -831,11 +840,11 @@ async fn reads_move_away_from_an_endpoint_that_drops_traffic() {
 
 #[tokio::test]
 async fn removed_endpoint_is_disconnected() {
-    let (one, two) = (Fake::start(reply_ok).await, Fake::start(reply_ok).await);
+    let (one, two) = (FakeServer::start(reply_ok).await, FakeServer::start(reply_ok).await);
     // The number of closed connections.
     let ended = Arc::new(AtomicUsize::new(0));
     let (count, to) = (ended.clone(), one.address);
-    let between = Raw::start(move |mut socket| {
+    let between = RawServer::start(move |mut socket| {
         let count = count.clone();
         async move {
             let mut onward = tokio::net::TcpStream::connect(to).await.unwrap();

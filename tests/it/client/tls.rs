@@ -13,7 +13,7 @@ use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{self, RootCertStore, ServerConfig};
 
 use crate::client::retry::{client_of, get, put};
-use crate::support::fake_server::{Exchange, Fake, Raw};
+use crate::support::fake_server::{Exchange, FakeServer, RawServer};
 
 async fn reply_ok(exchange: Exchange) {
     exchange.answer(&RangeResponse::default()).await;
@@ -104,14 +104,15 @@ async fn each_mismatch_has_its_own_cause() {
     let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
     let trusting = || Tls { ca: ca.clone(), ..Tls::default() };
 
-    let good = Fake::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), reply_ok).await;
+    let good =
+        FakeServer::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), reply_ok).await;
     let url = format!("https://{}", good.endpoint());
     client(&url, trusting()).put(put("k")).await.unwrap();
     // An endpoint without a scheme uses TLS if any TLS option is set.
     client(&good.endpoint(), trusting()).put(put("k")).await.unwrap();
 
     let other = ours.issue(&["etcd-0.example", "10.9.8.7"]);
-    let other = Fake::start_with(Some(acceptor(&other, None)), reply_ok).await;
+    let other = FakeServer::start_with(Some(acceptor(&other, None)), reply_ok).await;
     let url_other = format!("https://{}", other.endpoint());
     let Cause::WrongName { wanted, has } = cause(&client(&url_other, trusting())).await else {
         panic!("expected a name mismatch")
@@ -124,7 +125,7 @@ async fn each_mismatch_has_its_own_cause() {
     client(&url_other, any).put(put("k")).await.unwrap();
 
     let foreign = theirs.issue(&["127.0.0.1"]);
-    let foreign = Fake::start_with(Some(acceptor(&foreign, None)), reply_ok).await;
+    let foreign = FakeServer::start_with(Some(acceptor(&foreign, None)), reply_ok).await;
     let url_foreign = format!("https://{}", foreign.endpoint());
     assert_eq!(cause(&client(&url_foreign, trusting())).await, Cause::UnknownAuthority);
 
@@ -132,11 +133,11 @@ async fn each_mismatch_has_its_own_cause() {
         params.not_before = rcgen::date_time_ymd(2020, 1, 1);
         params.not_after = rcgen::date_time_ymd(2021, 2, 3);
     });
-    let old = Fake::start_with(Some(acceptor(&old, None)), reply_ok).await;
+    let old = FakeServer::start_with(Some(acceptor(&old, None)), reply_ok).await;
     let expired = Cause::Expired(Some("2021-02-03 00:00 UTC".into()));
     assert_eq!(cause(&client(&format!("https://{}", old.endpoint()), trusting())).await, expired);
 
-    let plain = Fake::start(reply_ok).await;
+    let plain = FakeServer::start(reply_ok).await;
     let url_plain = format!("https://{}", plain.endpoint());
     assert_eq!(cause(&client(&url_plain, trusting())).await, Cause::SpeaksPlaintext);
     let http_to_tls = format!("http://{}", good.endpoint());
@@ -149,9 +150,9 @@ async fn disconnect_is_not_blamed_on_a_certificate_that_was_never_requested() {
     let ours = Authority::new();
     let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
     let asking = acceptor(&ours.issue(&["127.0.0.1"]), Some(&ours));
-    let asking = Fake::start_with(Some(asking), reply_ok).await;
+    let asking = FakeServer::start_with(Some(asking), reply_ok).await;
     let closing = acceptor(&ours.issue(&["127.0.0.1"]), None);
-    let closing = Raw::start(move |socket| {
+    let closing = RawServer::start(move |socket| {
         let closing = closing.clone();
         async move { drop(closing.accept(socket).await) }
     })
@@ -169,7 +170,7 @@ async fn client_certificate_is_reloaded_for_each_connection() {
     let (ours, theirs) = (Authority::new(), Authority::new());
     let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
     let server = acceptor(&ours.issue(&["127.0.0.1"]), Some(&ours));
-    let mut fake = Fake::start_with(Some(server), reply_ok).await;
+    let mut fake = FakeServer::start_with(Some(server), reply_ok).await;
     let url = format!("https://{}", fake.endpoint());
     let without = client(&url, Tls { ca: ca.clone(), ..Tls::default() });
     assert!(matches!(cause(&without).await, Cause::ClientCertificate(_)));
@@ -197,14 +198,15 @@ async fn each_endpoint_uses_its_own_scheme() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new();
     let ca = Some(write(dir.path(), "ca.crt", &ours.pem()));
-    let plain = Fake::start(reply_ok).await;
-    let tls = Fake::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), reply_ok).await;
+    let plain = FakeServer::start(reply_ok).await;
+    let tls =
+        FakeServer::start_with(Some(acceptor(&ours.issue(&["127.0.0.1"]), None)), reply_ok).await;
     let named = ours.issue(&["localhost"]);
-    let named = Fake::start_with(Some(acceptor(&named, None)), reply_ok).await;
-    let mut socket = Fake::start(reply_ok).await;
+    let named = FakeServer::start_with(Some(acceptor(&named, None)), reply_ok).await;
+    let mut socket = FakeServer::start(reply_ok).await;
     socket.listen_unix(&dir.path().join("plain.sock"));
     let mut secure =
-        Fake::start_with(Some(acceptor(&ours.issue(&["etcd.sock"]), None)), reply_ok).await;
+        FakeServer::start_with(Some(acceptor(&ours.issue(&["etcd.sock"]), None)), reply_ok).await;
     secure.listen_unix(&dir.path().join("etcd.sock"));
     let unix = format!("unix://{}", dir.path().join("plain.sock").display());
     let unixs = format!("unixs://{}", dir.path().join("etcd.sock").display());
@@ -247,7 +249,7 @@ async fn self_signed_ca_certificate_is_checked_for_name_and_expiry() {
             Some(Cause::WrongName { wanted: "127.0.0.1".into(), has: vec!["elsewhere".into()] }),
         ),
     ] {
-        let fake = Fake::start_with(Some(acceptor(&pair, None)), reply_ok).await;
+        let fake = FakeServer::start_with(Some(acceptor(&pair, None)), reply_ok).await;
         let ca = Some(write(dir.path(), "own.crt", &pair.cert));
         let client = client(&format!("https://{}", fake.endpoint()), Tls { ca, ..Tls::default() });
         match wanted {
@@ -259,7 +261,7 @@ async fn self_signed_ca_certificate_is_checked_for_name_and_expiry() {
 
 #[tokio::test]
 async fn http1_peer_is_reported() {
-    let web = Raw::start(|mut socket| async move {
+    let web = RawServer::start(|mut socket| async move {
         use tokio::io::{AsyncReadExt, AsyncWriteExt};
         let mut request = [0; 24];
         socket.read_exact(&mut request).await.unwrap();

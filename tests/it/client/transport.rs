@@ -10,7 +10,7 @@ use tokio::net::TcpStream;
 
 use super::retry::{client_of, get, put, skip_time};
 use super::tls::{Authority, acceptor, write};
-use crate::support::fake_server::{Exchange, Fake, Raw};
+use crate::support::fake_server::{Exchange, FakeServer, RawServer};
 
 async fn accept(exchange: Exchange) {
     exchange.answer(&PutResponse::default()).await;
@@ -25,8 +25,8 @@ async fn read_headers(socket: &mut TcpStream) -> String {
 }
 
 /// A proxy that connects `etcd.test:2379` to `server` for the user `u` with the password `p@`.
-async fn connect_proxy(server: SocketAddr, tls: bool) -> Raw {
-    Raw::start(move |mut socket| async move {
+async fn connect_proxy(server: SocketAddr, tls: bool) -> RawServer {
+    RawServer::start(move |mut socket| async move {
         let headers = read_headers(&mut socket).await;
         assert!(headers.starts_with("CONNECT etcd.test:2379 HTTP/1.1\r\n"), "{headers}");
         if !headers.contains("authorization: Basic dTpwQA==\r\n") {
@@ -52,7 +52,7 @@ async fn calls_pass_through_a_connect_proxy() {
     let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
     for secure in [false, true] {
         let tls = secure.then(|| acceptor(&authority.issue(&["etcd.test"]), None));
-        let server = Fake::start_with(tls, accept).await;
+        let server = FakeServer::start_with(tls, accept).await;
         let proxy = connect_proxy(server.address, secure).await;
         let client = |password: &str| {
             let ca = secure.then(|| write(directory.path(), "ca.crt", &authority.pem()));
@@ -71,9 +71,9 @@ async fn calls_pass_through_a_connect_proxy() {
 
 #[tokio::test]
 async fn slow_connection_completes() {
-    let server = Fake::start(accept).await;
+    let server = FakeServer::start(accept).await;
     let address = server.address;
-    let slow = Raw::start(move |mut socket| async move {
+    let slow = RawServer::start(move |mut socket| async move {
         skip_time(Duration::from_millis(2500)).await;
         let _ =
             copy_bidirectional(&mut socket, &mut TcpStream::connect(address).await.unwrap()).await;
@@ -86,10 +86,10 @@ async fn slow_connection_completes() {
 
 #[tokio::test]
 async fn retry_does_not_wait_for_a_hanging_handshake() {
-    let hanging = Raw::silent().await;
-    let server = Fake::numbered(|n, exchange| async move {
+    let hanging = RawServer::silent().await;
+    let server = FakeServer::numbered(|n, exchange| async move {
         if n == 0 {
-            exchange.refuse(14, "etcdserver: leader changed").await
+            exchange.reject(14, "etcdserver: leader changed").await
         } else {
             accept(exchange).await
         }
@@ -107,11 +107,11 @@ async fn retry_does_not_wait_for_a_hanging_handshake() {
 #[tokio::test]
 async fn unary_reply_must_be_one_message() {
     for count in [0, 2] {
-        let server = Fake::start(move |mut exchange: Exchange| async move {
+        let server = FakeServer::start(move |mut exchange: Exchange| async move {
             for _ in 0..count {
                 exchange.send(&PutResponse::default());
             }
-            exchange.refuse(0, "").await;
+            exchange.reject(0, "").await;
         })
         .await;
         let error = client_of(&[server.endpoint()], |_| {}).put(put("k")).await.unwrap_err();
@@ -122,7 +122,7 @@ async fn unary_reply_must_be_one_message() {
 
 #[tokio::test]
 async fn oversized_reply_has_the_message_of_grpc_go() {
-    let server = Fake::start(|exchange: Exchange| async move {
+    let server = FakeServer::start(|exchange: Exchange| async move {
         exchange.answer(&RangeResponse { count: 300, ..Default::default() }).await;
     })
     .await;
@@ -136,7 +136,7 @@ async fn oversized_reply_has_the_message_of_grpc_go() {
 #[tokio::test]
 async fn metrics_page_must_be_complete() {
     let fetch = async |response: &'static str| {
-        let server = Raw::start(move |mut socket| async move {
+        let server = RawServer::start(move |mut socket| async move {
             read_headers(&mut socket).await;
             socket.write_all(format!("HTTP/1.1 {response}").as_bytes()).await.unwrap();
         })

@@ -11,7 +11,7 @@ use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::{Event, KeyValue};
 
 use crate::client::retry::{client_of, skip_time};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 fn header(revision: i64) -> Option<ResponseHeader> {
     Some(ResponseHeader { revision, ..Default::default() })
@@ -64,14 +64,14 @@ async fn revisions(watcher: &mut Watcher, count: usize) -> Vec<i64> {
 
 /// Starts a server that passes each watch stream and its number to `play`. Every other call gets an
 /// empty response at revision 7.
-async fn scripted<F, T>(play: F) -> Fake
+async fn scripted<F, T>(play: F) -> FakeServer
 where
     F: Fn(usize, Exchange) -> T + Send + Sync + 'static,
     T: Future<Output = ()> + Send + 'static,
 {
     let streams = AtomicUsize::new(0);
     let play = Arc::new(play);
-    Fake::start(move |exchange: Exchange| {
+    FakeServer::start(move |exchange: Exchange| {
         let play = play.clone();
         let watch = exchange.path.ends_with("/Watch");
         let number = if watch { streams.fetch_add(1, Ordering::SeqCst) } else { 0 };
@@ -182,7 +182,7 @@ async fn watch_renews_an_expired_token() {
 async fn assert_token_is_renewed(reason: &'static str) {
     let logins = Arc::new(AtomicUsize::new(0));
     let count = logins.clone();
-    let fake = Fake::start(move |mut exchange: Exchange| {
+    let fake = FakeServer::start(move |mut exchange: Exchange| {
         let logins = count.clone();
         async move {
             if exchange.path.ends_with("Authenticate") {
@@ -433,7 +433,7 @@ async fn a_resumed_watch_gets_no_progress_ahead_of_its_events() {
 
 #[tokio::test]
 async fn unknown_lease_is_reported_as_expired() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         while let Some(request) = exchange.message::<LeaseKeepAliveRequest>().await {
             exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 0, header: None });
         }
@@ -456,7 +456,7 @@ async fn keep_alive_moves_to_another_member_when_its_stream_breaks() {
         let _: Option<LeaseKeepAliveRequest> = exchange.message().await;
         exchange.end(14, "etcdserver: no leader");
     };
-    let (one, two) = (Fake::start(play).await, Fake::start(play).await);
+    let (one, two) = (FakeServer::start(play).await, FakeServer::start(play).await);
     let client = client_of(&[one.endpoint(), two.endpoint()], |_| {});
     let mut kept = client.keep_alive(7);
     for _ in 0..6 {
@@ -467,7 +467,7 @@ async fn keep_alive_moves_to_another_member_when_its_stream_breaks() {
 
 #[tokio::test]
 async fn lease_without_a_response_for_its_ttl_is_gone() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         let request: LeaseKeepAliveRequest = exchange.message().await.unwrap();
         exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 1, header: None });
         std::future::pending::<()>().await;
@@ -504,7 +504,7 @@ async fn progress_below_the_start_revision_does_not_rewind_the_watch() {
 
 #[tokio::test]
 async fn observer_reports_a_leader_with_a_compacted_revision_once() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         if exchange.path.ends_with("/Range") {
             let kv = KeyValue { key: "e/1".into(), mod_revision: 100, ..Default::default() };
             let kvs = vec![kv];
@@ -638,7 +638,7 @@ async fn new_watches_do_not_delay_a_reconnect() {
 
 #[tokio::test]
 async fn new_keep_alives_do_not_delay_a_reconnect() {
-    let mut fake = Fake::start(|mut exchange: Exchange| async move {
+    let mut fake = FakeServer::start(|mut exchange: Exchange| async move {
         while let Some(request) = exchange.message::<LeaseKeepAliveRequest>().await {
             exchange.send(&LeaseKeepAliveResponse { id: request.id, ttl: 60, header: None });
         }
@@ -693,7 +693,7 @@ async fn closed_client_fails_watches_and_keep_alives() {
 
 #[tokio::test]
 async fn session_waits_one_ttl_for_its_first_keep_alive_response() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         if exchange.path.ends_with("LeaseGrant") {
             let request: LeaseGrantRequest = exchange.message().await.unwrap();
             let (id, ttl) = (request.id, request.ttl);
@@ -716,14 +716,14 @@ async fn session_waits_one_ttl_for_its_first_keep_alive_response() {
 #[tokio::test]
 async fn keep_alive_survives_temporary_login_failures() {
     let logins = AtomicUsize::new(0);
-    let fake = Fake::start(move |mut exchange: Exchange| {
+    let fake = FakeServer::start(move |mut exchange: Exchange| {
         let login = exchange.path.ends_with("Authenticate");
         let n = if login { logins.fetch_add(1, Ordering::SeqCst) } else { 0 };
         async move {
             if login {
                 let token = "t".to_owned();
                 return match n {
-                    0..3 => exchange.refuse(14, "etcdserver: request timed out").await,
+                    0..3 => exchange.reject(14, "etcdserver: request timed out").await,
                     _ => {
                         let reply = AuthenticateResponse { token, ..Default::default() };
                         exchange.answer(&reply).await;

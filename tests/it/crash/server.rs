@@ -27,8 +27,8 @@ use etcdkit::store::View;
 use etcdkit::wal;
 use rustix::io::Errno;
 
-use crate::server::node::{block, put, range};
-use crate::support::faulty_fs::{Act, Meddler, is_database, is_wal, meddling};
+use crate::server::node::{block_on, put, range};
+use crate::support::faulty_fs::{Action, FaultInjector, is_database, is_wal, with_faults};
 
 const KEYS: u64 = 12;
 
@@ -100,7 +100,7 @@ impl Model {
 /// A simulated machine, and the states that its server may have.
 struct World {
     storage: Simulator,
-    plant: Option<Arc<dyn Meddler>>,
+    plant: Option<Arc<dyn FaultInjector>>,
     options: Options,
     acknowledged: Model,
     /// The acknowledged state plus the requests that were in flight when the machine stopped.
@@ -124,7 +124,7 @@ impl World {
     fn disk(&self) -> Arc<dyn Storage> {
         let storage: Arc<dyn Storage> = Arc::new(self.storage.clone());
         match &self.plant {
-            Some(plant) => meddling(storage, Arc::clone(plant)),
+            Some(plant) => with_faults(storage, Arc::clone(plant)),
             None => storage,
         }
     }
@@ -379,7 +379,7 @@ fn failed_sync_stops_the_server() {
         let parts = start(&storage, &options).unwrap();
         let (node, running) = parts.run(storage).unwrap();
         let (mut acknowledged, mut rejected) = (0, 0);
-        block(async {
+        block_on(async {
             for number in 0..30 {
                 if number == 10 {
                     simulator.fail_at(simulator.operations() + 3, fault);
@@ -410,9 +410,9 @@ fn failed_sync_stops_the_server() {
 #[derive(Debug)]
 struct NoSync;
 
-impl Meddler for NoSync {
-    fn sync(&self, path: &Path) -> Act {
-        if is_wal(path) { Act::Skip } else { Act::Through }
+impl FaultInjector for NoSync {
+    fn sync(&self, path: &Path) -> Action {
+        if is_wal(path) { Action::Skip } else { Action::Through }
     }
 }
 
@@ -424,11 +424,11 @@ struct LostWrite {
     count: AtomicU64,
 }
 
-impl Meddler for LostWrite {
-    fn write(&self, path: &Path, _: &[u8]) -> Act {
+impl FaultInjector for LostWrite {
+    fn write(&self, path: &Path, _: &[u8]) -> Action {
         let lost = (self.applies_to)(path)
             && (self.count.fetch_add(1, Ordering::Relaxed) + 1).is_multiple_of(self.every);
-        if lost { Act::Skip } else { Act::Through }
+        if lost { Action::Skip } else { Action::Through }
     }
 }
 
@@ -436,8 +436,8 @@ impl Meddler for LostWrite {
 #[derive(Debug)]
 struct AppliedTwice;
 
-impl Meddler for AppliedTwice {
-    fn write(&self, path: &Path, bytes: &[u8]) -> Act {
+impl FaultInjector for AppliedTwice {
+    fn write(&self, path: &Path, bytes: &[u8]) -> Action {
         const NAME: &[u8] = b"consistent_index";
         let mut other = bytes.to_vec();
         for at in 0..bytes.len().saturating_sub(NAME.len() + 8) {
@@ -450,7 +450,7 @@ impl Meddler for AppliedTwice {
                 }
             }
         }
-        Act::Instead(other)
+        Action::Instead(other)
     }
 }
 
@@ -458,7 +458,7 @@ impl Meddler for AppliedTwice {
 /// the same seeds without a planted fault.
 #[test]
 fn planted_faults_are_detected() {
-    type Plant = fn() -> Arc<dyn Meddler>;
+    type Plant = fn() -> Arc<dyn FaultInjector>;
     let plants: [(&str, Plant); 4] = [
         ("acknowledged before the sync", || Arc::new(NoSync)),
         ("a write to the log lost", || {
@@ -489,14 +489,14 @@ struct BlockedWalSync {
     go: Mutex<Receiver<()>>,
 }
 
-impl Meddler for BlockedWalSync {
-    fn sync(&self, path: &Path) -> Act {
+impl FaultInjector for BlockedWalSync {
+    fn sync(&self, path: &Path) -> Action {
         if is_wal(path) {
             // Both calls fail after the test drops its channel ends, which lets the sync proceed.
             let _ = self.begun.lock().unwrap_or_else(PoisonError::into_inner).send(());
             let _ = self.go.lock().unwrap_or_else(PoisonError::into_inner).recv();
         }
-        Act::Through
+        Action::Through
     }
 }
 
@@ -513,13 +513,13 @@ fn write_is_not_acknowledged_before_its_sync() {
     options.snapshot_count = None;
     // Let the syncs of the startup through.
     (0..200).for_each(|_| go.send(()).unwrap());
-    let storage = meddling(storage, held.clone());
+    let storage = with_faults(storage, held.clone());
     let parts = start(&storage, &options).unwrap();
     let spare = 200 - began.try_iter().count();
     assert_eq!(held.go.lock().unwrap().try_iter().count(), spare);
     let (node, running) = parts.run(storage).unwrap();
     let tick = || tokio::time::sleep(Duration::from_millis(1));
-    block(async {
+    block_on(async {
         for round in 0..20 {
             let mut request = std::pin::pin!(node.propose(put(&format!("key-{round}"), "v")));
             while began.try_recv().is_err() {
@@ -555,22 +555,22 @@ struct BrokenDisk {
 }
 
 impl BrokenDisk {
-    fn act(&self, path: &Path) -> Act {
+    fn action(&self, path: &Path) -> Action {
         let broken = self.broken.load(Ordering::SeqCst) && (self.applies_to)(path);
-        if broken { Act::Fail(self.errno) } else { Act::Through }
+        if broken { Action::Fail(self.errno) } else { Action::Through }
     }
 }
 
-impl Meddler for BrokenDisk {
-    fn write(&self, path: &Path, _: &[u8]) -> Act {
-        if self.sync { Act::Through } else { self.act(path) }
+impl FaultInjector for BrokenDisk {
+    fn write(&self, path: &Path, _: &[u8]) -> Action {
+        if self.sync { Action::Through } else { self.action(path) }
     }
 
-    fn sync(&self, path: &Path) -> Act {
-        if self.sync { self.act(path) } else { Act::Through }
+    fn sync(&self, path: &Path) -> Action {
+        if self.sync { self.action(path) } else { Action::Through }
     }
 
-    fn grow(&self, path: &Path) -> Act {
+    fn grow(&self, path: &Path) -> Action {
         self.write(path, &[])
     }
 }
@@ -592,7 +592,7 @@ fn full_or_broken_disk_stops_the_server_without_losing_writes() {
         let dir = tempfile::tempdir().unwrap();
         let applies_to = if log { is_wal } else { is_database };
         let disk = Arc::new(BrokenDisk { applies_to, sync, errno, broken: AtomicBool::new(false) });
-        let storage = meddling(Arc::new(OnDisk::default()), disk.clone());
+        let storage = with_faults(Arc::new(OnDisk::default()), disk.clone());
         let options = crate::server::node::options(dir.path());
         let (node, running) = start(&storage, &options).unwrap().run(Arc::clone(&storage)).unwrap();
         let what = format!(
@@ -600,7 +600,7 @@ fn full_or_broken_disk_stops_the_server_without_losing_writes() {
             if log { "log" } else { "db" },
             if sync { "sync" } else { "write" }
         );
-        let acknowledged = block(async {
+        let acknowledged = block_on(async {
             let mut acknowledged = 0;
             for number in 0.. {
                 if number == 10 {
@@ -641,7 +641,7 @@ fn full_or_broken_disk_stops_the_server_without_losing_writes() {
         let revision = view.revision();
         assert!((acknowledged + 1..=acknowledged + 2).contains(&revision), "{what}: {revision}");
         let (node, running) = parts.run(storage).unwrap();
-        block(node.propose(put("after", "v"))).unwrap();
+        block_on(node.propose(put("after", "v"))).unwrap();
         drop(node);
         running.stop().unwrap();
     }
@@ -651,12 +651,12 @@ fn full_or_broken_disk_stops_the_server_without_losing_writes() {
 #[derive(Debug, Default)]
 struct BlockedDatabaseSync(Mutex<()>);
 
-impl Meddler for BlockedDatabaseSync {
-    fn sync(&self, path: &Path) -> Act {
+impl FaultInjector for BlockedDatabaseSync {
+    fn sync(&self, path: &Path) -> Action {
         if is_database(path) {
             drop(self.0.lock().unwrap());
         }
-        Act::Through
+        Action::Through
     }
 }
 
@@ -667,14 +667,14 @@ fn writes_wait_for_a_database_that_is_far_behind() {
     const EACH: usize = 30;
     let dir = tempfile::tempdir().unwrap();
     let gate = Arc::new(BlockedDatabaseSync::default());
-    let storage = meddling(Arc::new(Unsynced(OnDisk::default())), gate.clone());
+    let storage = with_faults(Arc::new(Unsynced(OnDisk::default())), gate.clone());
     let mut options = Options::new(dir.path().join("data"), range);
     options.snapshot_count = Some(1_000_000);
     let parts = start(&storage, &options).unwrap();
     let (node, running) = parts.run(storage).unwrap();
     let closed = gate.0.lock().unwrap();
     let answered = Arc::new(AtomicU64::new(0));
-    block(async {
+    block_on(async {
         let value = bytes::Bytes::from(vec![b'v'; 1 << 20]);
         let writers = (0..WRITERS).map(|writer| {
             let (node, value, answered) = (node.clone(), value.clone(), Arc::clone(&answered));

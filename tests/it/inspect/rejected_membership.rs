@@ -13,8 +13,8 @@ use etcdkit::store::{Opening, replay};
 use etcdkit::wal::{ConfChange, ConfChangeType, EntryKind};
 use serde_json::Value;
 
-use crate::server::node::{block, serve};
-use crate::server::recover::{append, segment, served, small};
+use crate::server::node::{block_on, serve};
+use crate::server::recover::{append, segment, serve_puts, small_options};
 
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
 
@@ -100,8 +100,8 @@ fn consistent_report(options: &Options, release: Release) -> Value {
 
 fn new_directory(release: Release) -> (tempfile::TempDir, Options) {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), release);
-    served(&options, 1);
+    let options = small_options(dir.path(), release);
+    serve_puts(&options, 1);
     (dir, options)
 }
 
@@ -117,7 +117,7 @@ fn rejected_changes_add_no_member() {
         ];
         assert_eq!((&members[..], &removed[..]), (&want[..], &[5][..]), "{release:?}");
         // Let a server apply the changes to the database.
-        served(&options, 1);
+        serve_puts(&options, 1);
         let report = consistent_report(&options, release);
         assert_eq!(source(&report, "log").0, want, "{release:?}");
         assert_eq!(source(&report, "database").0, want, "{release:?}");
@@ -129,12 +129,12 @@ fn rejected_changes_add_no_member() {
 fn rejected_changes_after_a_snapshot_leave_the_membership_consistent() {
     for release in RELEASES {
         let dir = tempfile::tempdir().unwrap();
-        let mut options = small(dir.path(), release);
+        let mut options = small_options(dir.path(), release);
         options.snapshot_count = Some(3);
-        served(&options, 8);
+        serve_puts(&options, 8);
         options.snapshot_count = None;
         append_rejected_changes(&options, release);
-        served(&options, 1);
+        serve_puts(&options, 1);
         consistent_report(&options, release);
     }
 }
@@ -144,15 +144,15 @@ fn rejected_changes_after_a_snapshot_leave_the_membership_consistent() {
 fn duplicate_url_is_rejected_after_the_wal_is_purged() {
     for release in RELEASES {
         let dir = tempfile::tempdir().unwrap();
-        let mut options = small(dir.path(), release);
+        let mut options = small_options(dir.path(), release);
         (options.segment_bytes, options.snapshot_count, options.max_wals) = (1 << 13, Some(4), 2);
-        served(&options, 40);
+        serve_puts(&options, 40);
         assert!(!segment(&options).exists(), "{release:?}: the first segment is still there");
         options.snapshot_count = None;
         let (node, running) = serve(&options);
         let peer_urls = vec!["http://localhost:2380".to_owned()];
         let add = MemberChange::Add { peer_urls, learner: true, now: 0 };
-        let error = block(node.change_members(add)).unwrap_err().to_string();
+        let error = block_on(node.change_members(add)).unwrap_err().to_string();
         assert_eq!(error, "etcdserver: Peer URLs already exists");
         drop(node);
         running.stop().unwrap();
@@ -168,9 +168,9 @@ fn duplicate_url_is_rejected_after_the_wal_is_purged() {
 fn second_learner_counts_if_the_database_has_it() {
     for release in RELEASES {
         let dir = tempfile::tempdir().unwrap();
-        let mut options = small(dir.path(), release);
+        let mut options = small_options(dir.path(), release);
         options.rules.max_learners = 2;
-        served(&options, 1);
+        serve_puts(&options, 1);
         append_changes(
             &options,
             release,
@@ -180,7 +180,7 @@ fn second_learner_counts_if_the_database_has_it() {
                 (AddLearnerNode, 4, r#"{"id":4,"peerURLs":["http://d:1"],"isLearner":true}"#),
             ],
         );
-        served(&options, 1);
+        serve_puts(&options, 1);
         let report = consistent_report(&options, release);
         let ids: Vec<u64> = source(&report, "log").0.into_iter().map(|(id, ..)| id).collect();
         assert_eq!(ids, [2, 3, OWN_ID], "{release:?}: {report}");

@@ -61,16 +61,16 @@ fn state(term: u64, vote: u64, commit: u64) -> Record {
 }
 
 /// Returns a snapshot record.
-pub(crate) fn mark(index: u64, term: u64) -> Record {
+pub(crate) fn snapshot_record(index: u64, term: u64) -> Record {
     Record { kind: 5, data: message(&[Field::Number(1, index), Field::Number(2, term)]) }
 }
 
 /// A copy of a single-segment data directory whose WAL is rewritten with valid checksums.
-pub(crate) struct Changed {
+pub(crate) struct RewrittenWal {
     pub(crate) folder: tempfile::TempDir,
 }
 
-impl Changed {
+impl RewrittenWal {
     pub(crate) fn of(name: &str, change: impl FnOnce(&mut Vec<Record>)) -> Self {
         let changed = Self { folder: DataCopy::of(name).dir };
         let mut records = changed.records();
@@ -157,13 +157,13 @@ fn decoded(record: &Record) -> Option<Entry<'_>> {
 }
 
 /// Returns the position in `records` of the entry with this Raft index.
-pub(crate) fn at(records: &[Record], index: u64) -> usize {
+pub(crate) fn entry_position(records: &[Record], index: u64) -> usize {
     let found = |record: &Record| decoded(record).is_some_and(|entry| entry.index == index);
     records.iter().rposition(found).unwrap()
 }
 
 pub(crate) fn term_of(records: &[Record], index: u64) -> u64 {
-    decoded(&records[at(records, index)]).unwrap().term
+    decoded(&records[entry_position(records, index)]).unwrap().term
 }
 
 fn last(records: &[Record], kind: u64) -> usize {
@@ -182,14 +182,14 @@ pub(crate) fn purge(records: &mut Vec<Record>, to: u64) {
 #[test]
 fn unchanged_rewritten_wal_is_sound() {
     for name in ["data-3.4", "data-3.5", "data-3.6", "data-3.7"] {
-        assert_eq!(Changed::of(name, |_| ()).verify().findings, [], "{name}");
+        assert_eq!(RewrittenWal::of(name, |_| ()).verify().findings, [], "{name}");
     }
 }
 
 /// etcd 3.4 to 3.6 fail with "wal: file not found". 3.7 starts.
 #[test]
 fn purged_wal_without_its_snap_is_damage_up_to_3_6() {
-    let purged = Changed::of("data-3.6", |records| purge(records, 714));
+    let purged = RewrittenWal::of("data-3.6", |records| purge(records, 714));
     assert_eq!(purged.verify().findings, []);
     purged.without_snaps().assert_found(
         Severity::Damaged,
@@ -201,10 +201,10 @@ fn purged_wal_without_its_snap_is_damage_up_to_3_6() {
 #[test]
 fn members_of_a_purged_3_4_wal_come_from_the_snap() {
     const SNAP: &str = "0000000000000002-00000000000000cd.snap";
-    let purged = Changed::of("data-3.4", |records| {
+    let purged = RewrittenWal::of("data-3.4", |records| {
         purge(records, 205);
-        let first = at(records, 206);
-        records.insert(first, mark(205, 2));
+        let first = entry_position(records, 206);
+        records.insert(first, snapshot_record(205, 2));
     });
     let kept = purged.wal().join("0000000000000002-00000000000000ce.wal");
     fs::rename(purged.wal().join(SEGMENT), kept).unwrap();
@@ -224,8 +224,8 @@ fn members_of_a_purged_3_4_wal_come_from_the_snap() {
 #[test]
 fn wal_without_its_first_entry_is_damage() {
     for name in ["data-3.4", "data-3.5", "data-3.7"] {
-        let changed = Changed::of(name, |records| {
-            let first = at(records, 1);
+        let changed = RewrittenWal::of(name, |records| {
+            let first = entry_position(records, 1);
             records.remove(first);
         });
         changed
@@ -236,8 +236,8 @@ fn wal_without_its_first_entry_is_damage() {
 /// Every release panics with "unknown entry type; must be either EntryNormal or EntryConfChange".
 #[test]
 fn unknown_entry_type_is_reported() {
-    let changed = Changed::of("data-3.6", |records| {
-        let at = at(records, 700);
+    let changed = RewrittenWal::of("data-3.6", |records| {
+        let at = entry_position(records, 700);
         records[at] = entry(7, 2, 700, b"");
     });
     changed
@@ -264,8 +264,8 @@ fn unsupported_request_is_reported() {
         (vec![Field::Bytes(100, &header), Field::Bytes(4, &put), Field::Bytes(2000, b"new")], None),
         (vec![Field::Bytes(2, &v2)], None),
     ] {
-        let changed = Changed::of("data-3.6", |records| {
-            let at = at(records, 700);
+        let changed = RewrittenWal::of("data-3.6", |records| {
+            let at = entry_position(records, 700);
             records[at] = entry(0, 2, 700, &message(&fields));
         });
         match parts {
@@ -283,8 +283,8 @@ fn unsupported_request_is_reported() {
 /// Every release skips this entry.
 #[test]
 fn entry_with_index_0_overwrites_nothing() {
-    let changed = Changed::of("data-3.6", |records| {
-        let at = at(records, 700);
+    let changed = RewrittenWal::of("data-3.6", |records| {
+        let at = entry_position(records, 700);
         records.insert(at, entry(0, 0, 0, b""));
     });
     let report = changed.verify();
@@ -296,9 +296,9 @@ fn entry_with_index_0_overwrites_nothing() {
 /// Every release panics with "failed to unmarshal confChangeContext".
 #[test]
 fn member_with_invalid_json_is_reported() {
-    let changed = Changed::of("data-3.6", |records| {
+    let changed = RewrittenWal::of("data-3.6", |records| {
         let change = message(&[Field::Number(2, 0), Field::Number(3, 9), Field::Bytes(4, b"{x")]);
-        let at = at(records, 1);
+        let at = entry_position(records, 1);
         records[at] = entry(1, 1, 1, &change);
     });
     changed
@@ -308,7 +308,7 @@ fn member_with_invalid_json_is_reported() {
 /// etcd 3.4 to 3.6 never become ready. 3.7 starts.
 #[test]
 fn wal_without_a_hard_state_is_reported() {
-    let changed = Changed::of("data-3.6", |records| records.retain(|record| record.kind != 3));
+    let changed = RewrittenWal::of("data-3.6", |records| records.retain(|record| record.kind != 3));
     changed.assert_found(
         Severity::Damaged,
         &["member/wal", "a hard state that commits entry 718", "none"],
@@ -318,7 +318,7 @@ fn wal_without_a_hard_state_is_reported() {
 /// etcd 3.4, 3.5 and 3.7 apply the WAL a second time. 3.6 panics.
 #[test]
 fn zero_consistent_index_with_applied_rows_is_reported() {
-    let changed = Changed::of("data-3.7", |_| ());
+    let changed = RewrittenWal::of("data-3.7", |_| ());
     let applied = changed.verify().database.unwrap().consistent_index.unwrap();
     let stored = [b"consistent_index", &applied.to_be_bytes()[..]].concat();
     changed.edit_db(&stored, b"consistent_index\0\0\0\0\0\0\0\0");
@@ -328,7 +328,7 @@ fn zero_consistent_index_with_applied_rows_is_reported() {
 /// etcd 3.6 and 3.7 panic with "server version is lower than determined cluster version".
 #[test]
 fn future_cluster_version_is_reported() {
-    let changed = Changed::of("data-3.7", |_| ());
+    let changed = RewrittenWal::of("data-3.7", |_| ());
     changed.edit_db(b"clusterVersion3.7.0", b"clusterVersion3.9.0");
     changed.assert_found(Severity::Damaged, &[DB, "byte ", "clusterVersion 3.9.0 is newer"]);
 }
@@ -336,7 +336,7 @@ fn future_cluster_version_is_reported() {
 /// Every release starts. It looks the user up by the row's key, and shows the name in the value.
 #[test]
 fn user_stored_under_another_name_is_reported() {
-    let changed = Changed::of("data-3.7", |_| ());
+    let changed = RewrittenWal::of("data-3.7", |_| ());
     changed.edit_db(b"\x0a\x05alice", b"\x0a\x05alicf");
     changed.assert_found(Severity::Damaged, &[DB, "byte ", "user \"alice\"", "the name \"alicf\""]);
 }
@@ -344,9 +344,9 @@ fn user_stored_under_another_name_is_reported() {
 /// Every release starts.
 #[test]
 fn decreasing_term_or_commit_and_changed_vote_are_reported() {
-    let change = |change: fn(&mut Vec<Record>)| Changed::of("data-3.6", change);
+    let change = |change: fn(&mut Vec<Record>)| RewrittenWal::of("data-3.6", change);
     change(|records| {
-        let at = at(records, 700);
+        let at = entry_position(records, 700);
         records[at] = entry(0, 1, 700, b"");
     })
     .assert_found(Severity::Damaged, &[SEGMENT, "byte ", "entry 700 has term 1", "than term 2"]);
@@ -361,12 +361,12 @@ fn decreasing_term_or_commit_and_changed_vote_are_reported() {
 /// Every release starts. A crash can leave a snapshot record above the commit index.
 #[test]
 fn snapshot_records_are_compared_with_the_entries() {
-    let beyond = Changed::of("data-3.6", |records| records.push(mark(1718, 2)));
+    let beyond = RewrittenWal::of("data-3.6", |records| records.push(snapshot_record(1718, 2)));
     beyond
         .assert_found(Severity::Note, &[SEGMENT, "byte ", "index 1718 is above commit index 718"]);
-    let other = Changed::of("data-3.6", |records| {
+    let other = RewrittenWal::of("data-3.6", |records| {
         let at = last(records, 5);
-        records[at] = mark(714, 1);
+        records[at] = snapshot_record(714, 1);
     });
     let parts = [SEGMENT, "byte ", "index 714 has term 1, but entry 714 has term 2"];
     other.assert_found(Severity::Damaged, &parts);
@@ -377,12 +377,13 @@ const MEMBER_ID: u64 = 0x917_4365_267f_7af9;
 
 /// Builds the WAL of a follower that received a snapshot at index 714 instead of entries 300 to
 /// 714. The snapshot record is followed by `between`, and then by the entries from 715.
-fn follower(between: &[Record]) -> Changed {
-    let changed = Changed::of("data-3.6", |records| {
+fn follower(between: &[Record]) -> RewrittenWal {
+    let changed = RewrittenWal::of("data-3.6", |records| {
         let mark = records[last(records, 5)].clone();
-        let rest = records.split_off(at(records, 715));
-        records.truncate(at(records, 300));
-        records.retain(|record| record.kind != 5 || record.data == self::mark(0, 0).data);
+        let rest = records.split_off(entry_position(records, 715));
+        records.truncate(entry_position(records, 300));
+        records
+            .retain(|record| record.kind != 5 || record.data == self::snapshot_record(0, 0).data);
         records.push(state(2, MEMBER_ID, 299));
         records.push(mark);
         records.extend_from_slice(between);
@@ -408,9 +409,9 @@ fn received_snapshot_is_not_a_gap() {
         );
     }
     // No entry follows the snapshot yet.
-    let last = Changed::of("data-3.6", |records| {
-        records.truncate(at(records, 300));
-        records.extend([mark(714, 2), state(2, MEMBER_ID, 714)]);
+    let last = RewrittenWal::of("data-3.6", |records| {
+        records.truncate(entry_position(records, 300));
+        records.extend([snapshot_record(714, 2), state(2, MEMBER_ID, 714)]);
     });
     let parts = ["consistent_index 718 is beyond the last WAL entry, 714"];
     last.assert_found(Severity::Damaged, &parts);
@@ -443,26 +444,26 @@ fn gap_after_a_snapshot_record_is_reported() {
     // The gap is measured from the snapshot at 714, not from entry 299.
     let gap = |change: &dyn Fn(&mut Vec<Record>)| {
         let whole = follower(&[state(2, MEMBER_ID, 714)]).records();
-        Changed::of("data-3.6", |records| {
+        RewrittenWal::of("data-3.6", |records| {
             *records = whole;
             change(records);
         })
     };
-    let next = gap(&|records| drop(records.remove(at(records, 715))));
+    let next = gap(&|records| drop(records.remove(entry_position(records, 715))));
     next.assert_found(
         Severity::Damaged,
         &[SEGMENT, "byte ", "entry 716 follows entry 714: 1 missing"],
     );
     let batch = follower(&[]).records();
-    let next = Changed::of("data-3.6", |records| {
+    let next = RewrittenWal::of("data-3.6", |records| {
         *records = batch;
-        let position = at(records, 715);
+        let position = entry_position(records, 715);
         records[position] = entry(0, 2, 716, &[]);
     });
     next.assert_found(Severity::Damaged, &[SEGMENT, "entry 716 follows entry 299: 416 missing"]);
     // A leader cannot send an entry below the snapshot's index after the snapshot.
     let below = gap(&|records| {
-        let position = at(records, 715);
+        let position = entry_position(records, 715);
         records.insert(position - 1, entry(0, 2, 500, &[]));
     });
     below.assert_found(Severity::Damaged, &["entry 500 follows entry 299: 200 missing"]);
@@ -475,9 +476,9 @@ fn gap_after_a_snapshot_record_is_reported() {
     });
     crashed.assert_found(Severity::Damaged, &["entry 715 follows entry 299: 415 missing"]);
     // There is no gap if the leader sent the entries as well as the snapshot.
-    let sent = Changed::of("data-3.6", |records| {
-        let position = at(records, 300);
-        records.insert(position, mark(714, 2));
+    let sent = RewrittenWal::of("data-3.6", |records| {
+        let position = entry_position(records, 300);
+        records.insert(position, snapshot_record(714, 2));
     });
     assert_eq!(sent.verify().findings, []);
 }
@@ -485,7 +486,7 @@ fn gap_after_a_snapshot_record_is_reported() {
 /// A server that needs the file fails with "failed to open backend". Other servers never open it.
 #[test]
 fn invalid_received_database_is_reported() {
-    let changed = Changed::of("data-3.6", |_| ());
+    let changed = RewrittenWal::of("data-3.6", |_| ());
     let received = changed.folder.path().join("member/snap/00000000000002ca.snap.db");
     fs::copy(changed.folder.path().join(DB), &received).unwrap();
     changed.assert_found(Severity::Note, &["2ca.snap.db", "not installed yet"]);
@@ -502,7 +503,7 @@ fn entry_kinds_use_the_numbers_of_raft() {
 
 /// Rewrites the v2 store and the ConfState of each `.snap` file, with a valid checksum.
 fn rewrite_snaps(
-    changed: &Changed,
+    changed: &RewrittenWal,
     store: impl Fn(String) -> String,
     conf: impl Fn(u64) -> Vec<u8>,
 ) {
@@ -554,7 +555,7 @@ fn database_without_members_is_damage_from_3_6() {
         (&b"storageVersioX3.6.0"[..], Severity::Note, "bucket members is missing"),
         (b"storageVersion3.6.0", Severity::Damaged, "bucket members is empty, so etcd 3.6"),
     ] {
-        let changed = Changed::of("data-3.6", |_| ());
+        let changed = RewrittenWal::of("data-3.6", |_| ());
         changed.edit_db(b"storageVersion3.6.0", stored);
         // Renaming the bucket removes all members.
         changed.edit_db(b"members", b"memberz");
@@ -599,7 +600,7 @@ fn membership_that_prevents_a_start_is_damage() {
             .enumerate()
     {
         for ((from, to), store, conf, verdicts, parts) in cases {
-            let changed = Changed::of("data-3.6", |_| ());
+            let changed = RewrittenWal::of("data-3.6", |_| ());
             changed.edit_db(b"storageVersion3.6.0", stored);
             if !from.is_empty() {
                 changed.edit_db(from, to);
@@ -607,7 +608,7 @@ fn membership_that_prevents_a_start_is_damage() {
             rewrite_snaps(&changed, store, conf);
             changed.assert_found(verdicts[version], &parts);
         }
-        let changed = Changed::of("data-3.6", |_| ());
+        let changed = RewrittenWal::of("data-3.6", |_| ());
         changed.edit_db(b"storageVersion3.6.0", stored);
         rewrite_snaps(&changed, unchanged, voter);
         assert_eq!(changed.verify().findings, [], "an unchanged rewrite is sound");
@@ -626,15 +627,15 @@ fn membership_changes_in_the_wal_decide_the_voters() {
         message(&[Number(2, kind), Number(3, own), Bytes(4, context.as_bytes())])
     };
     // The member is a learner in the `.snap` file, and a later entry promotes it.
-    let changed = Changed::of("data-3.6", |records| {
-        let at = at(records, 716);
+    let changed = RewrittenWal::of("data-3.6", |records| {
+        let at = entry_position(records, 716);
         records[at] = entry(1, 2, 716, &add(0, true));
     });
     rewrite_snaps(&changed, as_learners, learner);
     assert!(changed.verify().verdict() < Severity::Damaged, "{:#?}", changed.verify().findings);
     // The first entry adds the member as a learner, and no entry promotes it.
-    let changed = Changed::of("data-3.6", |records| {
-        let at = at(records, 1);
+    let changed = RewrittenWal::of("data-3.6", |records| {
+        let at = entry_position(records, 1);
         records[at] = entry(1, 1, 1, &add(3, false));
     });
     changed.without_snaps();
@@ -654,7 +655,7 @@ fn unsupported_storage_version_is_reported() {
     for (version, damaged) in
         [("2.7.0", true), ("3.4.0", true), ("3.8.0", true), ("4.0.0", true), ("3.5.0", false)]
     {
-        let changed = Changed::of("data-3.6", |_| ());
+        let changed = RewrittenWal::of("data-3.6", |_| ());
         changed.edit_db(b"storageVersion3.6.0", format!("storageVersion{version}").as_bytes());
         if damaged {
             changed.assert_found(Severity::Damaged, &[DB, &format!("storageVersion {version}")]);
@@ -668,14 +669,14 @@ fn unsupported_storage_version_is_reported() {
 /// starts.
 #[test]
 fn conflicting_member_roles_are_noted() {
-    let changed = Changed::of("data-3.6", |_| ());
+    let changed = RewrittenWal::of("data-3.6", |_| ());
     changed.edit_db(b"\"name\":\"snapped\"", b"\"isLearner\":true");
     let parts =
         [DB, "member 9174365267f7af9: learner in bucket members, but voter in the ConfState"];
     changed.assert_found(Severity::Note, &parts);
     let report = members(changed.folder.path(), None, &Default::default()).unwrap();
     assert!(report.disagreements[0].contains("role: the database says learner, the .snap voter"));
-    let changed = Changed::of("data-3.6", |_| ());
+    let changed = RewrittenWal::of("data-3.6", |_| ());
     rewrite_snaps(&changed, unchanged, |_| voter(9));
     let report = members(changed.folder.path(), None, &Default::default()).unwrap();
     assert_eq!(
@@ -691,7 +692,7 @@ fn conflicting_member_roles_are_noted() {
 #[test]
 fn buffered_hard_states_do_not_make_a_torn_write_corruption() {
     for (later_batch, verdict) in [(false, Severity::Torn), (true, Severity::Damaged)] {
-        let changed = Changed::of("data-3.6", |records| {
+        let changed = RewrittenWal::of("data-3.6", |records| {
             records.extend(vec![state(2, MEMBER_ID, 718); 60]);
             records.push(entry(0, 2, 719, b""));
             if later_batch {

@@ -29,9 +29,9 @@ use etcdkit::pb::etcdserverpb::*;
 use prost::Message;
 
 use crate::live::client::Cluster;
-use crate::server::kv::Server;
 use crate::server::watch::Stream;
 use crate::support::etcd;
+use crate::support::in_memory::InMemoryServer;
 use crate::support::random_requests::{Requests, STREAMS};
 use crate::support::wire::{GRPC, Sender, connect, raw, send};
 
@@ -309,9 +309,9 @@ struct Pair {
 }
 
 impl Pair {
-    async fn start(etcd: &Path) -> (Self, Server, Cluster) {
+    async fn start(etcd: &Path) -> (Self, InMemoryServer, Cluster) {
         let cluster = Cluster::start(etcd, 1, &["--bcrypt-cost=4"]);
-        let server = Server::start();
+        let server = InMemoryServer::start();
         ready(&cluster).await;
         let theirs = cluster.endpoint(0).parse().unwrap();
         let ours = Side::new(server.address).await;
@@ -587,7 +587,7 @@ async fn recorded_differences_stay_fixed() {
 }
 
 async fn replay(file: &Path, text: &str) {
-    let server = Server::start();
+    let server = InMemoryServer::start();
     let side = Side::new(server.address).await;
     let mut expected: BTreeMap<(usize, i64), Vec<String>> = BTreeMap::new();
     let mut lines = text.lines().filter(|line| !line.starts_with('#'));

@@ -21,7 +21,7 @@ use prost::Message;
 use tokio::task::JoinSet;
 
 use super::scenarios::{Archive, Etcd, Fixture, VERSIONS, each_fixture};
-use crate::server::node::{block, put, range, serve};
+use crate::server::node::{block_on, put, range, serve};
 use crate::storage::wal_replay::{holds, number};
 use crate::support::etcd;
 
@@ -95,7 +95,7 @@ fn node_serves_every_etcd_directory() {
         assert!(facts.cluster_version.is_some());
         let revision = node.view().revision();
         if !fixture.is("alarm") {
-            let outcome = block(node.propose(put("after", "1"))).unwrap();
+            let outcome = block_on(node.propose(put("after", "1"))).unwrap();
             assert_eq!(outcome.revision, revision + 1, "{name}");
         }
         assert_eq!(number(&status["header"]["revision"]), revision, "{name}");

@@ -17,7 +17,7 @@ use etcdkit::snap;
 use etcdkit::wal::{self, Ahead, Start};
 use sha2::{Digest, Sha256};
 
-use crate::support::faulty_fs::{Act, Meddler, meddling};
+use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::fixtures;
 
 fn snapshot() -> Vec<u8> {
@@ -163,15 +163,15 @@ fn wal_is_written_to_the_requested_directory() {
 fn failure_in_a_separate_wal_directory_leaves_nothing() {
     #[derive(Debug)]
     struct NoRoom;
-    impl Meddler for NoRoom {
-        fn grow(&self, path: &Path) -> Act {
+    impl FaultInjector for NoRoom {
+        fn grow(&self, path: &Path) -> Action {
             let log = path.extension().is_some_and(|extension| extension == "wal");
-            if log { Act::Fail(rustix::io::Errno::NOSPC) } else { Act::Through }
+            if log { Action::Fail(rustix::io::Errno::NOSPC) } else { Action::Through }
         }
     }
     let storage: Arc<dyn Storage> = Arc::new(InMemory::new());
     put(&*storage, "s.db", &snapshot());
-    let storage = meddling(storage, Arc::new(NoRoom));
+    let storage = with_faults(storage, Arc::new(NoRoom));
     run(&storage, |plan| plan.wal_dir = Some(Path::new("log"))).unwrap_err();
     let names = storage.list(Path::new("")).unwrap();
     assert_eq!(names.iter().map(|name| &name.name).collect::<Vec<_>>(), ["s.db"]);
@@ -341,8 +341,8 @@ fn second_restore_fails_without_disturbing_a_running_one() {
         storage: Arc<dyn Storage>,
         errors: Mutex<Vec<RestoreError>>,
     }
-    impl Meddler for Second {
-        fn sync(&self, path: &Path) -> Act {
+    impl FaultInjector for Second {
+        fn sync(&self, path: &Path) -> Action {
             if crate::support::faulty_fs::is_database(path) {
                 for (data, wal) in [("data", None), ("other", Some("log"))] {
                     let error = run(&self.storage, |plan| {
@@ -352,13 +352,13 @@ fn second_restore_fails_without_disturbing_a_running_one() {
                     self.errors.lock().unwrap().push(error.unwrap_err());
                 }
             }
-            Act::Through
+            Action::Through
         }
     }
     let memory: Arc<dyn Storage> = Arc::new(InMemory::new());
     put(&*memory, "s.db", &snapshot());
     let second = Arc::new(Second { storage: memory.clone(), errors: Mutex::default() });
-    let storage = meddling(memory.clone(), second.clone());
+    let storage = with_faults(memory.clone(), second.clone());
     run(&storage, |plan| plan.wal_dir = Some(Path::new("log"))).unwrap();
     assert_whole_at(&memory, Path::new("log"));
     let errors = second.errors.lock().unwrap();

@@ -15,9 +15,11 @@ use etcdkit::pb::write::Release;
 use etcdkit::server::Checked;
 use serde_json::Value;
 
-use crate::inspect::verify_log::{Changed, Record, at, mark, purge, term_of};
-use crate::server::node::{block, serve};
-use crate::server::recover::{files, small};
+use crate::inspect::verify_log::{
+    Record, RewrittenWal, entry_position, purge, snapshot_record, term_of,
+};
+use crate::server::node::{block_on, serve};
+use crate::server::recover::{files, small_options};
 use crate::support::fixtures::fixture;
 
 pub(super) const DB: &str = "data/member/snap/db";
@@ -58,11 +60,11 @@ impl Workspace {
 
     /// Restarts the server for more requests. Returns the index of its last entry.
     pub(super) fn serve(&self, requests: impl IntoIterator<Item = Checked>) -> u64 {
-        let (node, running) = serve(&small(self.0.path(), Release::V3_7));
+        let (node, running) = serve(&small_options(self.0.path(), Release::V3_7));
         for request in requests {
-            block(node.propose(request)).unwrap();
+            block_on(node.propose(request)).unwrap();
         }
-        block(node.compaction(node.view().compacted())).unwrap();
+        block_on(node.compaction(node.view().compacted())).unwrap();
         let last = node.facts().raft_index;
         drop(node);
         running.stop().unwrap();
@@ -107,21 +109,25 @@ impl Workspace {
         self.rewritten(|records| {
             let term = term_of(records, index);
             purge(records, index);
-            records.insert(2, mark(index, term));
+            records.insert(2, snapshot_record(index, term));
         })
     }
 
     /// Returns a copy whose WAL skips from entry `left` to a snapshot at entry `returned`.
     pub(super) fn caught_up(&self, left: u64, returned: u64) -> Self {
         self.rewritten(|records| {
-            let snapshot = mark(returned, term_of(records, returned));
-            records.splice(at(records, left + 1)..=at(records, returned), [snapshot]);
+            let snapshot = snapshot_record(returned, term_of(records, returned));
+            records.splice(
+                entry_position(records, left + 1)..=entry_position(records, returned),
+                [snapshot],
+            );
         })
     }
 
     fn rewritten(&self, change: impl FnOnce(&mut Vec<Record>)) -> Self {
-        let copy =
-            Self::copy_of(Changed::of(self.path("data").to_str().unwrap(), change).folder.path());
+        let copy = Self::copy_of(
+            RewrittenWal::of(self.path("data").to_str().unwrap(), change).folder.path(),
+        );
         // A real last segment ends in preallocated zeros.
         copy.edit(WAL, |wal| wal.extend([0; 512]));
         copy

@@ -37,7 +37,7 @@ fn post(endpoint: &str, control: &str) -> (u16, String) {
 async fn put(server: &Server, key: &'static str, lease: i64) -> Result<(), (u32, String)> {
     let put = pb::PutRequest { key: key.into(), lease, ..Default::default() };
     let sender = wire::connect(address(server.endpoint())).await;
-    wire::ask::<pb::PutResponse>(&sender, "KV/Put", &put).await.map(drop)
+    wire::unary::<pb::PutResponse>(&sender, "KV/Put", &put).await.map(drop)
 }
 
 async fn keys(server: &Server) -> Vec<bytes::Bytes> {
@@ -144,10 +144,10 @@ async fn default_fault_covers_streamed_ranges() {
     let range = pb::RangeRequest { key: "a".into(), ..Default::default() };
     for fault in [Fault::new("no-leader"), Fault::new("no-leader").after_apply()] {
         server.fail_next(fault).unwrap();
-        let reply = wire::ask::<()>(&sender, "KV/RangeStream", &range).await;
+        let reply = wire::unary::<()>(&sender, "KV/RangeStream", &range).await;
         assert_eq!(reply, Err((14, "etcdserver: no leader".to_owned())));
     }
-    wire::ask::<()>(&sender, "KV/RangeStream", &range).await.unwrap();
+    wire::unary::<()>(&sender, "KV/RangeStream", &range).await.unwrap();
 }
 
 #[tokio::test]

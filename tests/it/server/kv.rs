@@ -14,8 +14,7 @@ use proptest::prelude::*;
 use prost::Message;
 
 use crate::support::in_memory::InMemoryServer;
-pub(crate) use crate::support::in_memory::InMemoryServer as Server;
-use crate::support::wire::{RawResponse, Sender, ask, call, connect, framed};
+use crate::support::wire::{RawResponse, Sender, call, connect, framed, unary};
 
 fn bytes(text: impl AsRef<[u8]>) -> Bytes {
     Bytes::copy_from_slice(text.as_ref())
@@ -48,24 +47,24 @@ impl Client {
     }
 
     async fn put(&self, request: PutRequest) -> Result<PutResponse, Status> {
-        ask(&self.0, "KV/Put", &request).await
+        unary(&self.0, "KV/Put", &request).await
     }
 
     async fn get(&self, request: RangeRequest) -> Result<RangeResponse, Status> {
-        ask(&self.0, "KV/Range", &request).await
+        unary(&self.0, "KV/Range", &request).await
     }
 
     async fn delete(&self, request: DeleteRangeRequest) -> Result<DeleteRangeResponse, Status> {
-        ask(&self.0, "KV/DeleteRange", &request).await
+        unary(&self.0, "KV/DeleteRange", &request).await
     }
 
     async fn txn(&self, request: TxnRequest) -> Result<TxnResponse, Status> {
-        ask(&self.0, "KV/Txn", &request).await
+        unary(&self.0, "KV/Txn", &request).await
     }
 
     async fn compact(&self, revision: i64, physical: bool) -> Result<i64, Status> {
         let request = CompactionRequest { revision, physical };
-        let response: CompactionResponse = ask(&self.0, "KV/Compact", &request).await?;
+        let response: CompactionResponse = unary(&self.0, "KV/Compact", &request).await?;
         Ok(response.header.unwrap().revision)
     }
 
@@ -442,7 +441,7 @@ async fn concurrent_puts_succeed_and_the_server_stops_cleanly() {
     for at in 0..200 {
         open.push(tokio::spawn({
             let sender = client.0.clone();
-            async move { ask::<PutResponse>(&sender, "KV/Put", &put(&at.to_string(), "v")).await }
+            async move { unary::<PutResponse>(&sender, "KV/Put", &put(&at.to_string(), "v")).await }
         }));
         if at % 20 == 0 {
             tokio::task::yield_now().await;

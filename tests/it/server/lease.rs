@@ -10,35 +10,35 @@ use etcdkit::pb::etcdserverpb::{
 
 use crate::server::watch::Stream;
 use crate::support::in_memory::InMemoryServer;
-use crate::support::wire::{Sender, ask, connect};
+use crate::support::wire::{Sender, connect, unary};
 
 type Status = (u32, String);
 
 async fn grant(sender: &Sender, id: i64, ttl: i64) -> Result<LeaseGrantResponse, Status> {
-    ask(sender, "Lease/LeaseGrant", &LeaseGrantRequest { id, ttl }).await
+    unary(sender, "Lease/LeaseGrant", &LeaseGrantRequest { id, ttl }).await
 }
 
 async fn revoke(sender: &Sender, id: i64) -> Result<i64, Status> {
     let response: Result<LeaseRevokeResponse, _> =
-        ask(sender, "Lease/LeaseRevoke", &LeaseRevokeRequest { id }).await;
+        unary(sender, "Lease/LeaseRevoke", &LeaseRevokeRequest { id }).await;
     response.map(|response| response.header.unwrap().revision)
 }
 
 async fn time_to_live(sender: &Sender, id: i64) -> LeaseTimeToLiveResponse {
     let request = LeaseTimeToLiveRequest { id, keys: true };
-    ask(sender, "Lease/LeaseTimeToLive", &request).await.unwrap()
+    unary(sender, "Lease/LeaseTimeToLive", &request).await.unwrap()
 }
 
 async fn leases(sender: &Sender) -> Vec<i64> {
     let response: LeaseLeasesResponse =
-        ask(sender, "Lease/LeaseLeases", &LeaseLeasesRequest {}).await.unwrap();
+        unary(sender, "Lease/LeaseLeases", &LeaseLeasesRequest {}).await.unwrap();
     response.leases.iter().map(|lease| lease.id).collect()
 }
 
 async fn put(sender: &Sender, key: &str, lease: i64) -> Result<i64, Status> {
     let key = Bytes::copy_from_slice(key.as_bytes());
     let request = PutRequest { key, lease, ..PutRequest::default() };
-    let response: Result<PutResponse, _> = ask(sender, "KV/Put", &request).await;
+    let response: Result<PutResponse, _> = unary(sender, "KV/Put", &request).await;
     response.map(|response| response.header.unwrap().revision)
 }
 
@@ -86,14 +86,14 @@ async fn keys_stay_attached_until_they_are_moved_or_the_lease_is_revoked() {
     assert_eq!((one.granted_ttl, one.keys), (1000, vec![Bytes::from("a"), Bytes::from("c")]));
     assert!((990..1000).contains(&one.ttl), "{}", one.ttl);
     let delete = DeleteRangeRequest { key: "a".into(), ..DeleteRangeRequest::default() };
-    let _: DeleteRangeResponse = ask(&sender, "KV/DeleteRange", &delete).await.unwrap();
+    let _: DeleteRangeResponse = unary(&sender, "KV/DeleteRange", &delete).await.unwrap();
     assert_eq!(time_to_live(&sender, 1).await.keys, ["c"]);
     assert_eq!(revoke(&sender, 1).await, Ok(9));
     assert_eq!(revoke(&sender, 1).await, Err(not_found()));
     let none = time_to_live(&sender, 1).await;
     assert_eq!((none.id, none.ttl, none.granted_ttl, none.keys.len()), (1, -1, 0, 0));
     let all = RangeRequest { key: "a".into(), range_end: "z".into(), ..RangeRequest::default() };
-    let rest: RangeResponse = ask(&sender, "KV/Range", &all).await.unwrap();
+    let rest: RangeResponse = unary(&sender, "KV/Range", &all).await.unwrap();
     let rest: Vec<_> = rest.kvs.iter().map(|kv| (&kv.key[..], kv.lease)).collect();
     assert_eq!(rest, [(&b"b"[..], 2), (&b"d"[..], 0)]);
     // Revoking a lease without keys does not use a revision.
@@ -138,6 +138,6 @@ async fn expired_lease_deletes_its_keys_in_one_revision() {
     assert_eq!(keep_alive(&mut stream, 1).await, (5, 0));
     assert_eq!(leases(&sender).await, [2]);
     let all = RangeRequest { key: "a".into(), range_end: "z".into(), ..RangeRequest::default() };
-    let rest: RangeResponse = ask(&sender, "KV/Range", &all).await.unwrap();
+    let rest: RangeResponse = unary(&sender, "KV/Range", &all).await.unwrap();
     assert_eq!((rest.count, rest.header.unwrap().revision), (1, 5));
 }

@@ -7,7 +7,7 @@ use prost::Message;
 use sha2::{Digest as _, Sha256};
 
 use crate::support::in_memory::InMemoryServer;
-use crate::support::wire::{Sender, ask, call, connect, framed};
+use crate::support::wire::{Sender, call, connect, framed, unary};
 
 const NOSPACE: i32 = 1;
 const CORRUPT: i32 = 2;
@@ -27,18 +27,18 @@ async fn alarm(
     alarm: i32,
 ) -> Result<Vec<AlarmMember>, (u32, String)> {
     let request = AlarmRequest { action, member_id, alarm };
-    let reply: AlarmResponse = ask(conn, "Maintenance/Alarm", &request).await?;
+    let reply: AlarmResponse = unary(conn, "Maintenance/Alarm", &request).await?;
     assert!(reply.header.is_some());
     Ok(reply.alarms)
 }
 
 async fn status(conn: &Sender) -> StatusResponse {
-    ask(conn, "Maintenance/Status", &StatusRequest {}).await.unwrap()
+    unary(conn, "Maintenance/Status", &StatusRequest {}).await.unwrap()
 }
 
 async fn hash_kv(conn: &Sender, revision: i64) -> Result<(u32, i64, i64), (u32, String)> {
     let request = HashKvRequest { revision };
-    let reply: HashKvResponse = ask(conn, "Maintenance/HashKV", &request).await?;
+    let reply: HashKvResponse = unary(conn, "Maintenance/HashKV", &request).await?;
     Ok((reply.hash, reply.compact_revision, reply.hash_revision))
 }
 
@@ -81,7 +81,7 @@ async fn alarms_are_activated_listed_and_deactivated() {
     assert_eq!(status(&conn).await.errors, ["memberID:77 alarm:NOSPACE"]);
     let no_space = "etcdserver: mvcc: database space exceeded";
     assert_error(
-        ask::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await,
+        unary::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await,
         Code::ResourceExhausted,
         no_space,
     );
@@ -94,28 +94,28 @@ async fn alarms_are_activated_listed_and_deactivated() {
     let nested =
         TxnRequest { failure: op(request_op::Request::RequestTxn(inner)), ..TxnRequest::default() };
     assert_error(
-        ask::<TxnResponse>(&conn, "KV/Txn", &nested).await,
+        unary::<TxnResponse>(&conn, "KV/Txn", &nested).await,
         Code::ResourceExhausted,
         no_space,
     );
     let delete = DeleteRangeRequest { key: "a".into(), ..DeleteRangeRequest::default() };
-    ask::<DeleteRangeResponse>(&conn, "KV/DeleteRange", &delete).await.unwrap();
+    unary::<DeleteRangeResponse>(&conn, "KV/DeleteRange", &delete).await.unwrap();
     assert_eq!(alarm(&conn, 2, 5, NOSPACE).await.unwrap(), []);
     assert_eq!(alarm(&conn, 1, 1, CORRUPT).await.unwrap(), raised(1, CORRUPT));
     let corrupt = "etcdserver: corrupt cluster";
     assert_error(
-        ask::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await,
+        unary::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await,
         Code::DataLoss,
         corrupt,
     );
     assert_error(
-        ask::<DeleteRangeResponse>(&conn, "KV/DeleteRange", &delete).await,
+        unary::<DeleteRangeResponse>(&conn, "KV/DeleteRange", &delete).await,
         Code::DataLoss,
         corrupt,
     );
     assert_eq!(alarm(&conn, 2, 1, CORRUPT).await.unwrap(), raised(1, CORRUPT));
     assert_eq!(alarm(&conn, 2, 77, NOSPACE).await.unwrap(), raised(77, NOSPACE));
-    ask::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await.unwrap();
+    unary::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await.unwrap();
     // These actions crash etcd.
     for action in [3, 7, -1] {
         let (code, _) = alarm(&conn, action, 1, NOSPACE).await.unwrap_err();
@@ -131,11 +131,11 @@ async fn hash_kv_matches_etcd() {
     let conn = connect(server.address).await;
     let empty_hash = 1_084_519_789;
     assert_eq!(hash_kv(&conn, 0).await.unwrap(), (empty_hash, -1, 1));
-    ask::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await.unwrap();
-    ask::<PutResponse>(&conn, "KV/Put", &put("b", "2")).await.unwrap();
+    unary::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await.unwrap();
+    unary::<PutResponse>(&conn, "KV/Put", &put("b", "2")).await.unwrap();
     let delete = DeleteRangeRequest { key: "a".into(), ..DeleteRangeRequest::default() };
-    ask::<DeleteRangeResponse>(&conn, "KV/DeleteRange", &delete).await.unwrap();
-    ask::<PutResponse>(&conn, "KV/Put", &put("a", "3")).await.unwrap();
+    unary::<DeleteRangeResponse>(&conn, "KV/DeleteRange", &delete).await.unwrap();
+    unary::<PutResponse>(&conn, "KV/Put", &put("a", "3")).await.unwrap();
     assert_eq!(hash_kv(&conn, 0).await.unwrap(), (2_804_068_566, -1, 5));
     assert_eq!(hash_kv(&conn, 3).await.unwrap(), (1_827_592_406, -1, 3));
     assert_eq!(hash_kv(&conn, 4).await.unwrap(), (1_562_576_432, -1, 4));
@@ -143,18 +143,18 @@ async fn hash_kv_matches_etcd() {
     let future = "etcdserver: mvcc: required revision is a future revision";
     assert_error(hash_kv(&conn, 99).await, Code::OutOfRange, future);
     let compact = CompactionRequest { revision: 4, physical: true };
-    ask::<CompactionResponse>(&conn, "KV/Compact", &compact).await.unwrap();
+    unary::<CompactionResponse>(&conn, "KV/Compact", &compact).await.unwrap();
     assert_eq!(hash_kv(&conn, 0).await.unwrap(), (1_767_588_491, 4, 5));
     // At the compacted revision, the response has the hash that the compaction computed, and the
     // previous compaction's revision.
     assert_eq!(hash_kv(&conn, 4).await.unwrap(), (1_562_576_432, -1, 4));
     let compacted = "etcdserver: mvcc: required revision has been compacted";
     assert_error(hash_kv(&conn, 3).await, Code::OutOfRange, compacted);
-    ask::<DefragmentResponse>(&conn, "Maintenance/Defragment", &DefragmentRequest {})
+    unary::<DefragmentResponse>(&conn, "Maintenance/Defragment", &DefragmentRequest {})
         .await
         .unwrap();
     assert_eq!(hash_kv(&conn, 0).await.unwrap(), (1_767_588_491, 4, 5));
-    let hash: HashResponse = ask(&conn, "Maintenance/Hash", &HashRequest {}).await.unwrap();
+    let hash: HashResponse = unary(&conn, "Maintenance/Hash", &HashRequest {}).await.unwrap();
     assert_eq!(hash.header.unwrap().revision, 5);
     server.stop();
 
@@ -163,11 +163,11 @@ async fn hash_kv_matches_etcd() {
     let conn = connect(server.address).await;
     let compact = async |revision| {
         let compact = CompactionRequest { revision, physical: true };
-        ask::<CompactionResponse>(&conn, "KV/Compact", &compact).await.unwrap();
+        unary::<CompactionResponse>(&conn, "KV/Compact", &compact).await.unwrap();
     };
-    ask::<PutResponse>(&conn, "KV/Put", &put("a", "v")).await.unwrap();
+    unary::<PutResponse>(&conn, "KV/Put", &put("a", "v")).await.unwrap();
     compact(2).await;
-    ask::<DeleteRangeResponse>(&conn, "KV/DeleteRange", &delete).await.unwrap();
+    unary::<DeleteRangeResponse>(&conn, "KV/DeleteRange", &delete).await.unwrap();
     compact(3).await;
     assert_eq!(hash_kv(&conn, 3).await.unwrap(), (3_681_333_679, 2, 3));
     server.stop();
@@ -180,7 +180,7 @@ async fn snapshot_streams_the_database_and_its_checksum() {
     for _ in 0..40 {
         let value = "x".repeat(3000);
         let put = PutRequest { key: "k".into(), value: value.into(), ..PutRequest::default() };
-        ask::<PutResponse>(&conn, "KV/Put", &put).await.unwrap();
+        unary::<PutResponse>(&conn, "KV/Put", &put).await.unwrap();
     }
     let request = framed(&SnapshotRequest {});
     let answer = call(&conn, "/etcdserverpb.Maintenance/Snapshot", request).await;
@@ -215,7 +215,9 @@ async fn members_change_by_etcds_rules() {
     let conn = connect(server.address).await;
     let own = 0x8e9e_05c5_2164_694d;
     let list: MemberListResponse =
-        ask(&conn, "Cluster/MemberList", &MemberListRequest { linearizable: true }).await.unwrap();
+        unary(&conn, "Cluster/MemberList", &MemberListRequest { linearizable: true })
+            .await
+            .unwrap();
     let own_member = Member {
         id: own,
         name: "default".to_owned(),
@@ -228,7 +230,7 @@ async fn members_change_by_etcds_rules() {
     let add = async |urls: &[&str], is_learner| {
         let peer_ur_ls = urls.iter().map(|&url| url.to_owned()).collect();
         let request = MemberAddRequest { peer_ur_ls, is_learner };
-        ask::<MemberAddResponse>(&conn, "Cluster/MemberAdd", &request).await
+        unary::<MemberAddResponse>(&conn, "Cluster/MemberAdd", &request).await
     };
     let bad = "etcdserver: given member URLs are invalid";
     for urls in [&[][..], &["nonsense"], &["http://localhost"], &["http://127.0.0.1:1/path"]] {
@@ -244,7 +246,7 @@ async fn members_change_by_etcds_rules() {
     assert_error(add(&["http://localhost:2380"], true).await, Code::FailedPrecondition, text);
     let promote = async |id| {
         let request = MemberPromoteRequest { id };
-        ask::<MemberPromoteResponse>(&conn, "Cluster/MemberPromote", &request).await
+        unary::<MemberPromoteResponse>(&conn, "Cluster/MemberPromote", &request).await
     };
     let text = "etcdserver: can only promote a learner member which is in sync with leader";
     assert_error(promote(learner.id).await, Code::FailedPrecondition, text);
@@ -255,7 +257,7 @@ async fn members_change_by_etcds_rules() {
     let update = async |id, urls: &[&str]| {
         let peer_ur_ls = urls.iter().map(|&url| url.to_owned()).collect();
         let request = MemberUpdateRequest { id, peer_ur_ls };
-        ask::<MemberUpdateResponse>(&conn, "Cluster/MemberUpdate", &request).await
+        unary::<MemberUpdateResponse>(&conn, "Cluster/MemberUpdate", &request).await
     };
     // etcd keeps the URLs in the given order.
     let urls = ["http://127.0.0.1:24394", "http://127.0.0.1:24393"];
@@ -269,7 +271,7 @@ async fn members_change_by_etcds_rules() {
     }
     let remove = async |id| {
         let request = MemberRemoveRequest { id };
-        ask::<MemberRemoveResponse>(&conn, "Cluster/MemberRemove", &request).await
+        unary::<MemberRemoveResponse>(&conn, "Cluster/MemberRemove", &request).await
     };
     assert_eq!(remove(learner.id).await.unwrap().members, [own_member]);
     assert_error(remove(learner.id).await, Code::NotFound, not_found);
@@ -304,11 +306,11 @@ async fn guard_membership_rejects_a_second_voter() {
     let conn = connect(server.address).await;
     let peer_ur_ls = vec!["http://127.0.0.1:24391".to_owned()];
     let request = MemberAddRequest { peer_ur_ls, is_learner: false };
-    let outcome = ask::<MemberAddResponse>(&conn, "Cluster/MemberAdd", &request).await;
+    let outcome = unary::<MemberAddResponse>(&conn, "Cluster/MemberAdd", &request).await;
     let (code, text) = outcome.unwrap_err();
     assert_eq!(code, Code::FailedPrecondition as u32);
     assert!(text.contains("--guard-membership"), "{text}");
-    ask::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await.unwrap();
+    unary::<PutResponse>(&conn, "KV/Put", &put("a", "1")).await.unwrap();
     server.stop();
 }
 
@@ -318,14 +320,14 @@ async fn move_leader_and_downgrade_match_a_one_member_etcd() {
     let conn = connect(server.address).await;
     let move_to = async |target_id| {
         let request = MoveLeaderRequest { target_id };
-        ask::<MoveLeaderResponse>(&conn, "Maintenance/MoveLeader", &request).await
+        unary::<MoveLeaderResponse>(&conn, "Maintenance/MoveLeader", &request).await
     };
     assert_eq!(move_to(0x8e9e_05c5_2164_694d).await.unwrap(), MoveLeaderResponse::default());
     let text = "etcdserver: bad leader transferee";
     assert_error(move_to(5).await, Code::FailedPrecondition, text);
     let downgrade = async |action, version: &str| {
         let request = DowngradeRequest { action, version: version.to_owned() };
-        let reply: DowngradeResponse = ask(&conn, "Maintenance/Downgrade", &request).await?;
+        let reply: DowngradeResponse = unary(&conn, "Maintenance/Downgrade", &request).await?;
         Ok::<_, (u32, String)>(reply.version)
     };
     assert_eq!(downgrade(0, "3.6").await.unwrap(), "3.7");
@@ -355,7 +357,7 @@ async fn canceled_downgrade_restores_the_storage_version() {
     let conn = connect(server.address).await;
     let downgrade = async |action, version: &str| {
         let request = DowngradeRequest { action, version: version.to_owned() };
-        ask::<DowngradeResponse>(&conn, "Maintenance/Downgrade", &request).await
+        unary::<DowngradeResponse>(&conn, "Maintenance/Downgrade", &request).await
     };
     let storage = async |wanted: &str| {
         while status(&conn).await.storage_version != wanted {
@@ -401,11 +403,11 @@ async fn disabled_auth_is_reported_and_rejects_logins() {
     let server = InMemoryServer::start();
     let conn = connect(server.address).await;
     let reply: AuthStatusResponse =
-        ask(&conn, "Auth/AuthStatus", &AuthStatusRequest {}).await.unwrap();
+        unary(&conn, "Auth/AuthStatus", &AuthStatusRequest {}).await.unwrap();
     assert_eq!((reply.enabled, reply.auth_revision), (false, 1));
     let request = AuthenticateRequest { name: "root".to_owned(), password: "x".to_owned() };
     assert_error(
-        ask::<AuthenticateResponse>(&conn, "Auth/Authenticate", &request).await,
+        unary::<AuthenticateResponse>(&conn, "Auth/Authenticate", &request).await,
         Code::FailedPrecondition,
         "etcdserver: authentication is not enabled",
     );

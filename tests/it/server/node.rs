@@ -45,7 +45,7 @@ pub(crate) fn put(key: &str, value: &str) -> Checked {
 }
 
 /// Runs a future to completion on a new runtime.
-pub(crate) fn block<T>(run: impl Future<Output = T>) -> T {
+pub(crate) fn block_on<T>(run: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.unwrap().block_on(run)
 }
@@ -60,7 +60,7 @@ fn new_directory_serves_requests() {
     assert_eq!(ids.term, 2);
     let members = node.members();
     assert_eq!(members[0].client_urls, ["http://localhost:2379"]);
-    block(async {
+    block_on(async {
         let outcome = node.propose(put("a", "1")).await.unwrap();
         assert_eq!(outcome.revision, 2);
         assert!(matches!(outcome.applied, Applied::Put(_)));
@@ -98,7 +98,7 @@ fn new_directory_serves_requests() {
     });
     running.stop().unwrap();
     assert_eq!(node.life(), Life::Stopping);
-    assert_eq!(block(node.propose(put("b", "2"))).unwrap_err(), Unanswered::Stopped);
+    assert_eq!(block_on(node.propose(put("b", "2"))).unwrap_err(), Unanswered::Stopped);
 }
 
 /// Each runtime that is interested in changes receives every batch, before the batch's replies.
@@ -106,7 +106,7 @@ fn new_directory_serves_requests() {
 fn each_interested_runtime_receives_a_batch_once() {
     let dir = tempfile::tempdir().unwrap();
     let (node, running) = serve(&options(dir.path()));
-    block(async {
+    block_on(async {
         let (first, mut inbox) = node.join();
         let (second, mut other) = node.join();
         other.interest().set(true);
@@ -142,7 +142,7 @@ fn each_interested_runtime_receives_a_batch_once() {
 fn second_voter_stops_all_writes() {
     let dir = tempfile::tempdir().unwrap();
     let (node, running) = serve(&options(dir.path()));
-    block(async {
+    block_on(async {
         let add = |port, learner| MemberChange::Add {
             peer_urls: vec![format!("http://127.0.0.1:{port}")],
             learner,
@@ -232,7 +232,7 @@ fn directory_of_a_killed_etcd_is_recovered() {
             serde_json::from_str(&answers("members.json").unwrap()).unwrap();
         assert_eq!(Some(node.ids().member), members["members"][0]["ID"].as_u64());
         assert_eq!(node.members()[0].name, "k", "it keeps its name");
-        block(async {
+        block_on(async {
             node.compaction(5).await.unwrap();
             node.propose(put("more", "1")).await.unwrap();
             node.defragment().await.unwrap();
@@ -263,7 +263,7 @@ fn rejected_transaction_changes_nothing() {
         op(Request::RequestPut(put))
     };
     let nested = |ops| op(Request::RequestTxn(TxnRequest { success: ops, ..Default::default() }));
-    block(async {
+    block_on(async {
         for key in ["a", "b", "c"] {
             node.propose(put(key, "1")).await.unwrap();
         }
@@ -300,7 +300,7 @@ fn forced_new_cluster_of_one_member_keeps_its_uncommitted_entries() {
     let dir = tempfile::tempdir().unwrap();
     let mut options = options(dir.path());
     let (node, running) = serve(&options);
-    block(node.propose(put("a", "1"))).unwrap();
+    block_on(node.propose(put("a", "1"))).unwrap();
     let last = node.facts().raft_index;
     drop(node);
     running.stop().unwrap();
@@ -325,7 +325,7 @@ fn keys_without_a_consistent_index_are_rejected() {
     let dir = tempfile::tempdir().unwrap();
     let options = options(dir.path());
     let (node, running) = serve(&options);
-    block(node.propose(put("a", "1"))).unwrap();
+    block_on(node.propose(put("a", "1"))).unwrap();
     drop(node);
     running.stop().unwrap();
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
@@ -346,7 +346,7 @@ fn thread_panic_stops_the_server_and_is_reported() {
     let dir = tempfile::tempdir().unwrap();
     let options = options(dir.path());
     let (node, running) = serve(&options);
-    block(async {
+    block_on(async {
         node.propose(put("a", "1")).await.unwrap();
         let result = node.ask(|_| -> i32 { panic!("this panic is expected") }).await;
         assert_eq!(result.unwrap_err(), Unanswered::Stopped);
@@ -373,7 +373,7 @@ fn checkpoint_of_a_revoked_lease_changes_nothing() {
     let dir = tempfile::tempdir().unwrap();
     let options = Options { lease_checkpoint: true, ..options(dir.path()) };
     let (node, running) = serve(&options);
-    block(async {
+    block_on(async {
         let grant = LeaseGrantRequest { ttl: 1000, id: 7 };
         node.propose(Checked::LeaseGrant(grant)).await.unwrap();
         node.propose(Checked::LeaseRevoke(LeaseRevokeRequest { id: 7 })).await.unwrap();
@@ -385,7 +385,7 @@ fn checkpoint_of_a_revoked_lease_changes_nothing() {
     running.stop().unwrap();
     drop(node);
     let (node, running) = serve(&options);
-    let leases = block(node.ask(|applier| applier.writer().leases().iter().count())).unwrap();
+    let leases = block_on(node.ask(|applier| applier.writer().leases().iter().count())).unwrap();
     assert_eq!(leases, 0);
     running.stop().unwrap();
 }
@@ -410,7 +410,7 @@ fn snapshot_purges_older_wal_segments() {
     let (node, running) = serve(&options);
     let first = segments();
     let value = "v".repeat(1000);
-    block(async {
+    block_on(async {
         for number in 0..200 {
             node.propose(put(&format!("k{number}"), &value)).await.unwrap();
         }
@@ -436,7 +436,7 @@ fn start_defragments_if_the_free_space_exceeds_the_threshold() {
     let dir = tempfile::tempdir().unwrap();
     let own = options(dir.path());
     let (node, running) = serve(&own);
-    block(async {
+    block_on(async {
         let value = "v".repeat(100_000);
         for _ in 0..20 {
             node.propose(put("k", &value)).await.unwrap();

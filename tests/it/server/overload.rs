@@ -24,7 +24,7 @@ use etcdkit::pb::etcdserverpb::{
 };
 use etcdkit::pb::write::varint;
 
-use crate::server::node::block;
+use crate::server::node::block_on;
 use crate::support::in_memory::InMemoryServer;
 use crate::support::process::Server;
 use crate::support::sandbox::EKD;
@@ -150,7 +150,7 @@ impl Bystander {
         let until = Arc::clone(&over);
         let (round_done, rounds) = std::sync::mpsc::channel();
         let run = std::thread::spawn(move || {
-            block(async move {
+            block_on(async move {
                 let mut latencies = Vec::new();
                 while !until.load(Ordering::Relaxed) {
                     let begun = Instant::now();
@@ -536,7 +536,7 @@ fn misbehaving_clients_do_not_disturb_a_bystander_or_exhaust_memory() {
     let etcd = std::env::var_os("ETCDKIT_HOSTILE_SERVER");
     let (dir, program) = (tempfile::tempdir().unwrap(), etcd.clone().unwrap_or(EKD.into()));
     let mut server = Server::start(program.as_ref(), &dir.path().join("data"), &[]);
-    block(server.put("first", ""));
+    block_on(server.put("first", ""));
     // Unlike `Server::client`, this client fails as soon as it cannot reach the server.
     let config = Config { endpoints: vec![server.endpoint.clone()], ..Config::default() };
     let bystander = Bystander::start(Client::new(config).unwrap());

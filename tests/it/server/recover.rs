@@ -20,11 +20,11 @@ use etcdkit::wal::{
 };
 use prost::Message;
 
-use crate::server::node::{block, options, put, serve};
+use crate::server::node::{block_on, options, put, serve};
 use crate::support::fixtures;
 
 /// Returns the options for a data directory with small files.
-pub(crate) fn small(dir: &Path, release: Release) -> Options {
+pub(crate) fn small_options(dir: &Path, release: Release) -> Options {
     let mut options = options(dir);
     options.new.release = release;
     options.segment_bytes = 1 << 17;
@@ -37,10 +37,10 @@ pub(crate) fn disk() -> Arc<dyn Storage> {
 }
 
 /// Starts a server, makes `puts` puts, and stops it. Returns the last Raft index.
-pub(crate) fn served(options: &Options, puts: usize) -> u64 {
+pub(crate) fn serve_puts(options: &Options, puts: usize) -> u64 {
     let (node, running) = serve(options);
     for number in 0..puts {
-        block(node.propose(put(&format!("key-{number}"), &"v".repeat(2000)))).unwrap();
+        block_on(node.propose(put(&format!("key-{number}"), &"v".repeat(2000)))).unwrap();
     }
     let last = node.facts().raft_index;
     drop(node);
@@ -152,8 +152,8 @@ fn start_error(options: &Options) -> String {
 fn wal_damaged_below_the_consistent_index_is_rejected_unchanged() {
     for release in [Release::V3_5, Release::V3_7] {
         let dir = tempfile::tempdir().unwrap();
-        let options = small(dir.path(), release);
-        let last = served(&options, 20);
+        let options = small_options(dir.path(), release);
+        let last = serve_puts(&options, 20);
         let whole = std::fs::read(segment(&options)).unwrap();
         let (at, length) = frame(&options, 12);
         let sector = (at / 512 + 2) * 512;
@@ -182,8 +182,8 @@ fn wal_damaged_below_the_consistent_index_is_rejected_unchanged() {
 #[test]
 fn records_after_a_zeroed_length_stop_the_start() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    let last = served(&options, 2);
+    let options = small_options(dir.path(), Release::V3_7);
+    let last = serve_puts(&options, 2);
     let data: Vec<Vec<u8>> =
         (0..3).map(|number| put(&format!("tail-{number}"), "v").encode(7, Release::V3_7)).collect();
     let data: Vec<&[u8]> = data.iter().map(Vec::as_slice).collect();
@@ -201,8 +201,8 @@ fn records_after_a_zeroed_length_stop_the_start() {
 #[test]
 fn v2_write_after_the_newest_snap_is_rejected() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_5);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_5);
+    serve_puts(&options, 1);
     let request = Request {
         method: Some("PUT".into()),
         path: Some("/1/foo".into()),
@@ -237,15 +237,15 @@ fn v2_write_after_the_newest_snap_is_rejected() {
     let mark = SnapshotRecord { index, term: 2, conf_state: Some(state) };
     opened.writer.append_snapshot(&mark).unwrap();
     drop(opened);
-    served(&options, 1);
+    serve_puts(&options, 1);
 }
 
 /// A removed member's ID is never reused, not even by `--force-new-cluster`.
 #[test]
 fn removed_member_cannot_force_a_new_cluster() {
     let dir = tempfile::tempdir().unwrap();
-    let mut options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let mut options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     let own = b"8e9e05c52164694d";
     set(&db_of(&options), "members", own, None);
     set(&db_of(&options), "members_removed", own, Some(b"removed"));
@@ -278,8 +278,8 @@ fn removed_member_cannot_force_a_new_cluster() {
 fn missing_database_is_rebuilt_only_without_a_snapshot() {
     // A WAL that starts at the first entry can rebuild an empty database.
     let dir = tempfile::tempdir().unwrap();
-    let mut options = small(dir.path(), Release::V3_7);
-    served(&options, 3);
+    let mut options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 3);
     std::fs::write(db_of(&options), b"").unwrap();
     let (node, running) = serve(&options);
     assert_eq!(node.view().count(KeyRange::all(), 0).unwrap(), 3);
@@ -287,7 +287,7 @@ fn missing_database_is_rebuilt_only_without_a_snapshot() {
     running.stop().unwrap();
     // After a snapshot, the server cannot rebuild the database, and must not leave an empty one.
     options.snapshot_count = Some(2);
-    served(&options, 3);
+    serve_puts(&options, 3);
     std::fs::remove_file(db_of(&options)).unwrap();
     let text = start_error(&options);
     assert!(text.contains("there is no database") && text.contains(".snap.db"), "{text}");
@@ -298,10 +298,10 @@ fn missing_database_is_rebuilt_only_without_a_snapshot() {
 #[test]
 fn empty_database_without_a_wal_is_bootstrapped() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
+    let options = small_options(dir.path(), Release::V3_7);
     std::fs::create_dir_all(options.data_dir.join("member/snap")).unwrap();
     std::fs::write(db_of(&options), b"").unwrap();
-    served(&options, 1);
+    serve_puts(&options, 1);
 }
 
 /// Simulates a kill before the server wrote `storageVersion`, which marks a database as 3.6 or
@@ -309,8 +309,8 @@ fn empty_database_without_a_wal_is_bootstrapped() {
 #[test]
 fn release_follows_the_cluster_version_without_a_storage_version() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     set(&db_of(&options), "meta", b"storageVersion", None);
     let (node, running) = serve(&options);
     assert_eq!(node.release(), Release::V3_7);
@@ -318,8 +318,8 @@ fn release_follows_the_cluster_version_without_a_storage_version() {
     running.stop().unwrap();
     // Only the WAL shows that 3.6 has upgraded this 3.5 directory.
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_5);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_5);
+    serve_puts(&options, 1);
     let raise = version("3.6.0").encode(7, Release::V3_6);
     append(&options, Release::V3_6, EntryKind::Normal, &[&raise]);
     let (node, running) = serve(&options);
@@ -337,8 +337,8 @@ fn version(text: &str) -> Checked {
 #[test]
 fn future_cluster_version_in_the_wal_is_rejected() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     let raise = version("3.8.0").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::Normal, &[&raise]);
     for _ in 0..2 {
@@ -354,11 +354,11 @@ fn future_cluster_version_in_the_wal_is_rejected() {
 #[test]
 fn received_database_is_validated_before_it_is_installed() {
     let dir = tempfile::tempdir().unwrap();
-    let mut options = small(dir.path(), Release::V3_7);
+    let mut options = small_options(dir.path(), Release::V3_7);
     options.snapshot_count = Some(2);
-    served(&options, 1);
+    serve_puts(&options, 1);
     let old = std::fs::read(db_of(&options)).unwrap();
-    served(&options, 5);
+    serve_puts(&options, 5);
     let wal = wal::look(&*disk(), &wal_of(&options)).unwrap().unwrap();
     let newest = wal::valid_snapshots(&wal).unwrap().last().unwrap().index;
     drop(wal);
@@ -390,15 +390,15 @@ fn received_database_is_validated_before_it_is_installed() {
 #[test]
 fn downgrade_to_3_4_logs_no_downgrade_entry() {
     let dir = tempfile::tempdir().unwrap();
-    let mut options = small(dir.path(), Release::V3_4);
+    let mut options = small_options(dir.path(), Release::V3_4);
     let original = fixtures::fixture("data-3.4");
     crate::live::interchange::copy(&original, &options.data_dir);
     // The server reads the stored downgrade only if there is a `.snap` file.
     options.snapshot_count = Some(1);
-    served(&options, 3);
+    serve_puts(&options, 3);
     let under_way = br#"{"target-version":"3.4.0","enabled":true}"#;
     set(&db_of(&options), "cluster", b"downgrade", Some(under_way));
-    served(&options, 1);
+    serve_puts(&options, 1);
     let wal = wal::look(&*disk(), &wal_of(&options)).unwrap().unwrap();
     let mut cursor = Cursor::new(&wal);
     let mut seen = 0;
@@ -417,8 +417,8 @@ fn downgrade_to_3_4_logs_no_downgrade_entry() {
 #[test]
 fn maximum_term_is_rejected() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     set(&db_of(&options), "meta", b"term", Some(&u64::MAX.to_be_bytes()));
     let text = start_error(&options);
     assert!(text.contains(&format!("term {}", u64::MAX)), "{text}");
@@ -428,7 +428,7 @@ fn maximum_term_is_rejected() {
 #[test]
 fn forced_cluster_with_an_empty_wal_begins_at_term_1() {
     let dir = tempfile::tempdir().unwrap();
-    let mut options = small(dir.path(), Release::V3_7);
+    let mut options = small_options(dir.path(), Release::V3_7);
     let wal_options = wal::Options {
         ahead: wal::Ahead::Never,
         segment_bytes: options.segment_bytes,
@@ -437,7 +437,7 @@ fn forced_cluster_with_an_empty_wal_begins_at_term_1() {
     let metadata = Metadata { node_id: 5, cluster_id: 6 };
     drop(wal::create(&disk(), &wal_of(&options), metadata, &wal_options).unwrap());
     options.force_new_cluster = true;
-    served(&options, 1);
+    serve_puts(&options, 1);
     let wal = wal::look(&*disk(), &wal_of(&options)).unwrap().unwrap();
     let mut cursor = Cursor::new(&wal);
     let first = loop {
@@ -453,10 +453,10 @@ fn forced_cluster_with_an_empty_wal_begins_at_term_1() {
 #[test]
 fn trailing_slash_in_wal_dir_is_ignored() {
     let dir = tempfile::tempdir().unwrap();
-    let mut options = small(dir.path(), Release::V3_7);
+    let mut options = small_options(dir.path(), Release::V3_7);
     options.wal_dir = Some(dir.path().join("log/"));
-    served(&options, 1);
-    served(&options, 1);
+    serve_puts(&options, 1);
+    serve_puts(&options, 1);
     let names: Vec<_> =
         std::fs::read_dir(dir.path()).unwrap().map(|e| e.unwrap().file_name()).collect();
     assert_eq!(names.len(), 2, "{names:?}");
@@ -466,8 +466,8 @@ fn trailing_slash_in_wal_dir_is_ignored() {
 #[test]
 fn conf_change_v2_entry_is_rejected() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::ConfChangeV2, &[&data]);
     assert!(start_error(&options).contains("a ConfChangeV2 entry"));
@@ -481,8 +481,8 @@ fn maximum_revision_or_version_is_rejected() {
     use etcdkit::mvcc::{KeyValue, Revision};
     for (main, version) in [(i64::MAX, 1), (5, i64::MAX)] {
         let dir = tempfile::tempdir().unwrap();
-        let options = small(dir.path(), Release::V3_7);
-        served(&options, 1);
+        let options = small_options(dir.path(), Release::V3_7);
+        serve_puts(&options, 1);
         let mut row = Vec::new();
         let key = KeyValue { key: b"k", create: 3, modified: main, version, ..KeyValue::default() };
         key.encode(&mut row);
@@ -502,8 +502,8 @@ fn learner(id: u64) -> Vec<u8> {
 #[test]
 fn applied_member_above_the_commit_index_is_not_a_disagreement() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     let change = learner(9);
     let index = write(&options, Release::V3_7, EntryKind::ConfChange, &[&change], false);
     let member = br#"{"id":9,"peerURLs":["http://9"],"isLearner":true}"#;
@@ -519,9 +519,9 @@ fn applied_member_above_the_commit_index_is_not_a_disagreement() {
 #[test]
 fn members_report_handles_100_000_changes() {
     let dir = tempfile::tempdir().unwrap();
-    let mut options = small(dir.path(), Release::V3_7);
+    let mut options = small_options(dir.path(), Release::V3_7);
     options.segment_bytes = 1 << 24;
-    served(&options, 1);
+    serve_puts(&options, 1);
     let voter = |id: u64| {
         let context = format!(r#"{{"id":{id},"peerURLs":["http://h{id}:1"]}}"#);
         let (kind, node_id, context) = (ConfChangeType::AddNode, id, context.as_bytes());
@@ -539,8 +539,8 @@ fn members_report_handles_100_000_changes() {
 #[test]
 fn entries_beyond_the_database_include_uncommitted_ones() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    let last = served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    let last = serve_puts(&options, 1);
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::Normal, &[&data]);
     let stderr = || {
@@ -563,8 +563,8 @@ fn entries_beyond_the_database_include_uncommitted_ones() {
 #[test]
 fn sparse_snap_and_wal_files_are_rejected_without_being_read() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     let sparse = |path: &Path, from: u64, length: u64| {
         let file = std::fs::OpenOptions::new().create(true).write(true).truncate(false).open(path);
         let file = file.unwrap();

@@ -15,7 +15,7 @@ use etcdkit::pb::etcdserverpb::{
 use prost::Message;
 
 use crate::support::in_memory::InMemoryServer;
-use crate::support::wire::{GRPC, Sender, ask, connect, framed, request};
+use crate::support::wire::{GRPC, Sender, connect, framed, request, unary};
 
 /// A bidirectional gRPC stream.
 pub(crate) struct Stream {
@@ -168,7 +168,7 @@ async fn put(sender: &Sender, key: &str, value: impl AsRef<[u8]>) -> i64 {
     let key = Bytes::copy_from_slice(key.as_bytes());
     let value = Bytes::copy_from_slice(value.as_ref());
     let request = PutRequest { key, value, ..PutRequest::default() };
-    let answer: PutResponse = ask(sender, "KV/Put", &request).await.unwrap();
+    let answer: PutResponse = unary(sender, "KV/Put", &request).await.unwrap();
     answer.header.unwrap().revision
 }
 
@@ -176,13 +176,13 @@ async fn delete(sender: &Sender, key: &str, end: &str) -> i64 {
     let (key, range_end) =
         (Bytes::copy_from_slice(key.as_bytes()), Bytes::copy_from_slice(end.as_bytes()));
     let request = DeleteRangeRequest { key, range_end, prev_kv: false };
-    let answer: DeleteRangeResponse = ask(sender, "KV/DeleteRange", &request).await.unwrap();
+    let answer: DeleteRangeResponse = unary(sender, "KV/DeleteRange", &request).await.unwrap();
     answer.header.unwrap().revision
 }
 
 async fn compact(sender: &Sender, revision: i64) {
     let request = CompactionRequest { revision, physical: true };
-    let _: CompactionResponse = ask(sender, "KV/Compact", &request).await.unwrap();
+    let _: CompactionResponse = unary(sender, "KV/Compact", &request).await.unwrap();
 }
 
 #[tokio::test]
@@ -280,7 +280,7 @@ async fn events_of_one_transaction_arrive_in_one_response() {
         success: vec![put_op("x"), op(Request::RequestDeleteRange(delete)), put_op("c")],
         ..TxnRequest::default()
     };
-    let answer: TxnResponse = ask(&sender, "KV/Txn", &txn).await.unwrap();
+    let answer: TxnResponse = unary(&sender, "KV/Txn", &txn).await.unwrap();
     assert_eq!(answer.header.unwrap().revision, 4);
     assert_eq!(stream.summary().await, "0@4 x=2:4 -m:4 -x:4 c=2:4");
     stream.create(watch("\0", "\0", 4));
@@ -404,7 +404,7 @@ async fn random_watchers_receive_the_events_of_a_model() {
                     let success =
                         success.into_iter().map(|request| RequestOp { request: Some(request) });
                     let txn = TxnRequest { success: success.collect(), ..TxnRequest::default() };
-                    let answer: TxnResponse = ask(sender, "KV/Txn", &txn).await.unwrap();
+                    let answer: TxnResponse = unary(sender, "KV/Txn", &txn).await.unwrap();
                     let at = answer.header.unwrap().revision;
                     assert_eq!(at, newest + i64::from(!changes.is_empty()));
                     newest = at;

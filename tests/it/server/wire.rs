@@ -19,7 +19,7 @@ use http::Response;
 use prost::Message;
 
 use crate::server::gateway::http_client::bounded;
-use crate::server::node::block;
+use crate::server::node::block_on;
 use crate::support::in_memory::InMemoryServer;
 use crate::support::wire::{GRPC, call, connect, finish, framed, raw, request, send};
 
@@ -456,7 +456,7 @@ fn invalid_bytes_close_only_their_own_connection() {
             assert_eq!(error.kind(), std::io::ErrorKind::ConnectionReset, "{error}");
         }
     }
-    block(async {
+    block_on(async {
         let answer =
             call(&connect(server.address).await, "/test.Echo/Put", framed(&put_request("k", 1)))
                 .await;

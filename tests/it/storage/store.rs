@@ -15,7 +15,7 @@ use etcdkit::store::{
 use proptest::prelude::*;
 use rustix::io::Errno;
 
-use crate::support::faulty_fs::{Act, Meddler, meddling};
+use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 
 /// A key's mod revision, create revision, version, value and lease.
 type Record = (i64, i64, i64, Vec<u8>, i64);
@@ -595,22 +595,23 @@ fn failed_defrag_removes_its_copy_and_commits_continue() {
         released: AtomicBool,
         full: AtomicBool,
     }
-    impl Meddler for Full {
-        fn write(&self, path: &Path, _: &[u8]) -> Act {
+    impl FaultInjector for Full {
+        fn write(&self, path: &Path, _: &[u8]) -> Action {
             if path.extension().is_some_and(|extension| extension == "defrag") {
                 self.copying.store(true, Ordering::SeqCst);
                 while !self.released.load(Ordering::SeqCst) {
                     std::thread::yield_now();
                 }
             } else if self.full.load(Ordering::SeqCst) {
-                return Act::Fail(Errno::NOSPC);
+                return Action::Fail(Errno::NOSPC);
             }
-            Act::Through
+            Action::Through
         }
     }
     let full = Arc::new(Full::default());
     let memory = InMemory::new();
-    let storage = meddling(Arc::new(memory.clone()), Arc::clone(&full) as Arc<dyn Meddler>);
+    let storage =
+        with_faults(Arc::new(memory.clone()), Arc::clone(&full) as Arc<dyn FaultInjector>);
     let Loaded { mut writer, committer, .. } = open(&*storage).unwrap();
     let background = Background::start(committer, |_| {}).unwrap();
     // Puts a key, and returns its job as soon as the previous job is committed.

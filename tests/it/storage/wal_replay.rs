@@ -19,7 +19,7 @@ use serde_json::Value;
 
 use crate::live::scenarios::each_fixture;
 use crate::server::node::put;
-use crate::server::recover::{db_of, segment, served, small};
+use crate::server::recover::{db_of, segment, serve_puts, small_options};
 use crate::support::fixtures;
 
 pub(crate) fn number(value: &Value) -> i64 {
@@ -156,11 +156,11 @@ fn listing(dir: &Path) -> Vec<(PathBuf, u64, std::time::SystemTime)> {
 #[test]
 fn truncated_earlier_segment_fails_the_replay() {
     let dir = tempfile::tempdir().unwrap();
-    let mut options = small(dir.path(), Release::V3_7);
+    let mut options = small_options(dir.path(), Release::V3_7);
     options.segment_bytes = 1 << 13;
-    served(&options, 1);
+    serve_puts(&options, 1);
     let early = std::fs::read(db_of(&options)).unwrap();
-    served(&options, 10);
+    serve_puts(&options, 10);
     std::fs::write(db_of(&options), early).unwrap();
     assert_eq!(
         replay(&options.data_dir, None, ReplayOptions::default()).unwrap().count().unwrap(),
@@ -176,10 +176,10 @@ fn truncated_earlier_segment_fails_the_replay() {
 #[test]
 fn torn_tail_is_reported_and_not_applied() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     let early = std::fs::read(db_of(&options)).unwrap();
-    let last = served(&options, 2);
+    let last = serve_puts(&options, 2);
     std::fs::write(db_of(&options), early).unwrap();
     let storage: Arc<dyn Storage> = Arc::new(OnDisk::default());
     let how = wal::Options { ahead: wal::Ahead::Never, ..wal::Options::new(Release::V3_7) };
@@ -204,8 +204,8 @@ fn torn_tail_is_reported_and_not_applied() {
 #[test]
 fn non_voter_replays_only_committed_entries() {
     let dir = tempfile::tempdir().unwrap();
-    let options = small(dir.path(), Release::V3_7);
-    served(&options, 1);
+    let options = small_options(dir.path(), Release::V3_7);
+    serve_puts(&options, 1);
     let conf = |kind, node_id, context: &[u8]| {
         ConfChange { id: 0, kind, node_id, context }.encode(Release::V3_7)
     };
@@ -229,8 +229,8 @@ fn non_voter_replays_only_committed_entries() {
 fn lease_checkpoints_are_stored_only_since_3_6() {
     for (release, stored) in [(Release::V3_5, false), (Release::V3_7, true)] {
         let dir = tempfile::tempdir().unwrap();
-        let options = small(dir.path(), release);
-        served(&options, 1);
+        let options = small_options(dir.path(), release);
+        serve_puts(&options, 1);
         let grant = InternalRaftRequest {
             lease_grant: Some(LeaseGrantRequest { ttl: 900, id: 5 }),
             ..InternalRaftRequest::default()
@@ -255,14 +255,14 @@ fn lease_checkpoints_are_stored_only_since_3_6() {
 #[test]
 fn database_older_than_the_newest_snapshot_is_replayed_if_the_wal_is_complete() {
     let directory = tempfile::tempdir().unwrap();
-    let mut options = small(directory.path(), Release::V3_6);
+    let mut options = small_options(directory.path(), Release::V3_6);
     options.segment_bytes = 1 << 13;
     options.max_wals = 0;
-    served(&options, 1);
+    serve_puts(&options, 1);
     let early = std::fs::read(db_of(&options)).unwrap();
-    served(&options, 10);
+    serve_puts(&options, 10);
     options.snapshot_count = Some(2);
-    served(&options, 12);
+    serve_puts(&options, 12);
     std::fs::write(db_of(&options), early).unwrap();
     let replayed = replay(&options.data_dir, None, ReplayOptions::default()).unwrap();
     assert_eq!((replayed.count().unwrap(), replayed.view.revision()), (12, 24));

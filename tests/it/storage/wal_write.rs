@@ -14,7 +14,7 @@ use etcdkit::wal::{
 };
 use rustix::io::Errno;
 
-use crate::support::faulty_fs::{Act, Meddler, meddling};
+use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
 use crate::support::fixtures;
 
 const WAL_DIR: &str = "member/wal";
@@ -653,24 +653,25 @@ fn preallocation_is_retried_when_the_segment_is_needed() {
         over: AtomicBool,
         seen: AtomicU64,
     }
-    impl Meddler for Full {
-        fn grow(&self, path: &Path) -> Act {
+    impl FaultInjector for Full {
+        fn grow(&self, path: &Path) -> Action {
             if path.extension().is_none_or(|extension| extension != "tmp")
                 || self.over.load(Ordering::SeqCst)
             {
-                return Act::Through;
+                return Action::Through;
             }
             // Let the file be created, and fail the allocation that follows.
             if self.seen.fetch_add(1, Ordering::SeqCst).is_multiple_of(2) {
-                return Act::Through;
+                return Action::Through;
             }
-            Act::Fail(Errno::NOSPC)
+            Action::Fail(Errno::NOSPC)
         }
     }
     for ahead in [Ahead::Steps, Ahead::Background(std::time::Duration::from_millis(1))] {
         let memory = InMemory::new();
         let full = Arc::new(Full::default());
-        let storage = meddling(Arc::new(memory.clone()), Arc::clone(&full) as Arc<dyn Meddler>);
+        let storage =
+            with_faults(Arc::new(memory.clone()), Arc::clone(&full) as Arc<dyn FaultInjector>);
         let options = Options { ahead, ..options(Release::V3_6) };
         let mut writer = wal::create(&storage, Path::new(WAL_DIR), metadata(), &options).unwrap();
         let entry =
@@ -694,14 +695,14 @@ fn preallocation_is_retried_when_the_segment_is_needed() {
 fn failed_preallocation_leaves_no_file() {
     #[derive(Debug)]
     struct Full;
-    impl Meddler for Full {
-        fn write(&self, path: &Path, _: &[u8]) -> Act {
+    impl FaultInjector for Full {
+        fn write(&self, path: &Path, _: &[u8]) -> Action {
             let ahead = path.extension().is_some_and(|extension| extension == "tmp");
-            if ahead { Act::Fail(Errno::NOSPC) } else { Act::Through }
+            if ahead { Action::Fail(Errno::NOSPC) } else { Action::Through }
         }
     }
     let memory = InMemory::new();
-    let storage = meddling(Arc::new(memory.clone()), Arc::new(Full));
+    let storage = with_faults(Arc::new(memory.clone()), Arc::new(Full));
     let mut writer =
         wal::create(&storage, Path::new(WAL_DIR), metadata(), &options(Release::V3_6)).unwrap();
     for index in 1..=2 {
@@ -716,9 +717,9 @@ fn failed_preallocation_leaves_no_file() {
 fn unsupported_fsync_of_an_ancestor_is_tolerated() {
     #[derive(Debug)]
     struct FailSync(&'static str, Errno);
-    impl Meddler for FailSync {
-        fn sync_dir(&self, path: &Path) -> Act {
-            if path == Path::new(self.0) { Act::Fail(self.1) } else { Act::Through }
+    impl FaultInjector for FailSync {
+        fn sync_dir(&self, path: &Path) -> Action {
+            if path == Path::new(self.0) { Action::Fail(self.1) } else { Action::Through }
         }
     }
     for (failing, errno, succeeds) in [
@@ -728,7 +729,7 @@ fn unsupported_fsync_of_an_ancestor_is_tolerated() {
         ("a", Errno::ROFS, true),
         ("a", Errno::IO, false),
     ] {
-        let storage = meddling(Arc::new(InMemory::new()), Arc::new(FailSync(failing, errno)));
+        let storage = with_faults(Arc::new(InMemory::new()), Arc::new(FailSync(failing, errno)));
         storage.create_dir_all(Path::new("a"), 0o700).err();
         storage.create_dir(Path::new("a/b"), 0o700).unwrap();
         storage.create_dir(Path::new("a/b/wal"), 0o700).unwrap();

@@ -97,7 +97,7 @@ impl Exchange {
         self.end(0, "");
     }
 
-    pub(crate) async fn refuse(mut self, code: u32, text: &str) {
+    pub(crate) async fn reject(mut self, code: u32, text: &str) {
         self.drain().await;
         self.end(code, text);
     }
@@ -134,7 +134,7 @@ impl Exchange {
 }
 
 /// A scripted server on loopback. Dropping it stops the server.
-pub(crate) struct Fake {
+pub(crate) struct FakeServer {
     pub(crate) address: SocketAddr,
     handler: Handler,
     acceptor: Option<TlsAcceptor>,
@@ -145,7 +145,7 @@ pub(crate) struct Fake {
     tasks: JoinSet<()>,
 }
 
-impl Drop for Fake {
+impl Drop for FakeServer {
     /// Fails the test if a handler panicked.
     fn drop(&mut self) {
         if !std::thread::panicking() {
@@ -154,7 +154,7 @@ impl Drop for Fake {
     }
 }
 
-impl Fake {
+impl FakeServer {
     pub(crate) async fn start<F, T>(handler: F) -> Self
     where
         F: Fn(Exchange) -> T + Send + Sync + 'static,
@@ -312,12 +312,12 @@ async fn serve(
 }
 
 /// A TCP server that passes each connection to a handler.
-pub(crate) struct Raw {
+pub(crate) struct RawServer {
     pub(crate) address: SocketAddr,
     _tasks: JoinSet<()>,
 }
 
-impl Raw {
+impl RawServer {
     pub(crate) async fn start<F, T>(handler: F) -> Self
     where
         F: Fn(TcpStream) -> T + Send + Sync + 'static,

@@ -10,7 +10,7 @@ use rustix::io::Errno;
 
 /// What the wrapper does with an operation.
 #[derive(Debug)]
-pub(crate) enum Act {
+pub(crate) enum Action {
     Through,
     /// Report success without performing the operation.
     Skip,
@@ -19,34 +19,37 @@ pub(crate) enum Act {
     Fail(Errno),
 }
 
-/// Chooses an [`Act`] for each write, sync and allocation. Its methods may block.
-pub(crate) trait Meddler: Send + Sync + Debug {
-    fn write(&self, _path: &Path, _bytes: &[u8]) -> Act {
-        Act::Through
+/// Chooses an [`Action`] for each write, sync and allocation. Its methods may block.
+pub(crate) trait FaultInjector: Send + Sync + Debug {
+    fn write(&self, _path: &Path, _bytes: &[u8]) -> Action {
+        Action::Through
     }
 
-    fn sync(&self, _path: &Path) -> Act {
-        Act::Through
+    fn sync(&self, _path: &Path) -> Action {
+        Action::Through
     }
 
-    fn sync_dir(&self, _path: &Path) -> Act {
-        Act::Through
+    fn sync_dir(&self, _path: &Path) -> Action {
+        Action::Through
     }
 
     /// Called before a file is created or preallocated.
-    fn grow(&self, _path: &Path) -> Act {
-        Act::Through
+    fn grow(&self, _path: &Path) -> Action {
+        Action::Through
     }
 }
 
 #[derive(Debug, Clone)]
 struct FaultyStorage {
     inner: Arc<dyn Storage>,
-    meddler: Arc<dyn Meddler>,
+    injector: Arc<dyn FaultInjector>,
 }
 
-pub(crate) fn meddling(inner: Arc<dyn Storage>, meddler: Arc<dyn Meddler>) -> Arc<dyn Storage> {
-    Arc::new(FaultyStorage { inner, meddler })
+pub(crate) fn with_faults(
+    inner: Arc<dyn Storage>,
+    injector: Arc<dyn FaultInjector>,
+) -> Arc<dyn Storage> {
+    Arc::new(FaultyStorage { inner, injector })
 }
 
 pub(crate) fn is_wal(path: &Path) -> bool {
@@ -57,17 +60,17 @@ pub(crate) fn is_database(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name == "db")
 }
 
-/// Calls `run`, unless `act` skips or fails the operation.
+/// Calls `run`, unless `action` skips or fails the operation.
 fn perform(
-    act: Act,
+    action: Action,
     operation: &'static str,
     path: &Path,
     run: impl FnOnce() -> Result<(), Error>,
 ) -> Result<(), Error> {
-    match act {
-        Act::Through | Act::Instead(_) => run(),
-        Act::Skip => Ok(()),
-        Act::Fail(errno) => {
+    match action {
+        Action::Through | Action::Instead(_) => run(),
+        Action::Skip => Ok(()),
+        Action::Fail(errno) => {
             Err(Error::Failed { operation, file: path.to_owned(), source: errno.into() })
         }
     }
@@ -76,7 +79,7 @@ fn perform(
 #[derive(Debug)]
 struct FaultyFile {
     inner: Arc<dyn Handle>,
-    meddler: Arc<dyn Meddler>,
+    injector: Arc<dyn FaultInjector>,
 }
 
 impl Handle for FaultyFile {
@@ -85,7 +88,7 @@ impl Handle for FaultyFile {
     }
 
     fn named(&self, path: &Path) -> Arc<dyn Handle> {
-        Arc::new(Self { inner: self.inner.named(path), meddler: Arc::clone(&self.meddler) })
+        Arc::new(Self { inner: self.inner.named(path), injector: Arc::clone(&self.injector) })
     }
 
     fn length(&self) -> Result<u64, Error> {
@@ -97,9 +100,9 @@ impl Handle for FaultyFile {
     }
 
     fn write_at(&self, bytes: &[u8], offset: u64) -> Result<(), Error> {
-        match self.meddler.write(self.path(), bytes) {
-            Act::Instead(other) => self.inner.write_at(&other, offset),
-            act => perform(act, "write", self.path(), || self.inner.write_at(bytes, offset)),
+        match self.injector.write(self.path(), bytes) {
+            Action::Instead(other) => self.inner.write_at(&other, offset),
+            action => perform(action, "write", self.path(), || self.inner.write_at(bytes, offset)),
         }
     }
 
@@ -108,18 +111,18 @@ impl Handle for FaultyFile {
     }
 
     fn allocate(&self, length: u64) -> Result<(), Error> {
-        let act = self.meddler.grow(self.path());
-        perform(act, "allocate", self.path(), || self.inner.allocate(length))
+        let action = self.injector.grow(self.path());
+        perform(action, "allocate", self.path(), || self.inner.allocate(length))
     }
 
     fn sync_data(&self) -> Result<(), Error> {
-        let act = self.meddler.sync(self.path());
-        perform(act, "fdatasync", self.path(), || self.inner.sync_data())
+        let action = self.injector.sync(self.path());
+        perform(action, "fdatasync", self.path(), || self.inner.sync_data())
     }
 
     fn sync_all(&self) -> Result<(), Error> {
-        let act = self.meddler.sync(self.path());
-        perform(act, "fsync", self.path(), || self.inner.sync_all())
+        let action = self.injector.sync(self.path());
+        perform(action, "fsync", self.path(), || self.inner.sync_all())
     }
 
     fn try_lock(&self, lock: Lock) -> Result<bool, Error> {
@@ -134,10 +137,10 @@ impl Handle for FaultyFile {
 impl Storage for FaultyStorage {
     fn open(&self, path: &Path, open: Open) -> Result<Arc<dyn Handle>, Error> {
         if matches!(open, Open::New(_)) {
-            perform(self.meddler.grow(path), "create", path, || Ok(()))?;
+            perform(self.injector.grow(path), "create", path, || Ok(()))?;
         }
         let inner = self.inner.open(path, open)?;
-        Ok(Arc::new(FaultyFile { inner, meddler: Arc::clone(&self.meddler) }))
+        Ok(Arc::new(FaultyFile { inner, injector: Arc::clone(&self.injector) }))
     }
 
     fn rename(&self, from: &Path, to: &Path) -> Result<(), Error> {
@@ -161,7 +164,7 @@ impl Storage for FaultyStorage {
     }
 
     fn sync_dir(&self, path: &Path) -> Result<(), Error> {
-        perform(self.meddler.sync_dir(path), "sync", path, || self.inner.sync_dir(path))
+        perform(self.injector.sync_dir(path), "sync", path, || self.inner.sync_dir(path))
     }
 
     fn kind(&self, path: &Path) -> Result<Option<bool>, Error> {

@@ -148,7 +148,7 @@ pub(crate) async fn call(sender: &Sender, path: &str, body: Vec<u8>) -> RawRespo
 }
 
 /// Makes a unary call, and returns the reply or the status code and message.
-pub(crate) async fn ask<R: Message + Default>(
+pub(crate) async fn unary<R: Message + Default>(
     sender: &Sender,
     method: &str,
     request: &impl Message,

@@ -9,7 +9,7 @@ use super::run::{shell, stderr};
 use crate::client::tls::{Authority, acceptor, write};
 use crate::live::client::Cluster;
 use crate::support::etcd::servers;
-use crate::support::fake_server::{Exchange, Fake};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 const VERSIONS: [&str; 3] = ["3.4", "3.5.1", "3.7.1"];
 
@@ -153,7 +153,7 @@ async fn full_member(cluster_id: u64, exchange: Exchange) {
             let members = vec![member(1, "a\x1b[2J"), member(2, "")];
             exchange.answer(&MemberListResponse { header: None, members }).await;
         }
-        "Authenticate" => exchange.refuse(9, "etcdserver: authentication is not enabled").await,
+        "Authenticate" => exchange.reject(9, "etcdserver: authentication is not enabled").await,
         "metrics" => exchange.plain(200, "etcd_server_quota_backend_bytes 1e+03\n").await,
         other => panic!("unexpected request {other}"),
     }
@@ -164,8 +164,8 @@ async fn report_over_tls_has_usable_commands_and_no_secrets() {
     let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
     write(directory.path(), "my ca.crt", &authority.pem());
     let tls = || Some(acceptor(&authority.issue(&["127.0.0.1"]), None));
-    let own = Fake::start_with(tls(), |exchange| full_member(7, exchange)).await;
-    let other = Fake::start_with(tls(), |exchange| full_member(8, exchange)).await;
+    let own = FakeServer::start_with(tls(), |exchange| full_member(7, exchange)).await;
+    let other = FakeServer::start_with(tls(), |exchange| full_member(8, exchange)).await;
     let (own, other) = (own.address, other.address);
     let line =
         format!("ekctl doctor --endpoints={own},{other} --cacert 'my ca.crt' --user root:secret");
@@ -196,7 +196,7 @@ async fn metrics_urls_replace_a_client_port_without_metrics() {
     let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
     write(directory.path(), "ca.crt", &authority.pem());
     let tls = || Some(acceptor(&authority.issue(&["127.0.0.1"]), None));
-    let member = Fake::start_with(tls(), |exchange: Exchange| async move {
+    let member = FakeServer::start_with(tls(), |exchange: Exchange| async move {
         match exchange.path.as_str() {
             "/metrics" => exchange.plain(404, "").await,
             _ => full_member(7, exchange).await,
@@ -204,7 +204,7 @@ async fn metrics_urls_replace_a_client_port_without_metrics() {
     })
     .await;
     let listener = |page: &'static str| {
-        Fake::start_with(tls(), move |exchange: Exchange| exchange.plain(200, page))
+        FakeServer::start_with(tls(), move |exchange: Exchange| exchange.plain(200, page))
     };
     let other = listener("etcd_server_id{server_id=\"9\"} 1\n").await;
     let own = listener(
@@ -230,9 +230,9 @@ async fn metrics_urls_replace_a_client_port_without_metrics() {
 async fn member_flag_does_not_leave_tls() {
     let (authority, directory) = (Authority::new(), tempfile::tempdir().unwrap());
     write(directory.path(), "ca.crt", &authority.pem());
-    let plaintext = Fake::start(|exchange| full_member(7, exchange)).await;
+    let plaintext = FakeServer::start(|exchange| full_member(7, exchange)).await;
     let (address, tls) = (plaintext.address, acceptor(&authority.issue(&["127.0.0.1"]), None));
-    let seed = Fake::start_with(Some(tls), move |exchange: Exchange| async move {
+    let seed = FakeServer::start_with(Some(tls), move |exchange: Exchange| async move {
         if !exchange.path.ends_with("MemberList") {
             return full_member(7, exchange).await;
         }

@@ -10,7 +10,7 @@ use etcdkit::pb::etcdserverpb::SnapshotResponse;
 use sha2::{Digest, Sha256};
 
 use super::run::{shell, stderr};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 const FORMATS: [&str; 3] = ["", "--compress=gzip", "--compress=zstd"];
 
@@ -22,18 +22,18 @@ fn snapshot() -> Vec<u8> {
 }
 
 /// Sends `data` and ends the stream with the status `code`.
-async fn serving(data: Vec<u8>, code: u32) -> Fake {
-    Fake::start(move |mut exchange: Exchange| {
+async fn serving(data: Vec<u8>, code: u32) -> FakeServer {
+    FakeServer::start(move |mut exchange: Exchange| {
         let data = data.clone();
         async move {
             if exchange.path.ends_with("Authenticate") {
-                return exchange.refuse(9, "etcdserver: authentication is not enabled").await;
+                return exchange.reject(9, "etcdserver: authentication is not enabled").await;
             }
             for chunk in data.chunks(32 << 10) {
                 exchange
                     .send(&SnapshotResponse { blob: chunk.to_vec().into(), ..Default::default() });
             }
-            exchange.refuse(code, "stopping").await;
+            exchange.reject(code, "stopping").await;
         }
     })
     .await

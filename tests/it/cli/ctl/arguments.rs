@@ -1,11 +1,11 @@
 //! Tests of argument validation across commands.
 
 use crate::cli::ctl::harness::{call, unexpected};
-use crate::support::fake_server::Fake;
+use crate::support::fake_server::FakeServer;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_arguments_fail_before_any_request() {
-    let fake = Fake::start(unexpected).await;
+    let fake = FakeServer::start(unexpected).await;
     let folder = tempfile::tempdir().unwrap();
     let empty = folder.path().join("empty");
     std::fs::write(&empty, "").unwrap();
@@ -40,7 +40,7 @@ async fn invalid_arguments_fail_before_any_request() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn compatibility_mode_hides_extensions() {
-    let fake = Fake::start(unexpected).await;
+    let fake = FakeServer::start(unexpected).await;
     for args in [&["bench", "put"][..], &["tree"], &["history", "k"], &["context", "list"]] {
         let answer = call("etcdctl", &fake, args, "").await;
         assert!(answer.stderr.starts_with("Error: unknown command"), "{answer:?}");
@@ -58,7 +58,7 @@ async fn compatibility_mode_hides_extensions() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn surplus_arguments_get_one_warning() {
-    let fake = Fake::start(unexpected).await;
+    let fake = FakeServer::start(unexpected).await;
     for line in [
         "get a b",
         "version",

@@ -14,12 +14,12 @@ use etcdkit::pb::mvccpb::KeyValue;
 use prost::Message;
 
 use super::commands::{call, call_in, header, ranged, unexpected};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 /// Starts a mirror source with `keys` keys. `size` gives the length of each value. The server
 /// cancels every watch.
-async fn mirror_source(keys: usize, size: fn(usize) -> usize) -> Fake {
-    Fake::start(move |mut exchange: Exchange| async move {
+async fn mirror_source(keys: usize, size: fn(usize) -> usize) -> FakeServer {
+    FakeServer::start(move |mut exchange: Exchange| async move {
         match exchange.path.as_str() {
             "/etcdserverpb.KV/Range" => {
                 let request: RangeRequest = exchange.message().await.unwrap();
@@ -58,12 +58,12 @@ async fn mirror_batches_fit_the_request_size_limit() {
     let source = mirror_source(KEYS, |at| if at == 100 { 1_500_000 } else { 20_000 }).await;
     let received = Arc::new(AtomicUsize::new(0));
     let count = received.clone();
-    let destination = Fake::start(move |mut exchange: Exchange| {
+    let destination = FakeServer::start(move |mut exchange: Exchange| {
         let count = count.clone();
         async move {
             let bytes = exchange.raw_message().await.unwrap();
             if bytes.len() > 1_572_864 {
-                return exchange.refuse(3, "etcdserver: request is too large").await;
+                return exchange.reject(3, "etcdserver: request is too large").await;
             }
             if exchange.path.ends_with("/Put") {
                 count.fetch_add(1, Ordering::SeqCst);
@@ -102,12 +102,12 @@ async fn mirror_adapts_to_lower_destination_limits() {
         let source = mirror_source(KEYS, |_| 10_000).await;
         let received = Arc::new(Mutex::new(Vec::new()));
         let seen = received.clone();
-        let destination = Fake::start(move |mut exchange: Exchange| {
+        let destination = FakeServer::start(move |mut exchange: Exchange| {
             let seen = seen.clone();
             async move {
                 let message = exchange.raw_message().await.unwrap();
                 if message.len() > bytes {
-                    return exchange.refuse(8, refusal).await;
+                    return exchange.reject(8, refusal).await;
                 }
                 if exchange.path.ends_with("/Put") {
                     seen.lock().unwrap().push(PutRequest::decode(&message[..]).unwrap().key);
@@ -116,7 +116,7 @@ async fn mirror_adapts_to_lower_destination_limits() {
                 let txn = TxnRequest::decode(&message[..]).unwrap();
                 if txn.success.len() > ops {
                     let text = "etcdserver: too many operations in txn request";
-                    return exchange.refuse(3, text).await;
+                    return exchange.reject(3, text).await;
                 }
                 seen.lock().unwrap().extend(txn.success.into_iter().map(|op| match op.request {
                     Some(Request::RequestPut(put)) => put.key,
@@ -145,20 +145,20 @@ async fn mirror_adapts_to_lower_destination_limits() {
 #[tokio::test(flavor = "multi_thread")]
 async fn serializable_range_is_read_from_one_member() {
     let member = |revision: i64| {
-        Fake::start(move |mut exchange: Exchange| async move {
+        FakeServer::start(move |mut exchange: Exchange| async move {
             match exchange.path.as_str() {
                 "/etcdserverpb.KV/Range" => {
                     let request: RangeRequest = exchange.message().await.unwrap();
                     if request.revision > revision {
                         let text = "etcdserver: mvcc: required revision is a future revision";
-                        return exchange.refuse(11, text).await;
+                        return exchange.reject(11, text).await;
                     }
                     let answer =
                         RangeResponse { header: header(revision), ..ranged(&request, 2500) };
                     exchange.answer(&answer).await;
                 }
                 // Reject RangeStream, as a learner does.
-                _ => exchange.refuse(9, "etcdserver: rpc not supported for learner").await,
+                _ => exchange.reject(9, "etcdserver: rpc not supported for learner").await,
             }
         })
     };
@@ -199,7 +199,7 @@ async fn streamed_range_equals_a_single_read_even_after_a_restart() {
         (Streamed::Refused, 1, 2..=3),
     ] {
         let whole_is_sent = Arc::new(tokio::sync::Notify::new());
-        let fake = Fake::start(move |mut exchange: Exchange| {
+        let fake = FakeServer::start(move |mut exchange: Exchange| {
             let whole_is_sent = Arc::clone(&whole_is_sent);
             async move {
                 let request: RangeRequest = exchange.message().await.unwrap();
@@ -262,13 +262,13 @@ async fn streamed_range_equals_a_single_read_even_after_a_restart() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn compaction_between_pages_is_reported() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         match exchange.path.as_str() {
             "/etcdserverpb.KV/Range" => {
                 let request: RangeRequest = exchange.message().await.unwrap();
                 if request.revision > 0 {
                     let text = "etcdserver: mvcc: required revision has been compacted";
-                    return exchange.refuse(11, text).await;
+                    return exchange.reject(11, text).await;
                 }
                 exchange.answer(&ranged(&request, 2500)).await;
             }
@@ -289,11 +289,11 @@ async fn interrupted_range_reports_last_key() {
         (1, 7, "etcdserver: permission denied"),
         (0, 7, "etcdserver: permission denied"),
     ] {
-        let fake = Fake::start(move |mut exchange: Exchange| async move {
+        let fake = FakeServer::start(move |mut exchange: Exchange| async move {
             // The client may cancel a prefetch.
             let Some(request) = exchange.message::<RangeRequest>().await else { return };
             if pages == 0 || request.revision > 0 {
-                return exchange.refuse(code, text).await;
+                return exchange.reject(code, text).await;
             }
             exchange.answer(&ranged(&request, 2500)).await;
         })
@@ -337,7 +337,7 @@ async fn server_that_closes_connections_is_logged_as_one_attempt() {
 /// Go programs also ignore these signals.
 #[tokio::test(flavor = "multi_thread")]
 async fn unused_signals_are_ignored() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         if exchange.path.ends_with("/Range") {
             return exchange.answer(&RangeResponse::default()).await;
         }
@@ -367,7 +367,7 @@ async fn unused_signals_are_ignored() {
 async fn lock_honors_its_timeout_while_the_lease_grant_hangs() {
     let ttl = Arc::new(Mutex::new(Vec::new()));
     let seen = ttl.clone();
-    let fake = Fake::start(move |mut exchange: Exchange| {
+    let fake = FakeServer::start(move |mut exchange: Exchange| {
         let seen = seen.clone();
         async move {
             match exchange.path.as_str() {
@@ -398,7 +398,7 @@ async fn lock_honors_its_timeout_while_the_lease_grant_hangs() {
 /// The server never responds to the unlock.
 #[tokio::test(flavor = "multi_thread")]
 async fn second_interrupt_ends_a_lock_immediately() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         match exchange.path.as_str() {
             "/etcdserverpb.Lease/LeaseGrant" => {
                 let request: LeaseGrantRequest = exchange.message().await.unwrap();
@@ -452,7 +452,7 @@ async fn defrag_covers_busy_voters_and_skips_a_learner() {
     let applied = Arc::new(AtomicUsize::new(0));
     let member = |id: u64, is_learner: bool| {
         let applied = applied.clone();
-        Fake::start(move |exchange: Exchange| {
+        FakeServer::start(move |exchange: Exchange| {
             let applied = applied.clone();
             async move {
                 match exchange.path.as_str() {
@@ -487,7 +487,7 @@ async fn defrag_covers_busy_voters_and_skips_a_learner() {
             .map(|url| Member { client_ur_ls: vec![url.clone()], ..Default::default() })
             .collect(),
     };
-    let asked = Fake::start(move |exchange: Exchange| {
+    let asked = FakeServer::start(move |exchange: Exchange| {
         let list = list.clone();
         async move { exchange.answer(&list).await }
     })

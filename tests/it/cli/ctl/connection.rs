@@ -6,13 +6,13 @@ use std::process::Command;
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, call_in, header, said, unexpected};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::cli::ctl::harness::{call, call_in, header, outcome, unexpected};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn unreachable_endpoint_is_reported() {
     let home = tempfile::tempdir().unwrap();
-    let fake = Fake::start(unexpected).await;
+    let fake = FakeServer::start(unexpected).await;
     let hint = "hint: check that etcd is running and that --endpoints has the right port\n";
     let refused = format!("127.0.0.1:1: connection refused\n{hint}");
     let watch = format!("Error: watch failed (127.0.0.1:1: connection refused)\n{hint}");
@@ -69,7 +69,7 @@ async fn compatibility_mode_reports_bad_files_and_log_levels() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn endpoints_allow_stray_commas_and_userinfo() {
-    let fake = Fake::start(|exchange: Exchange| async move {
+    let fake = FakeServer::start(|exchange: Exchange| async move {
         match exchange.path.rsplit('/').next().unwrap() {
             "Put" => exchange.answer(&PutResponse { header: header(3), prev_kv: None }).await,
             "Range" => {
@@ -109,11 +109,11 @@ async fn endpoints_allow_stray_commas_and_userinfo() {
         assert_eq!((got.code, got.stdout.as_str()), (2, ""), "{name}");
         let url = format!("--endpoints=http://u:p@{}", fake.address);
         let got = call_in(name, &fake, &["put", "a", "b", &url], "", Some(nowhere)).await;
-        assert_eq!(got, said("OK\n", "", 0), "{name}");
+        assert_eq!(got, outcome("OK\n", "", 0), "{name}");
         // The receive limit does not apply to requests.
         let long = "v".repeat(70);
         let got = call(name, &fake, &["put", "a", &long, "--max-recv-bytes=64"], "").await;
-        assert_eq!(got, said("OK\n", "", 0), "{name}");
+        assert_eq!(got, outcome("OK\n", "", 0), "{name}");
     }
 }
 

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use etcdkit::pb::etcdserverpb::{AuthenticateResponse, RangeResponse};
 
 use crate::client::tls::{Authority, acceptor, write};
-use crate::support::fake_server::{Exchange, Fake, Raw};
+use crate::support::fake_server::{Exchange, FakeServer, RawServer};
 
 async fn reply_ok(exchange: Exchange) {
     exchange.answer(&RangeResponse::default()).await;
@@ -55,28 +55,28 @@ async fn each_cause_has_its_message_in_both_modes() {
     let refused = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let refused_at = refused.local_addr().unwrap().to_string();
     drop(refused);
-    let silent = Raw::silent().await;
-    let pending = Fake::start(|exchange: Exchange| async move {
+    let silent = RawServer::silent().await;
+    let pending = FakeServer::start(|exchange: Exchange| async move {
         let _held = exchange;
         std::future::pending::<()>().await;
     })
     .await;
-    let plain = Fake::start(reply_ok).await;
+    let plain = FakeServer::start(reply_ok).await;
     let secure = acceptor(&ours.issue(&["127.0.0.1"]), None);
-    let secure = Fake::start_with(Some(secure), reply_ok).await;
+    let secure = FakeServer::start_with(Some(secure), reply_ok).await;
     let asking = acceptor(&ours.issue(&["127.0.0.1"]), Some(&ours));
-    let asking = Fake::start_with(Some(asking), reply_ok).await;
+    let asking = FakeServer::start_with(Some(asking), reply_ok).await;
     let named = acceptor(&ours.issue(&["etcd-0.example"]), None);
-    let named = Fake::start_with(Some(named), reply_ok).await;
+    let named = FakeServer::start_with(Some(named), reply_ok).await;
     let status = |code, text: &'static str| {
-        Fake::start(move |exchange: Exchange| async move {
+        FakeServer::start(move |exchange: Exchange| async move {
             if exchange.path.ends_with("Authenticate") && !text.contains("authentication failed") {
                 let token = "t".to_owned();
                 return exchange
                     .answer(&AuthenticateResponse { token, ..Default::default() })
                     .await;
             }
-            exchange.refuse(code, text).await;
+            exchange.reject(code, text).await;
         })
     };
     let wrong = status(3, "etcdserver: authentication failed, invalid user ID or password").await;

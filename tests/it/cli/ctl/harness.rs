@@ -8,18 +8,18 @@ use std::process::{Output, Stdio};
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
 
-use crate::support::fake_server::{Exchange, Fake};
+use crate::support::fake_server::{Exchange, FakeServer};
 use crate::support::sandbox::{self, EKCTL, Outcome};
 
 /// Runs `ekctl` under the program name `name`, and removes the JSON log lines from its stderr.
-pub(crate) async fn call(name: &str, fake: &Fake, args: &[&str], stdin: &str) -> Outcome {
+pub(crate) async fn call(name: &str, fake: &FakeServer, args: &[&str], stdin: &str) -> Outcome {
     call_in(name, fake, args, stdin, None).await
 }
 
 /// Like [`call`]. With a configuration directory in `home`, it does not pass `--endpoints`.
 pub(crate) async fn call_in(
     name: &str,
-    fake: &Fake,
+    fake: &FakeServer,
     args: &[&str],
     stdin: &str,
     home: Option<&Path>,
@@ -54,7 +54,7 @@ pub(crate) fn run(name: &str, args: &[String], stdin: &str, home: Option<&Path>)
     child.wait_with_output().unwrap()
 }
 
-pub(crate) fn said(stdout: &str, stderr: &str, code: i32) -> Outcome {
+pub(crate) fn outcome(stdout: &str, stderr: &str, code: i32) -> Outcome {
     Outcome { stdout: stdout.to_owned(), stderr: stderr.to_owned(), code }
 }
 
@@ -75,7 +75,7 @@ pub(crate) fn pair(key: &str, value: &str, revision: i64) -> KeyValue {
 
 pub(crate) async fn unexpected(exchange: Exchange) {
     let path = exchange.path.clone();
-    exchange.refuse(12, &format!("no answer for {path}")).await;
+    exchange.reject(12, &format!("no answer for {path}")).await;
 }
 
 /// Answers a range request as etcd would, for `total` keys that start at `k00000`.

@@ -30,7 +30,7 @@ use http::Request;
 
 use crate::live::client::Cluster;
 use crate::support::etcd;
-use crate::support::fake_server::{Exchange, Fake};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 /// The commands of each file, one per line. The text after ` <<< ` is stdin.
 const FILES: [(&str, &str); 4] = [
@@ -267,7 +267,7 @@ async fn play(mut exchange: Exchange, calls: Arc<Mutex<VecDeque<Call>>>) {
     };
     let Some(call) = found else {
         let text = format!("etcdctl did not send {} {}", exchange.path, hex::encode(&request));
-        return exchange.refuse(12, &text).await;
+        return exchange.reject(12, &text).await;
     };
     exchange.drain().await;
     for answer in &call.answers {
@@ -328,7 +328,7 @@ async fn record_all(binary: &Path) {
         let real: SocketAddr = cluster.endpoint(0).parse().unwrap();
         let calls: Arc<Mutex<VecDeque<Call>>> = Arc::default();
         let seen = calls.clone();
-        let proxy = Fake::start(move |exchange| record(exchange, real, seen.clone())).await;
+        let proxy = FakeServer::start(move |exchange| record(exchange, real, seen.clone())).await;
         let mut text =
             "# etcdctl 3.7.1 on etcd 3.7.1. See tests/it/cli/ctl/recorded.rs.\n\n".to_owned();
         for words in lines.lines().map(str::trim).filter(|words| !words.is_empty()) {
@@ -363,7 +363,7 @@ async fn requests_and_output_match_etcdctl() {
         for (step, stdout, stderr) in steps {
             let calls = Arc::new(Mutex::new(VecDeque::from(step.calls)));
             let left = calls.clone();
-            let fake = Fake::start(move |exchange| play(exchange, calls.clone())).await;
+            let fake = FakeServer::start(move |exchange| play(exchange, calls.clone())).await;
             let ekctl = PathBuf::from(env!("CARGO_BIN_EXE_ekctl"));
             let output = run(ekctl, &step.words, fake.address).await;
             let got = masked_output(&output, fake.address);

@@ -9,13 +9,13 @@ use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
 use tokio::sync::Semaphore;
 
-use super::harness::{call, call_in, header, ranged, said, unexpected};
-use crate::support::fake_server::{Exchange, Fake};
+use super::harness::{call, call_in, header, outcome, ranged, unexpected};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`\n";
 
 /// Runs a command as `etcdctl`. Returns stderr with its log lines, and the exit code.
-async fn logged(fake: &Fake, line: &str) -> (String, i32) {
+async fn logged(fake: &FakeServer, line: &str) -> (String, i32) {
     let line = line.replace("EP", &fake.endpoint());
     let work = move || {
         let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
@@ -43,9 +43,9 @@ async fn silent_peer_is_logged_as_one_attempt() {
 
 /// Starts a member without a leader. Calls without a deadline block until a Status call arrives,
 /// and other calls hang.
-async fn leaderless() -> Fake {
+async fn leaderless() -> FakeServer {
     let asked = Arc::new(Semaphore::new(0));
-    Fake::start(move |mut exchange: Exchange| {
+    FakeServer::start(move |mut exchange: Exchange| {
         let asked = asked.clone();
         async move {
             match exchange.path.rsplit('/').next().unwrap() {
@@ -112,7 +112,7 @@ async fn timeout_names_the_member_without_a_leader() {
         assert_eq!(got.stderr.ends_with(NO_LEADER), line != "put k v", "{got:?}");
     }
     let compat = call("etcdctl", &fake, &["get", "k", "--command-timeout=200ms"], "").await;
-    assert_eq!(compat, said("", "Error: context deadline exceeded\n", 1));
+    assert_eq!(compat, outcome("", "Error: context deadline exceeded\n", 1));
     let health = call("ekctl", &fake, &["endpoint", "health", "--command-timeout=200ms"], "").await;
     assert!(health.code == 1 && health.stderr.contains(&expected), "{health:?}");
     // A command that keeps retrying prints a note. The server only responds after its Status call.
@@ -143,7 +143,7 @@ async fn lock_timeout_is_a_conflict_only_if_a_holder_is_known() {
     assert_eq!(fake.count("Range"), 0, "no member can name the holder");
     // The lock request is queued. If `answers` is false, the member then loses its leader.
     for (answers, code, part) in [(true, 7, "held by lease 5"), (false, 1, "timed out after")] {
-        let fake = Fake::start(move |mut exchange: Exchange| async move {
+        let fake = FakeServer::start(move |mut exchange: Exchange| async move {
             match exchange.path.rsplit('/').next().unwrap() {
                 "LeaseGrant" => {
                     let LeaseGrantRequest { id, ttl } = exchange.message().await.unwrap();
@@ -207,7 +207,7 @@ async fn lock_timeout_is_a_conflict_only_if_a_holder_is_known() {
 #[tokio::test(flavor = "multi_thread")]
 async fn move_leader_finds_the_leader_despite_dead_endpoints() {
     let member = |id: u64, leader: u64| {
-        Fake::start(move |exchange: Exchange| async move {
+        FakeServer::start(move |exchange: Exchange| async move {
             let header = Some(ResponseHeader { member_id: id, ..Default::default() });
             match exchange.path.rsplit('/').next().unwrap() {
                 "Status" => {
@@ -225,10 +225,10 @@ async fn move_leader_finds_the_leader_despite_dead_endpoints() {
     let nowhere = Some(Path::new("/nonexistent"));
     let all = format!("--endpoints={dead},{},{}", follower.endpoint(), leader.endpoint());
     let moved = call_in("ekctl", &leader, &["move-leader", "2", &all], "", nowhere).await;
-    assert_eq!(moved, said("Leadership transferred from 3 to 2\n", "", 0));
+    assert_eq!(moved, outcome("Leadership transferred from 3 to 2\n", "", 0));
     let quick = "--command-timeout=300ms";
     let compat = call_in("etcdctl", &leader, &["move-leader", "2", &all, quick], "", nowhere).await;
-    assert_eq!(compat, said("", "Error: context deadline exceeded\n", 1));
+    assert_eq!(compat, outcome("", "Error: context deadline exceeded\n", 1));
     for (list, text, code) in [
         (
             format!("{dead},{}", follower.endpoint()),
@@ -243,31 +243,31 @@ async fn move_leader_finds_the_leader_despite_dead_endpoints() {
     ] {
         let list = format!("--endpoints={list}");
         let got = call_in("ekctl", &leader, &["move-leader", "2", &list], "", nowhere).await;
-        assert_eq!(got, said("", &format!("Error: {text}\n"), code));
+        assert_eq!(got, outcome("", &format!("Error: {text}\n"), code));
     }
     let alone = member(2, 0).await;
     let got = call("ekctl", &alone, &["move-leader", "2"], "").await;
     let text = format!("Error: there is no leader at [{}]\n{NO_LEADER}", alone.endpoint());
-    assert_eq!(got, said("", &text, 1));
+    assert_eq!(got, outcome("", &text, 1));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn older_server_gets_a_fallback_or_an_upgrade_hint() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         let (service, method) = exchange.path[1..].split_once('/').unwrap();
         if method == "Range" {
             let Some(request) = exchange.message::<RangeRequest>().await else { return };
             return exchange.answer(&ranged(&request, 3)).await;
         }
         let text = format!("unknown method {method} for service {service}");
-        exchange.refuse(12, &text).await;
+        exchange.reject(12, &text).await;
     })
     .await;
     let note = "note: --stream needs etcd 3.7 or later; using ordinary requests instead\n";
     let args = ["get", "k", "--prefix", "--keys-only", "--stream"];
     assert_eq!(
         call("ekctl", &fake, &args, "").await,
-        said("k00000\nv\nk00001\nv\nk00002\nv\n", note, 0)
+        outcome("k00000\nv\nk00001\nv\nk00002\nv\n", note, 0)
     );
     let one =
         call("ekctl", &fake, &["get", "k00001", "k00002", "--stream", "--order=DESCEND"], "").await;
@@ -285,11 +285,11 @@ async fn older_server_gets_a_fallback_or_an_upgrade_hint() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_attempt_is_logged_with_its_number() {
-    let fake = Fake::numbered(|n, exchange| async move {
+    let fake = FakeServer::numbered(|n, exchange| async move {
         match n {
-            0 | 1 | 3 => exchange.refuse(14, "etcdserver: request timed out").await,
+            0 | 1 | 3 => exchange.reject(14, "etcdserver: request timed out").await,
             2 => exchange.answer(&RangeResponse { header: header(3), ..Default::default() }).await,
-            _ => exchange.refuse(7, "etcdserver: permission denied").await,
+            _ => exchange.reject(7, "etcdserver: permission denied").await,
         }
     })
     .await;
@@ -318,7 +318,8 @@ async fn each_attempt_is_logged_with_its_number() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn compatibility_mode_has_the_warnings_and_url_errors_of_clientv3() {
-    let fake = Fake::start(|exchange| exchange.refuse(7, "etcdserver: permission denied")).await;
+    let fake =
+        FakeServer::start(|exchange| exchange.reject(7, "etcdserver: permission denied")).await;
     let (stderr, _) = logged(&fake, "lock a --ttl=0 true --endpoints=EP").await;
     let warning = r#""logger":"etcd-client","caller":"concurrency/session.go:133","msg":"WithTTL(): TTL should be > 0, preserving current TTL","current-session-ttl":60}"#;
     assert!(stderr.lines().next().unwrap().ends_with(warning), "{stderr}");
@@ -334,9 +335,9 @@ async fn compatibility_mode_has_the_warnings_and_url_errors_of_clientv3() {
 #[tokio::test(flavor = "multi_thread")]
 async fn rejected_watch_is_printed_as_clientv3_reports_it() {
     let reason = "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
-    let fake = Fake::start(move |mut exchange: Exchange| async move {
+    let fake = FakeServer::start(move |mut exchange: Exchange| async move {
         if exchange.path.ends_with("Range") {
-            return exchange.refuse(7, "etcdserver: permission denied").await;
+            return exchange.reject(7, "etcdserver: permission denied").await;
         }
         exchange.message::<WatchRequest>().await.unwrap();
         exchange.send(&refusal(reason));
@@ -356,7 +357,7 @@ async fn rejected_watch_is_printed_as_clientv3_reports_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn meaningless_flags_are_rejected_before_any_request() {
-    let fake = Fake::start(unexpected).await;
+    let fake = FakeServer::start(unexpected).await;
     let home = tempfile::tempdir().unwrap();
     for (line, code, text) in [
         ("get h --keys-only -w raw", 128, "--keys-only cannot be used with -w raw"),
@@ -383,7 +384,7 @@ async fn meaningless_flags_are_rejected_before_any_request() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn interrupted_snapshot_does_not_report_a_write_outcome() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         if !exchange.path.ends_with("Snapshot") {
             return unexpected(exchange).await;
         }

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::server::gateway::http_client;
-use crate::server::node::block;
+use crate::server::node::block_on;
 use crate::support::fixtures::{fixture, read_fixture};
 use crate::support::process::{Server, add_member_flags};
 use crate::support::sandbox;
@@ -180,7 +180,7 @@ impl AuthHarness {
 
 /// Waits for a reply. A rejected watch counts as an error.
 fn finish(call: impl Future<Output = Reply>) -> Reply {
-    let reply = block(async { tokio::time::timeout(TIMEOUT, call).await.unwrap() })?;
+    let reply = block_on(async { tokio::time::timeout(TIMEOUT, call).await.unwrap() })?;
     match reply["cancelReason"].as_str().or(reply["cancel_reason"].as_str()) {
         Some(reason) => Err(reason.split_once("desc = ").expect(reason).1.to_owned()),
         None => Ok(reply),

@@ -8,7 +8,7 @@ use serde_json::json;
 use tokio::task::JoinSet;
 
 use super::harness::*;
-use crate::support::wire::{ask, connect};
+use crate::support::wire::{connect, unary};
 
 #[test]
 fn five_thousand_simultaneous_logins_succeed() {
@@ -21,7 +21,7 @@ fn five_thousand_simultaneous_logins_succeed() {
             for _ in 0..500 {
                 let (sender, request) = (sender.clone(), request.clone());
                 logins.spawn(async move {
-                    ask::<AuthenticateResponse>(&sender, "Auth/Authenticate", &request).await
+                    unary::<AuthenticateResponse>(&sender, "Auth/Authenticate", &request).await
                 });
             }
         }
@@ -45,7 +45,7 @@ fn login_flood_is_rejected_while_other_clients_are_served() {
             let sender = sender.clone();
             logins.spawn(async move {
                 let request = AuthenticateRequest { name: "slow".into(), password: "x".into() };
-                ask::<AuthenticateResponse>(&sender, "Auth/Authenticate", &request).await
+                unary::<AuthenticateResponse>(&sender, "Auth/Authenticate", &request).await
             });
         }
         let first = logins.join_next().await.unwrap().unwrap();

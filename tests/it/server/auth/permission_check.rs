@@ -6,7 +6,7 @@ use etcdkit::pb::etcdserverpb::{SnapshotRequest, SnapshotResponse};
 use serde_json::{Value, json};
 
 use super::harness::*;
-use crate::server::node::block;
+use crate::server::node::block_on;
 use crate::server::watch::Stream;
 use crate::support::{etcd, wire};
 
@@ -214,11 +214,11 @@ fn monitoring_endpoints_need_no_user() {
 #[test]
 fn snapshot_stream_opened_before_auth_was_enabled_is_denied() {
     let server = AuthHarness::start(EKD, None, &[]);
-    let sender = block(wire::connect(server.address));
-    let mut stream = block(Stream::open(&sender, "Maintenance/Snapshot", &[]));
+    let sender = block_on(wire::connect(server.address));
+    let mut stream = block_on(Stream::open(&sender, "Maintenance/Snapshot", &[]));
     let _server = server.enable_auth();
     stream.send(&SnapshotRequest {});
     stream.half_close();
-    assert_eq!(block(stream.next::<SnapshotResponse>()), None);
+    assert_eq!(block_on(stream.next::<SnapshotResponse>()), None);
     assert_eq!(stream.end.unwrap().1, NO_USER);
 }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::harness::*;
-use crate::server::recover::{db_of, served, set, small};
+use crate::server::recover::{db_of, serve_puts, set, small_options};
 use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
 use crate::support::process::wait_until;
@@ -139,10 +139,10 @@ fn lease_expiry_is_permitted_and_survives_a_replay() {
 #[test]
 fn damaged_user_record_blocks_the_start_only_with_auth_enabled() {
     let directory = TempDir::new().unwrap();
-    let options = small(directory.path(), etcdkit::pb::write::Release::V3_7);
-    served(&options, 1);
+    let options = small_options(directory.path(), etcdkit::pb::write::Release::V3_7);
+    serve_puts(&options, 1);
     set(&db_of(&options), "authUsers", b"root", Some(b"\xff"));
-    served(&options, 1);
+    serve_puts(&options, 1);
     set(&db_of(&options), "auth", b"authEnabled", Some(&[1]));
     let mut ekd = Command::new(EKD);
     ekd.env_clear().arg("--data-dir").arg(&options.data_dir).arg("--port=0");

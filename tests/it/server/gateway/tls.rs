@@ -11,7 +11,7 @@ use tokio_rustls::{TlsConnector, rustls};
 use crate::cli::ekd::start_ekd;
 use crate::support::fixtures::fixture;
 use crate::support::process::Server;
-use crate::support::wire::{RawResponse, Sender, ask, finish, request, send};
+use crate::support::wire::{RawResponse, Sender, finish, request, send, unary};
 
 /// Starts a server with mutual TLS and connects over HTTP/2 with the common name `leaf`.
 async fn connect(dir: &tempfile::TempDir, flag: &str) -> (Server, Sender) {
@@ -60,7 +60,7 @@ async fn send_late_body(sender: &Sender, path: &str, method: &str) -> u16 {
 
 async fn grpc_count(sender: &Sender) -> i64 {
     let request = RangeRequest { key: "a".into(), ..RangeRequest::default() };
-    ask::<RangeResponse>(sender, "KV/Range", &request).await.unwrap().count
+    unary::<RangeResponse>(sender, "KV/Range", &request).await.unwrap().count
 }
 
 #[tokio::test]

@@ -4,13 +4,13 @@ use std::sync::{Arc, Mutex};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, said, unexpected};
-use crate::support::fake_server::Fake;
+use crate::cli::ctl::harness::{call, header, outcome, unexpected};
+use crate::support::fake_server::FakeServer;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn enable_creates_the_root_role() {
     let ready = Arc::new(Mutex::new(false));
-    let fake = Fake::start(move |exchange| {
+    let fake = FakeServer::start(move |exchange| {
         let ready = ready.clone();
         async move {
             match exchange.path.as_str() {
@@ -18,7 +18,7 @@ async fn enable_creates_the_root_role() {
                     exchange.answer(&AuthEnableResponse { header: header(1) }).await;
                 }
                 "/etcdserverpb.Auth/AuthEnable" => {
-                    exchange.refuse(9, "etcdserver: root user does not have root role").await;
+                    exchange.reject(9, "etcdserver: root user does not have root role").await;
                 }
                 "/etcdserverpb.Auth/RoleAdd" => {
                     exchange.answer(&AuthRoleAddResponse { header: header(1) }).await;
@@ -34,7 +34,7 @@ async fn enable_creates_the_root_role() {
     .await;
     assert_eq!(
         call("etcdctl", &fake, &["auth", "enable"], "").await,
-        said("Authentication Enabled\n", "", 0)
+        outcome("Authentication Enabled\n", "", 0)
     );
     let names: Vec<_> = fake.seen.lock().unwrap().clone();
     let names: Vec<_> = names.iter().map(|path| path.rsplit('/').next().unwrap()).collect();

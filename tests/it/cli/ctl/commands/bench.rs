@@ -5,11 +5,11 @@ use std::process::Command;
 use etcdkit::pb::etcdserverpb::*;
 
 use crate::cli::ctl::harness::{call, header};
-use crate::support::fake_server::Fake;
+use crate::support::fake_server::FakeServer;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn put_counts_requests_and_connections() {
-    let fake = Fake::start(|exchange| async move {
+    let fake = FakeServer::start(|exchange| async move {
         exchange.answer(&PutResponse { header: header(1), prev_kv: None }).await;
     })
     .await;
@@ -28,7 +28,8 @@ async fn put_counts_requests_and_connections() {
 #[tokio::test(flavor = "multi_thread")]
 async fn soft_open_file_limit_is_raised() {
     let fake =
-        Fake::start(|exchange| async move { exchange.answer(&PutResponse::default()).await }).await;
+        FakeServer::start(|exchange| async move { exchange.answer(&PutResponse::default()).await })
+            .await;
     let script = "ulimit -Sn 24; exec \"$0\" --endpoints \"$1\" bench put --conns 40 --clients 40 --total 80";
     let output = Command::new("/bin/sh")
         .args(["-c", script, env!("CARGO_BIN_EXE_ekctl"), &fake.endpoint()])

@@ -6,12 +6,12 @@ use std::process::Command;
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call_in, ekctl, header, pair, run, said, unexpected};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::cli::ctl::harness::{call_in, ekctl, header, outcome, pair, run, unexpected};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn context_selects_the_cluster() {
-    let fake = Fake::start(|exchange| async move {
+    let fake = FakeServer::start(|exchange| async move {
         let kvs = vec![pair("k", "v", 2)];
         exchange.answer(&RangeResponse { header: header(2), kvs, more: false, count: 1 }).await;
     })
@@ -29,12 +29,12 @@ async fn context_selects_the_cluster() {
     let file = home.path().join("ekctl/config.yaml");
     assert_eq!(
         at(words(&format!("context add one {endpoints}"))).await,
-        said(&format!("context one is the current context, in {}\n", file.display()), "", 0)
+        outcome(&format!("context one is the current context, in {}\n", file.display()), "", 0)
     );
     assert_eq!(at(words("context add two --endpoints=127.0.0.1:1")).await.code, 0);
     let list = format!("* one, {}, \n  two, 127.0.0.1:1, \n", fake.address);
-    assert_eq!(at(words("context list")).await, said(&list, "", 0));
-    assert_eq!(at(words("get k")).await, said("k\nv\n", "", 0));
+    assert_eq!(at(words("context list")).await, outcome(&list, "", 0));
+    assert_eq!(at(words("get k")).await, outcome("k\nv\n", "", 0));
     let refused = at(words("get k --context two")).await;
     assert_eq!((refused.code, refused.stderr.contains("connection refused")), (1, true));
     let unknown = at(words("get k --context three")).await;
@@ -93,7 +93,7 @@ async fn context_selects_the_cluster() {
     assert!(elsewhere.code != 0 && !elsewhere.stderr.contains("ASKED"), "{elsewhere:?}");
     assert_eq!(at(words("context remove guarded")).await.code, 0);
     // Flags override the current context.
-    assert_eq!(at(words(&format!("get k {endpoints}"))).await, said("k\nv\n", "", 0));
+    assert_eq!(at(words(&format!("get k {endpoints}"))).await, outcome("k\nv\n", "", 0));
     assert_eq!(at(words("context show one")).await.code, 0);
     let kept = at(words("context add three --endpoints=127.0.0.1:1 --user=root:pw")).await;
     assert!(kept.stderr.contains("--store-password"), "{kept:?}");
@@ -139,7 +139,7 @@ fn concurrent_adds_are_all_saved() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_connection_flag_is_saved_and_applied() {
-    let fake = Fake::start(unexpected).await;
+    let fake = FakeServer::start(unexpected).await;
     let home = tempfile::tempdir().unwrap();
     let flags = [
         "discovery-srv-name=staging",
@@ -172,9 +172,9 @@ async fn every_connection_flag_is_saved_and_applied() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn password_file_may_have_a_bom() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         let request: AuthenticateRequest = exchange.message().await.unwrap();
-        exchange.refuse(3, &format!("received <{}>", request.password.escape_default())).await;
+        exchange.reject(3, &format!("received <{}>", request.password.escape_default())).await;
     })
     .await;
     let home = tempfile::tempdir().unwrap();

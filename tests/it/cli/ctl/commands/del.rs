@@ -2,12 +2,12 @@
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, ranged, said, unexpected};
-use crate::support::fake_server::Fake;
+use crate::cli::ctl::harness::{call, outcome, ranged, unexpected};
+use crate::support::fake_server::FakeServer;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn dry_run_lists_keys() {
-    let fake = Fake::start(|mut exchange| async move {
+    let fake = FakeServer::start(|mut exchange| async move {
         match exchange.path.as_str() {
             "/etcdserverpb.KV/Range" => {
                 let request: RangeRequest = exchange.message().await.unwrap();
@@ -19,7 +19,7 @@ async fn dry_run_lists_keys() {
     .await;
     assert_eq!(
         call("ekctl", &fake, &["del", "k", "--prefix", "--dry-run"], "").await,
-        said("k00000\nk00001\nk00002\n", "3 keys would be deleted\n", 0)
+        outcome("k00000\nk00001\nk00002\n", "3 keys would be deleted\n", 0)
     );
     assert!(fake.seen.lock().unwrap().iter().all(|path| !path.ends_with("DeleteRange")));
 }

@@ -4,12 +4,12 @@ use std::sync::{Arc, Mutex};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, pair, ranged, said, unexpected};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::cli::ctl::harness::{call, header, outcome, pair, ranged, unexpected};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn count_only_supports_each_format() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         let request: RangeRequest = exchange.message().await.unwrap();
         let count = if &request.key[..] == b"k" { 7 } else { 0 };
         let answer = RangeResponse { header: header(2), kvs: vec![], more: false, count };
@@ -24,7 +24,7 @@ async fn count_only_supports_each_format() {
         ("etcdctl", "k", "simple", "", fields_alone, 128),
     ] {
         let answer = call(name, &fake, &["get", key, "--count-only", "-w", format], "").await;
-        assert_eq!(answer, said(stdout, stderr, code), "{name} {format}");
+        assert_eq!(answer, outcome(stdout, stderr, code), "{name} {format}");
     }
 }
 
@@ -33,7 +33,7 @@ async fn paged_output_equals_unpaged_output() {
     const TOTAL: usize = 2500;
     let asked = Arc::new(Mutex::new(Vec::new()));
     let seen = asked.clone();
-    let fake = Fake::start(move |mut exchange| {
+    let fake = FakeServer::start(move |mut exchange| {
         let seen = seen.clone();
         async move {
             match exchange.path.as_str() {
@@ -84,7 +84,7 @@ async fn paged_output_equals_unpaged_output() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn kubernetes_formats_decode_values() {
-    let fake = Fake::start(|exchange: Exchange| async move {
+    let fake = FakeServer::start(|exchange: Exchange| async move {
         if !exchange.path.ends_with("/Range") {
             return unexpected(exchange).await;
         }

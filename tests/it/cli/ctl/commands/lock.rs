@@ -5,14 +5,14 @@ use std::sync::{Arc, Mutex};
 use etcdkit::pb::etcdserverpb::response_op::Response;
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, said, unexpected};
-use crate::support::fake_server::Fake;
+use crate::cli::ctl::harness::{call, header, outcome, unexpected};
+use crate::support::fake_server::FakeServer;
 
 /// Starts a server that grants every lock, and records the deleted keys.
-async fn lock_server() -> (Fake, Arc<Mutex<Vec<String>>>) {
+async fn lock_server() -> (FakeServer, Arc<Mutex<Vec<String>>>) {
     let deleted = Arc::new(Mutex::new(Vec::new()));
     let seen = deleted.clone();
-    let fake = Fake::start(move |mut exchange| {
+    let fake = FakeServer::start(move |mut exchange| {
         let seen = seen.clone();
         async move {
             match exchange.path.as_str() {
@@ -71,12 +71,15 @@ async fn command_runs_under_the_lock() {
     let (fake, deleted) = lock_server().await;
     let script = "echo \"${ETCD_LOCK_KEY%%/*} $ETCD_LOCK_REV\"; exit 9";
     let args = ["lock", "l", "--", "sh", "-c", script];
-    assert_eq!(call("etcdctl", &fake, &args, "").await, said("l 5\n", "Error: exit status 9\n", 9));
+    assert_eq!(
+        call("etcdctl", &fake, &args, "").await,
+        outcome("l 5\n", "Error: exit status 9\n", 9)
+    );
     assert_eq!(deleted.lock().unwrap().len(), 1);
     assert!(deleted.lock().unwrap()[0].starts_with("l/"));
     assert!(!fake.seen.lock().unwrap().iter().any(|path| path.ends_with("LeaseRevoke")));
     // Native mode also revokes the lease.
-    assert_eq!(call("ekctl", &fake, &["lock", "l", "true"], "").await, said("", "", 0));
+    assert_eq!(call("ekctl", &fake, &["lock", "l", "true"], "").await, outcome("", "", 0));
     let revoked = || {
         let seen = fake.seen.lock().unwrap();
         seen.iter().filter(|path| path.ends_with("LeaseRevoke")).count()
@@ -91,7 +94,7 @@ async fn command_runs_under_the_lock() {
     assert_eq!(revoked(), 3);
     assert_eq!(
         call("etcdctl", &fake, &["lock", "l", "/nonexistent"], "").await,
-        said("", "Error: fork/exec /nonexistent: no such file or directory\n", 1)
+        outcome("", "Error: fork/exec /nonexistent: no such file or directory\n", 1)
     );
 }
 
@@ -103,6 +106,6 @@ async fn zero_wait_tries_once() {
         ("--wait=-1s", "", "Error: --wait cannot be negative\n", 128),
     ] {
         let answer = call("ekctl", &fake, &["lock", wait, "l", "echo", "hi"], "").await;
-        assert_eq!(answer, said(stdout, stderr, code), "{wait}");
+        assert_eq!(answer, outcome(stdout, stderr, code), "{wait}");
     }
 }

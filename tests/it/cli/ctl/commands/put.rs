@@ -4,12 +4,12 @@ use etcdkit::pb::etcdserverpb::compare::TargetUnion;
 use etcdkit::pb::etcdserverpb::response_op::Response;
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, pair, said};
-use crate::support::fake_server::Fake;
+use crate::cli::ctl::harness::{call, header, outcome, pair};
+use crate::support::fake_server::FakeServer;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn false_condition_exits_7() {
-    let fake = Fake::start(|mut exchange| async move {
+    let fake = FakeServer::start(|mut exchange| async move {
         let request: TxnRequest = exchange.message().await.unwrap();
         let held = request.compare[0].target_union == Some(TargetUnion::ModRevision(7));
         let found = RangeResponse { kvs: vec![pair("k", "", 7)], count: 1, ..Default::default() };
@@ -23,11 +23,11 @@ async fn false_condition_exits_7() {
     .await;
     assert_eq!(
         call("ekctl", &fake, &["put", "k", "v", "--if-rev=7"], "").await,
-        said("OK\n", "", 0)
+        outcome("OK\n", "", 0)
     );
     assert_eq!(
         call("ekctl", &fake, &["put", "k", "v", "--if-rev=5"], "").await,
-        said(
+        outcome(
             "",
             "Error: conflict: expected \"k\" to be at revision 5, but it is at revision 7, version 1\n",
             7
@@ -41,14 +41,18 @@ async fn false_condition_exits_7() {
 #[tokio::test(flavor = "multi_thread")]
 async fn extra_words_and_leading_dashes_are_reported() {
     let fake =
-        Fake::start(|exchange| async move { exchange.answer(&PutResponse::default()).await }).await;
+        FakeServer::start(|exchange| async move { exchange.answer(&PutResponse::default()).await })
+            .await;
     let args = ["put", "motd", "back", "at", "noon"];
     let warning = "warning: ignoring extra arguments: \"at\" \"noon\"\nhint: quote an argument that contains spaces\n";
-    assert_eq!(call("ekctl", &fake, &args, "").await, said("OK\n", warning, 0));
-    assert_eq!(call("etcdctl", &fake, &args, "").await, said("OK\n", "", 0));
+    assert_eq!(call("ekctl", &fake, &args, "").await, outcome("OK\n", warning, 0));
+    assert_eq!(call("etcdctl", &fake, &args, "").await, outcome("OK\n", "", 0));
     for value in ["-40", "--verbose", "-----BEGIN"] {
         let got = call("ekctl", &fake, &["put", "k", value], "").await;
         assert!(got.code == 1 && got.stderr.contains("put -- before it"), "{got:?}");
-        assert_eq!(call("ekctl", &fake, &["put", "k", "--", value], "").await, said("OK\n", "", 0));
+        assert_eq!(
+            call("ekctl", &fake, &["put", "k", "--", value], "").await,
+            outcome("OK\n", "", 0)
+        );
     }
 }

@@ -4,8 +4,8 @@ use etcdkit::pb::authpb::Permission;
 use etcdkit::pb::authpb::permission::Type;
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, said};
-use crate::support::fake_server::Fake;
+use crate::cli::ctl::harness::{call, header, outcome};
+use crate::support::fake_server::FakeServer;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn get_supports_each_format() {
@@ -19,7 +19,7 @@ async fn get_supports_each_format() {
         perm(Type::Readwrite, "p", "q"),
         perm(Type::Write, "f", "\0"),
     ];
-    let fake = Fake::start(move |exchange| {
+    let fake = FakeServer::start(move |exchange| {
         let perm = perms.clone();
         async move { exchange.answer(&AuthRoleGetResponse { header: header(1), perm }).await }
     })
@@ -27,7 +27,7 @@ async fn get_supports_each_format() {
     for name in ["etcdctl", "ekctl"] {
         assert_eq!(
             call(name, &fake, &["role", "get", "r1"], "").await,
-            said(
+            outcome(
                 "Role r1\nKV Read:\n\tk\n\t[p, q) (prefix p)\nKV Write:\n\t[p, q) (prefix p)\n\
                  \t[f, <open ended>\n",
                 "",
@@ -43,12 +43,12 @@ async fn get_supports_each_format() {
     );
     assert_eq!(
         call("etcdctl", &fake, &["role", "get", "r1", "-w", "table"], "").await,
-        said("", "Error: table not supported as output format\n", 4)
+        outcome("", "Error: table not supported as output format\n", 4)
     );
     let calls = fake.seen.lock().unwrap().len();
     assert_eq!(
         call("ekctl", &fake, &["role", "get", "r1", "-w", "table"], "").await,
-        said(
+        outcome(
             "",
             "Error: table not supported as output format\n\
              hint: `ekctl role get` supports fields, json, protobuf, simple, ndjson, yaml\n",

@@ -2,12 +2,12 @@
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, pair, said};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::cli::ctl::harness::{call, header, outcome, pair};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn keys_are_grouped_by_delimiter() {
-    let fake = Fake::start(|mut exchange: Exchange| async move {
+    let fake = FakeServer::start(|mut exchange: Exchange| async move {
         let request: RangeRequest = exchange.message().await.unwrap();
         assert!(request.keys_only);
         let kvs = ["/a/x", "/a/y", "/b"].map(|key| pair(key, "", 2)).to_vec();
@@ -19,6 +19,6 @@ async fn keys_are_grouped_by_delimiter() {
         (&["tree", "/", "--depth=1", "--count"], "/ (3)\n├── a/ (2)\n└── b\n"),
         (&["tree", "/", "--delimiter=:"], "/\n├── a/x\n├── a/y\n└── b\n"),
     ] {
-        assert_eq!(call("ekctl", &fake, args, "").await, said(tree, "", 0));
+        assert_eq!(call("ekctl", &fake, args, "").await, outcome(tree, "", 0));
     }
 }

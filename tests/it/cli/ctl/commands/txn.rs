@@ -6,15 +6,15 @@ use std::sync::{Arc, Mutex};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, said};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::cli::ctl::harness::{call, outcome};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 const COMPLETE: &str = "ver(\"k\") = \"0\"\n\nput k v\n\nget k\n\n";
 
-async fn recording_server() -> (Fake, Arc<Mutex<Vec<TxnRequest>>>) {
+async fn recording_server() -> (FakeServer, Arc<Mutex<Vec<TxnRequest>>>) {
     let requests = Arc::new(Mutex::new(Vec::new()));
     let seen = requests.clone();
-    let fake = Fake::start(move |mut exchange: Exchange| {
+    let fake = FakeServer::start(move |mut exchange: Exchange| {
         let seen = seen.clone();
         async move {
             let request: TxnRequest = exchange.message().await.unwrap();
@@ -34,12 +34,12 @@ async fn line_endings_and_bom_do_not_change_the_request() {
     let windows = format!("\u{feff}{}", COMPLETE.replace('\n', "\r\n"));
     let padded = format!("{COMPLETE}\n \n");
     for input in [COMPLETE, &COMPLETE[..COMPLETE.len() - 1], COMPLETE.trim(), &windows, &padded] {
-        assert_eq!(call("ekctl", &fake, &["txn"], input).await, said("SUCCESS\n", "", 0));
+        assert_eq!(call("ekctl", &fake, &["txn"], input).await, outcome("SUCCESS\n", "", 0));
         assert_eq!(requests.lock().unwrap().pop().unwrap(), expected, "{input:?}");
     }
     assert_eq!(
         call("etcdctl", &fake, &["txn"], COMPLETE.trim()).await,
-        said("", "Error: EOF\n", 3)
+        outcome("", "Error: EOF\n", 3)
     );
 }
 

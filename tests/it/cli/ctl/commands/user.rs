@@ -4,14 +4,14 @@ use std::sync::{Arc, Mutex};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, header, said};
-use crate::support::fake_server::Fake;
+use crate::cli::ctl::harness::{call, header, outcome};
+use crate::support::fake_server::FakeServer;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn password_is_confirmed() {
     let added = Arc::new(Mutex::new(Vec::new()));
     let seen = added.clone();
-    let fake = Fake::start(move |mut exchange| {
+    let fake = FakeServer::start(move |mut exchange| {
         let seen = seen.clone();
         async move {
             let request: AuthUserAddRequest = exchange.message().await.unwrap();
@@ -23,22 +23,22 @@ async fn password_is_confirmed() {
     let asked = "Password of u: \nType password of u again for confirmation: \n";
     assert_eq!(
         call("etcdctl", &fake, &["user", "add", "u"], "pw\npw\n").await,
-        said(&format!("{asked}User u created\n"), "", 0)
+        outcome(&format!("{asked}User u created\n"), "", 0)
     );
     assert_eq!(
         call("etcdctl", &fake, &["user", "add", "u"], "pw\nother\n").await,
-        said(asked, "Error: given passwords are different\n", 128)
+        outcome(asked, "Error: given passwords are different\n", 128)
     );
     assert_eq!(
         call("etcdctl", &fake, &["user", "add", "u"], "\n").await,
-        said("Password of u: \n", "Error: empty password\n", 128)
+        outcome("Password of u: \n", "Error: empty password\n", 128)
     );
     let args = ["user", "add", "u2", "--interactive=false"];
     let warning = "warning: only the first word of stdin is used as the password\n\
                    hint: omit --interactive=false to set a password that contains spaces\n";
     assert_eq!(
         call("ekctl", &fake, &args, "\u{feff} pw2 x\r\n").await,
-        said("User u2 created\n", warning, 0)
+        outcome("User u2 created\n", warning, 0)
     );
     assert_eq!(
         call("etcdctl", &fake, &["user", "add", "u3:a:b", "-w", "json"], "").await.stdout,

@@ -4,7 +4,7 @@ use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::Event;
 
 use crate::cli::ctl::harness::{call, header, pair};
-use crate::support::fake_server::{Exchange, Fake};
+use crate::support::fake_server::{Exchange, FakeServer};
 
 /// Sends one deletion, then cancels the watch with its range as the reason.
 async fn delete_once(mut exchange: Exchange) {
@@ -36,7 +36,7 @@ async fn delete_once(mut exchange: Exchange) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn kubernetes_deletion_includes_the_object() {
-    let fake = Fake::start(delete_once).await;
+    let fake = FakeServer::start(delete_once).await;
     let got = call("ekctl", &fake, &["watch", "k", "-w=k8s-json"], "").await;
     let event: serde_json::Value = serde_json::from_str(&got.stdout).unwrap();
     assert_eq!(event["type"], "DELETED");
@@ -45,7 +45,7 @@ async fn kubernetes_deletion_includes_the_object() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_arguments_before_the_command_are_keys() {
-    let fake = Fake::start(delete_once).await;
+    let fake = FakeServer::start(delete_once).await;
     let got = call("ekctl", &fake, &["watch", "k", "--", "true", "true"], "").await;
     assert!(got.stderr.starts_with("watch was canceled ([k, ))"), "{got:?}");
     let got = call("ekctl", &fake, &["watch", "k", "l", "m"], "").await;
