@@ -8,15 +8,14 @@ use std::process::{Child, Command};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use rustix::process::{Pid, Signal, WaitOptions, kill_process, waitpid};
+use rustix::process::{Pid, Signal, WaitOptions, waitpid};
 use rustix::termios::{LocalModes, Winsize, tcgetattr, tcsetwinsize};
 
 use super::harness::Sandbox;
 use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd::servers;
-
-const EKCTL: &str = env!("CARGO_BIN_EXE_ekctl");
-const EKUTL: &str = env!("CARGO_BIN_EXE_ekutl");
+use crate::support::process::send_signal;
+use crate::support::sandbox::{EKCTL, EKUTL};
 
 struct Browser {
     child: Child,
@@ -52,7 +51,7 @@ impl Browser {
     }
 
     fn connect(sandbox: &Sandbox, flags: &str) -> Self {
-        let endpoint = sandbox.endpoint.as_ref().unwrap();
+        let endpoint = sandbox.endpoint();
         Self::start(
             sandbox,
             EKCTL,
@@ -107,7 +106,7 @@ impl Browser {
     }
 
     fn signal(&self, signal: Signal) {
-        kill_process(Pid::from_child(&self.child), signal).unwrap();
+        send_signal(&self.child, signal);
     }
 
     fn is_restored(&self) -> bool {

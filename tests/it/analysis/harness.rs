@@ -3,45 +3,14 @@
 use std::fs;
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::process::{Command, Output, Stdio};
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::support::fixtures::{fixture, read_fixture};
-use crate::support::process::free_ports;
-
-#[derive(Debug)]
-pub(super) struct Run {
-    pub(super) code: i32,
-    pub(super) stdout: String,
-    pub(super) stderr: String,
-}
-
-impl Run {
-    #[track_caller]
-    pub(super) fn exits(self, code: i32) -> Self {
-        assert_eq!(self.code, code, "{self:#?}");
-        self
-    }
-
-    #[track_caller]
-    pub(super) fn warns(self, text: &str) -> Self {
-        assert!(self.stderr.contains(text), "expected {text:?} in {self:#?}");
-        self
-    }
-
-    #[track_caller]
-    pub(super) fn ok(self) -> String {
-        self.exits(0).stdout
-    }
-
-    #[track_caller]
-    pub(super) fn json(self) -> Value {
-        serde_json::from_str(&self.ok()).unwrap()
-    }
-}
+use crate::support::process::{Server, add_member_flags, start_command};
+use crate::support::sandbox::{self, EKCTL, EKD, EKUTL, Outcome};
 
 pub(super) fn json_lines(text: &str) -> Vec<Value> {
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
@@ -55,14 +24,14 @@ pub(super) fn gunzip(name: &str) -> Vec<u8> {
 
 /// A directory with the Kubernetes fixture as `k8s.db` and `keys.yaml`, and a link `fixtures`.
 pub(super) struct Sandbox {
+    // Declared first, so that the server exits before its directory is removed.
+    server: Option<Server>,
     directory: TempDir,
-    server: Option<Child>,
-    pub(super) endpoint: Option<String>,
 }
 
 impl Sandbox {
     pub(super) fn new() -> Self {
-        let this = Self { directory: TempDir::new().unwrap(), server: None, endpoint: None };
+        let this = Self { directory: TempDir::new().unwrap(), server: None };
         fs::write(this.path("k8s.db"), gunzip("kubernetes/snapshot.db.gz")).unwrap();
         fs::copy(fixture("kubernetes/encryption.yaml"), this.path("keys.yaml")).unwrap();
         std::os::unix::fs::symlink(fixture(""), this.path("fixtures")).unwrap();
@@ -71,42 +40,27 @@ impl Sandbox {
 
     /// Starts ekd with its data in `data`.
     pub(super) fn with_ekd(flags: &str) -> Self {
-        let flags = format!("--port=0 --ready-file=ready {flags}");
-        let mut this = Self::start(Path::new(env!("CARGO_BIN_EXE_ekd")), &flags);
-        this.wait(|this| this.path("ready").exists());
-        this.endpoint = Some(this.read("ready").trim().to_owned());
+        let mut this = Self::new();
+        let flags: Vec<_> = flags.split_whitespace().chain(["--data-dir=data"]).collect();
+        let directory = this.directory.path();
+        this.server = Some(start_command(sandbox::command(directory, EKD), directory, &flags));
         this
     }
 
     pub(super) fn with_etcd(program: &Path) -> Self {
-        let ports = free_ports(2);
-        let [client, peer] = [ports[0], ports[1]].map(|port| format!("http://127.0.0.1:{port}"));
-        let flags = format!(
-            "--listen-client-urls={client} --advertise-client-urls={client} \
-             --listen-peer-urls={peer} --initial-advertise-peer-urls={peer} \
-             --initial-cluster=default={peer}"
-        );
-        let mut this = Self::start(program, &flags);
-        this.endpoint = Some(client);
-        this.wait(|this| this.ctl("get ready").code == 0);
-        this
-    }
-
-    fn start(program: &Path, flags: &str) -> Self {
         let mut this = Self::new();
-        let mut command = this.command(program, flags);
-        command.arg("--data-dir=data").stdout(Stdio::null()).stderr(Stdio::null());
-        this.server = Some(command.spawn().unwrap());
+        let mut command = this.command(program, "");
+        let endpoint = format!("http://{}", add_member_flags(&mut command, "data".as_ref()));
+        let mut server = Server::spawn(&mut command, endpoint, this.path("server.log"));
+        server.wait_until("etcd is ready", |server| {
+            server.ctl(&["get", "ready"]).status.success().then_some(())
+        });
+        this.server = Some(server);
         this
     }
 
-    fn wait(&mut self, ready: impl Fn(&Self) -> bool) {
-        let deadline = Instant::now() + Duration::from_secs(120);
-        while !ready(self) {
-            assert_eq!(self.server.as_mut().unwrap().try_wait().unwrap(), None);
-            assert!(Instant::now() < deadline, "the server did not become ready");
-            std::thread::sleep(Duration::from_millis(10));
-        }
+    pub(super) fn endpoint(&self) -> &str {
+        &self.server.as_ref().expect("a server").endpoint
     }
 
     pub(super) fn path(&self, name: &str) -> PathBuf {
@@ -118,53 +72,46 @@ impl Sandbox {
     }
 
     pub(super) fn command(&self, program: &Path, line: &str) -> Command {
-        let mut command = Command::new(program);
-        command.args(line.split_whitespace()).current_dir(&self.directory).stdin(Stdio::null());
-        command.env_clear().env("HOME", self.directory.path());
+        let mut command = sandbox::command(self.directory.path(), program);
+        command.args(line.split_whitespace());
         command
     }
 
-    fn run(&self, program: &str, line: &str, stdin: &str) -> Run {
+    fn run(&self, program: &str, line: &str, stdin: &str) -> Outcome {
         let mut command = assert_cmd::Command::from_std(self.command(Path::new(program), line));
-        let output = command.write_stdin(stdin).output().unwrap();
-        let [stdout, stderr] = [output.stdout, output.stderr]
-            .map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-        Run { code: output.status.code().unwrap(), stdout, stderr }
+        command.write_stdin(stdin).output().unwrap().into()
     }
 
-    pub(super) fn utl(&self, line: &str) -> Run {
-        self.run(env!("CARGO_BIN_EXE_ekutl"), line, "")
+    pub(super) fn utl(&self, line: &str) -> Outcome {
+        self.run(EKUTL, line, "")
     }
 
-    pub(super) fn ctl(&self, line: &str) -> Run {
+    pub(super) fn ctl(&self, line: &str) -> Outcome {
         self.pipe("", line)
     }
 
     /// Runs ekctl with `stdin`.
-    pub(super) fn pipe(&self, stdin: &str, line: &str) -> Run {
-        let endpoint = self.endpoint.as_ref().expect("a server");
+    pub(super) fn pipe(&self, stdin: &str, line: &str) -> Outcome {
+        let endpoint = self.endpoint();
         let line =
             format!("--endpoints={endpoint} --dial-timeout=60s --command-timeout=60s {line}");
-        self.run(env!("CARGO_BIN_EXE_ekctl"), &line, stdin)
+        self.run(EKCTL, &line, stdin)
     }
 
     /// Runs `ekctl` or `ekutl` with stdout on a terminal.
-    pub(super) fn on_terminal(&self, line: &str) -> Run {
+    pub(super) fn on_terminal(&self, line: &str) -> Outcome {
         let (program, line) = line.split_once(' ').unwrap();
-        let program = Path::new(env!("CARGO_BIN_EXE_ekctl")).with_file_name(program);
+        let program = Path::new(EKCTL).with_file_name(program);
         let (mut screen, terminal) = crate::cli::ctl::terminal::terminal();
         let mut command = self.command(&program, line);
-        command.env("ETCDCTL_ENDPOINTS", self.endpoint.as_ref().expect("a server"));
+        command.env("ETCDCTL_ENDPOINTS", self.endpoint());
         command.env("ETCDCTL_COMMAND_TIMEOUT", "60s").env("ETCDCTL_DIAL_TIMEOUT", "60s");
         let child = command.stdout(terminal).stderr(Stdio::piped()).spawn().unwrap();
         drop(command);
         let mut shown = Vec::new();
         // A terminal reports its end as an error.
         let _ = screen.read_to_end(&mut shown);
-        let output = child.wait_with_output().unwrap();
-        let [stdout, stderr] =
-            [shown, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
-        Run { code: output.status.code().unwrap(), stdout, stderr }
+        Outcome::from_utf8(Output { stdout: shown, ..child.wait_with_output().unwrap() })
     }
 
     /// Runs ekctl commands that are separated by semicolons.
@@ -180,13 +127,5 @@ impl Sandbox {
             |(key, value): (String, String)| json!({"type": "key", "key": key, "value": value});
         let lines: Vec<_> = pairs.into_iter().map(|pair| line(pair).to_string()).collect();
         self.pipe(&lines.join("\n"), "import --skip-checksum --overwrite").ok();
-    }
-}
-
-impl Drop for Sandbox {
-    fn drop(&mut self) {
-        if let Some(server) = &mut self.server {
-            let _ = server.kill().and_then(|()| server.wait());
-        }
     }
 }

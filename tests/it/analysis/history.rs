@@ -1,13 +1,13 @@
 //! Tests of `history` and of finding deleted keys, online and offline.
 
 use std::io::Read;
-use std::process::Command;
 
 use serde_json::json;
 
 use super::harness::{Sandbox, json_lines};
 use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd;
+use crate::support::sandbox::EKCTL;
 
 fn check_history(sandbox: &Sandbox) {
     assert_eq!(sandbox.ctl("history k").ok(), "the key was never put\n");
@@ -73,16 +73,14 @@ fn a_terminal_gets_escaped_values_and_says_what_it_waits_for() {
     let sandbox = Sandbox::with_ekd("");
     let screen = |line: &str| {
         let (mut person, program) = terminal();
-        let status = Command::new(env!("CARGO_BIN_EXE_ekctl"))
-            .args(line.split(' '))
+        let status = sandbox
+            .command(EKCTL.as_ref(), line)
             .args([
                 "--command-timeout=60s",
                 "--dial-timeout=60s",
                 "--endpoints",
-                sandbox.read("ready").trim(),
+                sandbox.endpoint(),
             ])
-            .env_clear()
-            .env("HOME", sandbox.path(""))
             .stdout(program.try_clone().unwrap())
             .stderr(program)
             .status();

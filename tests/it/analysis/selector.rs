@@ -249,7 +249,7 @@ async fn pages_stay_full_across_prefix_boundaries() {
     let sandbox = Sandbox::with_ekd("");
     let keys: Vec<_> = (0..5000).map(|n| format!("k/{n:04}")).collect();
     sandbox.fill(keys.iter().map(|key| (key.clone(), String::new())));
-    let endpoints = vec![sandbox.read("ready").trim().to_owned()];
+    let endpoints = vec![sandbox.endpoint().to_owned()];
     let client = Client::new(Config { endpoints, ..Config::default() }).unwrap();
     for size in [70, 100] {
         let range = RangeRequest { key: "k/".into(), range_end: "k0".into(), ..Default::default() };

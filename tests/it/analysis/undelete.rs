@@ -2,11 +2,12 @@
 
 use serde_json::json;
 
-use super::harness::{Run, Sandbox, json_lines};
+use super::harness::{Sandbox, json_lines};
+use crate::support::sandbox::Outcome;
 
 const KEY: &str = "/registry/namespaces/shop";
 
-fn revisions(run: Run) -> Vec<i64> {
+fn revisions(run: Outcome) -> Vec<i64> {
     json_lines(&run.ok()).iter().filter_map(|line| line["mod_revision"].as_i64()).collect()
 }
 

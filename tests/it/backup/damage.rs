@@ -9,6 +9,7 @@ use etcdkit::pb::etcdserverpb::HashKvRequest;
 use sha2::{Digest, Sha256};
 
 use super::harness::{Setup, delete, now, put};
+use crate::support::sandbox::EKUTL;
 
 #[test]
 fn random_damage_never_restores_wrong_data() {
@@ -31,7 +32,7 @@ fn random_damage_never_restores_wrong_data() {
         setup.run("find b -type f | sort").lines().map(|name| setup.path(name)).collect();
     let contents: Vec<_> = paths.iter().map(|path| fs::read(path).unwrap()).collect();
     let ekutl = |arguments: &str| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
+        let mut command = Command::new(EKUTL);
         command.args(arguments.split_whitespace()).current_dir(setup.path("")).output().unwrap()
     };
     let restore = |seed: u64, flags: &str, revision: i64| {

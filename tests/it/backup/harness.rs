@@ -2,43 +2,34 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use serde_json::Value;
 use tokio::runtime::Runtime;
 
-pub(super) use crate::live::doctors::site::{assert_has, eventually};
-use crate::support::process::Server;
+use crate::live::doctors::site::assert_has;
+use crate::support::process::{Server, eventually, send_signal};
+use crate::support::requests::{self, txn};
+use crate::support::sandbox::{self, EKCTL, EKD};
 use crate::support::shell::bash;
 
-/// A child process that is killed on drop.
-pub(super) struct Process(pub(super) Child);
+/// A running `ekctl backup run`. Dropping it kills the process.
+pub(super) struct Recorder(Child);
 
-impl Process {
+impl Recorder {
     /// Runs `ekctl backup run` after the shell commands `setup`, and appends its log to `run.log`.
-    pub(super) fn recorder(directory: &Path, setup: &str, arguments: &str) -> Self {
+    pub(super) fn start(directory: &Path, setup: &str, arguments: &str) -> Self {
         let script =
             format!("{setup}\nexec \"$0\" backup run --interval 50ms {arguments} 2>>run.log");
-        let mut command = Command::new("bash");
-        command
-            .args(["-c", &script, env!("CARGO_BIN_EXE_ekctl")])
-            .env_clear()
-            .env("HOME", directory);
-        Self(
-            command
-                .current_dir(directory)
-                .stdin(Stdio::null())
-                .stdout(Stdio::null())
-                .spawn()
-                .unwrap(),
-        )
+        let mut command = sandbox::command(directory, "bash");
+        Self(command.args(["-c", &script, EKCTL]).stdout(Stdio::null()).spawn().unwrap())
     }
 
     pub(super) fn signal(&self, signal: Signal) {
-        kill_process(Pid::from_child(&self.0), signal).unwrap();
+        send_signal(&self.0, signal);
     }
 
     pub(super) fn stop(mut self) {
@@ -47,7 +38,7 @@ impl Process {
     }
 }
 
-impl Drop for Process {
+impl Drop for Recorder {
     fn drop(&mut self) {
         let _ = self.0.kill();
         let _ = self.0.wait();
@@ -55,18 +46,11 @@ impl Drop for Process {
 }
 
 pub(super) fn put(key: &str, value: &str, lease: i64) -> Request {
-    let (key, value) = (key.to_owned().into(), value.to_owned().into());
-    Request::RequestPut(PutRequest { key, value, lease, ..Default::default() })
+    Request::RequestPut(PutRequest { lease, ..requests::put(key, value) })
 }
 
 pub(super) fn delete(key: &str, end: &str) -> Request {
-    let (key, range_end) = (key.to_owned().into(), end.to_owned().into());
-    Request::RequestDeleteRange(DeleteRangeRequest { key, range_end, prev_kv: false })
-}
-
-pub(super) fn txn(requests: Vec<Request>) -> TxnRequest {
-    let success = requests.into_iter().map(|request| RequestOp { request: Some(request) });
-    TxnRequest { success: success.collect(), ..Default::default() }
+    Request::RequestDeleteRange(requests::delete(key, end))
 }
 
 pub(super) fn now() -> String {
@@ -98,7 +82,7 @@ pub(super) const QUICK: [&str; 3] =
 
 impl Setup {
     pub(super) fn new() -> Self {
-        Self::on(env!("CARGO_BIN_EXE_ekd").into())
+        Self::on(EKD.into())
     }
 
     pub(super) fn on(binary: PathBuf) -> Self {
@@ -154,8 +138,8 @@ impl Setup {
         reply.unwrap().header.unwrap().revision
     }
 
-    pub(super) fn record(&self, flags: &str) -> Process {
-        let process = Process::recorder(&self.path(""), &self.exports, &format!("b {flags}"));
+    pub(super) fn record(&self, flags: &str) -> Recorder {
+        let process = Recorder::start(&self.path(""), &self.exports, &format!("b {flags}"));
         self.wait();
         process
     }

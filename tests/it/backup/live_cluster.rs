@@ -11,11 +11,12 @@ use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
 use serde_json::Value;
 
-use super::harness::{Process, QUICK, delete, eventually, put, txn, wait_for_backup};
+use super::harness::{QUICK, Recorder, delete, put, wait_for_backup};
 use super::s3::Minio;
 use crate::live::doctors::site::Site;
 use crate::support::etcd::{binary, servers};
-use crate::support::process::Server;
+use crate::support::process::{Server, eventually};
+use crate::support::requests::txn;
 
 const KEYLESS: i64 = 1;
 
@@ -85,7 +86,7 @@ fn restores_equal_the_cluster_after_failures() {
     let endpoints: Vec<_> = (0..3).map(|at| site.url(at)).collect();
     let (exports, home) = (minio.exports(), site.path(""));
     let flags = format!("s3://bucket/b --hash-interval 500ms --endpoints {}", endpoints.join(","));
-    let record = || Process::recorder(&home, &exports, &flags);
+    let record = || Recorder::start(&home, &exports, &flags);
     let list = format!("{exports}ekutl backup list s3://bucket/b -w json || true");
     let client = Client::new(Config { endpoints, ..Config::default() })
         .unwrap()

@@ -2,8 +2,9 @@
 
 use rustix::process::Signal;
 
-use super::harness::{Setup, delete, eventually, now, put};
+use super::harness::{Setup, delete, now, put};
 use crate::support::etcd::servers;
+use crate::support::process::eventually;
 
 macro_rules! scenarios {
     ($($name:ident),*) => {$(

@@ -1,12 +1,11 @@
 //! Backups on MinIO. Every command gets keys and a loopback endpoint, so none looks elsewhere.
 
-use std::process::{Command, Stdio};
-
-use super::harness::{Process, Setup, eventually, put};
-use crate::support::process::free_ports;
+use super::harness::{Setup, put};
+use crate::support::process::{Server, eventually, free_ports};
+use crate::support::sandbox;
 
 pub(super) struct Minio {
-    pub(super) process: Option<Process>,
+    pub(super) process: Option<Server>,
     port: u16,
     directory: tempfile::TempDir,
 }
@@ -24,21 +23,18 @@ impl Minio {
     pub(super) fn start(&mut self) {
         let binary =
             std::env::var_os("ETCDKIT_MINIO").expect("set ETCDKIT_MINIO to the minio binary");
-        let child = Command::new(binary)
-            .args(["server", "data", "--address", &format!("127.0.0.1:{}", self.port)])
-            .env_clear()
+        let address = format!("127.0.0.1:{}", self.port);
+        let mut command = sandbox::command(self.directory.path(), binary);
+        command
+            .args(["server", "data", "--address", &address])
             .envs(
                 ["MINIO_UPDATE", "MINIO_BROWSER", "MINIO_CALLHOME_ENABLE"]
                     .map(|name| (name, "off")),
             )
             .envs([("MINIO_ROOT_USER", "test-key-id"), ("MINIO_ROOT_PASSWORD", "test-key-secret")])
-            .env("MINIO_KMS_SECRET_KEY", format!("test:{}=", "A".repeat(43)))
-            .env("HOME", self.directory.path())
-            .current_dir(self.directory.path())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn();
-        self.process = Some(Process(child.unwrap()));
+            .env("MINIO_KMS_SECRET_KEY", format!("test:{}=", "A".repeat(43)));
+        let log = self.directory.path().join("minio.log");
+        self.process = Some(Server::spawn(&mut command, address, log));
         let probe = format!("{}ekutl backup list s3://bucket/none 2>&1 || true", self.exports());
         eventually("MinIO serves the bucket", || {
             crate::support::shell::bash(self.directory.path(), &probe).contains("found no backup")

@@ -9,6 +9,7 @@ use std::process::{Command, Output, Stdio};
 use tempfile::TempDir;
 
 use crate::storage::bolt::fixture;
+use crate::support::sandbox::EKUTL;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_ek-dump-db");
 
@@ -42,7 +43,7 @@ impl Workspace {
 
     /// Runs the program under the name `name`.
     fn run(&self, name: &str, args: &[&str]) -> Output {
-        let program = if name == "ekutl" { env!("CARGO_BIN_EXE_ekutl") } else { PROGRAM };
+        let program = if name == "ekutl" { EKUTL } else { PROGRAM };
         let mut command = Command::new(program);
         command.arg0(name).args(args).current_dir(self.path());
         command.stdin(Stdio::null()).output().unwrap()

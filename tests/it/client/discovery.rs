@@ -10,9 +10,10 @@ use etcdkit::pb::etcdserverpb::*;
 use tokio::net::UdpSocket;
 use tokio::task::JoinSet;
 
-use crate::client::retry::{client_of, get, put};
+use crate::client::retry::{client_of, put};
 use crate::client::tls::{Authority, acceptor, write};
-use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::fake_server::{Exchange, FakeServer, reply_ok};
+use crate::support::requests::get;
 
 /// A DNS server with the SRV records of one domain. Every target is `localhost.`.
 struct NameServer {
@@ -82,10 +83,6 @@ fn answer(asked: &[u8], end: usize, ports: Option<&Vec<u16>>) -> Vec<u8> {
         reply.extend_from_slice(b"localhost\0");
     }
     reply
-}
-
-async fn reply_ok(exchange: Exchange) {
-    exchange.answer(&RangeResponse::default()).await;
 }
 
 #[tokio::test]

@@ -10,8 +10,9 @@ use etcdkit::client::{
 use etcdkit::pb::etcdserverpb::*;
 use h2::Reason;
 
-use crate::support::fake_server::{Exchange, FakeServer, RawServer};
+use crate::support::fake_server::{Exchange, FakeServer, RawServer, reply_ok};
 use crate::support::proxy::Proxy;
+use crate::support::requests::get;
 
 pub(crate) fn client_of(endpoints: &[String], change: impl FnOnce(&mut Config)) -> Client {
     let mut config = Config {
@@ -23,17 +24,8 @@ pub(crate) fn client_of(endpoints: &[String], change: impl FnOnce(&mut Config)) 
     Client::new(config).unwrap()
 }
 
-pub(crate) fn get(key: &str) -> RangeRequest {
-    RangeRequest { key: key.to_owned().into(), ..Default::default() }
-}
-
 pub(crate) fn put(key: &str) -> PutRequest {
     PutRequest { key: key.to_owned().into(), ..Default::default() }
-}
-
-/// Responds with an empty message, which decodes as any response type.
-async fn reply_ok(exchange: Exchange) {
-    exchange.answer(&RangeResponse::default()).await;
 }
 
 /// Returns an address that refuses connections.

@@ -4,7 +4,6 @@ use std::path::Path;
 use std::sync::Arc;
 
 use etcdkit::client::{Cause, Client, ConfigError, Error, Tls};
-use etcdkit::pb::etcdserverpb::RangeResponse;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
@@ -12,12 +11,9 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{self, RootCertStore, ServerConfig};
 
-use crate::client::retry::{client_of, get, put};
-use crate::support::fake_server::{Exchange, FakeServer, RawServer};
-
-async fn reply_ok(exchange: Exchange) {
-    exchange.answer(&RangeResponse::default()).await;
-}
+use crate::client::retry::{client_of, put};
+use crate::support::fake_server::{FakeServer, RawServer, reply_ok};
+use crate::support::requests::get;
 
 pub(crate) struct Authority(CertifiedIssuer<'static, KeyPair>);
 

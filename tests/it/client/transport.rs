@@ -8,9 +8,10 @@ use etcdkit::pb::etcdserverpb::{PutResponse, RangeResponse};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy_bidirectional};
 use tokio::net::TcpStream;
 
-use super::retry::{client_of, get, put, skip_time};
+use super::retry::{client_of, put, skip_time};
 use super::tls::{Authority, acceptor, write};
 use crate::support::fake_server::{Exchange, FakeServer, RawServer};
+use crate::support::requests::get;
 
 async fn accept(exchange: Exchange) {
     exchange.answer(&PutResponse::default()).await;

@@ -18,8 +18,7 @@ use etcdkit::pb::etcdserverpb::compare::{CompareResult, CompareTarget, TargetUni
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::response_op::Response;
 use etcdkit::pb::etcdserverpb::{
-    Compare, DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest,
-    WatchCreateRequest,
+    Compare, RangeRequest, RequestOp, ResponseOp, TxnRequest, WatchCreateRequest,
 };
 use etcdkit::pb::mvccpb;
 use etcdkit::pb::mvccpb::event::EventType;
@@ -30,6 +29,7 @@ use crate::support::linearizability::{
     Answer, Call, History, Kv, Op, Outcome, Step, WatchHistory, Write,
 };
 use crate::support::process::free_ports;
+use crate::support::requests::{delete, put};
 
 const KEYS: u64 = 10;
 /// The last key that a round writes. It sorts after every other key.
@@ -82,18 +82,10 @@ fn key(random: &mut Random) -> String {
     format!("k{:02}", random.draw() % KEYS)
 }
 
-fn put(key: &str, value: &str) -> PutRequest {
-    PutRequest { key: key.to_owned().into(), value: value.to_owned().into(), ..Default::default() }
-}
-
-fn delete(key: &str) -> DeleteRangeRequest {
-    DeleteRangeRequest { key: key.to_owned().into(), ..Default::default() }
-}
-
 fn ops(steps: &[Step]) -> Vec<RequestOp> {
     let request = |step: &Step| match step {
         Step::Put(key, value) => Request::RequestPut(put(key, value)),
-        Step::Delete(key) => Request::RequestDeleteRange(delete(key)),
+        Step::Delete(key) => Request::RequestDeleteRange(delete(key, "")),
         Step::Get(key) => Request::RequestRange(RangeRequest {
             key: key.clone().into(),
             ..RangeRequest::default()
@@ -119,7 +111,7 @@ async fn send(client: &Client, write: &Write) -> Result<(i64, bool, Vec<Answer>)
             Ok((reply.header.unwrap().revision, true, vec![Answer::Put]))
         }
         (None, [Step::Delete(key)]) => {
-            let reply = client.delete_range(delete(key)).await?;
+            let reply = client.delete_range(delete(key, "")).await?;
             Ok((reply.header.unwrap().revision, true, vec![Answer::Deleted(reply.deleted)]))
         }
         (when, then) => {

@@ -19,6 +19,8 @@ use etcdkit::wal;
 use prost::Message;
 use sha2::{Digest, Sha256};
 
+use crate::support::sandbox::EKUTL;
+
 const ROWS: i64 = 30_000;
 
 fn rounds() -> u64 {
@@ -95,7 +97,7 @@ impl Runner {
     }
 
     fn start(&self, args: &[&str]) -> Child {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
+        let mut command = Command::new(EKUTL);
         command.args(args).current_dir(self.dir.path());
         command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }

@@ -2,21 +2,17 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use etcdkit::server::embedded::{Fault, Server};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::support::fixtures::fixture;
+use crate::support::shell::bash_command;
 
 pub(super) fn shell(directory: &Path, endpoints: &str, script: &str) -> Command {
-    let binaries = Path::new(env!("CARGO_BIN_EXE_ekctl")).parent().unwrap();
-    let mut command = Command::new("bash");
-    command.args(["-ec", script]).current_dir(directory).stdin(Stdio::null()).env_clear();
-    command.env("PATH", format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap()));
-    command.env("HOME", directory).env("TMPDIR", directory).env("FIXTURES", fixture(""));
-    command.env("ETCDCTL_ENDPOINTS", endpoints);
+    let mut command = bash_command(directory, script);
+    command.env("TMPDIR", directory).env("ETCDCTL_ENDPOINTS", endpoints);
     command.env("ETCDCTL_DIAL_TIMEOUT", "60s").env("ETCDCTL_COMMAND_TIMEOUT", "60s");
     command
 }

@@ -15,6 +15,7 @@ use serde_json::Value;
 
 use crate::server::node::{block_on, serve};
 use crate::server::recover::{append, segment, serve_puts, small_options};
+use crate::support::sandbox::EKUTL;
 
 use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
 
@@ -58,11 +59,8 @@ fn append_rejected_changes(options: &Options, release: Release) {
 }
 
 fn ekutl_json(command: &str, options: &Options) -> Value {
-    let output = Command::new(env!("CARGO_BIN_EXE_ekutl"))
-        .args([command, "-w", "json"])
-        .arg(&options.data_dir)
-        .output()
-        .unwrap();
+    let output =
+        Command::new(EKUTL).args([command, "-w", "json"]).arg(&options.data_dir).output().unwrap();
     assert_eq!(
         output.status.code(),
         Some(0),

@@ -7,7 +7,9 @@ use etcdkit::inspect::verify::{As, Kind, Report, Severity, verify};
 use etcdkit::pb::write::Release;
 
 use crate::server::recover::{db_of, serve_puts, set, small_options};
+use crate::support::files::{copy_dir, edit_file};
 use crate::support::fixtures::fixture;
+use crate::support::sandbox::EKUTL;
 
 fn verify_path(path: &Path) -> Report {
     verify(path, None, None, &Default::default()).unwrap()
@@ -25,13 +27,7 @@ const NEWEST_SNAP: &str = "member/snap/0000000000000002-00000000000002ca.snap";
 impl DataCopy {
     pub(super) fn of(name: &str) -> Self {
         let dir = tempfile::tempdir().unwrap();
-        for part in ["member/snap", "member/wal"] {
-            fs::create_dir_all(dir.path().join(part)).unwrap();
-            for entry in fs::read_dir(fixture(name).join(part)).unwrap() {
-                let from = entry.unwrap().path();
-                fs::copy(&from, dir.path().join(part).join(from.file_name().unwrap())).unwrap();
-            }
-        }
+        copy_dir(&fixture(name).join("member"), &dir.path().join("member"));
         Self { dir }
     }
 
@@ -40,9 +36,7 @@ impl DataCopy {
     }
 
     fn edit(&self, file: &str, change: impl FnOnce(&mut Vec<u8>)) -> &Self {
-        let mut bytes = fs::read(self.path(file)).unwrap();
-        change(&mut bytes);
-        fs::write(self.path(file), bytes).unwrap();
+        edit_file(&self.path(file), change);
         self
     }
 
@@ -235,11 +229,8 @@ fn verify_modifies_nothing() {
 }
 
 fn ekutl(args: &[&str]) -> (Option<i32>, String, String) {
-    let output = std::process::Command::new(env!("CARGO_BIN_EXE_ekutl"))
-        .current_dir(fixture(""))
-        .args(args)
-        .output()
-        .unwrap();
+    let output =
+        std::process::Command::new(EKUTL).current_dir(fixture("")).args(args).output().unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
     (output.status.code(), text(output.stdout), text(output.stderr))
 }

@@ -14,6 +14,7 @@ use prost::Message as _;
 
 use super::verify::{DataCopy, assert_found};
 use crate::support::fixtures;
+use crate::support::sandbox::EKUTL;
 
 const DB: &str = "member/snap/db";
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
@@ -425,7 +426,7 @@ fn received_snapshot_is_not_a_gap() {
 #[test]
 fn members_are_read_after_a_received_snapshot() {
     let folder = follower(&[state(2, MEMBER_ID, 714)]).folder;
-    let output = std::process::Command::new(env!("CARGO_BIN_EXE_ekutl"))
+    let output = std::process::Command::new(EKUTL)
         .args(["members", "-w", "json"])
         .arg(folder.path())
         .output()

@@ -1,7 +1,7 @@
 //! Tests of the client against real etcd.
 
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -11,21 +11,24 @@ use etcdkit::client::{
     Outcome, RecipeError, Session, Stm, Syncer, WatchError, Watcher, leader, transact,
 };
 use etcdkit::pb::etcdserverpb::*;
+use rustix::process::Signal;
 
 use crate::support::etcd;
-use crate::support::process::free_ports;
+use crate::support::process::{Server, free_ports, send_signal};
 use crate::support::proxy::Proxy;
+use crate::support::requests::{get, put, watch};
 
 /// An etcd cluster on loopback. Dropping it kills the members and deletes their data.
 pub(crate) struct Cluster {
     binary: PathBuf,
-    dir: tempfile::TempDir,
     pub(crate) client_ports: Vec<u16>,
     peer_ports: Vec<u16>,
     /// A proxy in front of each peer port, if the cluster can be partitioned.
     pub(crate) proxies: Vec<Proxy>,
     extra: Vec<String>,
-    children: Vec<Option<Child>>,
+    members: Vec<Option<Server>>,
+    // Declared last, so that the members exit before their directory is removed.
+    dir: tempfile::TempDir,
 }
 
 impl Cluster {
@@ -59,7 +62,7 @@ impl Cluster {
             peer_ports: ports[size..].to_vec(),
             proxies: Vec::new(),
             extra: extra.iter().map(|text| (*text).to_owned()).collect(),
-            children: (0..size).map(|_| None).collect(),
+            members: (0..size).map(|_| None).collect(),
         }
     }
 
@@ -87,24 +90,17 @@ impl Cluster {
             .collect();
         let client = format!("http://127.0.0.1:{}", self.client_ports[at]);
         let peer = format!("http://127.0.0.1:{}", self.peer_ports[at]);
-        let log = std::fs::File::options()
-            .create(true)
-            .append(true)
-            .open(self.dir.path().join(format!("m{at}.log")))
-            .unwrap();
-        let child = Command::new(&self.binary)
+        let mut command = Command::new(&self.binary);
+        command
             .args(["--name", &format!("m{at}"), "--data-dir"])
             .arg(self.dir.path().join(format!("m{at}")))
             .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
             .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls"])
             .arg(self.peer_url(at))
             .args(["--initial-cluster", &peers.join(","), "--unsafe-no-fsync"])
-            .args(&self.extra)
-            .stdout(Stdio::null())
-            .stderr(log)
-            .spawn()
-            .unwrap();
-        self.children[at] = Some(child);
+            .args(&self.extra);
+        let log = self.dir.path().join(format!("m{at}.log"));
+        self.members[at] = Some(Server::spawn(&mut command, self.endpoint(at), log));
     }
 
     pub(crate) fn endpoint(&self, at: usize) -> String {
@@ -115,9 +111,8 @@ impl Cluster {
         (0..self.client_ports.len()).map(|at| self.endpoint(at)).collect()
     }
 
-    pub(crate) fn signal(&self, at: usize, name: &str) {
-        let id = self.children[at].as_ref().unwrap().id().to_string();
-        assert!(Command::new("kill").args([name, &id]).status().unwrap().success());
+    pub(crate) fn signal(&self, at: usize, signal: Signal) {
+        send_signal(&self.members[at].as_ref().unwrap().child, signal);
     }
 
     /// Adds and starts a learner. Returns its endpoint once it responds.
@@ -128,9 +123,9 @@ impl Cluster {
         client.member_add(request).await.unwrap();
         self.client_ports.push(ports[0]);
         self.peer_ports.push(ports[1]);
-        self.children.push(None);
+        self.members.push(None);
         self.extra.extend(["--initial-cluster-state".to_owned(), "existing".to_owned()]);
-        let at = self.children.len() - 1;
+        let at = self.members.len() - 1;
         self.run(at);
         let endpoint = self.endpoint(at);
         let learner = client.at(&endpoint).wait_for_ready(true);
@@ -141,16 +136,14 @@ impl Cluster {
     }
 
     pub(crate) fn kill(&mut self, at: usize) {
-        if let Some(mut child) = self.children[at].take() {
-            child.kill().unwrap();
-            child.wait().unwrap();
-        }
+        self.members[at] = None;
     }
 
     /// Returns the end of a member's log if the member has exited by itself.
     pub(crate) fn exit_log(&mut self, at: usize) -> Option<String> {
-        self.children[at].as_mut()?.try_wait().unwrap()?;
-        let log = std::fs::read(self.dir.path().join(format!("m{at}.log"))).unwrap();
+        let member = self.members[at].as_mut()?;
+        member.child.try_wait().unwrap()?;
+        let log = std::fs::read(&member.log).unwrap();
         Some(String::from_utf8_lossy(&log[log.len().saturating_sub(4000)..]).into_owned())
     }
 
@@ -167,30 +160,12 @@ impl Cluster {
     /// Waits until the cluster accepts a write.
     pub(crate) async fn ready(&self) {
         let client = self.client().wait_for_ready(true).within(Duration::from_secs(30));
-        let put = PutRequest { key: "ready".into(), value: "1".into(), ..Default::default() };
         let started = std::time::Instant::now();
-        while let Err(error) = client.put(put.clone()).await {
+        while let Err(error) = client.put(put("ready", "1")).await {
             assert!(started.elapsed().as_secs() < 120, "the cluster did not start: {error}");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
     }
-}
-
-impl Drop for Cluster {
-    fn drop(&mut self) {
-        for at in 0..self.children.len() {
-            self.kill(at);
-        }
-    }
-}
-
-fn get(key: &str) -> RangeRequest {
-    RangeRequest { key: key.to_owned().into(), ..Default::default() }
-}
-
-fn put(key: &str, value: &str) -> PutRequest {
-    let (key, value) = (key.to_owned().into(), value.to_owned().into());
-    PutRequest { key, value, ..Default::default() }
 }
 
 #[tokio::test]
@@ -229,10 +204,6 @@ async fn basic_calls_work_on_every_version() {
             Err(other) => panic!("{other}"),
         }
     }
-}
-
-fn watch(key: &str, start_revision: i64) -> WatchCreateRequest {
-    WatchCreateRequest { key: key.to_owned().into(), start_revision, ..Default::default() }
 }
 
 /// Collects event values up to and including `last`.
@@ -313,16 +284,6 @@ async fn compacted_watch_reports_the_missing_revisions() {
     assert!(watcher.next().await.unwrap().is_none());
 }
 
-/// A child process that is killed on drop.
-struct KillOnDrop(Child);
-
-impl Drop for KillOnDrop {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
 #[tokio::test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]
 async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
@@ -330,13 +291,13 @@ async fn each_watch_through_a_grpc_proxy_gets_its_own_events() {
     let binary = etcd::newest();
     let cluster = Cluster::start(&binary, 1, &[]);
     cluster.ready().await;
-    let port = free_ports(1)[0];
+    let address = format!("127.0.0.1:{}", free_ports(1)[0]);
     let mut command = Command::new(&binary);
     command.args(["grpc-proxy", "start", "--endpoints", &cluster.endpoint(0)]);
-    command.args(["--listen-addr", &format!("127.0.0.1:{port}")]);
-    let _proxy = KillOnDrop(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
+    command.args(["--listen-addr", &address]);
+    let proxy = Server::spawn(&mut command, address, cluster.dir.path().join("proxy.log"));
     let client = cluster.client_with(|config| {
-        config.endpoints = vec![format!("127.0.0.1:{port}")];
+        config.endpoints = vec![proxy.endpoint.clone()];
         config.wait_for_ready = true;
     });
     client.within(Duration::from_secs(20)).range(get("k")).await.unwrap();
@@ -463,9 +424,9 @@ async fn manual_calls_survive_a_killed_or_frozen_member() {
         .await;
         assert!(counts.0 > 0 && counts.2 <= 2, "killed: {counts:?}");
         let counts = puts_and_reads_through(&mut cluster, "frozen", async |cluster| {
-            cluster.signal(1, "-STOP");
+            cluster.signal(1, Signal::STOP);
             tokio::time::sleep(Duration::from_secs(4)).await;
-            cluster.signal(1, "-CONT");
+            cluster.signal(1, Signal::CONT);
             tokio::time::sleep(Duration::from_secs(1)).await;
         })
         .await;
@@ -536,8 +497,7 @@ async fn mutex_and_etcdctl_lock_exclude_each_other() {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     assert!(!wait.is_finished());
-    let id = theirs.id().to_string();
-    assert!(Command::new("kill").args(["-INT", &id]).status().unwrap().success());
+    send_signal(&theirs, Signal::INT);
     theirs.wait().unwrap();
     let mut another = wait.await.unwrap();
     assert!(another.revision() > ours.revision());
@@ -567,8 +527,7 @@ async fn observer_sees_leadership_pass_to_etcdctl_and_back() {
     ours.resign().await.unwrap();
     assert_eq!(observer.next().await.unwrap().kvs[0].value, "them");
     assert_eq!(leader(&client, b"e").await.unwrap().value, "them");
-    let id = theirs.id().to_string();
-    assert!(Command::new("kill").args(["-INT", &id]).status().unwrap().success());
+    send_signal(&theirs, Signal::INT);
     theirs.wait().unwrap();
     ours.campaign(b"back").await.unwrap();
     assert_eq!(observer.next().await.unwrap().kvs[0].value, "back");

@@ -9,6 +9,7 @@ use etcdkit::client::{Client, Error, KeepAliveError, Outcome, WatchError, Watche
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::{v3electionpb, v3lockpb};
+use rustix::process::Signal;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
@@ -16,18 +17,10 @@ use crate::client::retry::client_of;
 use crate::live::client::Cluster;
 use crate::support::etcd;
 use crate::support::proxy::Proxy;
+use crate::support::requests::{get, put, watch};
 
 /// The number of concurrent puts.
 const WRITERS: usize = 32;
-
-fn get(key: &str) -> RangeRequest {
-    RangeRequest { key: key.to_owned().into(), ..Default::default() }
-}
-
-fn put(key: &str, value: &str) -> PutRequest {
-    let (key, value) = (key.to_owned().into(), value.to_owned().into());
-    PutRequest { key, value, ..Default::default() }
-}
 
 /// The result of one put.
 struct PutResult {
@@ -206,7 +199,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
             if killed {
                 cluster.kill(victim);
             } else {
-                cluster.signal(victim, "-STOP");
+                cluster.signal(victim, Signal::STOP);
             }
             leader_of(&cluster, &others(victim)).await;
             // The client detects a frozen connection by a timeout, shortly after the election.
@@ -219,7 +212,7 @@ async fn put_outcomes_are_accurate_while_a_member_is_killed_or_frozen() {
                 // Every writer may be waiting on the frozen member, so there is no event to wait
                 // for. The member stays frozen to show that new puts avoid it.
                 tokio::time::sleep(4 * PAUSE).await;
-                cluster.signal(victim, "-CONT");
+                cluster.signal(victim, Signal::CONT);
             }
             let all = leader_of(&cluster, &[0, 1, 2]);
             tokio::time::timeout(Duration::from_secs(30), all).await.expect("the member rejoins");
@@ -383,10 +376,6 @@ async fn lost_quorum_errors_name_every_endpoint() {
     }
 }
 
-fn watch(key: &str, start_revision: i64) -> WatchCreateRequest {
-    WatchCreateRequest { key: key.to_owned().into(), start_revision, ..Default::default() }
-}
-
 async fn values(watcher: &mut Watcher, count: usize) -> Vec<String> {
     let mut values = Vec::new();
     while values.len() < count {
@@ -415,7 +404,7 @@ async fn watch_moves_away_from_a_frozen_member() {
         client.set_endpoints(&cluster.endpoints());
         writer.put(put(&key, "1")).await.unwrap();
         assert_eq!(values(&mut watcher, 1).await, ["1"]);
-        cluster.signal(victim, "-STOP");
+        cluster.signal(victim, Signal::STOP);
         leader_of(&cluster, &others(victim)).await;
         tokio::time::sleep(2 * PAUSE).await;
         for n in 2..=20u32 {
@@ -424,7 +413,7 @@ async fn watch_moves_away_from_a_frozen_member() {
         let seen = tokio::time::timeout(Duration::from_secs(30), values(&mut watcher, 19)).await;
         let seen = seen.expect("within the time of a keepalive and its answer");
         assert_eq!(seen, (2..=20).map(|n: u32| n.to_string()).collect::<Vec<_>>());
-        cluster.signal(victim, "-CONT");
+        cluster.signal(victim, Signal::CONT);
         leader_of(&cluster, &[0, 1, 2]).await;
     }
 }

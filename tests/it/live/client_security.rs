@@ -1,7 +1,7 @@
 //! Tests of TLS and authentication against real etcd.
 
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -15,21 +15,12 @@ use crate::client::retry::client_of;
 use crate::client::tls::{Authority, write};
 use crate::live::client::Cluster;
 use crate::support::etcd;
-use crate::support::process::free_ports;
-
-fn get(key: &str) -> RangeRequest {
-    RangeRequest { key: key.to_owned().into(), ..Default::default() }
-}
-
-fn put(key: &str, value: &str) -> PutRequest {
-    let (key, value) = (key.to_owned().into(), value.to_owned().into());
-    PutRequest { key, value, ..Default::default() }
-}
+use crate::support::process::{Server, add_member_flags_for};
+use crate::support::requests::{get, put};
 
 /// An etcd server that serves clients over TLS.
 struct TlsServer {
-    child: Child,
-    address: String,
+    process: Server,
     dir: tempfile::TempDir,
     ours: Authority,
 }
@@ -43,27 +34,14 @@ impl TlsServer {
         let ca = write(dir.path(), "ca.crt", &ours.pem());
         let cert = write(dir.path(), "server.crt", &pair.cert);
         let key = write(dir.path(), "server.key", &pair.key);
-        let ports = free_ports(2);
-        let address = format!("127.0.0.1:{}", ports[0]);
-        let peer = format!("http://127.0.0.1:{}", ports[1]);
-        let url = format!("https://{address}");
         let mut command = Command::new(binary);
-        command
-            .args(["--name", "m0", "--data-dir"])
-            .arg(dir.path().join("data"))
-            .args(["--listen-client-urls", &url, "--advertise-client-urls", &url])
-            .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
-            .args(["--initial-cluster", &format!("m0={peer}"), "--unsafe-no-fsync", "--cert-file"])
-            .arg(cert)
-            .arg("--key-file")
-            .arg(key)
-            .stdout(Stdio::null())
-            .stderr(Stdio::null());
+        let address = add_member_flags_for("https", &mut command, &dir.path().join("data"));
+        command.args(["--unsafe-no-fsync", "--cert-file"]).arg(cert).arg("--key-file").arg(key);
         if requires_client_cert {
             command.args(["--client-cert-auth", "--trusted-ca-file"]).arg(ca);
         }
-        let child = command.spawn().unwrap();
-        Self { child, address, dir, ours }
+        let process = Server::spawn(&mut command, address, dir.path().join("server.log"));
+        Self { process, dir, ours }
     }
 
     fn ca(&self) -> Option<PathBuf> {
@@ -82,20 +60,14 @@ impl TlsServer {
     }
 
     fn client(&self, scheme: &str, tls: Tls) -> Client {
-        let client = client_of(&[format!("{scheme}{}", self.address)], |config| config.tls = tls);
+        let client =
+            client_of(&[format!("{scheme}{}", self.process.endpoint)], |config| config.tls = tls);
         client.within(Duration::from_secs(10))
     }
 
     async fn ready(&self, tls: Tls) {
         let client = self.client("https://", tls).wait_for_ready(true);
         client.within(Duration::from_secs(30)).put(put("ready", "1")).await.unwrap();
-    }
-}
-
-impl Drop for TlsServer {
-    fn drop(&mut self) {
-        self.child.kill().unwrap();
-        self.child.wait().unwrap();
     }
 }
 

@@ -176,20 +176,6 @@ async fn write(node: &Node, round: u64) {
     node.propose(Checked::Put(put)).await.unwrap();
 }
 
-/// Copies a directory recursively.
-pub(crate) fn copy(from: &Path, to: &Path) {
-    std::fs::create_dir_all(to).unwrap();
-    for entry in std::fs::read_dir(from).unwrap() {
-        let entry = entry.unwrap();
-        let to = to.join(entry.file_name());
-        if entry.metadata().unwrap().is_dir() {
-            copy(&entry.path(), &to);
-        } else {
-            std::fs::copy(entry.path(), to).unwrap();
-        }
-    }
-}
-
 /// Checks a database with the offline tools of each installed etcd.
 pub(crate) fn assert_etcd_tools_accept(data_dir: &Path, name: &str) {
     let scratch = tempfile::tempdir().unwrap();

@@ -17,6 +17,7 @@ use super::scenarios::{
 };
 use crate::storage::wal_replay::number;
 use crate::support::etcd;
+use crate::support::sandbox::EKUTL;
 
 const PEER: &str = "http://127.0.0.1:23999";
 
@@ -78,7 +79,7 @@ fn is_user_data(bucket: &str) -> bool {
 }
 
 fn ekutl(args: &[&str], directory: &Path) -> Output {
-    run(Path::new(env!("CARGO_BIN_EXE_ekutl")), args, directory)
+    run(Path::new(EKUTL), args, directory)
 }
 
 /// An etcd that runs on a directory derived from a fixture.
@@ -206,7 +207,7 @@ fn check_restore(fixture: &Fixture, directory: &Path) {
         }
         run(program, &args, directory)
     };
-    assert_success(&call(Path::new(env!("CARGO_BIN_EXE_ekutl")), "ours"), &fixture.name());
+    assert_success(&call(Path::new(EKUTL), "ours"), &fixture.name());
     let part = |at: &str, part: &str| directory.join(at).join("member").join(part);
     // Our restore follows etcdutl 3.7.1, so every file must match.
     if let Some(etcdutl) = etcd::optional("3.7.1", "etcdutl") {
@@ -307,7 +308,7 @@ fn migrate_keeps_the_user_data_of_every_directory() {
                 run(program, &["migrate", "--target-version", target, "--data-dir", at], directory)
             };
             let (our_dir, their_dir) = (format!("ours-{target}"), format!("theirs-{target}"));
-            let ours = migrate(Path::new(env!("CARGO_BIN_EXE_ekutl")), &our_dir);
+            let ours = migrate(Path::new(EKUTL), &our_dir);
             assert_same_rows(&db(&our_dir), &db("data"), is_user_data, &context);
             assert_etcd_tools_accept(&directory.join(&our_dir), &context);
             if let Some(etcdutl) = etcd::optional("3.7.1", "etcdutl") {

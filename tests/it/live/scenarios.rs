@@ -25,9 +25,9 @@ use prost::Message;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
-use super::doctors::site::eventually;
 use crate::support::etcd;
-use crate::support::process::{Server, free_ports};
+use crate::support::process::{Server, eventually, free_ports};
+use crate::support::requests::{delete, txn};
 
 pub(crate) const VERSIONS: [(&str, Release); 4] = [
     ("3.4", Release::V3_4),
@@ -325,15 +325,6 @@ fn start_cluster(version: &'static str, data_dir: &Path, flags: &[&str]) -> Etcd
 
 fn put(key: impl Into<Bytes>, value: impl Into<Bytes>) -> PutRequest {
     PutRequest { key: key.into(), value: value.into(), ..Default::default() }
-}
-
-fn delete(key: &'static str, range_end: &'static str) -> DeleteRangeRequest {
-    DeleteRangeRequest { key: key.into(), range_end: range_end.into(), ..Default::default() }
-}
-
-fn txn(requests: impl IntoIterator<Item = Request>) -> TxnRequest {
-    let success = requests.into_iter().map(|request| RequestOp { request: Some(request) });
-    TxnRequest { success: success.collect(), ..Default::default() }
 }
 
 /// Writes 40 values to 15 keys under `prefix`.

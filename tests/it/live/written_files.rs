@@ -22,6 +22,7 @@ use prost::Message;
 use super::scenarios::VERSIONS;
 use crate::support::etcd;
 use crate::support::process::Server;
+use crate::support::sandbox::EKUTL;
 
 const ID: u64 = 0x1234;
 
@@ -211,12 +212,8 @@ async fn contents(server: &Server) -> (RangeResponse, u32, Vec<i64>) {
 
 /// Runs an `ekutl` command that must succeed on the directory of a stopped server.
 fn ekutl(arguments: &[&str], data_dir: &Path) {
-    let output = Command::new(env!("CARGO_BIN_EXE_ekutl"))
-        .args(arguments)
-        .arg("--data-dir")
-        .arg(data_dir)
-        .output()
-        .unwrap();
+    let output =
+        Command::new(EKUTL).args(arguments).arg("--data-dir").arg(data_dir).output().unwrap();
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{arguments:?}: {stderr}");
 }

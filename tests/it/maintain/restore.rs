@@ -18,7 +18,9 @@ use etcdkit::wal::{self, Ahead, Start};
 use sha2::{Digest, Sha256};
 
 use crate::support::faulty_fs::{Action, FaultInjector, with_faults};
+use crate::support::files::files;
 use crate::support::fixtures;
+use crate::support::sandbox::EKUTL;
 
 fn snapshot() -> Vec<u8> {
     let path = fixtures::fixture("bolt/compacted-3.6.14.snapshot.db");
@@ -397,22 +399,9 @@ fn occupied_directory_error_identifies_the_occupant() {
 }
 
 /// Returns the relative path and the contents of every file under `dir`.
-fn files(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
-    let mut all = Vec::new();
-    let mut todo = vec![dir.to_owned()];
-    while let Some(at) = todo.pop() {
-        for entry in std::fs::read_dir(&at).unwrap() {
-            let path = entry.unwrap().path();
-            if path.is_dir() {
-                todo.push(path);
-            } else {
-                let name = path.strip_prefix(dir).unwrap().to_owned();
-                all.push((name, std::fs::read(path).unwrap()));
-            }
-        }
-    }
-    all.sort();
-    all
+fn relative_files(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
+    let relative = |path: PathBuf| path.strip_prefix(dir).unwrap().to_owned();
+    files(dir).into_iter().map(|(path, bytes)| (relative(path), bytes)).collect()
 }
 
 #[test]
@@ -421,7 +410,7 @@ fn exactly_one_concurrent_restore_succeeds() {
     let alone = tempfile::tempdir().unwrap();
     std::fs::write(alone.path().join("s.db"), snapshot()).unwrap();
     run_in(&storage, alone.path(), |_| {}).unwrap();
-    let want = files(alone.path());
+    let want = relative_files(alone.path());
     for _ in 0..20 {
         let temp = tempfile::tempdir().unwrap();
         std::fs::write(temp.path().join("s.db"), snapshot()).unwrap();
@@ -439,7 +428,7 @@ fn exactly_one_concurrent_restore_succeeds() {
             let RestoreError::Occupied { occupant, .. } = error else { panic!("{error}") };
             assert_ne!(*occupant, Occupant::Interrupted);
         }
-        assert!(files(temp.path()) == want);
+        assert!(relative_files(temp.path()) == want);
     }
 }
 
@@ -581,7 +570,7 @@ fn manual_crash_or_fault_is_safe_in_ten_thousand_seeds() {
 }
 
 fn run_as(name: &str, dir: &Path, args: &[&str]) -> (String, String, i32) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
+    let mut command = Command::new(EKUTL);
     let done = command.arg0(name).current_dir(dir).args(args).output().unwrap();
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
     (text(done.stdout), text(done.stderr), done.status.code().unwrap())
@@ -798,7 +787,7 @@ fn restore_succeeds_if_no_thread_can_be_started() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path();
     std::fs::write(dir.join("s.db"), snapshot()).unwrap();
-    std::fs::copy(env!("CARGO_BIN_EXE_ekutl"), dir.join("ekutl")).unwrap();
+    std::fs::copy(EKUTL, dir.join("ekutl")).unwrap();
     let mut command = Command::new("sh");
     // bash uses `-u`, and dash uses `-p`.
     let line =
@@ -821,7 +810,7 @@ fn file_size_limit_is_reported_as_an_error() {
     std::fs::write(dir.join("s.db"), snapshot()).unwrap();
     let line = "ulimit -f 8; exec \"$0\" snapshot restore s.db --data-dir o";
     let mut command = Command::new("sh");
-    command.args(["-c", line, env!("CARGO_BIN_EXE_ekutl")]).current_dir(dir);
+    command.args(["-c", line, EKUTL]).current_dir(dir);
     let done = command.output().unwrap();
     assert_eq!(done.status.code(), Some(1), "{done:?}");
     let stderr = String::from_utf8_lossy(&done.stderr);

@@ -3,7 +3,8 @@
 use serde_json::json;
 
 use super::workspace::{DB, PAGE, Workspace};
-use crate::server::recover::{files, set};
+use crate::server::recover::set;
+use crate::support::files::files;
 
 #[test]
 fn show_lists_users_and_permissions_without_hashes() {

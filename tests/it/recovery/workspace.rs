@@ -2,14 +2,13 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use etcdkit::pb::etcdserverpb::compare::{CompareTarget, TargetUnion};
 use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::{
-    CompactionRequest, Compare, DeleteRangeRequest, LeaseGrantRequest, LeaseRevokeRequest,
-    PutRequest, RequestOp, TxnRequest,
+    CompactionRequest, Compare, LeaseGrantRequest, LeaseRevokeRequest, PutRequest, RequestOp,
+    TxnRequest,
 };
 use etcdkit::pb::write::Release;
 use etcdkit::server::Checked;
@@ -19,21 +18,17 @@ use crate::inspect::verify_log::{
     Record, RewrittenWal, entry_position, purge, snapshot_record, term_of,
 };
 use crate::server::node::{block_on, serve};
-use crate::server::recover::{files, small_options};
+use crate::server::recover::small_options;
+use crate::support::files::{edit_file, files};
 use crate::support::fixtures::fixture;
+use crate::support::requests;
+use crate::support::sandbox::{self, Outcome};
 
 pub(super) const DB: &str = "data/member/snap/db";
 pub(super) const WAL: &str = "data/member/wal/0000000000000000-0000000000000000.wal";
 pub(super) const PAGE: usize = 4096;
 
 pub(super) struct Workspace(tempfile::TempDir);
-
-#[derive(Debug)]
-pub(super) struct Ran {
-    pub(super) code: i32,
-    pub(super) stdout: String,
-    pub(super) stderr: String,
-}
 
 impl Workspace {
     /// Copies a data directory to `data`.
@@ -138,9 +133,7 @@ impl Workspace {
     }
 
     pub(super) fn edit(&self, file: &str, change: impl FnOnce(&mut Vec<u8>)) {
-        let mut bytes = fs::read(self.path(file)).unwrap();
-        change(&mut bytes);
-        fs::write(self.path(file), bytes).unwrap();
+        edit_file(&self.path(file), change);
     }
 
     /// Calls `change` with each offset at which `pattern` occurs in a file.
@@ -161,25 +154,15 @@ impl Workspace {
     }
 
     /// Runs a shell command with our binaries in `PATH`.
-    pub(super) fn run(&self, line: &str) -> Ran {
-        let binaries = Path::new(env!("CARGO_BIN_EXE_ekutl")).parent().unwrap();
-        let path = format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap());
-        let output = Command::new("sh")
-            .args(["-c", line])
-            .env("PATH", path)
-            .current_dir(self.0.path())
-            .output()
-            .unwrap();
-        let [stdout, stderr] = [output.stdout, output.stderr]
-            .map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-        Ran { code: output.status.code().unwrap(), stdout, stderr }
+    pub(super) fn run(&self, line: &str) -> Outcome {
+        sandbox::command(self.0.path(), "sh").args(["-c", line]).output().unwrap().into()
     }
 
     #[track_caller]
-    pub(super) fn expect(&self, code: i32, line: &str) -> Ran {
-        let ran = self.run(line);
-        assert_eq!(ran.code, code, "{line}\n{}{}", ran.stdout, ran.stderr);
-        ran
+    pub(super) fn expect(&self, code: i32, line: &str) -> Outcome {
+        let outcome = self.run(line);
+        assert_eq!(outcome.code, code, "{line}\n{}{}", outcome.stdout, outcome.stderr);
+        outcome
     }
 
     #[track_caller]
@@ -235,11 +218,7 @@ pub(super) fn guarded(revision: i64, write: Checked) -> Checked {
 }
 
 pub(super) fn delete(key: &'static str, end: &'static str) -> Checked {
-    Checked::DeleteRange(DeleteRangeRequest {
-        key: key.into(),
-        range_end: end.into(),
-        prev_kv: false,
-    })
+    Checked::DeleteRange(requests::delete(key, end))
 }
 
 pub(super) fn compact(revision: i64) -> Checked {

@@ -14,22 +14,15 @@ use proptest::prelude::*;
 use prost::Message;
 
 use crate::support::in_memory::InMemoryServer;
+use crate::support::requests::{delete, put};
 use crate::support::wire::{RawResponse, Sender, call, connect, framed, unary};
 
 fn bytes(text: impl AsRef<[u8]>) -> Bytes {
     Bytes::copy_from_slice(text.as_ref())
 }
 
-fn put(key: &str, value: &str) -> PutRequest {
-    PutRequest { key: bytes(key), value: bytes(value), ..PutRequest::default() }
-}
-
 fn get(key: &str, end: &str) -> RangeRequest {
     RangeRequest { key: bytes(key), range_end: bytes(end), ..RangeRequest::default() }
-}
-
-fn delete(key: &str, end: &str) -> DeleteRangeRequest {
-    DeleteRangeRequest { key: bytes(key), range_end: bytes(end), prev_kv: false }
 }
 
 fn op(request: Request) -> RequestOp {

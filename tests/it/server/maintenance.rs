@@ -7,14 +7,11 @@ use prost::Message;
 use sha2::{Digest as _, Sha256};
 
 use crate::support::in_memory::InMemoryServer;
+use crate::support::requests::put;
 use crate::support::wire::{Sender, call, connect, framed, unary};
 
 const NOSPACE: i32 = 1;
 const CORRUPT: i32 = 2;
-
-fn put(key: &'static str, value: &'static str) -> PutRequest {
-    PutRequest { key: key.into(), value: value.into(), ..PutRequest::default() }
-}
 
 fn assert_error<R: std::fmt::Debug>(outcome: Result<R, (u32, String)>, code: Code, text: &str) {
     assert_eq!(outcome.unwrap_err(), (code as u32, text.to_owned()));

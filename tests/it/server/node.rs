@@ -21,6 +21,8 @@ use etcdkit::server::{
 use etcdkit::store::{self, Applied, KeyRange, View};
 use etcdkit::wal;
 
+use crate::support::files::copy_dir;
+
 /// A minimal range handler that only counts keys.
 pub(crate) fn range(view: &View, request: &RangeRequest) -> Result<RangeResponse, store::Error> {
     let range = KeyRange::new(&request.key, &request.range_end);
@@ -224,7 +226,7 @@ fn directory_of_a_killed_etcd_is_recovered() {
         let (original, answers) = crate::storage::wal_replay::killed(version);
         let dir = tempfile::tempdir().unwrap();
         let mut options = options(dir.path());
-        crate::live::interchange::copy(&original, &options.data_dir);
+        copy_dir(&original, &options.data_dir);
         options.client_urls = vec!["http://127.0.0.1:1".into()];
         let (node, running) = serve(&options);
         crate::storage::wal_replay::holds(&node.view(), &answers, version);

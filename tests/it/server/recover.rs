@@ -1,7 +1,6 @@
 //! Starting on an existing data directory. The server either recovers it, or rejects it and leaves
 //! it unchanged.
 
-use std::collections::BTreeMap;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -21,7 +20,9 @@ use etcdkit::wal::{
 use prost::Message;
 
 use crate::server::node::{block_on, options, put, serve};
+use crate::support::files::{copy_dir, files};
 use crate::support::fixtures;
+use crate::support::sandbox::EKUTL;
 
 /// Returns the options for a data directory with small files.
 pub(crate) fn small_options(dir: &Path, release: Release) -> Options {
@@ -46,20 +47,6 @@ pub(crate) fn serve_puts(options: &Options, puts: usize) -> u64 {
     drop(node);
     running.stop().unwrap();
     last
-}
-
-/// Returns the contents of every file under a directory.
-pub(crate) fn files(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
-    let mut found = BTreeMap::new();
-    for entry in std::fs::read_dir(dir).unwrap() {
-        let path = entry.unwrap().path();
-        if path.is_dir() {
-            found.extend(files(&path));
-        } else {
-            found.insert(path.clone(), std::fs::read(&path).unwrap());
-        }
-    }
-    found
 }
 
 pub(crate) fn wal_of(options: &Options) -> PathBuf {
@@ -392,7 +379,7 @@ fn downgrade_to_3_4_logs_no_downgrade_entry() {
     let dir = tempfile::tempdir().unwrap();
     let mut options = small_options(dir.path(), Release::V3_4);
     let original = fixtures::fixture("data-3.4");
-    crate::live::interchange::copy(&original, &options.data_dir);
+    copy_dir(&original, &options.data_dir);
     // The server reads the stored downgrade only if there is a `.snap` file.
     options.snapshot_count = Some(1);
     serve_puts(&options, 3);
@@ -544,7 +531,7 @@ fn entries_beyond_the_database_include_uncommitted_ones() {
     let data = put("k", "v").encode(7, Release::V3_7);
     append(&options, Release::V3_7, EntryKind::Normal, &[&data]);
     let stderr = || {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_ekutl"));
+        let mut command = std::process::Command::new(EKUTL);
         let output = command.args(["get", "k"]).arg(&options.data_dir).output().unwrap();
         String::from_utf8(output.stderr).unwrap()
     };

@@ -21,6 +21,7 @@ use crate::live::scenarios::each_fixture;
 use crate::server::node::put;
 use crate::server::recover::{db_of, segment, serve_puts, small_options};
 use crate::support::fixtures;
+use crate::support::sandbox::EKUTL;
 
 pub(crate) fn number(value: &Value) -> i64 {
     value.as_i64().or_else(|| value.as_str().and_then(|text| text.parse().ok())).unwrap_or(0)
@@ -74,7 +75,7 @@ pub(crate) fn holds(view: &View, answers: &dyn Fn(&str) -> Option<String>, name:
 
 /// Runs the same check on the output of `ekutl get '' --from-key --replay`.
 fn command_holds(dir: &Path, answers: &dyn Fn(&str) -> Option<String>, name: &str) {
-    let output = Command::new(env!("CARGO_BIN_EXE_ekutl"))
+    let output = Command::new(EKUTL)
         .args(["get", "", "--from-key", "--replay", "-w", "json"])
         .arg(dir)
         .output()

@@ -375,3 +375,8 @@ impl RawServer {
         self.address.to_string()
     }
 }
+
+/// Responds with an empty message, which decodes as any response type.
+pub(crate) async fn reply_ok(exchange: Exchange) {
+    exchange.answer(&etcdkit::pb::etcdserverpb::RangeResponse::default()).await;
+}

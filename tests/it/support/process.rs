@@ -1,4 +1,4 @@
-//! An etcd or `ekd` server in a child process.
+//! A server in a child process, usually etcd or `ekd`.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};
@@ -11,9 +11,9 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::{Duration, Instant};
 
 use etcdkit::client::{Client, Config};
-use etcdkit::pb::etcdserverpb::{PutRequest, RangeRequest};
 use rustix::process::{Pid, Signal, kill_process};
 
+use super::requests;
 use super::sandbox::{self, EKCTL, Outcome};
 
 /// Returns unused ports below the ephemeral range, so that no outgoing connection takes one while
@@ -26,21 +26,40 @@ pub(crate) fn free_ports(count: usize) -> Vec<u16> {
 }
 
 /// Polls until `check` returns a value. Panics after two minutes.
-pub(crate) fn wait_until<T>(condition: &str, mut check: impl FnMut() -> Option<T>) -> T {
+#[track_caller]
+pub(crate) fn wait_until<T>(condition: &str, check: impl FnMut() -> Option<T>) -> T {
+    poll(Duration::from_millis(5), condition, check)
+}
+
+/// Polls until `check` returns `true`, at an interval that suits a check that runs a program or
+/// opens a connection. Panics after two minutes.
+#[track_caller]
+pub(crate) fn eventually(condition: &str, mut check: impl FnMut() -> bool) {
+    poll(Duration::from_millis(100), condition, || check().then_some(()));
+}
+
+#[track_caller]
+fn poll<T>(interval: Duration, condition: &str, mut check: impl FnMut() -> Option<T>) -> T {
     let deadline = Instant::now() + Duration::from_secs(120);
     loop {
         if let Some(value) = check() {
             return value;
         }
         assert!(Instant::now() < deadline, "timed out waiting until {condition}");
-        std::thread::sleep(Duration::from_millis(5));
+        std::thread::sleep(interval);
     }
 }
 
 /// Adds the flags for the single member `m0` on free ports, and returns its client address.
 pub(crate) fn add_member_flags(command: &mut Command, data_dir: &Path) -> String {
+    add_member_flags_for("http", command, data_dir)
+}
+
+/// Like [`add_member_flags`], with `scheme` in the client URL.
+pub(crate) fn add_member_flags_for(scheme: &str, command: &mut Command, data_dir: &Path) -> String {
     let ports = free_ports(2);
-    let [client, peer] = [ports[0], ports[1]].map(|port| format!("http://127.0.0.1:{port}"));
+    let client = format!("{scheme}://127.0.0.1:{}", ports[0]);
+    let peer = format!("http://127.0.0.1:{}", ports[1]);
     command
         .args(["--name", "m0", "--data-dir"])
         .arg(data_dir)
@@ -48,6 +67,25 @@ pub(crate) fn add_member_flags(command: &mut Command, data_dir: &Path) -> String
         .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
         .args(["--initial-cluster", &format!("m0={peer}")]);
     format!("127.0.0.1:{}", ports[0])
+}
+
+pub(crate) fn send_signal(child: &Child, signal: Signal) {
+    kill_process(Pid::from_child(child), signal).unwrap();
+}
+
+/// Starts an `ekd` command and waits for its ready file. The port is random unless `args` set it.
+pub(crate) fn start_command(mut command: Command, dir: &Path, args: &[&str]) -> Server {
+    let ready = dir.join(format!("ready-{}", fastrand::u64(..)));
+    command.args(args).arg("--ready-file").arg(&ready);
+    if !args.iter().any(|arg| arg.starts_with("--listen-client-urls") || arg.starts_with("--port"))
+    {
+        command.arg("--port=0");
+    }
+    let mut server = Server::spawn(&mut command, String::new(), ready.with_extension("log"));
+    let endpoint = server.wait_until("the server is ready", |_| fs::read_to_string(&ready).ok());
+    server.endpoint = endpoint.trim().to_owned();
+    fs::remove_file(ready).unwrap();
+    server
 }
 
 /// A server process. Dropping it kills the process.
@@ -67,7 +105,7 @@ impl Server {
 
     /// Spawns `command`, without waiting until it is ready.
     ///
-    /// Stderr goes to the file `log`. Stdout, which only carries the ready line, goes to a pipe.
+    /// Stderr goes to the file `log`. Stdout, which carries a few lines at most, goes to a pipe.
     pub(crate) fn spawn(command: &mut Command, endpoint: String, log: PathBuf) -> Self {
         command.stdout(Stdio::piped()).stderr(File::create(&log).unwrap());
         Self { child: command.spawn().unwrap(), endpoint, log }
@@ -114,8 +152,7 @@ impl Server {
         let client = self.client();
         for _ in 0..200 {
             self.assert_running();
-            let (key, value) = (key.to_owned().into(), value.to_owned().into());
-            let put = PutRequest { key, value, ..Default::default() };
+            let put = requests::put(key, value);
             if let Ok(Ok(_)) = tokio::time::timeout(Duration::from_secs(5), client.put(put)).await {
                 return;
             }
@@ -125,8 +162,7 @@ impl Server {
     }
 
     pub(crate) async fn get(&self, key: &str) -> Option<Vec<u8>> {
-        let range = RangeRequest { key: key.to_owned().into(), ..Default::default() };
-        let reply = self.client().range(range).await.unwrap();
+        let reply = self.client().range(requests::get(key)).await.unwrap();
         reply.kvs.first().map(|row| row.value.to_vec())
     }
 
@@ -167,7 +203,7 @@ impl Server {
 
     /// Sends `signal` and waits until the process exits.
     pub(crate) fn signal_and_wait(&mut self, signal: Signal) -> ExitStatus {
-        kill_process(Pid::from_child(&self.child), signal).unwrap();
+        send_signal(&self.child, signal);
         self.child.wait().unwrap()
     }
 

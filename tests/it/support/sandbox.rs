@@ -4,9 +4,12 @@ use std::ffi::OsStr;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
+use serde_json::Value;
+
 use super::fixtures::fixture;
 
 pub(crate) const EKCTL: &str = env!("CARGO_BIN_EXE_ekctl");
+pub(crate) const EKUTL: &str = env!("CARGO_BIN_EXE_ekutl");
 pub(crate) const EKD: &str = env!("CARGO_BIN_EXE_ekd");
 
 /// Builds a command that runs in `directory`, with an empty stdin.
@@ -41,5 +44,44 @@ impl From<Output> for Outcome {
         let [stdout, stderr] = [output.stdout, output.stderr]
             .map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
         Self { stdout, stderr, code }
+    }
+}
+
+impl Outcome {
+    /// Like [`Outcome::from`], but panics on invalid UTF-8.
+    pub(crate) fn from_utf8(output: Output) -> Self {
+        assert!(str::from_utf8(&output.stdout).and(str::from_utf8(&output.stderr)).is_ok());
+        output.into()
+    }
+
+    /// Asserts that the exit code is `code`.
+    #[track_caller]
+    pub(crate) fn exits(self, code: i32) -> Self {
+        assert_eq!(self.code, code, "{self:#?}");
+        self
+    }
+
+    /// Asserts that stderr contains `text`.
+    #[track_caller]
+    pub(crate) fn warns(self, text: &str) -> Self {
+        assert!(self.stderr.contains(text), "expected {text:?} in {self:#?}");
+        self
+    }
+
+    /// Asserts success, and returns stdout.
+    #[track_caller]
+    pub(crate) fn ok(self) -> String {
+        self.exits(0).stdout
+    }
+
+    /// Asserts success, and parses stdout.
+    #[track_caller]
+    pub(crate) fn json(self) -> Value {
+        serde_json::from_str(&self.ok()).unwrap()
+    }
+
+    /// Parses each line of stdout.
+    pub(crate) fn json_lines(&self) -> Vec<Value> {
+        self.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
     }
 }

@@ -13,8 +13,7 @@ pub(crate) fn bash_command(directory: &Path, script: &str) -> Command {
 }
 
 /// Runs `script` in `directory` and returns its stdout. Panics if the script fails.
+#[track_caller]
 pub(crate) fn bash(directory: &Path, script: &str) -> String {
-    let outcome = Outcome::from(bash_command(directory, script).output().unwrap());
-    assert_eq!(outcome.code, 0, "{}{}", outcome.stdout, outcome.stderr);
-    outcome.stdout
+    Outcome::from(bash_command(directory, script).output().unwrap()).ok()
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use etcdkit::pb::etcdserverpb::*;
+use rustix::process::Signal;
 use serde_json::Value;
 
 use super::run::{shell, stderr};
@@ -77,7 +78,7 @@ async fn dead_members_do_not_hide_the_rest() {
         let (victim, survivor) = ((leader + 1) % 3, (leader + 2) % 3);
 
         let all = format!("--endpoints={} --command-timeout=3s", cluster.endpoints().join(","));
-        cluster.signal(victim, "-STOP");
+        cluster.signal(victim, Signal::STOP);
         let frozen = doctor(&all).await;
         cluster.kill(victim);
         for ((code, report), reason) in

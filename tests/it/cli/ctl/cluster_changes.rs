@@ -1,7 +1,6 @@
 //! `ekctl` commands on clusters that are changing or unhealthy.
 
 use std::io::Read;
-use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -12,9 +11,12 @@ use etcdkit::pb::etcdserverpb::request_op::Request;
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
 use prost::Message;
+use rustix::process::Signal;
 
 use super::commands::{call, call_in, header, ranged, unexpected};
+use crate::cli::ctl::harness::command_as;
 use crate::support::fake_server::{Exchange, FakeServer};
+use crate::support::process::send_signal;
 
 /// Starts a mirror source with `keys` keys. `size` gives the length of each value. The server
 /// cancels every watch.
@@ -320,9 +322,8 @@ async fn server_that_closes_connections_is_logged_as_one_attempt() {
         }
     });
     let run = |name: &'static str, args: &'static [&'static str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
-        command.arg0(name).args(args).arg(&endpoints).arg("--command-timeout=700ms");
-        command.env_clear().env("XDG_CONFIG_HOME", "/nonexistent");
+        let mut command = command_as(name);
+        command.args(args).arg(&endpoints).arg("--command-timeout=700ms");
         tokio::task::spawn_blocking(move || command.output().unwrap())
     };
     for args in [&["get", "k"][..], &["member", "list"], &["put", "k", "v"]] {
@@ -346,9 +347,9 @@ async fn unused_signals_are_ignored() {
         std::future::pending::<()>().await;
     })
     .await;
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
-    command.args(["watch", "k", &format!("--endpoints={}", fake.address)]).env_clear();
-    let mut child = command.env("XDG_CONFIG_HOME", "/nonexistent").spawn().unwrap();
+    let mut command = command_as("ekctl");
+    command.args(["watch", "k", &format!("--endpoints={}", fake.address)]);
+    let mut child = command.spawn().unwrap();
     while fake.count("/Watch") == 0 {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
@@ -425,22 +426,19 @@ async fn second_interrupt_ends_a_lock_immediately() {
     })
     .await;
     for name in ["ekctl", "etcdctl"] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
+        let mut command = command_as(name);
         let endpoints = format!("--endpoints={}", fake.address);
-        command.arg0(name).args(["lock", "l", "--ttl=600", &endpoints]).env_clear();
-        command.env("XDG_CONFIG_HOME", "/nonexistent").stdin(Stdio::null()).stderr(Stdio::null());
+        command.args(["lock", "l", "--ttl=600", &endpoints]).stderr(Stdio::null());
         let mut child = command.stdout(Stdio::piped()).spawn().unwrap();
-        let id = child.id().to_string();
-        let interrupt = || Command::new("kill").args(["-INT", &id]).status().unwrap();
         let mut out = child.stdout.take().unwrap();
         let out = tokio::task::spawn_blocking(move || out.read(&mut [0; 64]).map(|_| out));
         let _out = out.await.unwrap().unwrap();
         let before = fake.count("DeleteRange");
-        interrupt();
+        send_signal(&child, Signal::INT);
         while fake.count("DeleteRange") == before {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
-        interrupt();
+        send_signal(&child, Signal::INT);
         let status = tokio::task::spawn_blocking(move || child.wait().unwrap()).await.unwrap();
         assert_eq!(status.code(), Some(130), "{name}");
     }

@@ -1,12 +1,10 @@
 //! Tests of connection flags and connection errors across commands.
 
-use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::Command;
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, call_in, header, outcome, unexpected};
+use crate::cli::ctl::harness::{call, call_in, command_as, header, outcome, unexpected};
 use crate::support::fake_server::{Exchange, FakeServer};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -43,11 +41,9 @@ async fn unreachable_endpoint_is_reported() {
 #[tokio::test(flavor = "multi_thread")]
 async fn compatibility_mode_reports_bad_files_and_log_levels() {
     let call = |level: &'static str, args: &'static [&'static str]| {
-        let output = Command::new(env!("CARGO_BIN_EXE_ekctl"))
-            .arg0("etcdctl")
+        let output = command_as("etcdctl")
             .args(args)
             .args(["--endpoints=127.0.0.1:1", "--command-timeout=50ms"])
-            .env_clear()
             .env("ETCD_CLIENT_DEBUG", level)
             .output()
             .unwrap();
@@ -127,9 +123,8 @@ fn proxy_is_read_from_the_environment() {
         let request = std::thread::spawn(move || {
             BufReader::new(proxy.accept().unwrap().0).lines().next().unwrap().unwrap()
         });
-        let output = Command::new(env!("CARGO_BIN_EXE_ekctl"))
+        let output = command_as("ekctl")
             .args(["get", "k", "--endpoints=etcd.invalid:1"])
-            .env_clear()
             .env(variable, url)
             .output()
             .unwrap();

@@ -1,17 +1,12 @@
 //! Tests of the message and exit code for each cause of failure, in both modes.
 
-use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Command, Stdio};
 
-use etcdkit::pb::etcdserverpb::{AuthenticateResponse, RangeResponse};
+use etcdkit::pb::etcdserverpb::AuthenticateResponse;
 
+use crate::cli::ctl::harness::command_as;
 use crate::client::tls::{Authority, acceptor, write};
-use crate::support::fake_server::{Exchange, FakeServer, RawServer};
-
-async fn reply_ok(exchange: Exchange) {
-    exchange.answer(&RangeResponse::default()).await;
-}
+use crate::support::fake_server::{Exchange, FakeServer, RawServer, reply_ok};
 
 /// Runs a command. Returns stderr without log lines or the address, and the exit code.
 async fn run_masked(name: &'static str, line: &str, endpoint: &str, dir: &Path) -> (String, i32) {
@@ -21,11 +16,7 @@ async fn run_masked(name: &'static str, line: &str, endpoint: &str, dir: &Path) 
         .split_whitespace()
         .map(str::to_owned)
         .collect();
-    let work = move || {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
-        command.arg0(name).args(&words).env_clear().stdin(Stdio::null());
-        command.env("XDG_CONFIG_HOME", "/nonexistent").output().unwrap()
-    };
+    let work = move || command_as(name).args(&words).output().unwrap();
     let output = tokio::task::spawn_blocking(work).await.unwrap();
     assert_eq!(String::from_utf8_lossy(&output.stdout), "", "{name} {line}");
     let stderr = String::from_utf8(output.stderr).unwrap();

@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Output, Stdio};
+use std::process::{Command, Output, Stdio};
 
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
@@ -33,21 +33,22 @@ pub(crate) async fn call_in(
     let (name, stdin) = (name.to_owned(), stdin.to_owned());
     let home = home.map(Path::to_owned);
     let output = tokio::task::spawn_blocking(move || run(&name, &args, &stdin, home.as_deref()));
-    let outcome = utf8_outcome(output.await.unwrap());
+    let outcome = Outcome::from_utf8(output.await.unwrap());
     let stderr = outcome.stderr.lines().filter(|line| !line.starts_with("{\"level\":"));
     Outcome { stderr: stderr.map(|line| format!("{line}\n")).collect(), ..outcome }
 }
 
-fn utf8_outcome(output: Output) -> Outcome {
-    assert!(str::from_utf8(&output.stdout).and(str::from_utf8(&output.stderr)).is_ok());
-    output.into()
+/// Builds an `ekctl` command with the program name `name` and no configuration file.
+pub(crate) fn command_as(name: &str) -> Command {
+    let mut command = sandbox::command(Path::new("."), EKCTL);
+    command.arg0(name).env_remove("HOME").env("XDG_CONFIG_HOME", "/nonexistent");
+    command
 }
 
 /// Runs `ekctl` in the current directory, with its configuration in `home`.
 pub(crate) fn run(name: &str, args: &[String], stdin: &str, home: Option<&Path>) -> Output {
-    let mut command = sandbox::command(Path::new("."), EKCTL);
-    command.arg0(name).args(args).env_remove("HOME").stdin(Stdio::piped());
-    command.env("XDG_CONFIG_HOME", home.unwrap_or(Path::new("/nonexistent")));
+    let mut command = command_as(name);
+    command.args(args).envs(home.map(|home| ("XDG_CONFIG_HOME", home))).stdin(Stdio::piped());
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // A command that does not read its stdin closes it.
     let _ = child.stdin.take().unwrap().write_all(stdin.as_bytes());
@@ -98,5 +99,5 @@ pub(crate) fn ranged(request: &RangeRequest, total: usize) -> RangeResponse {
 /// Runs `ekctl` with the space-separated arguments of `line`, and its configuration in `home`.
 pub(crate) fn ekctl(line: &str, home: &Path) -> Outcome {
     let args: Vec<_> = line.split_whitespace().map(str::to_owned).collect();
-    utf8_outcome(run("ekctl", &args, "", Some(home)))
+    Outcome::from_utf8(run("ekctl", &args, "", Some(home)))
 }

@@ -1,18 +1,15 @@
 //! Tests of the help pages in native mode.
 
 use std::ffi::OsString;
-use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::Command;
 
-use crate::cli::ctl::harness::ekctl;
+use crate::cli::ctl::harness::{command_as, ekctl};
 
 #[test]
 fn format_lists_depend_on_the_mode() {
     for (name, ours) in [("ekctl", true), ("etcdctl", false)] {
         let call = |args: &[&str]| {
-            let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
-            let output = command.arg0(name).args(args).env_clear().output().unwrap();
+            let output = command_as(name).args(args).output().unwrap();
             String::from_utf8(output.stdout).unwrap()
         };
         let options = call(&["options"]);

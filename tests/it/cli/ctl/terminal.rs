@@ -2,12 +2,15 @@
 
 use std::fs::{File, OpenOptions};
 use std::io::Write;
-use std::os::unix::process::CommandExt;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use std::time::Duration;
 
+use rustix::process::Signal;
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 use rustix::termios::{LocalModes, tcgetattr};
+
+use crate::cli::ctl::harness::command_as;
+use crate::support::process::send_signal;
 
 /// Opens a pseudoterminal, and returns the user's end and the program's end.
 pub(crate) fn terminal() -> (File, File) {
@@ -26,9 +29,8 @@ fn echoes(terminal: &File) -> bool {
 /// Starts a command, and waits until it prompts for a password.
 fn start_at_prompt(terminal: &File) -> Child {
     assert!(echoes(terminal));
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
-    command.arg0("ekctl").args(["get", "k", "--user=root", "--endpoints=127.0.0.1:1"]);
-    command.env_clear().env("XDG_CONFIG_HOME", "/nonexistent");
+    let mut command = command_as("ekctl");
+    command.args(["get", "k", "--user=root", "--endpoints=127.0.0.1:1"]);
     command.stdin(terminal.try_clone().unwrap()).stdout(Stdio::null()).stderr(Stdio::null());
     let child = command.spawn().unwrap();
     while echoes(terminal) {
@@ -69,10 +71,9 @@ fn interrupt_at_the_password_prompt_exits_immediately() {
 #[test]
 fn signal_at_the_password_prompt_restores_the_terminal() {
     let (_user, program) = terminal();
-    for signal in ["-TERM", "-HUP"] {
+    for signal in [Signal::TERM, Signal::HUP] {
         let child = start_at_prompt(&program);
-        let id = child.id().to_string();
-        assert!(Command::new("kill").args([signal, &id]).status().unwrap().success());
+        send_signal(&child, signal);
         assert_eq!(code(child), (None, true));
         assert!(echoes(&program));
     }

@@ -1,15 +1,13 @@
 //! Tests against members that have no leader, run an older version or force retries.
 
-use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Command, Stdio};
 use std::sync::Arc;
 
 use etcdkit::pb::etcdserverpb::*;
 use etcdkit::pb::mvccpb::KeyValue;
 use tokio::sync::Semaphore;
 
-use super::harness::{call, call_in, header, outcome, ranged, unexpected};
+use super::harness::{call, call_in, command_as, header, outcome, ranged, unexpected};
 use crate::support::fake_server::{Exchange, FakeServer};
 
 const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekctl doctor` to find those that are down, or read possibly stale data with `ekctl get --consistency s`\n";
@@ -17,11 +15,7 @@ const NO_LEADER: &str = "hint: a majority of members must be connected; run `ekc
 /// Runs a command as `etcdctl`. Returns stderr with its log lines, and the exit code.
 async fn logged(fake: &FakeServer, line: &str) -> (String, i32) {
     let line = line.replace("EP", &fake.endpoint());
-    let work = move || {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
-        command.arg0("etcdctl").args(line.split(' ')).env_clear().stdin(Stdio::null());
-        command.output().unwrap()
-    };
+    let work = move || command_as("etcdctl").args(line.split(' ')).output().unwrap();
     let output = tokio::task::spawn_blocking(work).await.unwrap();
     (String::from_utf8(output.stderr).unwrap(), output.status.code().unwrap())
 }
@@ -31,8 +25,8 @@ async fn logged(fake: &FakeServer, line: &str) -> (String, i32) {
 async fn silent_peer_is_logged_as_one_attempt() {
     let mute = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("--endpoints={}", mute.local_addr().unwrap());
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ekctl"));
-    command.arg0("etcdctl").args(["get", "k", "--command-timeout=1s", &endpoint]).env_clear();
+    let mut command = command_as("etcdctl");
+    command.args(["get", "k", "--command-timeout=1s", &endpoint]);
     let output = tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap();
     let stderr = String::from_utf8(output.stderr).unwrap();
     assert_eq!(output.status.code(), Some(1), "{stderr}");

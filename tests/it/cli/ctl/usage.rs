@@ -2,9 +2,8 @@
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::process::CommandExt;
-use std::process::{Command, Stdio};
 
+use crate::cli::ctl::harness::command_as;
 use crate::support::fixtures;
 
 /// One recorded command and its output, from tests/fixtures/ctl.
@@ -126,13 +125,7 @@ fn play(file: &str) {
     assert!(steps.len() > 10, "{file} was read");
     for step in steps {
         let words: Vec<_> = step.args.iter().map(|word| OsStr::from_bytes(word)).collect();
-        let output = Command::new(env!("CARGO_BIN_EXE_ekctl"))
-            .arg0("etcdctl")
-            .args(&words)
-            .env_clear()
-            .stdin(Stdio::null())
-            .output()
-            .unwrap();
+        let output = command_as("etcdctl").args(&words).output().unwrap();
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         assert_eq!(outline(&text(&output.stdout)), text(&step.stdout), "stdout of {words:?}");
         assert_eq!(outline(&text(&output.stderr)), text(&step.stderr), "stderr of {words:?}");

@@ -2,30 +2,18 @@
 
 use std::fs;
 use std::os::unix::fs::FileExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use rustix::process::Signal;
 use sha2::{Digest as _, Sha256};
 
 use super::harness::{rejected, signalable_ekd, start_ekd};
 use crate::support::bolt_builder::fnv1a;
+use crate::support::files::files;
 use crate::support::process::Server;
 
 fn digest(path: &Path) -> Vec<u8> {
     Sha256::digest(fs::read(path).unwrap()).to_vec()
-}
-
-fn digests(dir: &Path) -> Vec<(PathBuf, Vec<u8>)> {
-    let mut all = Vec::new();
-    for entry in fs::read_dir(dir).unwrap() {
-        let path = entry.unwrap().path();
-        match path.is_dir() {
-            true => all.extend(digests(&path)),
-            false => all.push((path.clone(), digest(&path))),
-        }
-    }
-    all.sort();
-    all
 }
 
 #[test]
@@ -90,13 +78,13 @@ fn data_directory_is_served_unmodified() {
     let log = rejected(dir.path(), &["--from", "d", "--port=0"], 1);
     assert!(log.contains("is in use by a running server"), "{log}");
     server.stop_with(Signal::KILL);
-    let before = digests(&dir.path().join("d"));
+    let before = files(&dir.path().join("d"));
     let copy = start_ekd(dir.path(), &["--from", "d"]);
     assert_eq!(copy.stdout(&["get", "a"]), "a\n1\n", "the WAL is replayed");
     copy.stdout(&["put", "a", "2"]);
     assert_eq!(copy.stdout(&["get", "a"]), "a\n2\n");
     copy.stop_with(Signal::TERM);
-    assert!(digests(&dir.path().join("d")) == before, "the directory is unchanged");
+    assert!(files(&dir.path().join("d")) == before, "the directory is unchanged");
 }
 
 #[test]

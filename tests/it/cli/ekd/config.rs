@@ -4,7 +4,8 @@ use std::fs;
 
 use rustix::process::Signal;
 
-use super::harness::{ekd, rejected, start_command, start_ekd, text};
+use super::harness::{ekd, rejected, start_ekd, text};
+use crate::support::process::start_command;
 
 #[test]
 fn invalid_flags_have_the_messages_of_etcd() {

@@ -5,7 +5,7 @@ use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::Command;
 
-use crate::support::process::Server;
+use crate::support::process::{Server, start_command};
 use crate::support::sandbox::{self, EKD};
 
 /// Builds a [`sandbox::command`] whose temporary files go to `dir/tmp`.
@@ -34,21 +34,6 @@ pub(crate) fn start_ignoring(dir: &Path, signal: &str, args: &[&str]) -> Server 
     let mut shell = within(dir, Path::new("sh"));
     shell.args(["-c", &format!("trap '' {signal}; exec \"$0\" \"$@\""), EKD]);
     start_command(shell, dir, args)
-}
-
-/// Starts an `ekd` command and waits for its ready file. The port is random unless `args` set it.
-pub(crate) fn start_command(mut command: Command, dir: &Path, args: &[&str]) -> Server {
-    let ready = dir.join(format!("ready-{}", fastrand::u64(..)));
-    command.args(args).arg("--ready-file").arg(&ready);
-    if !args.iter().any(|arg| arg.starts_with("--listen-client-urls") || arg.starts_with("--port"))
-    {
-        command.arg("--port=0");
-    }
-    let mut server = Server::spawn(&mut command, String::new(), ready.with_extension("log"));
-    let endpoint = server.wait_until("the server is ready", |_| fs::read_to_string(&ready).ok());
-    server.endpoint = endpoint.trim().to_owned();
-    fs::remove_file(ready).unwrap();
-    server
 }
 
 /// Runs `ekd`, asserts that it exits with `code`, and returns its stderr.

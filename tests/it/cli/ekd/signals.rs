@@ -6,11 +6,11 @@ use std::os::unix::process::ExitStatusExt as _;
 use std::path::Path;
 use std::process::Stdio;
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 
 use super::harness::{ekd, rejected, signalable_ekd, start_ekd, start_ignoring, text};
 use crate::cli::ctl::terminal::terminal;
-use crate::support::process::wait_until;
+use crate::support::process::{send_signal, wait_until};
 
 #[test]
 fn ephemeral_server_leaves_no_files() {
@@ -64,7 +64,7 @@ fn assert_forwarded(dir: &Path, signal: Signal, name: &str, stdin: Stdio) {
         .unwrap();
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
     assert_eq!(lines.next().unwrap().unwrap(), "up");
-    kill_process(Pid::from_child(&child), signal).unwrap();
+    send_signal(&child, signal);
     assert_eq!(lines.next().unwrap().unwrap(), "heard");
     assert_eq!(child.wait().unwrap().code(), Some(3));
 }
@@ -87,7 +87,7 @@ fn sighup_and_sigquit_remove_temporary_files() {
     assert!(!server.stop_with(Signal::HUP).contains("\"msg\":\"closing etcd server\""));
     // nohup starts a process with SIGHUP ignored.
     let server = start_ignoring(dir.path(), "HUP", &["--ephemeral"]);
-    kill_process(Pid::from_child(&server.child), Signal::HUP).unwrap();
+    send_signal(&server.child, Signal::HUP);
     assert_eq!(server.stdout(&["put", "a", "1"]), "OK\n");
     server.stop_with(Signal::TERM);
     assert_forwarded(dir.path(), Signal::HUP, "HUP", Stdio::null());
@@ -121,7 +121,7 @@ fn signal_ends_the_wait_for_a_locked_directory() {
         let mut second = command.spawn().unwrap();
         let mut lines = BufReader::new(second.stderr.take().unwrap()).lines();
         assert!(lines.any(|line| line.unwrap().contains("db file is flocked by another process")));
-        kill_process(Pid::from_child(&second), signal).unwrap();
+        send_signal(&second, signal);
         let ended = wait_until("the second server exits", || second.try_wait().unwrap());
         assert_eq!(ended.signal(), Some(signal.as_raw()));
     }

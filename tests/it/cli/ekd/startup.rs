@@ -8,12 +8,12 @@ use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::process::Command;
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 
 use super::harness::{ekd, rejected, start_ekd, text, within};
 use crate::cli::ctl::terminal::terminal;
 use crate::support::etcd;
-use crate::support::process::free_ports;
+use crate::support::process::{free_ports, send_signal};
 
 #[test]
 fn log_lines_follow_the_order_of_etcd() {
@@ -192,7 +192,7 @@ fn etcd_name_logs_json_on_a_terminal() {
                 break;
             }
         }
-        kill_process(Pid::from_child(&child), Signal::KILL).unwrap();
+        send_signal(&child, Signal::KILL);
         child.wait().unwrap();
         lines
     };

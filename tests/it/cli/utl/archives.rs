@@ -6,11 +6,12 @@ use std::os::unix::fs::MetadataExt;
 use std::os::unix::process::ExitStatusExt;
 use std::process::Stdio;
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use tar::EntryType;
 
 use super::sandbox::{FIRST_SEGMENT, SNAPSHOT, Sandbox};
 use crate::support::fixtures::{fixture, read_fixture};
+use crate::support::process::send_signal;
 
 type Files = Vec<(String, Vec<u8>)>;
 
@@ -177,7 +178,7 @@ fn several_candidates_are_listed_and_can_be_chosen() {
         let choose =
             |name: &str| format!("ekutl hashkv input -w json --archive-path {prefix}{name}");
         for (name, revision) in [("monday.db", 703), ("node/", 711), ("node/member/snap/db", 711)] {
-            assert_eq!(sandbox.succeeds(&choose(name)).json()[0]["hashRevision"], revision);
+            assert_eq!(sandbox.succeeds(&choose(name)).json_lines()[0]["hashRevision"], revision);
         }
         sandbox.fails(&choose("friday.db"), 1, "has no entry");
     }
@@ -259,7 +260,7 @@ fn temporary_files_are_private_sparse_and_removed_on_a_signal() {
     let segment = directory.join("0/0.wal").metadata().unwrap();
     assert!(segment.len() == 2 << 20 && segment.blocks() < 100, "{segment:?}");
 
-    kill_process(Pid::from_child(&child), Signal::TERM).unwrap();
+    send_signal(&child, Signal::TERM);
     assert_eq!(child.wait().unwrap().signal(), Some(Signal::TERM.as_raw()));
     assert!(!directory.exists());
 }

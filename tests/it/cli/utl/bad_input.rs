@@ -4,84 +4,17 @@
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::os::unix::process::CommandExt as _;
-use std::path::PathBuf;
-use std::process::Command;
 
+use super::sandbox::{Sandbox, binary};
 use crate::support::fixtures::fixture;
+use crate::support::sandbox::{self, Outcome};
 
 const SEGMENT: &str = "0000000000000000-0000000000000000.wal";
 const SNAP: &str = "0000000000000002-00000000000002ca.snap";
 
-fn binary(tool: &str) -> &'static str {
-    match tool {
-        "ekutl" | "etcdutl" => env!("CARGO_BIN_EXE_ekutl"),
-        "ek-dump-db" | "etcd-dump-db" | "bbolt" => env!("CARGO_BIN_EXE_ek-dump-db"),
-        "ek-dump-logs" | "etcd-dump-logs" => env!("CARGO_BIN_EXE_ek-dump-logs"),
-        "ekctl" | "etcdctl" => env!("CARGO_BIN_EXE_ekctl"),
-        "ekd" | "etcd" => env!("CARGO_BIN_EXE_ekd"),
-        other => panic!("{other}"),
-    }
-}
-
-struct Workspace {
-    dir: tempfile::TempDir,
-}
-
-#[derive(Debug)]
-struct Outcome {
-    stdout: String,
-    stderr: String,
-    code: i32,
-}
-
-impl Workspace {
-    fn new() -> Self {
-        Self { dir: tempfile::tempdir().unwrap() }
-    }
-
-    fn path(&self, name: &str) -> PathBuf {
-        self.dir.path().join(name)
-    }
-
-    /// Creates a workspace with a copy of a fixture, named `data`.
-    fn with(name: &str) -> Self {
-        let work = Self::new();
-        for part in ["member/snap", "member/wal"] {
-            fs::create_dir_all(work.path("data").join(part)).unwrap();
-            for entry in fs::read_dir(fixture(name).join(part)).unwrap() {
-                let from = entry.unwrap().path();
-                let to = work.path("data").join(part).join(from.file_name().unwrap());
-                fs::copy(&from, to).unwrap();
-            }
-        }
-        work
-    }
-
-    fn change(&self, name: &str, change: impl FnOnce(&mut Vec<u8>)) {
-        let mut bytes = fs::read(self.path(name)).unwrap();
-        change(&mut bytes);
-        fs::write(self.path(name), bytes).unwrap();
-    }
-
-    /// Runs a command line. Its first word is the program name.
-    fn run(&self, line: &str) -> Outcome {
-        let (tool, args) = line.split_once(' ').unwrap_or((line, ""));
-        let mut command = Command::new(binary(tool));
-        command.arg0(tool).args(args.split_whitespace()).current_dir(self.dir.path());
-        capture(&mut command)
-    }
-}
-
-fn capture(command: &mut Command) -> Outcome {
-    let done = command.output().unwrap();
-    let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
-    let code = done.status.code().unwrap_or(-1);
-    Outcome { stdout: text(done.stdout), stderr: text(done.stderr), code }
-}
-
 #[test]
 fn members_reads_the_ids_from_a_damaged_wal() {
-    let work = Workspace::with("data-3.6");
+    let work = Sandbox::with_data("data-3.6");
     let segment = format!("data/member/wal/{SEGMENT}");
     let whole = work.run("ekutl members data");
     assert_eq!(whole.code, 0, "{whole:?}");
@@ -95,11 +28,11 @@ fn members_reads_the_ids_from_a_damaged_wal() {
 
     // Damage after the metadata fails the command, but the IDs are still known. The first flip
     // breaks a checksum. The second looks like the end of the log to etcd.
-    work.change(&segment, |bytes| bytes[3090] ^= 1);
+    work.edit(&segment, |bytes| bytes[3090] ^= 1);
     let outcome = work.run("ekutl members data");
     assert_eq!((outcome.code, outcome.stdout.lines().next().unwrap()), (1, named), "{outcome:?}");
     assert!(outcome.stdout.contains("log not read: "), "{outcome:?}");
-    work.change(&segment, |bytes| bytes[3000] ^= 1);
+    work.edit(&segment, |bytes| bytes[3000] ^= 1);
     let outcome = work.run("ekutl members data");
     assert_eq!((outcome.code, outcome.stdout.lines().next().unwrap()), (1, named), "{outcome:?}");
     assert!(outcome.stdout.contains("log not read: "), "{outcome:?}");
@@ -114,13 +47,13 @@ fn members_reads_the_ids_from_a_damaged_wal() {
     assert_eq!(writer(&work.run("ekutl members data -w json")), (unknown.clone(), unknown));
 
     // A directory without a `.snap` file is healthy.
-    let work = Workspace::with("killed-3.7");
+    let work = Sandbox::with_data("killed-3.7");
     assert_eq!(work.run("ekutl members data").code, 0);
 }
 
 #[test]
 fn directory_readers_warn_about_entries_beyond_the_database() {
-    let work = Workspace::with("killed-3.7");
+    let work = Sandbox::with_data("killed-3.7");
     let beyond = |outcome: &Outcome| outcome.stderr.contains("entries beyond the database");
     for command in ["hashkv", "snapshot status", "get k"] {
         let outcome = work.run(&format!("ekutl {command} data"));
@@ -134,12 +67,12 @@ fn directory_readers_warn_about_entries_beyond_the_database() {
             assert_eq!((original.stdout, original.stderr), (ours.stdout, String::new()));
         }
     }
-    let work = Workspace::with("data-3.7");
+    let work = Sandbox::with_data("data-3.7");
     for command in ["hashkv", "snapshot status", "get k"] {
         assert_eq!(work.run(&format!("ekutl {command} data")).stderr, "", "{command}");
     }
     // If the WAL seems to end before the database does, the warning says that it was not checked.
-    work.change(&format!("data/member/wal/{SEGMENT}"), |bytes| {
+    work.edit(&format!("data/member/wal/{SEGMENT}"), |bytes| {
         let at = bytes.len() / 2 / 8 * 8;
         bytes[at..].fill(0xff);
     });
@@ -150,7 +83,7 @@ fn directory_readers_warn_about_entries_beyond_the_database() {
             "{outcome:?}"
         );
     }
-    work.change(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes.fill(0));
+    work.edit(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes.fill(0));
     for command in ["hashkv", "snapshot status", "get k"] {
         let outcome = work.run(&format!("ekutl {command} data"));
         assert!(outcome.stderr.contains("ends at entry 0, but the database is at"), "{outcome:?}");
@@ -176,7 +109,7 @@ fn directory_readers_warn_about_entries_beyond_the_database() {
 #[test]
 fn renamed_database_verifies_without_a_hash() {
     for name in ["data-3.5", "data-3.6", "data-3.7"] {
-        let work = Workspace::with(name);
+        let work = Sandbox::with_data(name);
         fs::copy(work.path("data/member/snap/db"), work.path("x.db")).unwrap();
         let outcome = work.run("ekutl verify x.db");
         assert_eq!((outcome.code, outcome.stderr.as_str()), (0, ""), "{name}: {outcome:?}");
@@ -193,7 +126,7 @@ fn renamed_database_verifies_without_a_hash() {
 
 #[test]
 fn snapshot_without_its_hash_is_distinguished_from_a_database() {
-    let work = Workspace::new();
+    let work = Sandbox::new();
     let whole = fs::read(fixture("bolt/compacted-3.6.14.snapshot.db")).unwrap();
     for (left, message) in [
         (whole.len() - 32, "found none: the file ends with its last page"),
@@ -212,7 +145,7 @@ fn snapshot_without_its_hash_is_distinguished_from_a_database() {
 
 #[test]
 fn single_segment_or_snap_file_can_be_verified() {
-    let work = Workspace::with("data-3.6");
+    let work = Sandbox::with_data("data-3.6");
     let files = [
         (format!("data/member/wal/{SEGMENT}"), "copied-log", "wal", 3000),
         (format!("data/member/snap/{SNAP}"), "copied-snap", "snap", 3000),
@@ -228,12 +161,12 @@ fn single_segment_or_snap_file_can_be_verified() {
             let report: serde_json::Value = serde_json::from_str(&outcome.stdout).unwrap();
             assert_eq!((&report["kind"], &report["verdict"]), (&kind.into(), &"sound".into()));
         }
-        work.change(&file, |bytes| bytes[byte] ^= 1);
+        work.edit(&file, |bytes| bytes[byte] ^= 1);
         let outcome = work.run(&format!("ekutl verify {file}"));
         assert_eq!(outcome.code, 1, "{outcome:?}");
         assert!(outcome.stdout.contains("damaged: "), "{outcome:?}");
         // If the content is unrecognizable, the name decides the type.
-        work.change(&file, |bytes| bytes.fill(0));
+        work.edit(&file, |bytes| bytes.fill(0));
         let outcome = work.run(&format!("ekutl verify {file}"));
         assert_eq!(outcome.code, 1, "{outcome:?}");
         assert!(!outcome.stdout.contains("meta page"), "{outcome:?}");
@@ -242,7 +175,7 @@ fn single_segment_or_snap_file_can_be_verified() {
 
 #[test]
 fn database_commands_name_the_actual_file_type() {
-    let work = Workspace::with("data-3.6");
+    let work = Sandbox::with_data("data-3.6");
     let (segment, snap) =
         (format!("data/member/wal/{SEGMENT}"), format!("data/member/snap/{SNAP}"));
     for command in [
@@ -281,7 +214,7 @@ fn database_commands_name_the_actual_file_type() {
 
 #[test]
 fn directory_commands_describe_what_they_found() {
-    let work = Workspace::with("data-3.6");
+    let work = Sandbox::with_data("data-3.6");
     fs::write(work.path("file"), "hello\n").unwrap();
     fs::create_dir(work.path("empty")).unwrap();
     symlink("loop", work.path("loop")).unwrap();
@@ -330,20 +263,20 @@ fn directory_commands_describe_what_they_found() {
 /// Runs a command as an unprivileged user, because root ignores permissions. Returns `None` if the
 /// user cannot be changed.
 #[expect(clippy::print_stderr, reason = "reports a skipped check")]
-fn as_nobody(work: &Workspace, line: &str) -> Option<Outcome> {
+fn as_nobody(work: &Sandbox, line: &str) -> Option<Outcome> {
     let (tool, args) = line.split_once(' ').unwrap();
     let copy = work.path(tool);
     if !copy.exists() {
         fs::copy(binary(tool), &copy).unwrap();
     }
-    let mut command = Command::new(copy);
-    command.args(args.split_whitespace()).current_dir(work.dir.path());
+    let mut command = sandbox::command(&work.path(""), copy);
+    command.args(args.split_whitespace());
     if rustix::process::geteuid().is_root() {
         command.uid(65534).gid(65534);
     }
     // A sandbox may forbid changing the user.
     match command.output() {
-        Ok(_) => Some(capture(&mut command)),
+        Ok(output) => Some(output.into()),
         Err(error) => {
             eprintln!("not tried as another user: {error}");
             None
@@ -353,8 +286,8 @@ fn as_nobody(work: &Workspace, line: &str) -> Option<Outcome> {
 
 #[test]
 fn unreadable_directory_reports_permission_denied() {
-    let work = Workspace::with("data-3.6");
-    fs::set_permissions(work.dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
+    let work = Sandbox::with_data("data-3.6");
+    fs::set_permissions(work.path(""), fs::Permissions::from_mode(0o755)).unwrap();
     for (closed, named) in [("data", "data/member"), ("data/member", "data/member/snap")] {
         let mode = |mode| {
             fs::set_permissions(work.path(closed), fs::Permissions::from_mode(mode)).unwrap();
@@ -381,8 +314,8 @@ fn unreadable_directory_reports_permission_denied() {
 
 #[test]
 fn counts_of_damaged_files_are_marked_as_partial() {
-    let work = Workspace::with("data-3.6");
-    let verify = |work: &Workspace, path: &str| {
+    let work = Sandbox::with_data("data-3.6");
+    let verify = |work: &Sandbox, path: &str| {
         let text = work.run(&format!("ekutl verify {path}"));
         let json = work.run(&format!("ekutl verify {path} -w json"));
         (text.stdout, serde_json::from_str::<serde_json::Value>(&json.stdout).unwrap())
@@ -394,8 +327,8 @@ fn counts_of_damaged_files_are_marked_as_partial() {
         (&true.into(), &true.into())
     );
 
-    work.change("data/member/snap/db", |bytes| bytes.truncate(40_000));
-    work.change(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes[3090] ^= 1);
+    work.edit("data/member/snap/db", |bytes| bytes.truncate(40_000));
+    work.edit(&format!("data/member/wal/{SEGMENT}"), |bytes| bytes[3090] ^= 1);
     let (text, json) = verify(&work, "data");
     for line in ["database (partially read): ", "log (partially read): "] {
         assert!(text.contains(line), "{text}");
@@ -428,7 +361,7 @@ fn counts_of_damaged_files_are_marked_as_partial() {
 
 #[test]
 fn version_flag_depends_on_the_program_name() {
-    let work = Workspace::new();
+    let work = Sandbox::new();
     for tool in ["ekutl", "ekctl", "ek-dump-db", "ek-dump-logs", "ekd"] {
         let outcome = work.run(&format!("{tool} --version"));
         assert_eq!((outcome.code, outcome.stderr.as_str()), (0, ""), "{tool}");
@@ -453,6 +386,7 @@ fn version_flag_depends_on_the_program_name() {
 #[cfg(target_os = "linux")]
 #[test]
 fn full_disk_on_stdout_fails_every_tool() {
+    let work = Sandbox::new();
     for line in [
         "ekutl --help",
         "ekutl version",
@@ -472,10 +406,8 @@ fn full_disk_on_stdout_fails_every_tool() {
         "ekd --help",
         "ekd --version",
     ] {
-        let (tool, args) = line.split_once(' ').unwrap();
         let full = fs::OpenOptions::new().write(true).open("/dev/full").unwrap();
-        let mut command = Command::new(binary(tool));
-        let outcome = capture(command.args(args.split(' ')).stdout(full));
+        let outcome = Outcome::from(work.command(line).stdout(full).output().unwrap());
         assert_eq!(outcome.code, 1, "{line}: {outcome:?}");
         assert!(outcome.stderr.contains("writing to stdout: No space left"), "{line}: {outcome:?}");
     }
@@ -483,7 +415,7 @@ fn full_disk_on_stdout_fails_every_tool() {
 
 #[test]
 fn usage_errors_share_one_format() {
-    let work = Workspace::new();
+    let work = Sandbox::new();
     for (line, message) in [
         ("ek-dump-logs --bogus x", "unknown flag: --bogus"),
         ("ek-dump-logs", "accepts 1 arg(s), received 0"),
@@ -520,7 +452,7 @@ fn usage_errors_share_one_format() {
 #[test]
 fn special_files_fail_every_command_cleanly() {
     use std::os::unix::net::UnixListener;
-    let work = Workspace::with("data-3.6");
+    let work = Sandbox::with_data("data-3.6");
     let fifo = work.path("fifo");
     let mode = nix::sys::stat::Mode::S_IRUSR;
     nix::unistd::mkfifo(&fifo, mode).unwrap();

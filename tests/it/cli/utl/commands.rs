@@ -5,12 +5,13 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::live::interchange::copy;
+use crate::support::files::copy_dir;
 use crate::support::fixtures;
+use crate::support::sandbox::EKUTL;
 
 /// Runs the program under the name `name`. Returns stdout, stderr and the exit code.
 fn run_as(name: &str, args: &[&str]) -> (String, String, i32) {
-    let done = Command::new(env!("CARGO_BIN_EXE_ekutl")).arg0(name).args(args).output().unwrap();
+    let done = Command::new(EKUTL).arg0(name).args(args).output().unwrap();
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).unwrap();
     (text(done.stdout), text(done.stderr), done.status.code().unwrap())
 }
@@ -386,7 +387,7 @@ disagreement: member d71a2a0becdd8a28: role: the database says learner, the log 
 fn members_reports_damaged_sources() {
     let dir = tempfile::tempdir().unwrap();
     let data = dir.path().join("data");
-    copy(&PathBuf::from(fixture("data-3.6")), &data);
+    copy_dir(&PathBuf::from(fixture("data-3.6")), &data);
     let newest = data.join("member/snap/0000000000000002-00000000000002ca.snap");
     fs::write(&newest, "").unwrap();
     let database = data.join("member/snap/db");
@@ -421,7 +422,7 @@ fn members_reports_damaged_sources() {
 fn members_accepts_a_separate_wal_dir() {
     let dir = tempfile::tempdir().unwrap();
     let (data, wal) = (dir.path().join("data"), dir.path().join("log"));
-    copy(&PathBuf::from(fixture("data-3.6")), &data);
+    copy_dir(&PathBuf::from(fixture("data-3.6")), &data);
     fs::rename(data.join("member/wal"), &wal).unwrap();
     let (data, wal) = (data.display().to_string(), wal.display().to_string());
     let (stdout, _, code) = run_as("ekutl", &["members", &data]);
@@ -436,7 +437,7 @@ fn members_accepts_a_separate_wal_dir() {
 fn get_accepts_and_suggests_a_separate_wal_dir() {
     let dir = tempfile::tempdir().unwrap();
     let (data, wal) = (dir.path().join("data"), dir.path().join("log"));
-    copy(&PathBuf::from(fixture("killed-3.7")), &data);
+    copy_dir(&PathBuf::from(fixture("killed-3.7")), &data);
     let path = data.display().to_string();
     let get =
         |flags: &[&str]| run_as("ekutl", &[&["get", "", "--prefix", "-w", "json"], flags].concat());
@@ -490,7 +491,7 @@ fn full_disk_on_stdout_is_reported() {
     let sound = fixture("bolt/compacted-3.6.14.snapshot.db");
     for (args, code) in [(&["verify", &sound][..], 2), (&["snapshot", "status", &sound], 1)] {
         let full = std::fs::File::options().write(true).open("/dev/full").unwrap();
-        let done = Command::new(env!("CARGO_BIN_EXE_ekutl")).args(args).stdout(full).output();
+        let done = Command::new(EKUTL).args(args).stdout(full).output();
         let done = done.unwrap();
         assert_eq!(done.status.code(), Some(code), "{args:?}");
         let stderr = String::from_utf8(done.stderr).unwrap();

@@ -44,7 +44,7 @@ fn sandbox() -> Sandbox {
 fn values_are_exact_in_a_pipe() {
     let sandbox = sandbox();
     assert_eq!(sandbox.command("ekutl get binary db -w raw").output().unwrap().stdout, BINARY);
-    assert_eq!(sandbox.succeeds("ekutl get text db -w ndjson").json()[0]["value"], "green");
+    assert_eq!(sandbox.succeeds("ekutl get text db -w ndjson").json_lines()[0]["value"], "green");
     assert!(sandbox.succeeds("ekutl get text db -w yaml").stdout.contains("value: green\n"));
     sandbox.fails("ekutl get text db -w raw --keys-only", 128, "--keys-only");
     assert!(sandbox.succeeds("ekutl get text db -w json --hex").stderr.contains("no effect"));
@@ -88,7 +88,10 @@ fn every_tool_decodes_kubernetes_objects_and_masks_secrets() {
             assert!(!masked.stdout.contains(leak), "{line}: {masked:?}");
         }
         if let Some(pointer) = pointer {
-            assert!(masked.json().iter().any(|line| line.pointer(pointer).is_some()), "{line}");
+            assert!(
+                masked.json_lines().iter().any(|line| line.pointer(pointer).is_some()),
+                "{line}"
+            );
         }
         assert!(sandbox.succeeds(&format!("{line} --show-secrets")).stdout.contains("aHVudGVy"));
     }

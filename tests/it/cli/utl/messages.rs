@@ -11,7 +11,9 @@ use etcdkit::bolt::Bulk;
 use etcdkit::disk::{OnDisk, Open, Storage as _};
 use rustix::fs::{FlockOperation, flock};
 
+use crate::support::files::copy_dir;
 use crate::support::fixtures::fixture;
+use crate::support::sandbox::EKUTL;
 
 /// Runs a command line in `dir`, and returns stdout, stderr and the exit code.
 ///
@@ -23,7 +25,7 @@ fn run_line(temp: &Path, line: &str) -> (String, Vec<u8>, i32) {
         word => word.bytes().map(|byte| if byte == b'~' { 0xff } else { byte }).collect(),
     });
     let name = words.next().unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
+    let mut command = Command::new(EKUTL);
     command.arg0(OsStr::from_bytes(&name)).current_dir(temp);
     command.args(words.map(|word| OsStr::from_bytes(&word).to_owned()));
     let done = command.output().unwrap();
@@ -34,13 +36,7 @@ fn run_line(temp: &Path, line: &str) -> (String, Vec<u8>, i32) {
 fn workspace() -> tempfile::TempDir {
     let temp = tempfile::tempdir().unwrap();
     let root = temp.path();
-    for part in ["member/snap", "member/wal"] {
-        fs::create_dir_all(root.join("d").join(part)).unwrap();
-        for entry in fs::read_dir(fixture("data-3.7").join(part)).unwrap() {
-            let from = entry.unwrap().path();
-            fs::copy(&from, root.join("d").join(part).join(from.file_name().unwrap())).unwrap();
-        }
-    }
+    copy_dir(&fixture("data-3.7/member"), &root.join("d/member"));
     fs::write(root.join("file"), b"x").unwrap();
     std::os::unix::fs::symlink("loop", root.join("loop")).unwrap();
     temp
@@ -248,7 +244,7 @@ fn copy_of_a_locked_database_goes_to_tmpdir() {
     let temp = workspace();
     let held = File::open(temp.path().join("d/member/snap/db")).unwrap();
     flock(&held, FlockOperation::LockExclusive).unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
+    let mut command = Command::new(EKUTL);
     command.args(["get", "k", "--prefix", "d"]).current_dir(temp.path()).env("TMPDIR", "none");
     let done = command.output().unwrap();
     let stderr = String::from_utf8(done.stderr).unwrap();
@@ -314,10 +310,10 @@ fn offline_tools_work_without_threads() {
     fs::create_dir_all(temp.path().join("l/member")).unwrap();
     long_log(&temp.path().join("l/member/wal"));
     for (tool, line) in [
-        (env!("CARGO_BIN_EXE_ekutl"), "hashkv d"),
-        (env!("CARGO_BIN_EXE_ekutl"), "verify d"),
-        (env!("CARGO_BIN_EXE_ekutl"), "snapshot status d"),
-        (env!("CARGO_BIN_EXE_ekutl"), "verify large.db"),
+        (EKUTL, "hashkv d"),
+        (EKUTL, "verify d"),
+        (EKUTL, "snapshot status d"),
+        (EKUTL, "verify large.db"),
         (env!("CARGO_BIN_EXE_ek-dump-db"), "check large.db"),
         (env!("CARGO_BIN_EXE_ek-dump-db"), "iterate-bucket large.db key"),
         (env!("CARGO_BIN_EXE_ek-dump-db"), "hash large.db"),
@@ -356,7 +352,7 @@ fn protobuf_output_is_a_canonical_range_response() {
         (&["get", "", "--from-key", "--limit", "2", "-w", "protobuf", "d"], true),
         (&["get", "no such key", "-w", "protobuf", "d"], false),
     ] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_ekutl"));
+        let mut command = Command::new(EKUTL);
         let done = command.args(args).current_dir(temp.path()).output().unwrap();
         let response = RangeResponse::decode(&done.stdout[..]).unwrap();
         assert_eq!(response.encode_to_vec(), done.stdout, "{args:?}");

@@ -14,9 +14,10 @@ use etcdkit::pb::write::Release;
 use etcdkit::wal::{self, ConfChange, ConfChangeType, Entry, EntryKind};
 use prost::Message;
 
-use super::sandbox::{FIRST_SEGMENT, Outcome, Sandbox};
+use super::sandbox::{FIRST_SEGMENT, Sandbox};
 use crate::support::etcd;
 use crate::support::process::Server;
+use crate::support::sandbox::Outcome;
 use crate::support::shell::bash;
 
 type Keys = BTreeMap<String, String>;
@@ -215,7 +216,7 @@ async fn running_server(program: &Path) {
     ekd.check(1, None, "ekctl snapshot save");
     salvage.check_clean();
     assert!(sandbox.succeeds("ekutl top input --replay").stdout.contains("key01"));
-    let history = sandbox.succeeds("ekutl history key19 input --replay -w json").json();
+    let history = sandbox.succeeds("ekutl history key19 input --replay -w json").json_lines();
     assert_eq!(
         history[0]["events"][0]["kv"]["value"],
         BASE64_STANDARD.encode(&written(20)["key19"])

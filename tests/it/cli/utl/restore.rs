@@ -17,7 +17,7 @@ const RESTORE: &str = "ekutl snapshot restore input --data-dir new";
 fn assert_has_acknowledged_writes(sandbox: &Sandbox, source: &str) {
     let served = fs::read(sandbox.path("input/get-all.json")).unwrap();
     let served: serde_json::Value = serde_json::from_slice(&served).unwrap();
-    let found = sandbox.succeeds(&format!("ekutl get '' --prefix -w json {source}")).json();
+    let found = sandbox.succeeds(&format!("ekutl get '' --prefix -w json {source}")).json_lines();
     assert!(served["kvs"].is_array());
     assert_eq!(found[0]["kvs"], served["kvs"]);
 }
@@ -102,7 +102,7 @@ fn corrupt_wal_is_not_mistaken_for_a_torn_one() {
         [|frame| frame[4] ^= 1, |frame| frame[..8].fill(0), |frame| frame[..700].fill(0)];
     for damage in damages {
         let sandbox = Sandbox::with_input("killed-3.7");
-        let entries = sandbox.succeeds("ek-dump-logs input -w json").json();
+        let entries = sandbox.succeeds("ek-dump-logs input -w json").json_lines();
         let offset = entries[entries.len() / 3]["offset"].as_u64().unwrap() as usize;
         let segment = format!("input/{FIRST_SEGMENT}");
         sandbox.edit(&segment, |bytes| damage(&mut bytes[offset..]));

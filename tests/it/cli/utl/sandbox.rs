@@ -5,19 +5,26 @@ use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::Command;
 
+use crate::support::files::{copy_dir, edit_file};
 use crate::support::fixtures::fixture;
+use crate::support::sandbox::{self, EKCTL, EKD, EKUTL, Outcome};
 
 pub(super) const SNAPSHOT: &str = "bolt/compacted-3.6.14.snapshot.db";
 pub(super) const FIRST_SEGMENT: &str = "member/wal/0000000000000000-0000000000000000.wal";
 
-pub(super) struct Sandbox(tempfile::TempDir);
-
-#[derive(Debug, PartialEq, Eq)]
-pub(super) struct Outcome {
-    pub(super) stdout: String,
-    pub(super) stderr: String,
-    pub(super) code: i32,
+/// Returns the binary that implements a program name.
+pub(super) fn binary(tool: &str) -> &'static str {
+    match tool {
+        "ekutl" | "etcdutl" => EKUTL,
+        "ek-dump-db" | "etcd-dump-db" | "bbolt" => env!("CARGO_BIN_EXE_ek-dump-db"),
+        "ek-dump-logs" | "etcd-dump-logs" => env!("CARGO_BIN_EXE_ek-dump-logs"),
+        "ekctl" | "etcdctl" => EKCTL,
+        "ekd" | "etcd" => EKD,
+        other => panic!("{other}"),
+    }
 }
+
+pub(super) struct Sandbox(tempfile::TempDir);
 
 impl Sandbox {
     pub(super) fn new() -> Self {
@@ -30,10 +37,17 @@ impl Sandbox {
     pub(super) fn with_input(name: &str) -> Self {
         let sandbox = Self::new();
         if fixture(name).is_dir() {
-            crate::live::interchange::copy(&fixture(name), &sandbox.path("input"));
+            copy_dir(&fixture(name), &sandbox.path("input"));
         } else {
             sandbox.write("input", fs::read(fixture(name)).unwrap());
         }
+        sandbox
+    }
+
+    /// Creates a sandbox with a copy of a fixture's data directory, named `data`.
+    pub(super) fn with_data(name: &str) -> Self {
+        let sandbox = Self::new();
+        copy_dir(&fixture(name).join("member"), &sandbox.path("data/member"));
         sandbox
     }
 
@@ -46,22 +60,16 @@ impl Sandbox {
     }
 
     pub(super) fn edit(&self, name: &str, change: impl FnOnce(&mut Vec<u8>)) {
-        let mut bytes = fs::read(self.path(name)).unwrap();
-        change(&mut bytes);
-        self.write(name, bytes);
+        edit_file(&self.path(name), change);
     }
 
     /// Builds a command from space-separated words. `''` is empty, and `<name` redirects stdin.
     pub(super) fn command(&self, line: &str) -> Command {
-        let (name, arguments) = line.split_once(' ').unwrap();
-        let mut command = Command::new(match name {
-            "ek-dump-db" => env!("CARGO_BIN_EXE_ek-dump-db"),
-            "ek-dump-logs" => env!("CARGO_BIN_EXE_ek-dump-logs"),
-            "ekd" => env!("CARGO_BIN_EXE_ekd"),
-            _ => env!("CARGO_BIN_EXE_ekutl"),
-        });
-        command.arg0(name).current_dir(&self.0).env("TMPDIR", self.path("tmp"));
-        for word in arguments.split(' ') {
+        let mut words = line.split(' ');
+        let name = words.next().unwrap();
+        let mut command = sandbox::command(self.0.path(), binary(name));
+        command.arg0(name).env("TMPDIR", self.path("tmp"));
+        for word in words {
             match word.strip_prefix('<') {
                 Some(file) => command.stdin(File::open(self.path(file)).unwrap()),
                 None => command.arg(word.trim_matches('\'')),
@@ -78,9 +86,7 @@ impl Sandbox {
     pub(super) fn run(&self, line: &str) -> Outcome {
         let output = self.command(line).output().unwrap();
         assert!(self.temporary_files().is_empty(), "{line}");
-        let [stdout, stderr] = [output.stdout, output.stderr]
-            .map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-        Outcome { stdout, stderr, code: output.status.code().unwrap() }
+        output.into()
     }
 
     #[track_caller]
@@ -95,12 +101,5 @@ impl Sandbox {
         let outcome = self.run(line);
         assert!(outcome.code == code && outcome.stderr.contains(message), "{line}: {outcome:?}");
         outcome
-    }
-}
-
-impl Outcome {
-    /// Parses each line of stdout.
-    pub(super) fn json(&self) -> Vec<serde_json::Value> {
-        self.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
     }
 }

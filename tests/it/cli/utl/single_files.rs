@@ -23,7 +23,7 @@ fn snap_files_of_every_version_decode() {
         let name = entry.unwrap().file_name().into_string().unwrap();
         let expected = SnapName::parse(&name[name.len() - NEWER.len()..]).unwrap();
         let sandbox = Sandbox::with_input(&format!("snap/{name}"));
-        let report = sandbox.succeeds("ekutl snap input -w json").json().remove(0);
+        let report = sandbox.succeeds("ekutl snap input -w json").json_lines().remove(0);
         assert_eq!([&report["term"], &report["index"]], [expected.term, expected.index]);
         assert_eq!(report["crc"]["ok"], true);
         let members = report["members"].as_array().unwrap().iter();
@@ -34,7 +34,7 @@ fn snap_files_of_every_version_decode() {
         );
         let data = sandbox.succeeds("ekutl snap input --data");
         assert_eq!(report["data_size"], data.stdout.len());
-        assert_eq!(data.json()[0]["Root"]["Path"], "/");
+        assert_eq!(data.json_lines()[0]["Root"]["Path"], "/");
         for format in ["simple", "json"] {
             let print = |tool| sandbox.succeeds(&format!("{tool} input -w {format}"));
             assert_eq!(print("ekutl snap"), print("ek-dump-logs"));
@@ -63,7 +63,7 @@ fn directory_listing_names_the_file_that_a_server_starts_from() {
     let sandbox = Sandbox::with_input("data-3.6");
     let statuses = |path: &str| {
         let outcome = sandbox.run(&format!("ekutl snap {path} -w json"));
-        let files = outcome.json()[0]["files"].as_array().unwrap().clone();
+        let files = outcome.json_lines()[0]["files"].as_array().unwrap().clone();
         (Value::from_iter(files.iter().map(|file| file["status"].clone())), outcome.code)
     };
     assert_eq!(statuses("input/member/snap"), (json!(["unused", "selected"]), 0));
@@ -89,7 +89,7 @@ fn snap_still_abbreviates_snapshot() {
     let sandbox = Sandbox::with_input(SNAPSHOT);
     for tool in ["ekutl", "etcdutl"] {
         let status = sandbox.succeeds(&format!("{tool} -w json snap status input"));
-        assert_eq!(status.json()[0]["revision"], 703);
+        assert_eq!(status.json_lines()[0]["revision"], 703);
     }
 }
 
@@ -111,7 +111,7 @@ fn entry_field(sandbox: &Sandbox, arguments: &str, field: &str) -> Value {
     let outcome = sandbox.succeeds(&format!("ek-dump-logs -w json {arguments}"));
     assert_eq!(outcome.stderr, "");
     outcome
-        .json()
+        .json_lines()
         .iter()
         .filter(|line| line["type"] == "entry")
         .map(|line| line[field].clone())

@@ -5,8 +5,8 @@ use std::time::Duration;
 use etcdkit::pb::etcdserverpb::PutRequest;
 use futures_util::future::join_all;
 
-use super::site::{assert_has, each_version, eventually};
-use crate::support::process::free_ports;
+use super::site::{assert_has, each_version};
+use crate::support::process::{eventually, free_ports};
 
 const ZERO_METAS: &str = "dd if=/dev/zero bs=4096 count=2 conv=notrunc";
 

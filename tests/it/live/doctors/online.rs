@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use etcdkit::pb::etcdserverpb::{CompactionRequest, DeleteRangeRequest, PutRequest};
 
-use super::site::{Site, assert_has, each_version, eventually};
-use crate::support::process::free_ports;
+use super::site::{Site, assert_has, each_version};
+use crate::support::process::{eventually, free_ports};
 
 #[test]
 #[ignore = "needs etcd in ETCDKIT_LIVE"]

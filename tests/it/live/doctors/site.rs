@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
-use std::process::{Child, Command};
-use std::time::{Duration, Instant};
+use std::process::Command;
+use std::time::Duration;
 
 use etcdkit::client::{Client, Config, Identity};
 use etcdkit::pb::etcdserverpb::*;
@@ -12,7 +12,7 @@ use tokio::runtime::Runtime;
 
 use crate::server::recover::set;
 use crate::support::etcd::servers;
-use crate::support::process::free_ports;
+use crate::support::process::{Server, eventually, free_ports};
 use crate::support::shell::bash;
 
 /// Runs `test` on a new, unstarted site for each installed etcd version. The tests mostly wait for
@@ -28,15 +28,6 @@ pub(crate) fn each_version(test: impl Fn(&mut Site) + Sync) {
 }
 
 #[track_caller]
-pub(crate) fn eventually(what: &str, mut condition: impl FnMut() -> bool) {
-    let started = Instant::now();
-    while !condition() {
-        assert!(started.elapsed().as_secs() < 90, "timed out waiting until {what}");
-        std::thread::sleep(Duration::from_millis(100));
-    }
-}
-
-#[track_caller]
 pub(crate) fn assert_has(text: &str, part: &str) {
     let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(unwrapped.contains(part), "{part:?} is missing from\n{text}");
@@ -46,9 +37,10 @@ pub(crate) fn assert_has(text: &str, part: &str) {
 pub(crate) struct Site {
     version: &'static str,
     binary: PathBuf,
+    // Declared before `directory`, so that the members exit before it is removed.
+    members: [Option<Server>; 3],
     directory: tempfile::TempDir,
     ports: Vec<u16>,
-    children: [Option<Child>; 3],
     /// Extra flags of each member.
     pub(super) flags: [Vec<String>; 3],
     pub(crate) runtime: Runtime,
@@ -66,7 +58,7 @@ impl Site {
             binary,
             directory: tempfile::tempdir().unwrap(),
             ports: free_ports(6),
-            children: Default::default(),
+            members: Default::default(),
             flags: Default::default(),
             runtime: Runtime::new().unwrap(),
             keys: BTreeMap::new(),
@@ -116,24 +108,21 @@ impl Site {
 
     /// Starts a member with settings in the format that `member add` prints.
     pub(super) fn start_with(&mut self, at: usize, settings: &str) {
-        assert!(self.children[at].is_none(), "m{at} is running");
+        assert!(self.members[at].is_none(), "m{at} is running");
         let settings = settings.lines().filter_map(|line| line.split_once('='));
-        let child = Command::new(&self.binary)
+        let mut command = Command::new(&self.binary);
+        command
             .envs(settings.map(|(name, value)| (name, value.trim_matches('"'))))
             .args(["--data-dir", &format!("m{at}"), "--listen-peer-urls", &self.peer_url(at)])
             .args(["--listen-client-urls", &self.url(at), "--advertise-client-urls", &self.url(at)])
             .args(&self.flags[at])
-            .current_dir(self.directory.path())
-            .stderr(fs::File::create(self.path(&format!("m{at}.log"))).unwrap())
-            .spawn();
-        self.children[at] = Some(child.unwrap());
+            .current_dir(self.directory.path());
+        let log = self.path(&format!("m{at}.log"));
+        self.members[at] = Some(Server::spawn(&mut command, self.url(at), log));
     }
 
     pub(crate) fn kill(&mut self, at: usize) {
-        if let Some(mut child) = self.children[at].take() {
-            child.kill().unwrap();
-            child.wait().unwrap();
-        }
+        self.members[at] = None;
     }
 
     /// Kills members after they commit their databases, which the Hash RPC forces.
@@ -151,13 +140,13 @@ impl Site {
     }
 
     pub(super) fn wait_for_exit(&mut self, at: usize) {
-        let child = self.children[at].as_mut().unwrap();
+        let child = &mut self.members[at].as_mut().unwrap().child;
         eventually("the member exits", || child.try_wait().unwrap().is_some());
-        self.children[at] = None;
+        self.members[at] = None;
     }
 
     fn running(&self) -> impl Iterator<Item = usize> {
-        (0..3).filter(|at| self.children[*at].is_some())
+        (0..3).filter(|at| self.members[*at].is_some())
     }
 
     pub(crate) fn client(&self, at: usize) -> Client {
@@ -336,11 +325,5 @@ impl Site {
         let report = self.doctor(0, 0);
         assert_has(&report, "ok quorum 3 of 3 voters are active");
         assert_has(&report, "ok hashes 3 members agree");
-    }
-}
-
-impl Drop for Site {
-    fn drop(&mut self) {
-        (0..3).for_each(|at| self.kill(at));
     }
 }

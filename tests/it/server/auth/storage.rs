@@ -12,6 +12,7 @@ use crate::server::recover::{db_of, serve_puts, set, small_options};
 use crate::support::etcd;
 use crate::support::fixtures::read_fixture;
 use crate::support::process::wait_until;
+use crate::support::sandbox::EKUTL;
 
 const VERSIONS: [&str; 4] = ["3.4", "3.5.1", "3.6.14", "3.7.1"];
 
@@ -106,7 +107,7 @@ fn fixtures_are_served_and_replayed_after_a_crash() {
         };
         // Only the WAL holds the put of `user0`, the denied revoke of `leased`, and `user1`.
         for key in ["user0", "leased"] {
-            let mut get = Command::new(env!("CARGO_BIN_EXE_ekutl"));
+            let mut get = Command::new(EKUTL);
             assert_eq!(stdout(get.args(["get", "--replay", key]).arg(data.path())).trim(), key);
         }
         let mut ekd = Command::new(EKD);

@@ -2,11 +2,12 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call_in, ekctl, header, outcome, pair, run, unexpected};
+use crate::cli::ctl::harness::{
+    call_in, command_as, ekctl, header, outcome, pair, run, unexpected,
+};
 use crate::support::fake_server::{Exchange, FakeServer};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -76,10 +77,8 @@ async fn context_selects_the_cluster() {
     ] {
         let typed = ["get", "k", "--context=guarded"];
         let typed = if reached { &typed[..2] } else { &typed[..] };
-        let output = Command::new(env!("CARGO_BIN_EXE_ekctl"))
+        let output = command_as("ekctl")
             .args(typed)
-            .env_clear()
-            .env("PATH", std::env::var_os("PATH").unwrap_or_default())
             .env("XDG_CONFIG_HOME", home.path())
             .envs(variables.iter().copied())
             .output()

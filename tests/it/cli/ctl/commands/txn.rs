@@ -1,12 +1,12 @@
 //! Tests of `ekctl txn`.
 
 use std::io::Write;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::sync::{Arc, Mutex};
 
 use etcdkit::pb::etcdserverpb::*;
 
-use crate::cli::ctl::harness::{call, outcome};
+use crate::cli::ctl::harness::{call, command_as, outcome};
 use crate::support::fake_server::{Exchange, FakeServer};
 
 const COMPLETE: &str = "ver(\"k\") = \"0\"\n\nput k v\n\nget k\n\n";
@@ -82,9 +82,8 @@ async fn suspicious_input_gets_a_warning() {
 #[tokio::test(flavor = "multi_thread")]
 async fn runs_while_the_pipe_stays_open() {
     let (fake, _) = recording_server().await;
-    let mut child = Command::new(env!("CARGO_BIN_EXE_ekctl"))
+    let mut child = command_as("ekctl")
         .args(["txn", "--endpoints", &fake.endpoint()])
-        .env_clear()
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
