@@ -649,7 +649,8 @@ fn split(items: &[Item], page_size: usize, fill: f64) -> usize {
         }
         size += size_of(item);
     }
-    // No element passed the threshold. Like bbolt, split at the last index that the loop visited.
+    // The loop found no split point before the last two elements. Like bbolt, split at the last
+    // index that the loop visited.
     items.len() - MIN_KEYS - 1
 }
 

@@ -51,7 +51,8 @@ impl<'i> Tx<'i> {
 
     /// Returns the number of pages that are both below the high-water mark and inside the file.
     ///
-    /// A walk reads at most this many pages, so it ends despite a cycle or a bad high-water mark.
+    /// Tree walks derive their limits from this number, so they end despite a cycle or a bad
+    /// high-water mark.
     pub fn pages_at_most(&self) -> u64 {
         self.meta.hwm.0.min(self.reader.file_pages())
     }

@@ -35,7 +35,7 @@ use crate::schema::Bucket;
 
 /// The maximum number of attempts to read the whole database.
 pub(super) const MAX_ATTEMPTS: u32 = 5;
-/// The maximum number of attempts to fit a read of a few pages between two commits.
+/// The maximum number of attempts at a short read. An attempt fails if a commit overlaps it.
 const MAX_SHORT_ATTEMPTS: u32 = 1000;
 const MAX_VOLATILE_BYTES: usize = 256 << 20;
 const MAX_TREE_DEPTH: usize = 64;

@@ -23,7 +23,7 @@ pub(crate) struct SnapReport {
 }
 
 impl SnapReport {
-    /// Fails only if the file's outer message cannot be decoded.
+    /// Fails only if the file cannot be read or its outer message cannot be decoded.
     pub(crate) fn read(path: &Path, no_mmap: bool) -> Result<Self, snap::Error> {
         let file = disk::open_read_only(path)?;
         let (snap, mut errors) = Snap::decode_leniently(&*disk::image(path, &file, no_mmap)?)?;

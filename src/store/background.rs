@@ -20,7 +20,8 @@ enum Command {
 
 type ResultSender = SyncSender<Result<(), Error>>;
 
-/// The commit thread. It exits at the first error, which [`Background::stop`] returns.
+/// The commit thread. The thread exits at the first fatal error, which [`Background::stop`]
+/// returns.
 #[derive(Debug)]
 pub struct Background {
     commits: Commits,

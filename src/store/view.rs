@@ -3,7 +3,7 @@
 //! ```text
 //!  View --- revision, compacted
 //!       --- index       the newest row of each key, in a shared tree
-//!       --- active      the newest rows, up to the length when the view was created
+//!       --- active      the newest uncommitted rows, as of the creation of the view
 //!       --- frozen      the rows being committed, if any
 //!       --- base        all older rows, in a pinned snapshot of the database
 //! ```
@@ -189,7 +189,7 @@ impl View {
         self.compacted
     }
 
-    /// Returns the number of live keys, and that number plus the deleted keys still in the index.
+    /// Returns the number of live keys and the number of indexed keys, which includes deleted ones.
     pub fn keys(&self) -> (u64, u64) {
         (self.index.alive(), self.index.len())
     }
@@ -474,8 +474,9 @@ impl View {
 
     /// Hashes the rows up to revision `at`.
     ///
-    /// etcd skips a row at or before `compact` unless the row is in the keep set (see `keeps`).
-    /// etcd treats an empty keep set as containing every row, so set `all_kept` if it is empty.
+    /// etcd skips a row at or before `compact` unless the row is in the keep set (see `keeps`). If
+    /// the keep set is empty, etcd treats every row as kept. The caller must then pass `all_kept =
+    /// true`.
     fn hash_rows(
         &self,
         compact: i64,

@@ -13,7 +13,8 @@ pub(crate) enum Lineage {
     #[default]
     Unknown,
     Shared,
-    /// The cluster had this key at the backup's revision, but the backup lacks it or differs.
+    /// The cluster had this key at the backup's revision, but the backup lacks the key or has a
+    /// different record for it.
     Diverged(Bytes),
 }
 

@@ -14,7 +14,7 @@ use super::{Action, Change, EditError, Summary, Writer};
 use crate::analysis::OnProgress;
 use crate::client::Client;
 
-/// A larger plan moves to an unnamed temporary file.
+/// The size of the in-memory buffer. A larger plan moves to an unnamed temporary file.
 const MEMORY_BYTES: usize = 1 << 20;
 
 #[derive(Default)]

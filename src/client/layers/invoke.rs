@@ -19,7 +19,7 @@ use crate::client::transport::conn::Health;
 pub(crate) type AnyReply = Box<dyn Any + Send>;
 type AttemptFuture = BoxFuture<'static, Result<AnyReply, AttemptError>>;
 
-/// Runs a generated client, and checks that the connection stays alive until it returns.
+/// Makes one call through a generated client, and monitors the connection during the call.
 #[derive(Clone)]
 pub(crate) struct Invoke {
     attempt: Arc<dyn Fn(Stub) -> AttemptFuture + Send + Sync>,

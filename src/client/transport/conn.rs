@@ -165,7 +165,8 @@ impl Conn {
 
     /// Waits until a call should move to another endpoint.
     ///
-    /// If `was_suspect`, the call had no better endpoint, so it stays until the connection is dead.
+    /// `was_suspect` means that the connection was already suspect when the call began. Such a call
+    /// had no better endpoint, so it waits until the connection is dead.
     pub(crate) async fn unresponsive(&self, was_suspect: bool) -> Cause {
         let over = |now: &Health| match now {
             Health::Suspect => !was_suspect,
@@ -358,8 +359,8 @@ enum Check {
     Dead,
 }
 
-/// If the server's first frame or a ping reply is outstanding, returns when the wait began, the
-/// timeout for `Suspect` and the timeout for `Dead`.
+/// Returns the start time of the current wait, the `Suspect` timeout and the `Dead` timeout.
+/// Returns `None` unless the server's first frame or a ping reply is outstanding.
 fn awaited_reply(
     shared: &Shared,
     times: &Times,

@@ -79,8 +79,9 @@ pub(in crate::client) struct Hubs {
 impl Client {
     /// Starts a watch, and returns when the server has created it.
     ///
-    /// The handle's deadline applies only to the creation. By default, the watch moves away from a
-    /// member that has no leader. The client overrides the request's `fragment` and `watch_id`.
+    /// This `Client`'s deadline applies only to creating the watch. By default, the watch moves
+    /// away from a member that has no leader. The client overrides the request's `fragment` and
+    /// `watch_id`.
     ///
     /// # Errors
     ///

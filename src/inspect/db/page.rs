@@ -55,7 +55,8 @@ pub fn read_page<'i>(reader: &Reader<'i>, id: Pgid) -> Result<Page<'i>, PageErro
         return Err(PageError::Id { expected: id, found: header.id });
     }
     let (overflow, hwm) = (header.overflow, reader.tx().meta().hwm);
-    // Apply bbolt's limit on the overflow count. It subtracts the two meta pages and this page.
+    // As in bbolt, a nonzero overflow count must be below the high-water mark minus 3, which
+    // accounts for the two meta pages and this page.
     if u64::from(overflow) >= hwm.0.saturating_sub(3) && overflow > 0 {
         return Err(PageError::Overflow { overflow, hwm });
     }

@@ -179,7 +179,8 @@ fn is_above(key: &[u8], before: &[u8]) -> bool {
     }
 }
 
-/// Returns the error for a key that should sort `side` ("above" or "below") the key `before`.
+/// Returns the error for an out-of-order key. `before` is the key that it was compared with, and
+/// `side` is the expected order: "above" or "below".
 #[cold]
 pub(crate) fn out_of_order(
     tx: &Tx<'_>,
@@ -220,7 +221,8 @@ pub(crate) fn bucket_in<'i>(
     Ok(found)
 }
 
-/// Verifies by a full scan that `parent` has no such key, or no such bucket if `bucket` is true.
+/// Scans all of `parent` to verify that `key` is absent. The scan looks for a nested bucket if
+/// `bucket` is true, and for a plain key otherwise.
 pub(crate) fn absent(parent: &Bucket<'_>, key: &[u8], bucket: bool) -> Result<(), bolt::Error> {
     let leaves = Leaves::of(parent)?;
     leaves.in_order(|page| {

@@ -1,4 +1,4 @@
-//! Copies the database to restore, and verifies its SHA-256 during the copy.
+//! Copies the source database of a restore, and verifies its SHA-256 during the copy.
 
 use std::sync::{Arc, mpsc};
 use std::thread;

@@ -508,8 +508,8 @@ impl Hub {
         response
     }
 
-    /// Returns whether a stream may read more requests, which is false while many replies are
-    /// queued.
+    /// Returns whether a stream may read more requests. A stream stops reading while at least
+    /// `MAX_REPLIES` replies are queued.
     pub fn takes_requests(&self, stream: StreamId) -> bool {
         self.stream(stream.0).queue.takes_requests()
     }

@@ -80,7 +80,7 @@ pub enum Fault {
     EntryTerm { entry: u64, term: u64, before: u64 },
     /// The term or commit index of a hard state decreases.
     Back { what: &'static str, before: u64, found: u64 },
-    /// The member voted twice in one term.
+    /// The member changed or cleared its vote within one term.
     Votes { term: u64, votes: [u64; 2] },
     /// A snapshot record and the entry at its index have different terms.
     SnapshotTerm { index: u64, term: u64, entry: u64 },

@@ -143,7 +143,8 @@ impl Lister {
     }
 }
 
-/// Reads the first keys of a range. `count` is the number of keys that the server had to count.
+/// Reads the first keys of a range. The response's `count` is the number of keys that the server
+/// had to count.
 async fn probe(
     client: &Client,
     start: &[u8],
