@@ -1,4 +1,4 @@
-//! Data written by each release still opens, with the same keys and history.
+//! Checks that the data, commands and flags of each release still work.
 
 use std::fs;
 
@@ -6,6 +6,30 @@ use serde_json::Value;
 
 use crate::support::fixtures::fixture;
 use crate::support::shell::bash;
+
+#[test]
+fn released_commands_and_flags_still_exist() {
+    let mut tools = etcdkit::cmd::definitions();
+    tools.iter_mut().for_each(clap::Command::build);
+    for line in fs::read_to_string(fixture("released-flags.txt")).unwrap().lines() {
+        let (flags, path): (Vec<_>, Vec<_>) =
+            line.split(' ').partition(|word| word.starts_with('-'));
+        let tool = tools.iter().find(|tool| tool.get_name() == path[0]);
+        let command = path[1..].iter().fold(tool, |parent, name| parent?.find_subcommand(name));
+        let command = command.unwrap_or_else(|| panic!("{path:?} is missing"));
+        for flag in flags {
+            let has_flag = |arg: &clap::Arg| match flag.strip_prefix("--") {
+                Some(long) => {
+                    arg.get_long_and_visible_aliases().is_some_and(|all| all.contains(&long))
+                }
+                None => arg
+                    .get_short_and_visible_aliases()
+                    .is_some_and(|all| all.iter().any(|short| flag.ends_with(*short))),
+            };
+            assert!(command.get_arguments().any(has_flag), "{path:?} lacks {flag}");
+        }
+    }
+}
 
 #[test]
 fn data_from_every_release_opens() {
