@@ -52,11 +52,13 @@ impl Mutex {
         self.revision
     }
 
-    /// Returns a transaction comparison that succeeds while the acquired lock is still held. Call
-    /// this only after acquiring the lock. A comparison created before then can succeed even though
-    /// the lock is not held.
+    /// Returns a transaction comparison that succeeds while the acquired lock is still held.
+    ///
+    /// Call this after [`lock`](Self::lock) has returned. The comparison also succeeds for a handle
+    /// that is still queued.
     pub fn guard(&self) -> Compare {
-        created_at(&self.key, self.revision)
+        // A create revision of 0 would match a missing key. Like clientv3, use -1 instead.
+        created_at(&self.key, if self.revision == 0 { -1 } else { self.revision })
     }
 
     /// Waits for the lock. If you drop this future, call [`unlock`](Self::unlock) to leave the queue.

@@ -1,6 +1,7 @@
 //! Tests of the client against scripted servers.
 
 pub(crate) mod discovery;
+mod mutex;
 pub(crate) mod retry;
 pub(crate) mod tls;
 mod transport;
