@@ -1,8 +1,8 @@
 //! Reads one commit of a database while a server keeps writing to it.
 //!
-//! bbolt never modifies a page in place, but transaction `t + 2` can reuse the pages that `t + 1`
-//! freed. A reader without a lock can therefore trust the pages of `t` only until the next meta
-//! page appears, which on a busy server takes 100 ms or less.
+//! bbolt never modifies a page in place. However, transaction `t + 1` frees pages of `t`, and
+//! `t + 2` can reuse them. A reader without a lock can therefore trust the pages of `t` only until
+//! `t + 1` commits, which on a busy server takes 100 ms or less.
 //!
 //! Almost all of a database is the `key` bucket. The server only appends to that bucket, so a
 //! write replaces just the pages on the tree's right edge:
@@ -43,7 +43,7 @@ const COMPACTION_TIMEOUT: Duration = Duration::from_secs(120);
 /// etcd's commit interval is not a multiple of this delay, so retries do not keep hitting commits.
 const RETRY_DELAY: Duration = Duration::from_millis(30);
 
-/// Retries `read` until one attempt sees a consistent commit, and returns that attempt's result.
+/// Retries `read` until the commit stays intact for a whole attempt, and returns that result.
 pub(super) fn read_consistently<T, E: From<OpenError>>(
     path: &Path,
     opening: &Opening,
@@ -83,7 +83,7 @@ fn between_commits<T>(
 ) -> Result<(Metas, Option<T>), OpenError> {
     for _ in 0..MAX_SHORT_ATTEMPTS {
         let before = Metas::read(&*disk::image(path, file, true)?)?;
-        // Read the file length after the meta pages, so that the image covers their whole commit.
+        // Take the file length after reading the meta pages, so the image covers the whole commit.
         let image = disk::image(path, file, true)?;
         let result = Reader::open(&*image).ok().and_then(|reader| read(&reader.tx()));
         if Metas::read(&*image)? == before {

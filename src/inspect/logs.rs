@@ -1,9 +1,9 @@
 //! Reads the write-ahead log of a member.
 //!
 //! To read what a server would replay, call [`Log::open`], [`Log::summarize`] and [`each_entry`].
-//! This takes two passes, because a later entry can replace an earlier one. To see every record of
-//! a log that may be damaged, call [`Log::open_all`], [`Log::survey`] and [`Log::each`]. Memory
-//! use does not grow with the number of entries.
+//! The log is read twice, because `summarize` must first find the entries that later ones replace.
+//! To see every record of a log that may be damaged, call [`Log::open_all`], [`Log::survey`] and
+//! [`Log::each`]. Memory use does not grow with the number of entries.
 //!
 //! # Examples
 //!

@@ -310,7 +310,8 @@ struct WalMembership {
 
 impl WalMembership {
     /// Replays the WAL's membership changes. `others` holds the `.snap` file's membership and the
-    /// database's, in that order. A purged 3.4 WAL takes its initial members from the `.snap` file.
+    /// database's, in that order. If a 3.4 WAL has lost its first segment to purging, the initial
+    /// members come from the `.snap` file.
     fn read(
         &mut self,
         directory: &Path,
@@ -328,8 +329,8 @@ impl WalMembership {
             unreadable(&wal, at, reason)
         };
         let first = listing.segments.first().map_or(0, |(name, _)| name.index);
-        // Start after the last snapshot from a leader, which replaces earlier entries. An error is
-        // ignored here, because `read_all` below reports it.
+        // Start after the last snapshot from a leader, because that snapshot replaces all earlier
+        // entries. An error is ignored here, because `read_all` below reports it.
         let across = read_across(&wal, first.saturating_sub(1));
         let first = first.max(across.map_or(0, |summary| summary.base() + 1));
         let base = if first <= 1 {
@@ -368,7 +369,7 @@ impl WalMembership {
         Ok(())
     }
 
-    /// Initializes the roster that validates the first change.
+    /// Fills the roster with the initial members, so that it can validate the WAL's changes.
     fn begin<'m>(&mut self, others: impl Iterator<Item = &'m Membership> + Clone) {
         for (id, facts) in &self.membership.members {
             // A conf state has no peer URLs, so take them from the `.snap` file or the database.
@@ -424,7 +425,7 @@ impl WalMembership {
     }
 }
 
-/// Returns the ID, name and client URLs that a member publishes in this entry, if it does.
+/// Returns a member's ID, name and client URLs, if this entry publishes them.
 fn published(entry: &Entry<'_>) -> Option<(u64, String, Vec<String>)> {
     match Payload::decode(entry).ok()? {
         Payload::V3(request) => {

@@ -79,7 +79,7 @@ pub use open::{
 pub(crate) use open::{consistent_copy, truncation};
 pub use unapplied::{Unapplied, UnappliedCount, UnappliedError, applied, unapplied};
 
-// Released names.
+// Aliases that keep the names of earlier releases working.
 #[doc(hidden)]
 pub use self::{
     Unapplied as Beyond, UnappliedCount as Ahead, UnappliedError as BeyondError,

@@ -1,7 +1,7 @@
 //! Opens a database for reading, whether or not a server is using it.
 //!
-//! If the shared lock is available, the file is read under that lock. Otherwise one commit is
-//! pinned and read without a lock, as the `live` module describes.
+//! If the shared lock is available, the file is read under that lock. Otherwise one commit is read
+//! without a lock, as the `live` module describes.
 
 use std::borrow::Cow;
 use std::fs::File;
@@ -159,7 +159,7 @@ pub(crate) fn truncation(file: &Path) -> Option<(u64, u64)> {
 /// Calls `read` on one consistent commit of a database, snapshot or data directory.
 ///
 /// If a server is using the database, `read` may run several times, so it should have no side
-/// effects. A run may see inconsistent pages, and its result is then discarded.
+/// effects. If a run may have seen inconsistent pages, its result is discarded.
 ///
 /// # Errors
 ///

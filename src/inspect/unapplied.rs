@@ -24,8 +24,8 @@ pub struct Unapplied {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnappliedCount {
     pub entries: u64,
-    /// How many of `entries` are known to be committed. The others may have been acknowledged too,
-    /// because the commit index reaches the disk after the entries do.
+    /// How many of `entries` are known to be committed. The other entries may also have been
+    /// acknowledged to clients, because the commit index reaches the disk after the entries do.
     pub committed: u64,
 }
 

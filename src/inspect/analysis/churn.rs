@@ -95,8 +95,8 @@ fn count_request(request: &InternalRaftRequest, counter: &mut ChurnCounter<'_>) 
     }
 }
 
-/// Counts the first branch that writes, because the WAL does not record which branch ran. Returns
-/// whether a branch was counted. The decoder's nesting limit bounds the recursion.
+/// Counts the writes of the first branch that has any, because the WAL does not record which branch
+/// ran. Returns whether a branch was counted. The decoder's nesting limit bounds the recursion.
 fn count_txn(txn: &TxnRequest, counter: &mut ChurnCounter<'_>) -> bool {
     count_branch(&txn.success, counter)
         || (!txn.compare.is_empty() && count_branch(&txn.failure, counter))

@@ -1,8 +1,8 @@
 //! Predicts the size of a defragmented database.
 //!
 //! Defragmentation copies rows in order and fills each page to 90%. A leaf holds at least two rows.
-//! If the rows exceed one page, the leaf uses overflow pages. The overhead therefore depends on the
-//! row sizes, and this module simulates the packing instead of applying a fixed factor.
+//! If those rows exceed one page, the leaf uses overflow pages. The overhead therefore depends on
+//! the row sizes, and this module simulates the packing instead of applying a fixed factor.
 
 use prost::encoding::encoded_len_varint;
 

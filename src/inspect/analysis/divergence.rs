@@ -51,7 +51,8 @@ pub(crate) fn divergence(
         return Ok(Divergence::Unknown);
     }
     let mut cursors = sides.map(|side| Cursor::new(side.rows));
-    // Compare the rows first, which needs no index. If they are equal, so are the resulting keys.
+    // Up to `compacted`, only the resulting keys must match. Compare the rows first, because that
+    // needs no index and equal rows imply equal keys.
     if first_unequal_row(&mut cursors, selector, 0..=compacted)?.is_some()
         && let Some((revision, key)) = first_unequal_key(sides, selector, compacted)?
     {
@@ -117,7 +118,7 @@ fn first_unequal_key(
 struct Cursor<'r> {
     rows: &'r Rows<'r>,
     next_part: usize,
-    /// The unread pages of the current part. The last one is being read.
+    /// The remaining pages of the current part, newest first. The cursor is on the last page.
     pages: Vec<Page<'r>>,
     element: usize,
 }

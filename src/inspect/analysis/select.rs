@@ -28,7 +28,7 @@ pub(crate) struct DeletedKey<R = RowId> {
     pub(crate) last_value: R,
     /// `None` if the revision cannot be determined.
     pub(crate) deleted_revision: Option<i64>,
-    /// The value comes from the WAL, and may not be the key's actual last value.
+    /// Whether the value comes from a WAL request that may not have taken effect.
     pub(crate) outcome_unknown: bool,
 }
 
@@ -115,7 +115,7 @@ pub(crate) fn arrange<R: Copy, E>(
     let mut sorted = Vec::new();
     for (key, position) in all.keys.iter().zip(0..) {
         let pair = load(&key.last_value)?;
-        // A revision of 0 is unknown, so no filter can exclude it.
+        // A revision of 0 means that the revision is unknown, so it passes every filter.
         if (pair.create_revision == 0 || request.created.contains(pair.create_revision))
             && (pair.mod_revision == 0 || request.modified.contains(pair.mod_revision))
         {

@@ -23,7 +23,7 @@ impl From<HistoryError> for SourceError {
     }
 }
 
-/// A file at one revision. Each query scans it once, and holds keys but no values in memory.
+/// A file at one revision. Each query scans the file once, and loads values only on demand.
 #[derive(Debug)]
 pub(crate) struct FileSource<'r> {
     pub(crate) rows: &'r Rows<'r>,

@@ -42,7 +42,7 @@ pub(crate) struct KeyUsage {
     pub(crate) version: i64,
 }
 
-/// The totals of one key. Keep this small: it must fit in memory for ten million keys.
+/// The totals of one key. Keep this struct small, because ten million of them must fit in memory.
 #[derive(Debug, Clone, Copy, Default)]
 struct Tally {
     bytes: u64,

@@ -123,7 +123,7 @@ impl<'b, 'i> OrderCheck<'b, 'i> {
 
 /// Returns the key that a walk visits just before the parts in `range`, or an empty key.
 fn key_before(parts: &Parts<'_>, direction: Direction, range: &Range<usize>) -> Vec<u8> {
-    // Ignore errors here. The job that formats an unreadable part reports it.
+    // Ignore errors here. If a part is unreadable, the job that formats it reports the error.
     let key_of = |part: usize| {
         let mut cursor = parts.cursor(part);
         match direction {

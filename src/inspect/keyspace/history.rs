@@ -227,7 +227,8 @@ impl<'i> History<'i> {
         Ok(key.and_then(|key| RowKey::decode(&key).ok()))
     }
 
-    /// Returns the error for a row that should sort `side` ("above" or "below") the row `before`.
+    /// Returns the error for an out-of-order row. `before` is the row that it was compared with,
+    /// and `side` is the expected order: "above" or "below".
     #[cold]
     fn out_of_order(
         &self,
@@ -241,7 +242,7 @@ impl<'i> History<'i> {
         HistoryError::Bolt(out_of_order(&self.tx, page, element, side, &key))
     }
 
-    /// Checks the order in a backward walk. `behind` is the previously visited row, and is updated.
+    /// Checks that `row` sorts below `behind`, the row visited last, then sets `behind` to `row`.
     #[inline]
     fn check_descending(
         &self,
@@ -250,7 +251,7 @@ impl<'i> History<'i> {
         behind: &mut Option<RowKey>,
     ) -> Result<(), HistoryError> {
         if behind.is_some_and(|behind| row.row >= behind) {
-            // This error blames `row`. `first_fault` walks forward, so it blames `behind`.
+            // This error points at `row`. A forward walk, as in `first_fault`, points at `behind`.
             return Err(self.out_of_order(page, row.place.element, "below", *behind));
         }
         *behind = Some(row.row);
@@ -396,9 +397,9 @@ impl History<'_> {
                 let main = row.row.revision.main;
                 // Skip rows below revision 1, as etcd's key index does.
                 kept.push(first && main >= 1 && !row.row.tombstone);
-                // One transaction can write two rows for a key: a put, and a delete with an
-                // open-ended range. etcd's key index decides which row is kept, so build that index
-                // in this rare case.
+                // A transaction can write two rows for one key if it has a put and a delete with an
+                // open-ended range. If that happened at revision `at`, which is rare, only etcd's
+                // key index can decide which row is kept.
                 needs_index |= !first && main == at;
             },
         )?;
@@ -428,8 +429,8 @@ impl History<'_> {
         Ok(())
     }
 
-    /// Returns the HashKV checksum of the leaves in `range`. Returns `None` if `kept` is not given
-    /// and a row in the range depends on it.
+    /// Returns the HashKV checksum of the leaves in `range`. Returns `None` if `kept` is missing
+    /// and is needed to decide whether a row is hashed.
     pub(crate) fn sum(
         &self,
         range: Range<usize>,

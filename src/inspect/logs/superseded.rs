@@ -1,4 +1,4 @@
-//! Finds entries that a snapshot from a new leader replaced.
+//! Finds the WAL entries that were replaced by a snapshot from a new leader.
 //!
 //! A deposed leader can have uncommitted entries past the index of a snapshot that it later
 //! receives. The commit index then moves beyond those entries although they never took effect.

@@ -62,7 +62,7 @@ pub(super) fn is_io_error(finding: &wal::Finding) -> bool {
     matches!(finding.fault, Fault::Disk { .. })
 }
 
-/// Returns whether a record that a server is still writing can cause this fault.
+/// Returns whether this fault can come from reading a record while a server is writing it.
 fn is_partial_write(fault: &Fault) -> bool {
     matches!(
         fault,
@@ -160,7 +160,7 @@ impl DirectoryCheck<'_> {
                     let before = self.findings.0.len();
                     match read_snap(&file, true, self.findings) {
                         Ok(Some(snap)) => found.sound.push(snap),
-                        // The name is not one that etcd generates, so damage is only a note.
+                        // etcd never generates this file name, so report any damage as a note.
                         Ok(None) if name.is_none() => {
                             for (finding, _) in &mut self.findings.0[before..] {
                                 finding.severity = Severity::Note;
@@ -199,8 +199,8 @@ impl DirectoryCheck<'_> {
         found
     }
 
-    /// Checks the `.snap.db` files that a leader sent. A server needs one only if the file's index
-    /// is that of the snapshot to start from, and the current database is older than that snapshot.
+    /// Checks the `.snap.db` files that a leader sent. A server needs such a file only if it
+    /// belongs to the snapshot to start from, and the current database is older than that snapshot.
     fn received(&mut self, snaps: &Snaps, facts: &LogFacts, live: bool) {
         let applied = self.database.and_then(|database| database.consistent_index).unwrap_or(0);
         for (index, file) in &snaps.databases {
@@ -439,7 +439,7 @@ impl DirectoryCheck<'_> {
         let bridged = snaps.databases.iter().any(|(index, _)| *index == Some(snapshot));
         // `bridged` ignores whether the `.snap.db` file is valid, because `received` checks that.
         if snapshot > applied.unwrap_or(0) && database.complete && !bridged {
-            // A 3.4 database may have no consistent index. etcd then assumes that it is up to date.
+            // A 3.4 database may have no consistent index. etcd then treats it as up to date.
             let enough = applied.is_none_or(|applied| start <= applied);
             let severity = if enough { Severity::Note } else { Severity::Damaged };
             let before = if enough && applied.is_some() {

@@ -31,7 +31,7 @@ pub(super) fn is_revision_bump(row: RowKey, kv: &KeyValue<'_>) -> bool {
     kv.key.is_empty() && *kv == KeyValue::default() && !row.tombstone
 }
 
-/// A finding that rows are missing. It is located at the later row that revealed the loss.
+/// A finding that rows are missing. It points at the later row that revealed the loss.
 #[derive(Debug)]
 pub(super) struct Loss {
     /// The offset of the row's key.

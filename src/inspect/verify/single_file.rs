@@ -33,8 +33,8 @@ pub(super) fn segment(
     };
     let mut report = wal::check(&wal);
     drop_after_io_error(&mut report);
-    // Only the first segment must have a snapshot record. The commit index of any other segment may
-    // refer to entries in an earlier one.
+    // Only the first segment must have a snapshot record. A later segment without entries may have
+    // a commit index that refers to an earlier segment.
     report.findings.retain(|found| match found.fault {
         Fault::NoSnapshotRecord => first,
         Fault::Commit { .. } => first || report.last.is_some(),

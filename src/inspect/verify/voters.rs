@@ -6,9 +6,9 @@
 //!  3.6             ConfState of the `.snap`, and log     bucket members
 //!  3.7             bucket members                        bucket members
 //! ```
-//! Each etcd version relies on the sources in its row, and panics or hangs if they list no voter or
-//! omit this member. The finding is damage if it affects the version that wrote the database, and
-//! otherwise a note.
+//! Each etcd version relies on the sources in its row. It panics or hangs if they list no voter, or
+//! omit the member that owns the directory. Such a problem is reported as damage if it affects the
+//! version that wrote the database, and otherwise as a note.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -145,7 +145,7 @@ impl Sources<'_> {
         found.add(severity, Cause::Membership(7..=7), self.database_file, None, what);
     }
 
-    /// Checks the conf state. Without a voter or without this member, etcd 3.6 and older hang.
+    /// Checks the conf state. etcd 3.6 and older hang if it lacks a voter or lacks this member.
     fn configuration(&self, found: &mut Findings) {
         let from = self.snap.map_or(0, |snap| snap.index);
         let first = self.snap.map_or_else(Roles::new, configured);
@@ -183,8 +183,8 @@ impl Sources<'_> {
         }
     }
 
-    /// Checks the v2 store. etcd 3.5 and older panic if it lacks this member, and reject most
-    /// requests if it lists this member as a learner.
+    /// Checks the v2 store. etcd 3.5 and older panic if the store lacks this member. They reject
+    /// most requests if the store lists this member as a learner although it is a voter.
     fn store(&self, found: &mut Findings) {
         let Some(snap) = self.snap else { return };
         let Ok(store) = snap.store() else { return };
