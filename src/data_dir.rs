@@ -149,8 +149,9 @@ impl Kind {
                 return Ok(Self::Snap(path));
             }
         }
-        // A database's length is a multiple of 512. A snapshot that has lost its SHA-256 is
-        // recognized by its meta pages, and by the absence of unused space after its last page.
+        // A database's length is a multiple of 512, so 32 extra bytes are a snapshot's SHA-256. A
+        // snapshot that has lost its SHA-256 is recognized by its meta pages, and by the absence of
+        // unused space after its last page.
         let saved = trailer::offset(image.len()).is_some()
             || metas
                 .copied_pages()

@@ -210,7 +210,8 @@ impl Snap {
         errors.into_iter().next().map_or(Ok(snap), Err)
     }
 
-    /// Decodes a file despite a bad checksum or raft message, and also returns those errors.
+    /// Decodes as much of a file as possible. A checksum mismatch or an invalid raft message is
+    /// returned in the list of errors, and does not fail the call.
     pub(crate) fn decode_leniently(image: &dyn Image) -> Result<(Self, Vec<Error>), Error> {
         let file = || image.path().to_owned();
         if image.len() > MAX_FILE_BYTES {

@@ -8,8 +8,9 @@
 //!  5  write meta page (txid mod 2), fdatasync
 //! ```
 //! bbolt uses the same order. Until step 5 is durable, the other meta page is current, and no step
-//! touches its tree. Any failure poisons the database, because a retried fsync can succeed even
-//! though the data was lost. See "Invariants" in docs/architecture.md.
+//! touches its tree. Any failure poisons the database, which then rejects all writes, because a
+//! retried fsync can succeed even though the data was lost. See "Invariants" in
+//! docs/architecture.md.
 
 use super::alloc::Run;
 use super::db::{OpenBucket, State, WriteError, WriteTx};

@@ -118,7 +118,7 @@ impl Db {
             && !storage.exists(path)?
         {
             // Initialize the file under a temporary name, so that a crash leaves no partial
-            // database. etcd removes files named `db.tmp*` when it starts.
+            // database. The name matches `db.tmp*`, so etcd removes a leftover file when it starts.
             let temporary = with_suffix(path, ".tmp.new");
             storage.remove_all(&temporary)?;
             let handle = storage.open(&temporary, Open::New(mode))?;

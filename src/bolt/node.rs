@@ -625,7 +625,7 @@ pub(super) fn free(tx: &Tx<'_>, spill: &mut Spill<'_>, run: Run) -> Result<(), E
 fn split(items: &[Item], page_size: usize, fill: f64) -> usize {
     // The element count of a page is a u16. Only very large pages can reach this limit.
     const MAX_ELEMENTS: usize = 0xfff0;
-    // Stop summing once a page is full, or splitting a large node would take quadratic time.
+    // Stop summing once a page is full. Otherwise a large node would take quadratic time to split.
     let mut size = PageHeader::SIZE;
     let fits = items.len() <= MAX_ELEMENTS
         && items.iter().all(|item| {

@@ -445,7 +445,7 @@ impl<'i> Page<'i> {
         if count > room { Err(Fault::Count { count, room }) } else { Ok((count, start)) }
     }
 
-    /// Returns the IDs in a freelist page. Fails if their count does not fit in the page.
+    /// Returns the IDs in a freelist page. Fails if the page is too small for the stored count.
     pub fn free_ids(&self) -> Result<impl Iterator<Item = Pgid> + '_, Fault> {
         let (count, start) = self.freelist()?;
         let ids = self.bytes.get(start..).unwrap_or_default();

@@ -40,8 +40,9 @@ impl AtomicFile {
 
     /// Uses the name `temporary` if it is free, and otherwise behaves like [`AtomicFile::create`].
     ///
-    /// An unlocked file with that name is removed, but the name is not reused. The file may belong
-    /// to a running etcdctl, which takes no lock and would rename our unfinished file into place.
+    /// If an unlocked file has that name, this removes the file but does not reuse the name. The
+    /// removed file may belong to a running etcdctl, which takes no lock. If the name were reused,
+    /// that etcdctl would rename our unfinished file into place.
     pub(crate) fn create_at(path: &Path, temporary: &Path) -> io::Result<Self> {
         match remove_abandoned(temporary) {
             Ok(()) => return Self::create(path),
@@ -87,7 +88,7 @@ impl AtomicFile {
         self.sync_directory()
     }
 
-    /// Publishes the file. It is durable only with the other steps of [`AtomicFile::commit`].
+    /// Renames the file into place. For durability, also do the syncs of [`AtomicFile::commit`].
     pub(crate) fn rename(&mut self) -> io::Result<()> {
         let name = match self.temporary.take() {
             Some(name) if is_at(&self.file, &name) => TempPath::try_from_path(name)?,
@@ -101,7 +102,7 @@ impl AtomicFile {
     /// Closes the file and makes its name durable. This needs read permission on the directory.
     pub(crate) fn sync_directory(self) -> io::Result<()> {
         let directory = File::open(parent_of(&self.path));
-        // Release the lock, which a reader would mistake for that of a running server.
+        // Release the lock, because a reader would take it to mean that a server has the file open.
         let _ = self.file.unlock();
         directory?.sync_all()
     }

@@ -42,7 +42,8 @@ pub trait Image: Send + Sync {
 /// Ranges shorter than this are not checked for holes.
 const MIN_SPARSE_CHECK: u64 = 64 << 20;
 
-/// Returns whether a large range contains a hole of 1 MiB or more.
+/// Returns whether a range of at least 64 MiB contains a large hole. A hole of 1 MiB or more is
+/// always detected, and one under 512 KiB never is.
 ///
 /// Decoders reject such a range, so that a sparse file cannot cause a huge allocation.
 pub fn has_large_hole(image: &(impl Image + ?Sized), offset: u64, length: u64) -> bool {

@@ -12,10 +12,11 @@ use rustix::io::Errno;
 
 use super::{Error, Lock};
 
-/// A file that explicitly releases its locks when it is dropped. Handles and windows share it.
+/// A file that explicitly releases its locks when it is dropped. A [`Handle`](super::Handle) shares
+/// this value with each [`Window`](super::Window) that it creates.
 ///
-/// Closing the file is not enough. A child that another thread has just forked shares the open
-/// file, and would hold its locks until the child calls `exec`.
+/// Closing the file is not enough. If another thread has just forked, the child process shares the
+/// open file, and would keep it locked until the child calls `exec`.
 #[derive(Debug)]
 pub struct Lockable {
     file: File,
@@ -161,7 +162,7 @@ mod tests {
             for no_mmap in [false, true] {
                 let storage = OnDisk { no_mmap, locks: false };
                 let is_free = || {
-                    // Closing a file that failed to get the lock must not release it.
+                    // If this handle fails to get the lock, closing it must leave the lock held.
                     storage.open(&path, Open::Write).unwrap().try_lock(rival).unwrap()
                 };
                 let held = storage.open(&path, Open::OrCreate(0o600)).unwrap();

@@ -20,14 +20,15 @@ pub struct Mapped {
     map: Option<memmap2::Mmap>,
     /// The number of mapped bytes that the file is known to contain.
     length: AtomicU64,
-    /// The open file. A window needs it for the length, and a large image needs it to find holes.
-    /// Other images close it, so that a WAL with many segments does not exhaust file descriptors.
+    /// The open file. A [`Window`] needs it to read the current length, and a large image needs it
+    /// to find holes. It is otherwise `None`, so that a WAL with many segments does not exhaust
+    /// file descriptors.
     file: Option<Arc<Lockable>>,
     /// Whether mapped pages are locked in RAM.
     locks: bool,
 }
 
-/// The length from which skipping holes is worth a system call.
+/// The minimum file length at which skipping holes is worth the system calls that find them.
 const MIN_HOLE_SEARCH: u64 = 1 << 28;
 
 impl Mapped {
@@ -77,10 +78,10 @@ impl Mapped {
         };
         let length = usize::try_from(length).map_err(too_long)?;
         // Safety: the map is read-only, and `bytes` stays below a length that the file had. Another
-        // process may change the contents, but no reader relies on them for memory safety. Our
-        // writer never modifies pages that a reader holds. Neither it nor etcd truncates a
-        // database. If another program does, a read raises SIGBUS, which ends the process without
-        // losing acknowledged data.
+        // process may change the contents, but no reader relies on them for memory safety. etcdkit
+        // never modifies pages that a reader holds. Neither etcdkit nor etcd truncates a database.
+        // If another program truncates the file, a read raises SIGBUS, which ends the process
+        // without losing acknowledged data.
         let map = unsafe { memmap2::MmapOptions::new().len(length).map(file) };
         Ok(Some(map.map_err(|source| Error::Io { file: path.to_owned(), source })?))
     }

@@ -399,7 +399,7 @@ impl Image for MemoryWindow {
         super::image::check_range(self, offset, length)?;
         let content = read(&self.inode.content);
         let start = checked_len("read", &self.path, offset)?;
-        // The caller must not truncate a file under a window, but return an error if it does.
+        // This fails only if the caller broke the `Window` contract by truncating the file.
         let Some(bytes) = content.get(start..start + length) else {
             return Err(fault("read", &self.path, io::ErrorKind::UnexpectedEof));
         };

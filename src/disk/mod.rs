@@ -45,7 +45,7 @@ pub use sparse::copy_sparse;
 pub use storage::{Handle, Lock, Name, Open, Storage, Window, clean, parent_of, with_suffix};
 pub use unsynced::Unsynced;
 
-// Released names that must keep compiling.
+// Aliases for names that earlier releases exported.
 #[doc(hidden)]
 pub use self::{
     discard_nonfatal_signals as outlive_signals, exit_on_sigbus as tell_of_lost_bytes,

@@ -216,7 +216,7 @@ impl Handle for OpenFile {
             fallocate(&**self.file, FallocateFlags::empty(), 0, length)
         }) {
             Ok(()) => Ok(()),
-            // Like etcd, only extend the file if the filesystem cannot preallocate.
+            // The filesystem cannot preallocate. Like etcd, fall back to extending the file.
             Err(Errno::NOTSUP | Errno::NOSYS) if self.length()? < length => self.set_length(length),
             Err(Errno::NOTSUP | Errno::NOSYS) => Ok(()),
             Err(errno) => Err(self.failed("fallocate")(errno.into())),

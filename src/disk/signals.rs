@@ -118,7 +118,7 @@ fn start_cleanup_thread(cleanup: fn()) -> io::Result<()> {
             let _ = set_handler(signal, SigHandler::SigDfl);
             let _ = SigSet::from(signal).thread_unblock();
             let _ = raise(signal);
-            // PID 1 in a container is not terminated by a signal's default action.
+            // Exit explicitly, because the default action does not terminate PID 1 in a container.
             std::process::exit(128 + signal as i32);
         }
     })?;

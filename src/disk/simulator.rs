@@ -11,9 +11,10 @@
 //!   each pending change is applied or lost; a sector is never partly written
 //! ```
 //!
-//! Operations that modify something are numbered from 0. If the machine stops at one, its effect
-//! may or may not survive. As on Linux, a failed sync drops the unwritten data although reads
-//! still return it. A single-threaded run is reproducible from its seed.
+//! Operations that modify something are numbered from 0. If the simulated machine stops during an
+//! operation, that operation's effect may or may not survive. As on Linux, a failed sync drops the
+//! unwritten data although reads still return it. A single-threaded run is reproducible from its
+//! seed.
 
 mod directory;
 mod handle;

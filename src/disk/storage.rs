@@ -110,9 +110,10 @@ pub trait Storage: Send + Sync + Debug {
     /// Makes the directory entries of `path` and of its `levels` nearest ancestors durable. An
     /// earlier process may have created them and crashed before syncing them.
     ///
-    /// The walk stops without an error at an unreadable directory, which etcdkit cannot have
-    /// created. Above the direct parent, it also stops at a directory that is read-only or does not
-    /// support fsync, because that is on another mount.
+    /// This syncs the parent of `path`, and then up to `levels` directories above it. The walk
+    /// stops without an error at an unreadable directory, because etcdkit cannot have created that
+    /// directory. Above the parent, it also stops at a directory that is read-only or does not
+    /// support fsync, because such a directory is on another mount.
     fn sync_above(&self, path: &Path, levels: usize) -> Result<(), Error> {
         use std::io::ErrorKind::{InvalidInput, PermissionDenied, ReadOnlyFilesystem};
         let mut at = path;
@@ -208,7 +209,7 @@ pub trait Handle: Send + Sync + Debug {
     /// Copies up to `length` bytes at `offset` in `source` to the same offset in this file. Returns
     /// the number of bytes copied, which is short only at the end of `source`.
     ///
-    /// An error names the file that failed, or this file if that is unknown.
+    /// An error names the file that failed. If either file could be the cause, it names this file.
     fn copy_from(&self, source: &dyn Handle, offset: u64, length: u64) -> Result<u64, Error> {
         copy_buffered(self, source, offset, length)
     }
@@ -221,8 +222,8 @@ pub trait Handle: Send + Sync + Debug {
     /// Truncates the file, or extends it with a hole.
     fn set_length(&self, length: u64) -> Result<(), Error>;
 
-    /// Reserves disk space for the first `length` bytes, and extends the file if necessary. Like
-    /// etcd, this only extends the file if the filesystem cannot reserve space.
+    /// Reserves disk space for the first `length` bytes, and extends the file if necessary. If the
+    /// filesystem cannot reserve space, this just extends the file, as etcd does.
     fn allocate(&self, length: u64) -> Result<(), Error>;
 
     /// Calls `fdatasync`, which syncs the data and the metadata needed to read it.
@@ -233,8 +234,8 @@ pub trait Handle: Send + Sync + Debug {
 
     /// Tries to take a lock without waiting. Returns false if a conflicting lock is held.
     ///
-    /// The lock is released when the handle is dropped. On the real filesystem, its windows must be
-    /// dropped too.
+    /// The lock is released when the handle is dropped. On the real filesystem and in the
+    /// simulator, each [`Window`] that the handle created also keeps the lock held.
     fn try_lock(&self, lock: Lock) -> Result<bool, Error>;
 
     /// Returns an image of the file that can grow with it, up to `reserve` bytes.

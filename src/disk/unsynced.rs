@@ -83,7 +83,7 @@ impl Handle for File {
         self.0.set_length(length)
     }
 
-    /// Leaves the file sparse, because reserving its blocks serves to speed up syncs.
+    /// Extends the file without reserving blocks, because reserved blocks only speed up syncs.
     fn allocate(&self, length: u64) -> Result<(), Error> {
         if self.0.length()? < length { self.0.set_length(length) } else { Ok(()) }
     }

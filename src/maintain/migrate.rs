@@ -27,7 +27,7 @@ const NEWEST_VERSION: (i64, i64) = (3, 7);
 /// The oldest storage version that a migration can target, as major and minor version.
 pub const OLDEST_TARGET_VERSION: (i64, i64) = (3, 5);
 
-/// A migration failed, and the directory is unchanged.
+/// A migration failed. The directory is unchanged, unless the final commit failed partway.
 #[derive(Debug, thiserror::Error)]
 pub enum MigrateError {
     #[error(transparent)]
@@ -47,12 +47,12 @@ pub enum MigrateError {
     Obstacle(Box<Obstacle>),
     #[error("failed to open wal: {0}")]
     OpenLog(wal::Error),
-    /// According to their file names, all segments begin after the snapshot record to read from.
+    /// The WAL is read from the snapshot at `index`, but every segment's name has a higher index.
     #[error("failed to open wal: no WAL segment begins at or before index {index}")]
     NoSegment { index: u64 },
     #[error("failed to read wal: {}: byte {offset}: {problem}", file.display())]
     ReadLog { file: PathBuf, offset: u64, problem: String },
-    /// The WAL lacks the snapshot record to read from.
+    /// The WAL is read from the snapshot at `index`, but has no record of that snapshot.
     #[error(
         "failed to read wal: {}: the snapshot record at index {index} is missing", folder.display()
     )]

@@ -53,8 +53,8 @@ pub struct Restore<'a> {
     pub wal_dir: Option<&'a Path>,
     /// Whether to skip verifying the SHA-256, and to accept a file without one.
     pub skip_hash_check: bool,
-    /// Whether to skip the copy, because the [`Storage`] already presents the database at
-    /// `<data-dir>/member.unfinished/snap/db`.
+    /// Whether to skip copying the snapshot. Set this if the [`Storage`] is an overlay in which
+    /// opening `<data-dir>/member.unfinished/snap/db` already yields the database.
     pub placed: bool,
     /// If not 0, raises the revision by this amount and marks all earlier revisions as compacted.
     pub bump_revision: u64,
@@ -110,7 +110,7 @@ pub struct Restored {
     pub cluster_id: u64,
     /// The ID and name of each member, sorted by ID.
     pub members: Vec<(u64, String)>,
-    /// The revision of the newest row, or 0 if there are no rows.
+    /// The revision of the newest row in the `key` bucket, or 0 if the bucket is empty.
     pub revision: i64,
 }
 
@@ -291,7 +291,7 @@ fn update_database(
     Ok(newest.main)
 }
 
-/// Returns the revision of the last row, or revision 0 if there are no rows.
+/// Returns the revision of the last row in the `key` bucket, or revision 0 if it has no rows.
 fn newest_revision(db: &mut Db, path: &Path) -> Result<Revision, RestoreError> {
     let snapshot = db.snapshot()?;
     let Some(rows) = snapshot.tx().bucket(Bucket::Key.name().as_bytes())? else {

@@ -7,6 +7,9 @@
 //!      main == compact, a tombstone                            only newer servers retain it
 //!  keep = each key's newest row at or before rev, unless that row is a tombstone
 //! ```
+//! `main` is a row's main revision, `rev` is the revision to hash at, and `compact` is the
+//! compaction revision.
+//!
 //! Parts of the history can be hashed separately and combined with [`Checksum::then`].
 
 use super::RowKey;

@@ -150,7 +150,7 @@ impl KeyIndex {
 
     /// Returns each key's newest revision at or before `at`, unless it is a tombstone.
     ///
-    /// HashKV at revision `at` skips a row that compaction may delete, unless it is in this set.
+    /// Of the rows that compaction may delete, HashKV at `at` includes only those in this set.
     pub fn keep(&self, at: i64) -> HashSet<Revision> {
         let mut kept = HashSet::new();
         for generations in self.keys.values() {

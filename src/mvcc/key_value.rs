@@ -128,7 +128,8 @@ impl<'a> KeyValue<'a> {
     /// Decodes a stored row without copying it.
     ///
     /// # Errors
-    /// Fails on invalid protobuf, or if a known field has the wrong wire type (etcd 3.7 skips it).
+    /// Fails on invalid protobuf. Also fails if a known field has the wrong wire type, although
+    /// etcd 3.7 skips such a field.
     #[inline]
     pub fn decode(bytes: &'a [u8]) -> Result<Self, NotKeyValue> {
         Self::decode_in_order(bytes).map_or_else(|| Self::decode_any(bytes), Ok)

@@ -61,15 +61,15 @@ pub struct Report {
     pub changes: Vec<Change>,
     /// The number of records that etcd would read.
     pub records: u64,
-    /// The name that the next segment would have, if the last segment ends exactly at its last
-    /// record.
+    /// The name that the next segment would have. This is set only if the last segment's file ends
+    /// exactly at the end of its last record.
     ///
     /// etcd truncates a segment after its last record when it starts the next segment. A value here
     /// therefore suggests that the next segment is missing. It is not proof, because a copied or
     /// trimmed segment can end in the same way.
     pub follower: Option<SegmentName>,
-    /// The index of the last entry beyond the point where etcd stops reading. That point is a zero
-    /// length field, a torn record or an oversized length field.
+    /// The index of the last entry beyond the point where etcd stops reading. That point is a torn
+    /// record, or a length field that is 0 or too large.
     pub beyond: Option<u64>,
     pub findings: Vec<Finding>,
 }

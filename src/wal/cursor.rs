@@ -8,7 +8,8 @@
 //! A crc record must match the running checksum, unless the running checksum is 0 because older
 //! segments were purged. Anything unreadable is reported as a [`Break`], and the walk continues if
 //! it can. A record with a wrong checksum yields a break and then the record, marked as unchecked.
-//! With look-ahead, the walk resumes after damage at the next bytes that look like a frame.
+//! After damage, a cursor with look-ahead ([`Cursor::looking_ahead`]) searches for the next bytes
+//! that look like a frame, and resumes there.
 
 use std::borrow::Cow;
 
@@ -34,9 +35,9 @@ pub struct Located<'a> {
     pub length: u64,
     pub record: Record<'a>,
     /// Whether the checksum was verified. A crc record counts as verified if it matches the running
-    /// checksum, or if the running checksum starts there.
+    /// checksum, or if there is no earlier checksum to compare it with.
     pub checked: bool,
-    /// Whether the record follows a zero length field, so that etcd would not read it.
+    /// Whether the record follows a length field of 0, so that etcd would not read it.
     pub hidden: bool,
 }
 
@@ -79,7 +80,7 @@ pub enum BreakKind {
     Crc { kind: RecordKind, stored: u32, computed: u32, torn: Option<u64> },
     /// A crc record does not match the running checksum.
     Chain { stored: u32, computed: u32 },
-    /// A zero length field ends the segment, but more frames follow, and the walk resumes at them.
+    /// A length field of 0 ends the segment, but more frames follow, and the walk resumes at them.
     /// Only a cursor with look-ahead reports this break. `torn` is true if this is the last segment
     /// and the zeros continue to the end of the length field's sector.
     Hidden { next_frame: u64, torn: bool },
@@ -106,7 +107,7 @@ impl Break {
 impl Break {
     /// Returns whether etcd, in read-only mode, treats this break as the end of the whole log.
     ///
-    /// This is false for a zero length field, which only ends its segment, and for a break that
+    /// This is false for a length field of 0, which only ends its segment, and for a break that
     /// etcd reports as an error.
     pub fn ends_reading(&self) -> bool {
         self.ends_quietly() && !matches!(self.kind, BreakKind::Hidden { .. })
@@ -192,7 +193,7 @@ pub struct Cursor<'a> {
 }
 
 impl<'a> Cursor<'a> {
-    /// Creates a cursor that reads what etcd reads. A zero length field ends a segment.
+    /// Creates a cursor that reads what etcd reads. A length field of 0 ends a segment.
     pub fn new(wal: &'a Wal) -> Self {
         let end = wal.segments().len();
         Self {
@@ -207,7 +208,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Creates a cursor that also searches for frames after a zero or oversized length field.
+    /// Creates a cursor that also searches for frames after a length field that is 0 or too large.
     pub fn looking_ahead(wal: &'a Wal) -> Self {
         Self { look_ahead: true, ..Self::new(wal) }
     }
@@ -296,7 +297,7 @@ impl<'a> Cursor<'a> {
         Ok(Some(frame))
     }
 
-    /// Handles a zero length field. With look-ahead, searches for frames after it.
+    /// Handles a length field of 0. With look-ahead, searches for frames after it.
     fn zero_length(&mut self, segment: &'a Segment) -> Result<(), Break> {
         let at = self.at;
         if !self.look_ahead {
@@ -346,7 +347,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// Finds the first 8-byte-aligned offset, at or after `offset`, that holds a plausible frame.
-    /// The frame must be followed by another frame, a zero length field or the end of the file.
+    /// The frame must be followed by another frame, a length field of 0 or the end of the file.
     fn find_frame(
         &mut self,
         segment: &'a Segment,

@@ -11,7 +11,7 @@
 //!  record, protobuf: 1 type, 2 crc (both always written), 3 data (absent where there is none)
 //! ```
 //!
-//! A zero length field marks preallocated space, and ends the segment. Very old files have unpadded
+//! A length field of 0 marks preallocated space, and ends the segment. Very old files have unpadded
 //! frames with bit 63 clear. In newer files, every frame starts at a multiple of 8.
 
 use crate::pb::wire::{Bad, Wire, low_32};
@@ -102,7 +102,7 @@ pub struct Record<'a> {
     /// The running checksum after this record. A crc record repeats the checksum without changing
     /// it.
     pub crc: u32,
-    /// The payload. Absent and empty data differ only when etcd compares metadata records.
+    /// The payload. etcd distinguishes absent from empty data only when it compares metadata.
     pub data: Option<&'a [u8]>,
 }
 

@@ -65,7 +65,7 @@ pub use self::{
     writer::{Appender, Options, WriteError, Writer, create, temporary_path},
 };
 
-// Released names that must keep compiling.
+// Aliases for names that earlier releases exported.
 #[doc(hidden)]
 pub use self::{
     EncodeError as Refusal, Preallocation as Ahead, UnsupportedRequest as Unserved,

@@ -177,7 +177,7 @@ pub fn open(
         return Err(unreadable(&wal, at, "the segment has no header".to_owned()));
     }
     let mut repaired = None;
-    // An interrupted write can also leave data after a zero length field. The repair saves a copy
+    // An interrupted write can also leave data after a length field of 0. The repair saves a copy
     // of that data before removing it.
     if summary.torn.is_some() || !is_zero(&*last, end, length)? {
         if let Some(finding) = corrupt_tail(&images(&vec![(name, last.clone())])?) {

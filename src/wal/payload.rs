@@ -85,7 +85,7 @@ pub struct Entry<'a> {
     pub kind: EntryKind,
     pub term: u64,
     pub index: u64,
-    /// The payload. Absent and empty data differ only in the protobuf text format.
+    /// The payload. Absent and empty data mean the same, but print differently as protobuf text.
     pub data: Option<&'a [u8]>,
 }
 

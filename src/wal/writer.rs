@@ -191,8 +191,8 @@ impl Appender {
     }
 
     /// Unlocks the segments that are not needed to restart from a snapshot at `index`, so that they
-    /// can be purged. As in etcd, the last segment whose name has an index below `index` stays
-    /// locked.
+    /// can be purged. As in etcd, the locks are kept from the last segment whose name has an index
+    /// below `index` to the end of the log.
     pub fn release(&mut self, index: u64) {
         let needed = self.locked.iter().rposition(|(name, _)| name.index < index);
         self.locked.drain(..needed.unwrap_or(0));

@@ -165,7 +165,8 @@ fn check_metas(
 }
 
 /// Checks the file length, the high-water mark and the freelist against the pages that a walk has
-/// marked. The result also includes the walk's own findings, `found`, before the freelist's.
+/// marked. `found` holds the walk's findings, which the result lists just before the freelist
+/// findings.
 fn check_pages(
     tx: &Tx<'_>,
     marks: &Marks,
@@ -255,7 +256,8 @@ fn check_freelist(
         } else {
             None
         };
-        // Do not compare the next entry with an out-of-range entry, or both could be reported.
+        // Leave an out-of-range entry out of the order check. Otherwise the valid entry after it
+        // could be reported as out of order.
         if !matches!(wrong, Some(Problem::FreeOutside { .. })) {
             before = Some(free);
         }

@@ -81,8 +81,8 @@ impl<'s> Target<'s> {
         plan: &Restore<'_>,
         adopt: bool,
     ) -> Result<Self, RestoreError> {
-        // Do not normalize the path with `placed`, because the storage then presents the database
-        // only under the caller's exact spelling of the path.
+        // If `placed` is set, do not normalize the path. The storage then finds the database only
+        // under the caller's exact spelling of the path.
         let data_dir = if plan.placed { plan.data_dir.to_owned() } else { clean(plan.data_dir) };
         let member = data_dir.join("member");
         let staging = unfinished(&member);
@@ -204,7 +204,7 @@ impl<'s> Target<'s> {
         Ok(db)
     }
 
-    /// Creates an `.unfinished` directory. Returns the error from `taken` if it already exists.
+    /// Creates the `.unfinished` directory `dir`. If `dir` exists, calls `taken` for the error.
     fn create_unfinished(
         &mut self,
         dir: &Path,

@@ -97,7 +97,8 @@ impl Roster {
         self.change(&ChangeRequest::new(change.kind, change.node, &change.context)).is_ok()
     }
 
-    /// Applies the committed `changes`, and returns the index of the last entry to replay.
+    /// Applies `changes` for as long as [`is_replayed`] accepts them. Returns the index of the last
+    /// entry to replay.
     ///
     /// `last` is the index of the WAL's last entry. [`is_replayed`] describes the other arguments.
     pub(crate) fn replay<'c>(

@@ -31,7 +31,7 @@ pub enum Fault {
     EmptySegment,
     /// The segments with sequence numbers `first` to `last` are missing.
     MissingSegments { first: u64, last: u64 },
-    /// Every segment begins with a zero length field, and no record follows.
+    /// Every segment begins with a length field of 0, and no record follows.
     NoRecord,
     /// Two segments have the same sequence number.
     SameSequence { other: SegmentName },
@@ -60,7 +60,7 @@ pub enum Fault {
     /// Corruption that looks like a torn write. An entry of a later batch follows the damage, which
     /// proves that the damaged data had been synced.
     Synced { entry: u64, byte: u64 },
-    /// Records follow a zero length field, where etcd stops reading.
+    /// Records follow a length field of 0, where etcd stops reading.
     Hidden { next_frame: u64, records: u64, last_entry: Option<u64> },
     /// A record type that no etcd version writes.
     UnknownType { kind: i64 },
