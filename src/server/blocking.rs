@@ -2,7 +2,8 @@
 
 use super::bootstrap::start::Error;
 
-/// Runs `work` to completion. It gets its own thread, because the caller may be inside a runtime.
+/// Runs `work` to completion on a new thread. The caller's thread may already be running a tokio
+/// runtime, and runtimes cannot be nested.
 pub(super) fn block_on<T: Send>(work: impl Future<Output = T> + Send) -> Result<T, Error> {
     let run =
         || Ok(tokio::runtime::Builder::new_current_thread().enable_time().build()?.block_on(work));

@@ -168,7 +168,7 @@ impl Node {
         !self.state.leaderless()
     }
 
-    /// Logs and applies a request with root's permissions, without validating it.
+    /// Writes a request to the WAL and applies it with root's permissions, without validating it.
     ///
     /// Returns once the request is durable and visible, or after [`REQUEST_TIMEOUT`]. Dropping the
     /// future does not withdraw the request.
@@ -415,7 +415,7 @@ impl Node {
             leader: if state.leaderless() { 0 } else { state.member },
             storage_version: match state.release {
                 Release::V3_4 => None,
-                // etcd 3.5 stores no version, but later releases infer this one from its schema.
+                // etcd 3.5 stores no version, but later releases infer 3.5.0 from the schema.
                 Release::V3_5 => Some(Version::new(3, 5, 0)),
                 Release::V3_6 | Release::V3_7 => cluster_version.clone(),
             },

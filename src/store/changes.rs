@@ -26,8 +26,8 @@ impl View {
     /// Visits each row at or after main revision `from`, in order, until `visit` breaks.
     ///
     /// Rows that compaction deleted are not visited. If `from` is at least [`View::compacted`],
-    /// this affects only a key that changed several times in the compacted revision itself:
-    /// compaction keeps only the last of those changes.
+    /// rows are missing in only one case: a key changed several times in the compacted revision
+    /// itself, and compaction kept only the last of those changes.
     ///
     /// # Errors
     /// Fails if the database cannot be read or `visit` returns an error.

@@ -1,7 +1,8 @@
 //! An append-only list of uncommitted rows, with one writer and lock-free readers.
 //!
-//! Rows are stored in blocks of doubling size and never move. Each view stores the list's length.
-//! The store has two lists: one accepts rows while the other is being committed.
+//! Rows are stored in blocks of doubling size and never move. A view records the list's length, and
+//! ignores rows that are appended later. The store has two lists: one accepts rows while the other
+//! is being committed.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -455,7 +455,7 @@ impl View {
     pub fn hash_kv(&self, requested: i64) -> Result<(u32, i64), Error> {
         let at = self.bounds().hashed_at(requested)?;
         let deleted = self.keys_deleted_at(at)?;
-        // If `at` is negative, no row is hashed, so do not check whether the keep set is empty.
+        // If `at` is negative, no row is hashed, so the value of `all_kept` does not matter.
         let all_kept = self.compacted >= 0 && at >= 0 && self.keeps_nothing(at, &deleted)?;
         Ok((self.hash_rows(self.compacted, at, &deleted, all_kept)?, at))
     }
@@ -467,7 +467,8 @@ impl View {
     pub fn hash_compaction(&self, before: i64) -> Result<u32, Error> {
         let at = self.compacted;
         let deleted = self.keys_deleted_at(at)?;
-        // As in etcd, a compaction keeps the tombstones at its own revision.
+        // As in etcd, a compaction keeps the tombstones at its own revision, so any deletion at
+        // `at` makes the keep set (see `keeps`) non-empty.
         let all_kept = deleted.is_empty() && self.keeps_nothing(at, &deleted)?;
         self.hash_rows(before, at, &deleted, all_kept)
     }
@@ -475,8 +476,7 @@ impl View {
     /// Hashes the rows up to revision `at`.
     ///
     /// etcd skips a row at or before `compact` unless the row is in the keep set (see `keeps`). If
-    /// the keep set is empty, etcd treats every row as kept. The caller must then pass `all_kept =
-    /// true`.
+    /// the keep set is empty, etcd treats every row as kept. The caller must then set `all_kept`.
     fn hash_rows(
         &self,
         compact: i64,

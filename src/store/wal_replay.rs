@@ -294,7 +294,8 @@ fn wal_bridges(
 
 fn open_wal(directory: &DataDir, access: Access) -> Result<Wal, ReplayError> {
     let listing = Listing::read(directory.wal())?;
-    // Open every segment, to find all snapshot records. Older segments may have been purged.
+    // Open every segment, to find all snapshot records. The first segment can start above index 0,
+    // because older segments may have been purged.
     let first = listing.segments.first().map_or(0, |(name, _)| name.index);
     let part = listing.select(first)?;
     Ok(Wal::open(&listing, part, access)?)

@@ -45,7 +45,8 @@ impl Caller {
         self.check(|state, who| state.check_op(who, op, None))
     }
 
-    /// As in etcd, a read also rejects a JWT whose auth revision is too new.
+    /// Requires the caller's auth revision to be the current one. The permission checks reject only
+    /// an older revision. As in etcd, a read also rejects a JWT with a newer revision.
     fn check_revision(&self) -> Result<(), Refused> {
         self.check(|state, who| match who {
             Some(who) if who.revision != state.revision() => Err(AuthError::OldRevision),
@@ -99,7 +100,8 @@ impl Node {
 
     /// Returns the current view if the caller passes `check`.
     ///
-    /// The view holds nothing that was written after the caller lost the permission.
+    /// If the auth state changes meanwhile, the check is repeated. The view therefore never
+    /// contains data that was written after the caller lost the permission.
     pub(crate) fn view_for(
         &self,
         call: &Call,
@@ -117,7 +119,7 @@ impl Node {
         }
     }
 
-    /// Logs and applies `request` on behalf of the caller.
+    /// Writes `request` to the WAL and applies it, on behalf of the caller.
     pub(crate) async fn write_for(
         &self,
         call: &Call,
@@ -128,8 +130,9 @@ impl Node {
 
     /// Queues `request` for the WAL if the caller may run it.
     ///
-    /// The check at apply time is the binding one. Checking here too keeps denied writes out of
-    /// the WAL, where they would cost an fsync and an old etcd with fewer checks could apply them.
+    /// The apply thread makes the final permission check. This earlier check keeps denied writes
+    /// out of the WAL. There they would cost an fsync, and an old etcd with fewer checks could
+    /// apply them.
     pub(crate) fn enqueue_for(&self, call: &Call, request: Validated) -> Result<Enqueued, Refused> {
         let (caller, command) = (self.caller(call)?, request.into_command());
         if let Command::Request(request) = &command {
@@ -160,7 +163,8 @@ impl Node {
     }
 }
 
-/// A separate grpc-gateway process presents its own certificate, not its client's.
+/// Returns whether the call came through a separate grpc-gateway process. Such a gateway presents
+/// its own certificate, so the certificate does not identify the client.
 fn is_proxied_gateway_call(call: &Call) -> bool {
     call.headers.contains_key("grpcgateway-accept")
 }

@@ -31,7 +31,7 @@ impl fmt::Debug for Jwt {
 struct Claims {
     username: String,
     revision: f64,
-    // These are not `Option`s, because serde would take `null` for an absent claim.
+    // These are not `Option`s, because serde would then treat `null` as an absent claim.
     #[serde(default = "never")]
     exp: f64,
     #[serde(default)]
@@ -87,7 +87,8 @@ impl Jwt {
     fn signed_claims(&self, token: &[u8]) -> Option<Claims> {
         match &self.keys {
             Keys::Common { algorithm, verifying, .. } => {
-                // `verify` checks the times. etcd requires no expiry and ignores the audience.
+                // Turn off the library's claim checks. `Jwt::verify` checks the times itself, and
+                // etcd neither requires an expiry nor checks the audience.
                 let mut validation = Validation::new(*algorithm);
                 validation.required_spec_claims.clear();
                 (validation.validate_exp, validation.validate_aud) = (false, false);

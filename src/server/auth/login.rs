@@ -1,6 +1,6 @@
 //! Exchanges a password for a token, and a token for an identity.
 //!
-//! A login writes no WAL entry. etcd logs one to share a simple token with the other members.
+//! A login writes no WAL entry. etcd writes one only to share a simple token with other members.
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};

@@ -39,7 +39,7 @@ pub(crate) enum TokenProvider {
     Unusable(String),
 }
 
-/// Why an `--auth-token` value is unusable. Each message starts with etcd's.
+/// Why an `--auth-token` value is unusable. Each message starts with etcd's error text.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum TokenConfigError {
     #[error("auth: invalid auth options: {0}")]

@@ -34,7 +34,7 @@ impl Sessions {
         self.by_token.insert(token.into(), session);
     }
 
-    /// Removes expired tokens. A full table also loses the tenth that is closest to expiry.
+    /// Removes expired tokens. If the table is full, also removes the 10% that expire soonest.
     fn sweep(&mut self, now: Duration) {
         let mut cutoff = now;
         if self.by_token.len() >= self.capacity {

@@ -12,9 +12,10 @@ use crate::store::auth::AuthState;
 
 pub(crate) struct Auth {
     published: Mutex<Arc<AuthState>>,
-    /// Mirrors `published`, so that a server without auth takes no lock.
+    /// A copy of the `enabled` flag in `published`, so that a server without auth takes no lock.
     enabled: AtomicBool,
-    /// Counts publications. The auth revision cannot, because enabling auth does not advance it.
+    /// The number of calls to `publish`, for detecting auth changes. The auth revision would miss
+    /// one kind of change, because enabling auth does not advance it.
     generation: AtomicU64,
     pub(super) tokens: Tokens,
     pub(super) client_cert_auth: bool,

@@ -65,9 +65,9 @@ fn validate_target(cluster: &Cluster, release: Release, text: &str) -> Result<Ve
 
 /// Returns the version that the cluster should change to, if any.
 ///
-/// During a downgrade this is the target. Otherwise the version is only ever raised to `release`. A
-/// server that is killed soon after an upgrade has a cluster version above its storage version, and
-/// etcd does not lower it either.
+/// During a downgrade, this is the downgrade's target. Otherwise the cluster version is raised to
+/// `release` but never lowered. It can be above `release` if the server was killed soon after an
+/// upgrade, before the storage version changed. etcd also keeps the higher version in that case.
 pub(crate) fn target_version(cluster: &Cluster, release: Release) -> Option<Version> {
     let current = cluster.version();
     match cluster.downgrade() {

@@ -168,7 +168,8 @@ impl Cluster {
                         return Err(Refused::NotEnoughStarted);
                     }
                 }
-                // etcd requires a connection to every other voter, and this server has none.
+                // etcd requires a connection to every other voter. This server never connects to
+                // another member.
                 if rules.strict && self.voters().nth(1).is_some() {
                     return Err(Refused::Unhealthy);
                 }
@@ -270,7 +271,8 @@ impl Cluster {
         if let Some(member) = self.members.get(&conf.node) {
             rows.member(member);
         }
-        // Building the `ConfState` visits every member, which would make a replay quadratic.
+        // Build the `ConfState` only if it will be written. Building it visits every member, so
+        // doing that for each entry would make a replay quadratic.
         if rows.writer.is_some() {
             rows.conf_state(&self.conf_state());
         }
@@ -344,7 +346,8 @@ impl Membership for Cluster {
 /// Writes cluster metadata to the database, in the format of an etcd release.
 #[derive(Debug)]
 pub(crate) struct ClusterRows<'w> {
-    /// `None` during a replay of entries that the database already reflects.
+    /// `None` writes nothing. Recovery uses it for a dry run, and for entries that the database
+    /// already reflects.
     pub(crate) writer: Option<&'w mut Writer>,
     pub(crate) release: Release,
 }

@@ -1,8 +1,8 @@
 //! The Lock and Election services.
 //!
 //! Both keep a queue of ordinary keys named `NAME/LEASE`. The key with the lowest create revision
-//! holds the lock or leads the election. etcd's client libraries use the same layout, so their
-//! locks and these exclude each other.
+//! holds the lock or leads the election. etcd's client libraries use the same layout, so a lock
+//! that is taken through a library also blocks the clients of this service, and vice versa.
 
 mod election;
 mod kv_client;

@@ -64,7 +64,7 @@ impl Contender {
         client: KvClient,
         interrupt: Interrupt,
     ) -> Result<(Ticket, i64), Refused> {
-        // A separate task can finish its writes after the client cancels this call.
+        // Use a separate task, so that the writes finish even if the client cancels this call.
         let (waiting, canceled) = oneshot::channel::<()>();
         let mut task = tokio::task::spawn_local(async move {
             let ticket = self.join(&client).await?;
@@ -91,8 +91,8 @@ impl Contender {
 
     /// Creates the contender's key unless it exists.
     ///
-    /// This checks every permission the call needs. Later steps skip the check, so that a token
-    /// that expires during a long wait cannot strand the key.
+    /// This checks every permission the call needs. Later steps skip the check, so that the key can
+    /// still be deleted if the token expires during a long wait.
     async fn join(&self, client: &KvClient) -> Result<Ticket, Refused> {
         let lease = client.lease_or_grant(self.lease).await?;
         // Go formats a negative number with a sign, not as two's complement.
@@ -119,7 +119,8 @@ impl Contender {
         Ok(Ticket { key, lease, create_revision, joined_at })
     }
 
-    /// Watches only the key just ahead, so that a release wakes one waiter.
+    /// Waits until `ticket` is first in the queue. Watches only the key just ahead of the ticket,
+    /// so that each release wakes only one waiter.
     async fn wait_until_first(&self, local: &Local, ticket: &Ticket) -> Result<i64, Refused> {
         let own = RangeRequest { key: ticket.key.clone(), ..Default::default() };
         let ahead = RangeRequest {

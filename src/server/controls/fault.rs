@@ -68,7 +68,7 @@ impl Fault {
         Self { method: Some(method.into()), ..self }
     }
 
-    /// Fails this many calls. Each retry is a call.
+    /// Fails this many calls. A client's retry counts as a separate call.
     pub fn count(self, count: u32) -> Self {
         Self { count, ..self }
     }
@@ -94,7 +94,7 @@ impl Fault {
 
     fn paths(&self) -> Result<Vec<&'static str>, String> {
         let table = table(ListenerKind::Client);
-        // The health service has a method named Watch too.
+        // Skip the health service, because its `Watch` method would make that name ambiguous.
         let paths = || table.paths().filter(|path| !path.starts_with("/grpc."));
         let Some(method) = &self.method else {
             return Ok(paths().filter(|path| path.starts_with("/etcdserverpb.KV/")).collect());

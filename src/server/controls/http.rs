@@ -44,8 +44,8 @@ async fn run(
     request: Request<Incoming>,
 ) -> Result<Value, Rejection> {
     let (head, body) = request.into_parts();
-    // Any web page can reach loopback. Browsers add Origin to every POST, even a same-origin one,
-    // so this check also covers DNS rebinding.
+    // Reject browsers, because any web page can send requests to loopback. Browsers add Origin to
+    // every POST, even a same-origin one, so this check also stops DNS rebinding.
     if head.headers.contains_key(ORIGIN) || head.headers.contains_key("sec-fetch-site") {
         return Err((StatusCode::FORBIDDEN, "browsers cannot use the test controls".into()));
     }

@@ -1,6 +1,7 @@
 //! Test controls: expire leases, drop streams and inject errors.
 //!
-//! Only a server with controls wraps its method table, so other servers never look for a fault.
+//! The check for an injected error is added to the gRPC methods only if the controls are enabled,
+//! so it costs other servers nothing.
 
 mod fault;
 pub(super) mod http;

@@ -95,14 +95,15 @@ impl Builder {
 
     /// Generates a CA with server and client certificates, and requires mutual TLS.
     ///
-    /// [`Server::client_config`] has the client's files. Its certificate identifies `root`.
+    /// [`Server::client_config`] has the client's files. The client certificate identifies `root`.
     pub fn auto_mtls(self, auto_mtls: bool) -> Self {
         Self { auto_mtls, ..self }
     }
 
     /// Enables authentication in a new store.
     ///
-    /// `root` gets a random password unless the seed defines that user. [`Server::client`] uses it.
+    /// `root` gets a random password unless the seed defines that user. [`Server::client`] logs in
+    /// as `root`.
     pub fn auto_auth(self, auto_auth: bool) -> Self {
         Self { auto_auth, ..self }
     }
@@ -216,10 +217,11 @@ fn mutual_tls(data_dir: &Path) -> Result<(TlsListener, Tls), tls::Error> {
     ))
 }
 
-/// `ekd` waits for the database lock, but here the caller itself may hold it.
+/// Returns whether another server holds the database lock. `ekd` waits for that lock, but an
+/// embedded server could wait forever, because the calling program itself may hold the lock.
 ///
-/// This retries briefly, because a child that another thread has forked holds a stopped server's
-/// lock until it calls exec.
+/// This retries briefly, because the lock can outlive a stopped server. A child process that
+/// another thread has forked inherits the lock, and holds it until the child calls exec.
 fn stays_locked(database: &Path) -> bool {
     let Ok(file) = File::open(database) else { return false };
     for _ in 0..50 {

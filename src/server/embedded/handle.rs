@@ -64,7 +64,8 @@ impl Server {
     }
 
     fn shut_down(&mut self) -> Result<(), Error> {
-        // A grace period would wait for clients that run on the thread this call blocks.
+        // Allow no grace period. Clients may run on the thread that this call blocks, and then they
+        // could not finish their calls anyway.
         Ok(self.serving.take().map_or(Ok(()), |serving| serving.stop_within(Duration::ZERO))?)
     }
 }

@@ -24,7 +24,7 @@ const JSON: HeaderValue = HeaderValue::from_static("application/json");
 
 pub(super) const NOT_FOUND: Refused = Refused::new(Code::NotFound, "Not Found");
 
-/// Handles a request for a gateway path. Pass an error to [`error_response`].
+/// Handles a request for a gateway path. The caller passes any error to [`error_response`].
 pub(crate) async fn respond(
     grpc: &Served<Local>,
     peer: Option<SocketAddr>,

@@ -28,7 +28,8 @@ pub(super) struct JsonReader {
 }
 
 impl JsonReader {
-    /// `body` must be fused. Buffered bytes count toward `unfinished`.
+    /// Creates a reader. `body` must be a fused stream. Buffered bytes count toward `unfinished`,
+    /// the runtime's total of partly received requests.
     pub(super) fn new(body: Chunks, limits: &Limits, unfinished: Unfinished) -> Self {
         let reservation = Reservation::new(unfinished, limits.unfinished);
         Self { body, buffer: BytesMut::new(), limit: max_json_bytes(limits), reservation }

@@ -30,7 +30,7 @@ use crate::server::net::context::Local;
 /// Requests are small, and tungstenite's default would cost 128 KiB per idle watch.
 const READ_BUFFER_BYTES: usize = 4 << 10;
 
-/// How long a client has to take the last message and the close frame.
+/// How long a client has to read the last message and the close frame.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 type Socket<'a> = WebSocketStream<&'a mut dyn Io>;
@@ -114,7 +114,8 @@ impl Session {
     }
 }
 
-/// Reads `Sec-WebSocket-Protocol: Bearer, TOKEN`. Browsers cannot set `Authorization` here.
+/// Reads `Sec-WebSocket-Protocol: Bearer, TOKEN`. Browsers send the token this way, because they
+/// cannot set `Authorization` on a WebSocket request.
 fn subprotocol_token(headers: &HeaderMap) -> Option<HeaderValue> {
     let token = headers.get(SEC_WEBSOCKET_PROTOCOL)?.as_bytes().strip_prefix(b"Bearer,")?;
     HeaderValue::from_bytes(token.trim_ascii()).ok()

@@ -5,8 +5,9 @@
 //!   page 2 ...   from the file, up to the high-water mark            32 KiB each, the last shorter
 //!   SHA-256 of all pages                                             32 bytes, in its own message
 //! ```
-//! At most two chunks are in memory. Unlike etcd, the server disconnects a client that reads
-//! nothing for [`STALL_TIMEOUT`], because an open snapshot prevents page reuse.
+//! The file is read in blocks of 512 KiB, one block ahead of the client. Unlike etcd, the server
+//! disconnects a client that reads nothing for [`STALL_TIMEOUT`], because an open snapshot prevents
+//! page reuse.
 
 use std::sync::Arc;
 use std::time::Duration;

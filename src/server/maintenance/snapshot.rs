@@ -69,7 +69,7 @@ impl Snapshots {
         self.forced = true;
     }
 
-    /// Returns whether a snapshot is due. As in etcd, that takes more than `count` new entries.
+    /// Returns whether a snapshot is due. As in etcd, more than `count` entries must be new.
     pub fn due(&self, applied: u64) -> bool {
         applied.saturating_sub(self.last) > self.count || self.forced && applied > self.last
     }

@@ -120,7 +120,7 @@ impl Operations {
         match (request, applied) {
             (WriteRequest::Put(put), _) => self.put(put),
             (WriteRequest::DeleteRange(delete), _) => self.delete(delete),
-            // etcd reads an arbitrary key to get the revision for the response.
+            // Count a read, because etcd reads a key to get the revision for its response.
             (WriteRequest::Compact(_), _) => self.ranges.add(1),
             (WriteRequest::Txn(request), Applied::Txn(answer)) => {
                 self.txns.add(u64::from(self.branch(request, answer) > 1));

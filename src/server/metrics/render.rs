@@ -65,7 +65,7 @@ fn cluster(text: &mut Text, node: &Node, sums: &Totals) {
     }
     let help = "etcd version reported to clients, given in the label. The value is always 1.";
     text.named("etcd_server_version", help, "server_version", VERSION);
-    // etcd has no such metric. It reports the real server version.
+    // This metric reports ekd's own version. etcd has no equivalent.
     let help = "Version of ekd.";
     text.named("ekd_version", help, "version", env!("CARGO_PKG_VERSION"));
     let own = format!("{:x}", ids.member);

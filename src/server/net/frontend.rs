@@ -28,7 +28,8 @@ use crate::server::grpc::{Body, Served};
 /// would then never see the error.
 const LINGER: Duration = Duration::from_secs(2);
 
-/// etcd's response when a client certificate names a user that the gateway would not act as.
+/// etcd's response to a gateway request whose client certificate has a common name. The gateway
+/// does not use that name as the user, so etcd rejects the request.
 const COMMON_NAME_IGNORED: &str = "CommonName of client sending a request against gateway will be ignored and not used as expected\n";
 
 /// The services behind one listener.
@@ -91,7 +92,7 @@ impl Connection {
     /// Applies the host whitelist and CORS.
     async fn check_and_route(&self, request: Request<Incoming>) -> Response<Body> {
         let rules = &self.frontend.served.state.rules;
-        // With TLS, the client's certificate check already prevents DNS rebinding.
+        // With TLS, the client verifies the server's certificate, which prevents DNS rebinding.
         if !self.peer.tls && !access::host_allowed(&rules.hosts, request.headers()) {
             return access::misdirected(request.headers());
         }

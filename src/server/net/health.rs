@@ -99,7 +99,8 @@ async fn read_one(local: &Local, serializable: bool) -> Result<(), Refused> {
 /// `/livez` and `/readyz`: all checks, or one of them.
 pub(super) struct Probe {
     checks: &'static [Check],
-    /// Whether the path names the whole probe. Only then does `exclude` apply.
+    /// Whether the path selects all checks instead of one. The `exclude` parameter applies only
+    /// then.
     all: bool,
 }
 

@@ -171,7 +171,7 @@ fn stream_socket(family: AddressFamily) -> Result<OwnedFd, Errno> {
 
 /// Removes the socket file at `path` if no process listens on it.
 ///
-/// etcd removes any file at the path. This fails instead for a live socket or another file type.
+/// Fails if the socket is in use or the file is not a socket. etcd removes any file at the path.
 fn remove_stale_socket(path: &Path) -> io::Result<()> {
     match fs::symlink_metadata(path) {
         Ok(metadata) if metadata.file_type().is_socket() => {}

@@ -3,7 +3,8 @@
 //! Kubernetes lists a large range page by page at a fixed revision, so the next request is
 //! predictable and its result cannot change. Prefetching starts once the second page is requested.
 //! A client that reads only one page therefore causes no extra read, and an abandoned listing
-//! wastes at most one page. The cache holds a few small pages for at most a second.
+//! wastes at most one page. The cache holds a few pages of up to about 4 MiB, each for at most a
+//! second.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;

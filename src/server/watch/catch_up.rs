@@ -6,7 +6,8 @@
 //!                         a step stops here at the latest, and the two groups merge
 //! ```
 //! Watchers at the same revision form a group that reads history once. Groups take turns, and merge
-//! when they reach the same revision. A step reads a bounded number of rows and keeps no view.
+//! when they reach the same revision. Each turn is one step, which reads a bounded number of rows.
+//! No view is held between steps.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;

@@ -76,7 +76,7 @@ impl WatchDriver {
         self.interval + self.interval.mul_f64(fastrand::f64() / 10.0)
     }
 
-    /// Sends the events up to `view` to the synced watchers. Fails if the store cannot be read.
+    /// Passes `view` to [`Hub::feed`], which queues new events. Fails if the store cannot be read.
     pub fn feed(&self, view: &View) -> Result<(), store::Error> {
         self.hub().feed(view)
     }

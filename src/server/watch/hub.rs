@@ -97,7 +97,7 @@ impl Watcher {
 #[derive(Debug, Default)]
 pub(super) struct Stream {
     pub(super) queue: SendQueue,
-    /// Maps each watch ID to the watcher's slot.
+    /// Maps each watch ID to the watcher's slot, which is its index in `Hub::watchers`.
     ids: HashMap<i64, u32>,
     next_id: i64,
     pub(super) parked: BTreeSet<u32>,
@@ -345,7 +345,7 @@ impl Hub {
         }
     }
 
-    /// Sends the events since the last call to the synced watchers.
+    /// Sends each synced watcher the events that occurred since the previous `feed`.
     ///
     /// While there are watchers, call this after batches that change keys. One call may cover
     /// several batches.

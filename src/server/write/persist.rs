@@ -1,8 +1,9 @@
 //! Appends a batch of proposals to the WAL with one write and one fsync.
 //!
 //! With a single voter, a durable entry is committed. Each batch therefore ends with a hard state
-//! that commits the batch. etcd instead records the commit with the next batch, so running
-//! `--force-new-cluster` on a directory that etcd wrote can drop acknowledged entries.
+//! that commits the batch. etcd instead records the commit with the next batch.
+//! `--force-new-cluster` drops the entries above the recorded commit index, so it can lose
+//! acknowledged writes in a directory that etcd wrote.
 //!
 //! Only this module constructs [`Durable`], and only after the fsync. Once a write or an fsync has
 //! failed, no later batch succeeds.

@@ -342,7 +342,7 @@ pub enum Unanswered {
     Members(#[from] crate::server::cluster::members::Refused),
 }
 
-/// Either an [`Unanswered`] or an auth error, for which that public enum has no variant.
+/// Why a proposal failed, including auth errors. The public [`Unanswered`] has no variant for them.
 #[derive(Debug)]
 pub(crate) enum ProposalError {
     Auth(AuthError),

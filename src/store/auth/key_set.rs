@@ -91,8 +91,8 @@ mod tests {
 
     use super::*;
 
-    /// Returns all keys of 1 to 3 bytes with values below 4. Each gap between the keys that the
-    /// test generates contains one of them.
+    /// Returns all keys of 1 to 3 bytes with values below 4. The test generates shorter keys from
+    /// fewer values, so every gap between two generated keys contains a returned key.
     fn universe() -> impl Iterator<Item = Vec<u8>> {
         (0..64u8).flat_map(|n| (1..=3).map(move |len| [n / 16, n / 4 % 4, n % 4][..len].to_vec()))
     }

@@ -1,8 +1,8 @@
 //! The second step of a load: sorts each partition, and builds the index and the history.
 //!
-//! An index entry links to its row by the row's position in the history. Positions are unknown
-//! until all partitions are sorted. Until then a link holds the row's ordinal (its number in the
-//! `key` bucket), because ordinals and positions have the same order.
+//! `Entry::link` is a position in the history, but positions are unknown until all partitions are
+//! sorted. Until then, `link` holds the row's ordinal: its number in the `key` bucket. Ordinals
+//! have the same order as positions, so [`Positions`] can convert them by counting.
 
 use super::scan::{Record, Stripe, sort_prefix};
 use crate::parallel;

@@ -9,7 +9,8 @@ use crate::server::bootstrap::start::Options;
 use crate::server::write::entry;
 use crate::wal::{Cursor, Entry, RecordKind, SnapshotRecord, Wal};
 
-/// Uses the first available of: the storage version, the cluster version, the snapshot format.
+/// Detects the release from the storage version. If there is none, uses the cluster version, and
+/// then the format of the WAL's snapshot records.
 pub(super) fn detect_release(
     options: &Options,
     paths: &Paths,

@@ -17,7 +17,7 @@ use crate::server::net::context::Local;
 use crate::server::write::validate;
 use crate::store::auth::{AuthChange, ROOT};
 
-/// Builds a handler that logs its request unchanged.
+/// Builds a handler that writes its request to the WAL unchanged.
 macro_rules! logged {
     ($change:ident, $response:ident) => {
         |local: Rc<Local>, call: Call, request| async move {
@@ -74,7 +74,7 @@ async fn change(
     Ok(Some(local.node.header(outcome.revision)))
 }
 
-/// Returns the header of a query's response, once the query can be linearizable.
+/// Checks that a read would be linearizable, and returns the header for a query's response.
 async fn query_header(local: &Local) -> Result<Option<ResponseHeader>, Refused> {
     local.node.linearizable().await?;
     Ok(Some(local.node.header_now()))
@@ -96,7 +96,7 @@ async fn authenticate(
     request: pb::AuthenticateRequest,
 ) -> Result<pb::AuthenticateResponse, Refused> {
     let (node, pb::AuthenticateRequest { name, password }) = (&local.node, request);
-    // A login may wait for minutes, so it must not hold its headers.
+    // Free the request headers now, because a login may wait for minutes.
     let (peer, deadline) = (call.peer, call.deadline);
     drop(call);
     let token = node.auth().log_in(&name, password, node.facts().applied_index, deadline).await;
@@ -109,7 +109,8 @@ async fn authenticate(
     Ok(pb::AuthenticateResponse { header: Some(node.header_now()), token: token? })
 }
 
-/// etcd 3.4 ignores the hash in a WAL entry. It would replay a missing password as an empty one.
+/// Returns whether a WAL entry must contain the plain password. etcd 3.4 ignores the hash in an
+/// entry, so it would replay an entry without a password as setting an empty password.
 fn wal_needs_password(local: &Local) -> bool {
     local.node.release() == Release::V3_4
 }
@@ -138,8 +139,9 @@ async fn change_password(
     if !request.password.is_empty() {
         request.hashed_password = local.node.auth().passwords.hash(&request.password).await?;
     }
-    // With only a hash to log, give etcd 3.4 a password that nobody knows. Committing the entry
-    // before the reply keeps etcd from replaying it.
+    // If the request has only a hash, add a random password, so that a replay by etcd 3.4 cannot
+    // set an empty one. Commit the entry to the database before replying, so that etcd does not
+    // replay an acknowledged change.
     let needs_decoy = wal_needs_password(&local) && request.password.is_empty();
     if needs_decoy {
         request.password = random_secret()?;

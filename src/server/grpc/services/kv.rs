@@ -82,7 +82,8 @@ async fn range_stream(
         let chunk = chunks.next(&local.node.view()).await;
         let Some(chunk) = chunk.transpose() else { return Ok(()) };
         local.calls.record_range(began.elapsed(), chunk.is_ok());
-        // The stream may outlive its token, but not its permission.
+        // Check the caller again only after an auth change. An expired token alone therefore does
+        // not end the stream, but a revoked permission does.
         if local.node.auth().generation() != generation {
             may_read(&local.node.caller(&call)?)?;
         }
@@ -170,7 +171,7 @@ async fn compact(
 ) -> Result<CompactionResponse, Refused> {
     let (physical, revision) = (request.physical, request.revision);
     let outcome = local.node.write_for(&call, validate::compaction(request)).await;
-    // As in etcd, a repeated request waits for the earlier compaction too.
+    // As in etcd, a physical request waits even if its revision was already compacted.
     let already_compacted = matches!(&outcome, Err(refused) if *refused == texts::COMPACTED);
     if physical && (outcome.is_ok() || already_compacted) {
         while local.node.finished_compaction() < revision.min(local.node.view().compacted()) {

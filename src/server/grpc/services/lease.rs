@@ -35,7 +35,8 @@ pub(crate) async fn grant(
     call: Call,
     mut request: LeaseGrantRequest,
 ) -> Result<LeaseGrantResponse, Refused> {
-    // The lock and election services call this handler directly.
+    // Check the caller here too, because the lock and election services call this handler directly
+    // and so bypass `auth::rules`.
     local.node.caller(&call)?.check_identified()?;
     while request.id == 0 {
         request.id = local.node.lease_id();
@@ -128,7 +129,8 @@ async fn keep_alive(
 ) -> Result<(), Refused> {
     let work = async {
         while let Some(LeaseKeepAliveRequest { id }) = requests.next().await? {
-            // As in etcd, read the revision first, so that the lease exists at that revision.
+            // As in etcd, read the revision before renewing. The header then never has a revision
+            // at which a successfully renewed lease was already revoked.
             let header = Some(local.node.header_now());
             local.node.check_renewal(&call, id).await?;
             let ttl = renew(&local, id).await?;

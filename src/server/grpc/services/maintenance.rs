@@ -170,7 +170,8 @@ async fn snapshot(
     out: Outgoing<SnapshotResponse>,
 ) -> Result<(), Refused> {
     let view = local.node.committed().await?;
-    // A stream is admitted when it opens, which may be long before its request arrives.
+    // Check the caller again. The first check ran when the stream opened, which may be long before
+    // its request arrived.
     local.node.caller(&call)?.check_admin()?;
     let begun = Instant::now();
     backup::send(view, storage_version(&local.node.facts()), out).await?;

@@ -30,8 +30,8 @@ impl Reply for Response {
     }
 }
 
-/// The bytes to send per poll, which the last response may exceed. A small value limits what a
-/// stalled client holds, and HTTP/2 splits larger writes into frames of this size anyway.
+/// A poll stops sending responses once it has sent this many bytes. A small value limits the memory
+/// that a stalled client uses. HTTP/2 splits larger writes into frames of this size anyway.
 const MAX_SEND_BYTES: usize = 16 << 10;
 
 /// The number of requests to handle before yielding to other tasks.

@@ -135,7 +135,7 @@ fn trailers(refused: Option<&Refused>) -> HeaderMap {
 
 fn answer(content_type: HeaderValue, gzip: bool, kind: Kind) -> Response<Body> {
     let mut response = Response::new(Body(kind));
-    // The default capacity is six entries of about 100 bytes each.
+    // Allocate one entry. By default, the map would allocate six entries of about 100 bytes each.
     *response.headers_mut() = HeaderMap::with_capacity(1);
     response.headers_mut().insert(CONTENT_TYPE, content_type);
     if gzip {

@@ -2,8 +2,9 @@
 //!
 //! A Go client sends a PING with nearly every request, and h2 flushes the acknowledgement before
 //! the handler runs. That costs an extra system call and packet per request. This stream holds a
-//! small write until the thread's other tasks have run once, and a lone PING acknowledgement for
-//! [`PING_ACK_DELAY`]. Counting flushes would not work, because h2 flushes several times per poll.
+//! small write until the thread's other tasks have run once. If the write is only a PING
+//! acknowledgement, the stream holds it for [`PING_ACK_DELAY`] instead. The delay cannot be a
+//! number of flushes, because h2 flushes several times per poll.
 //!
 //! h2 also writes and flushes each DATA frame of 256 bytes or more by itself. This stream collects
 //! such frames until another write follows, or until the other tasks have run once.
@@ -38,7 +39,7 @@ pub(crate) struct Coalescing<T> {
     held: BytesMut,
     /// Whether `held` contains anything other than PING acknowledgements.
     urgent: bool,
-    /// The delay that the first flush started.
+    /// The current delay. It starts at the first flush after bytes are held.
     wait: Option<Rc<Wait>>,
     ping_acks: PingAcks,
 }
@@ -122,7 +123,8 @@ impl<T: AsyncWrite + Unpin> Coalescing<T> {
         Poll::Ready(Ok(()))
     }
 
-    /// Consumes the held bytes among `count` written bytes. Returns how many were the caller's.
+    /// Records a write of `count` bytes, which began with the held bytes. Removes those from
+    /// `held`, and returns how many of the written bytes came from the caller's buffers.
     fn written(&mut self, count: usize) -> io::Result<usize> {
         if count == 0 {
             return Err(io::ErrorKind::WriteZero.into());
@@ -197,7 +199,8 @@ impl<T: AsyncWrite + Unpin> AsyncWrite for Coalescing<T> {
             let wait = this.wait.get_or_insert_with(begin);
             if !wait.over.get() {
                 wait.waker.replace(Some(cx.waker().clone()));
-                // h2 encodes the next frame only after a flush. The wakeup makes it flush again.
+                // While collecting, report the flush as done, because h2 encodes the next frame
+                // only after a flush. When the delay ends, the waker makes h2 flush again.
                 let is_collecting = this.held.len() > MAX_HELD_BYTES;
                 return if is_collecting { Poll::Ready(Ok(())) } else { Poll::Pending };
             }

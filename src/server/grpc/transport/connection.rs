@@ -50,7 +50,7 @@ impl Default for Limits {
     fn default() -> Self {
         Self {
             receive: 1_572_864 + (512 << 10),
-            // Enough for about 170 concurrent requests of the maximum size.
+            // Enough for about 170 concurrent requests of 1.5 MiB, the default request limit.
             unfinished: 256 << 20,
             streams: None,
             ping_after: Some(Duration::from_secs(2 * 60 * 60)),
@@ -74,7 +74,8 @@ const CONNECTION_WINDOW: u32 = 128 * STREAM_WINDOW;
 /// The reply bytes buffered per call while the client's window is full.
 const SEND_BUFFER: usize = 256 << 10;
 
-/// How many calls a client can reset before the server accepts them. More closes the connection.
+/// The limit on calls that a client has reset but that the server has not yet accepted. The server
+/// closes a connection that exceeds the limit.
 const MAX_PENDING_RESETS: usize = 2000;
 
 /// How long a client has to send its first bytes or its HTTP/1 headers. The value is etcd's.

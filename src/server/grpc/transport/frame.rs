@@ -43,7 +43,8 @@ impl<M: Message + 'static> Reply for M {
     }
 }
 
-/// Saturating is safe, because such a length exceeds [`MAX_REPLY_BYTES`] and is never sent.
+/// Converts a length for the frame prefix, saturating at `u32::MAX`. A unary call never sends a
+/// saturated length, because it rejects a reply above [`MAX_REPLY_BYTES`].
 fn framed_length(length: usize) -> u32 {
     u32::try_from(length).unwrap_or(u32::MAX)
 }
@@ -83,7 +84,8 @@ impl Encoded {
         Self(bytes)
     }
 
-    /// Also reserves `front` bytes for leading fields. [`Encoded::put_front`] must be called later.
+    /// Like [`Encoded::with_capacity`], but reserves `front` bytes for fields that go first. The
+    /// caller must write those fields later with [`Encoded::put_front`].
     pub fn with_front(front: usize, length: usize) -> Self {
         let mut out = Self::with_capacity(front + length);
         out.0.put_bytes(0, front);

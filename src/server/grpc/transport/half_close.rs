@@ -46,7 +46,8 @@ impl<T> HalfClose<T> {
     ) -> impl Fn(Request<Incoming>) -> Answer + use<'a, T> {
         let probe = Rc::clone(&self.probe);
         move |request| {
-            // Only a POST or an unfinished body can wait indefinitely.
+            // A POST or a request with an unfinished body can wait indefinitely, so it must stay
+            // cancelable. Every other request counts as a probe.
             if request.method() == Method::POST || !request.body().is_end_stream() {
                 return handler(request);
             }

@@ -24,7 +24,7 @@ impl<T> Rewind<T> {
         Self { head, rewriter: None, stream }
     }
 
-    /// Also rewrites invalid `:authority` headers in the frames after the HTTP/2 preface.
+    /// Like `new`, but rewrites invalid `:authority` headers in the frames after the preface.
     pub(crate) fn http2(preface: BytesMut, stream: T) -> Self {
         Self { head: preface, rewriter: Some(AuthorityRewriter::default()), stream }
     }

@@ -202,7 +202,8 @@ impl<S: Admit> Table<S> {
                 let Started { mut messages, call, content_type, .. } = started;
                 let deadline = call.deadline;
                 Box::pin(async move {
-                    // A client that is still sending could see a reset instead of the error.
+                    // Read the request first. Otherwise a client that is still sending could see a
+                    // stream reset instead of the error.
                     if !streams {
                         match deadline {
                             None => _ = messages.next().await,

@@ -56,7 +56,8 @@ where
             None => messages.next().await,
             Some(at) => timeout_at(at, messages.next()).await.unwrap_or(Err(texts::DEADLINE)),
         };
-        // A handler that waits must not hold the receive buffer, which no limit counts any more.
+        // Free the receive buffer before the handler waits, because its memory no longer counts
+        // toward `Limits::unfinished`.
         drop(messages);
         handle(handler, call, message, responder).await
     })
